@@ -345,6 +345,9 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         foreach (ref readonly var item in _tree.Below(_path.Bytes))
         {
             if (!settled.IsSettled(WriteId.Of(item.Path, item.Payload))) break;
+
+            // Increments are at the same place as the notes.
+            if (!item.Payload.IsEmpty) continue;
             Supersede(item);
             delta.EndGroup(item.Path, isBelow: false);
         }

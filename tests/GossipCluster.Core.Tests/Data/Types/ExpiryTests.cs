@@ -384,6 +384,18 @@ public sealed class ExpiryTests
     }
 
     [Fact]
+    public void Renewing_a_counter_with_an_id_keeps_its_settled_increments()
+    {
+        Write(_a, DataType.Counter, new Operation.Increment(3), 30 * Minute, new WriteId(_now.ToUnixTimeMilliseconds(), 1));
+        _now += 10 * Minute;
+        _a.SettledUpTo = (_now - (5 * Minute)).ToUnixTimeMilliseconds();
+
+        Write(_a, DataType.Counter, Operation.Touch.Instance, 30 * Minute, new WriteId(_now.ToUnixTimeMilliseconds(), 2));
+
+        Assert.Equal("3", Text(_a));
+    }
+
+    [Fact]
     public void The_queue_of_expiring_keys_does_not_grow_with_renewals()
     {
         var queue = new ExpiryQueue();
