@@ -434,6 +434,24 @@ public sealed class DirectedTests
         world.End();
     }
 
+    [Fact]
+    public void A_strict_read_does_not_return_the_second_copy_of_a_removed_add()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3);
+        var (a, b, c) = (world[0], world[1], world[2]);
+        world.CutOff(a);
+        world.AddOnce(b, "p", again: world.AddOnce(a, "p"));
+        Assert.True(world.Remove(c, "p", world.Read(a)).IsAcknowledged);
+
+        Assert.IsType<Core.Shards.ReadReply.Unsatisfied>(world.ReadBy(b, world.Set, pr: 2));
+        Assert.IsType<Core.Shards.ReadReply.Found>(world.ReadBy(b, world.Set));
+
+        world.Heal();
+        world.Settle();
+        Assert.Equal("{}", Simulation.Render(Assert.IsType<Core.Shards.ReadReply.Found>(world.ReadBy(b, world.Set, pr: 2)).Value));
+        world.End();
+    }
+
     /// <summary>The node increments the counter once and restarts with a new id.</summary>
     private static void IncrementAndRestart(Scenario world, SimNode node)
     {

@@ -67,9 +67,9 @@ internal sealed partial class Scenario
         _world.Write(client, key, operation.Type ?? DataType.Set, operation, observed, quorum: new WriteQuorum(3, w, w, 0, 0), timeout: Timeout, returnsValue: true);
 
     /// <summary>A client reads through a node and waits for the reply.</summary>
-    public ReadReply ReadBy(SimNode client, Key key, int r = 2, bool awaitsRepair = false)
+    public ReadReply ReadBy(SimNode client, Key key, int r = 2, bool awaitsRepair = false, int pr = 0)
     {
-        var read = _world.Read(client, key, new ReadQuorum(3, r, 0), timeout: Timeout, awaitsRepair: awaitsRepair);
+        var read = _world.Read(client, key, new ReadQuorum(3, r, pr), timeout: Timeout, awaitsRepair: awaitsRepair);
         SettleUntil(() => read.Reply is not null);
         return read.Reply!;
     }

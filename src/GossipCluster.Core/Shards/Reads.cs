@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards;
 
@@ -32,7 +33,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     public void Begin(ulong request, ReadCommand command, ReplicaAddress address, IReadTrace? trace)
     {
         var hosted = replicas[address];
-        var options = shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = _latency.HedgeDelay, RequestTimeout = command.Timeout, HasToken = command.AtLeast is not null });
+        var options = shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = _latency.HedgeDelay, RequestTimeout = command.Timeout, HasToken = command.AtLeast is not null || command.Quorum.Pr > 0 });
         var read = new RunningRead(request, hosted, new ReadCoordination(replicas.CandidatesOf(hosted), command.Quorum, options), command)
         {
             StartedAt = shard.Now,
@@ -119,7 +120,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                     shard.Effects.Send(effect.Node, read.Hosted.Address, new CoordinationMessage.ReadDigest(read.Request, read.Key, read.RingVersion));
                     break;
                 case ReadEffectKind.CheckCover:
-                    Feed(read, ReadInput.Covers(shard.Rules.Covers(read.ClockOf(effect.States), read.Hosted.Replica.Resolve(read.Command.AtLeast!))));
+                    Feed(read, ReadInput.Covers(AreEnough(read, effect.States)));
                     break;
                 case ReadEffectKind.Answer:
                     Answer(read, effect.Outcome!);
@@ -134,6 +135,13 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
         effects.Clear();
         _spare.Push(effects);
+    }
+
+    /// <summary>The states must cover the client's context. A strict read must also know whether what it returns was removed (docs/decisions/0035).</summary>
+    private bool AreEnough(RunningRead read, ImmutableArray<object> states)
+    {
+        if (read.Command.AtLeast is { } token && !shard.Rules.Covers(read.ClockOf(states), read.Hosted.Replica.Resolve(token))) return false;
+        return read.Command.Quorum.Pr == 0 || states is [LocalState { Snapshot.IsInDoubt: false }] || !TryJoin(read, states, out var reader, out _) || !reader.IsInDoubt;
     }
 
     private void AnswerOwn(RunningRead read)
@@ -159,6 +167,9 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             case ReadOutcome.NotFound:
                 Reply(read, new ReadReply.NotFound(read.ClockOf(digest: 0)));
                 break;
+            case ReadOutcome.Unsatisfied { Kind: UnmetQuorum.Token } when read.Command.AtLeast is null:
+                Reply(read, new ReadReply.Unsatisfied("Only an unreachable node can tell whether a part of the value was removed; retry later, or read without pr"));
+                break;
             case ReadOutcome.Unsatisfied unmet:
                 Reply(read, new ReadReply.Unsatisfied(unmet.Sentence));
                 break;
@@ -178,7 +189,13 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             return;
         }
 
-        if (!TryJoin(read, states, out var reader)) return;
+        if (!TryJoin(read, states, out var reader, out var error))
+        {
+            Malformed++;
+            Reply(read, new ReadReply.Unsatisfied($"A replica's answer could not be read: {error}"));
+            return;
+        }
+
         var reply = ReplyOf(reader.Value, reader.Clock, reader.ExpiresAt);
         if (!read.Command.AwaitRepair) Reply(read, reply);
         read.Joined = reader.Clock;
@@ -188,8 +205,9 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         else waits.AwaitRepair(read, reply);
     }
 
-    private bool TryJoin(RunningRead read, ImmutableArray<object> states, out KeyReader reader)
+    private static bool TryJoin(RunningRead read, ImmutableArray<object> states, out KeyReader reader, out WireError error)
     {
+        error = default;
         reader = new KeyReader { Now = read.Hosted.Replica.Now() };
         foreach (var compaction in read.IdCompactions.Concat(read.Hosted.Replica.AllCompactions())) reader.TryLearn(compaction, out _);
         foreach (var state in states)
@@ -197,10 +215,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             var (record, seen) = state is CoordinationMessage.StateRead answer
                 ? (answer.State, read.ClockOf(answer.Digest))
                 : (((LocalState)state).Snapshot.State, read.ClockOf(((LocalState)state).Digest));
-            if (reader.TryJoin(record, seen, out var error)) continue;
-            Malformed++;
-            Reply(read, new ReadReply.Unsatisfied($"A replica's answer could not be read: {error}"));
-            return false;
+            if (!reader.TryJoin(record, seen, out error)) return false;
         }
 
         return true;

@@ -120,6 +120,25 @@ internal sealed class KeyNotes
         return false;
     }
 
+    /// <summary>
+    /// True if a visible item may have been removed: a note at its place names dots that have not arrived, and one of them may belong to the same write.
+    /// </summary>
+    /// <param name="clock">All dots that have arrived.</param>
+    public bool MayHideMore(DotSet clock)
+    {
+        foreach (var (place, isBelow, dots, _) in _unseen)
+        {
+            if (clock.Dominates(dots)) continue;
+            byte[] path = [_tree.RootByte, .. place.Span];
+            foreach (ref readonly var item in isBelow ? _tree.Below(path) : _tree.At(path))
+            {
+                if (!WriteId.Of(item.Path, item.Payload).IsEmpty && !ItemPath.IsNote(item.Path, item.Payload) && !Has(item)) return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>If several clients created or renewed a key at the same time, it exists until the latest end.</summary>
     private void JoinLives()
     {

@@ -30,6 +30,9 @@ public sealed class KeyReader
     /// <summary>The digest of the joined state. A replica whose <see cref="Replica.DigestOf(Key)"/> differs from it lacks something.</summary>
     public UInt128 Digest => StateHash.Of(_key, _tree, _table);
 
+    /// <summary>True if only changes that none of the replicas has can show whether a part of the value was removed (docs/decisions/0035).</summary>
+    internal bool IsInDoubt => KeyNotes.Of(_tree, _table, Now)?.MayHideMore(Clock) == true;
+
     internal ReplicaTable Table => _table;
 
     /// <summary>The live dots, for tests and diagnosis.</summary>

@@ -57,6 +57,9 @@ public sealed partial class Replica
         /// <summary>True if the key existed.</summary>
         public bool Exists => ValueReader.Exists(_tree, _replica._table, _replica.Now());
 
+        /// <summary>See <see cref="KeyReader.IsInDoubt"/>.</summary>
+        internal bool IsInDoubt => KeyNotes.Of(_tree, _replica._table, _replica.Now())?.MayHideMore(Clock) == true;
+
         /// <summary>The digest of the state, see <see cref="DigestOf"/>.</summary>
         public UInt128 Digest => StateHash.Of(Key, _tree, _replica._table);
 
