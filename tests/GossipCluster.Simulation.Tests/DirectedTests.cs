@@ -452,6 +452,39 @@ public sealed class DirectedTests
         world.End();
     }
 
+    [Fact]
+    public void A_fallback_is_not_sent_the_whole_past_of_a_busy_key_with_each_write()
+    {
+        var world = new Scenario(Mutant.None, nodes: 4, n: 3);
+        world.Crash(world[1]);
+        world.Crash(world[2]);
+        world.Settle();
+        for (var i = 0; i < 200; i++) world.Add(world[0], $"element {i}");
+
+        var last = world.Add(world[0], "last").Attempts[0];
+
+        Assert.Equal(2, last.Written!.Copies);
+        Assert.Empty(last.AskedAgain);
+
+        // But it must have all of it, however old.
+        world.LoseDisk(world[3]);
+        world.Start(world[3]);
+        Assert.Single(world.Add(world[0], "again").Attempts[0].AskedAgain);
+        Assert.Equal(world.Value(world[0]), world.Value(world[3]));
+    }
+
+    [Fact]
+    public void A_peer_that_lacks_one_old_write_of_a_busy_key_does_not_have_its_past()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3);
+        world.Crash(world[2]);
+        var writes = Enumerable.Range(0, 200).Select(i => world.Add(world[0], $"element {i}")).ToList();
+        var replica = world[0].ReplicaOf(0);
+
+        Assert.True(replica.HasWithPast(world.Set, writes[^1].Delta, replica.Clock));
+        Assert.All(writes, write => Assert.False(replica.HasWithPast(world.Set, writes[^1].Delta, replica.Clock.Except(write.Write!.Own))));
+    }
+
     /// <summary>The node increments the counter once and restarts with a new id.</summary>
     private static void IncrementAndRestart(Scenario world, SimNode node)
     {

@@ -179,4 +179,19 @@ public enum Mutant
 
     /// <summary>Expiry: keys that have expired are still there.</summary>
     NothingExpires,
+
+    /// <summary>Limits: a node uses and confirms rights before it has asked all members.</summary>
+    NoCensus,
+
+    /// <summary>Limits: a node takes rights without a majority of the primaries.</summary>
+    RightsWithoutMajority,
+
+    /// <summary>Limits: a node takes rights before it has fetched what the other primaries have.</summary>
+    VotesUnread,
+
+    /// <summary>Limits: one disk is enough for a decrement.</summary>
+    SoldOnOneDisk,
+
+    /// <summary>Limits: a node that sees another ring acknowledges a decrement.</summary>
+    SoldInAnyRing,
 }

@@ -15,13 +15,15 @@ internal sealed partial class Scenario
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Creates a cluster with the settings of real nodes, three replicas, and encoded messages.</summary>
-    public Scenario(int nodes = 3, int partitions = 1, ShardOptions? options = null, ImmutableDictionary<string, int>? priorities = null)
+    public Scenario(int nodes = 3, int partitions = 1, ShardOptions? options = null, ImmutableDictionary<string, int>? priorities = null, bool hasLimits = false, Mutant mutant = Mutant.None)
     {
         _world = new Simulation(PlanOf(nodes, n: 3) with
         {
             Partitions = partitions,
             IsAutomatic = true,
             IsEncoded = true,
+            HasLimits = hasLimits,
+            Mutant = mutant,
             EventsMax = 2_000_000,
             Shard = options ?? new ShardOptions(),
             Priorities = priorities ?? ImmutableDictionary<string, int>.Empty,
@@ -65,6 +67,15 @@ internal sealed partial class Scenario
 
     public ClientOp BeginWrite(SimNode client, Key key, Operation operation, int w = 2, DotSet? observed = null) =>
         _world.Write(client, key, operation.Type ?? DataType.Set, operation, observed, quorum: new WriteQuorum(3, w, w, 0, 0), timeout: Timeout, returnsValue: true);
+
+    /// <summary>A client writes to a limit with an id, and waits for the reply.</summary>
+    public ClientOp WriteLimit(SimNode client, Key key, Operation operation, ClientOp? again = null, TimeSpan? timeToLive = null)
+    {
+        var op = _world.Write(
+            client, key, DataType.Limit, operation, timeout: Timeout, id: again?.Id ?? _world.NewWriteId(), repeats: again, timeToLive: new TimeToLive(TimeToLive.Never, timeToLive));
+        SettleUntil(() => op.Reply is not null);
+        return op;
+    }
 
     /// <summary>A client reads through a node and waits for the reply.</summary>
     public ReadReply ReadBy(SimNode client, Key key, int r = 2, bool awaitsRepair = false, int pr = 0)

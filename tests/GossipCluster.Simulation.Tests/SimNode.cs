@@ -65,6 +65,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         var seen = new SimView(world, Name, Ring)
         {
             NVals = [world.Plan.N],
+            LimitNVals = world.Plan.HasLimits ? [world.Plan.N] : [],
             Departed = [.. world.Rings.Take(View).SelectMany(ring => ring.Members).Select(member => member.Name).Distinct().Where(name => !Ring.Contains(name))],
             HasLeft = !Ring.Contains(Name),
             Priorities = world.Plan.Priorities,

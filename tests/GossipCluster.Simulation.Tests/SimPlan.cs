@@ -80,6 +80,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if one of the sets expires. Only in runs with a <see cref="RetryWindow"/>, where the clocks differ little.</summary>
     public bool Expires { get; init; }
 
+    /// <summary>True if a bucket type holds limits.</summary>
+    public bool HasLimits { get; init; }
+
     /// <summary>The repair priorities of bucket types.</summary>
     public ImmutableDictionary<string, int> Priorities { get; init; } = ImmutableDictionary<string, int>.Empty;
 

@@ -63,5 +63,15 @@ internal sealed class SimRules(Simulation world) : ShardRules
 
     public override bool AreHintsFull(long bytes, long bytesMax) => base.AreHintsFull(bytes, bytesMax) && world.Mutant != Mutant.HintsUnlimited;
 
+    public override bool MayUseRights(bool hasFinishedCensus) => base.MayUseRights(hasFinishedCensus) || world.Mutant == Mutant.NoCensus;
+
+    public override int VotesNeeded(int otherPrimaries) => world.Mutant == Mutant.RightsWithoutMajority ? 0 : base.VotesNeeded(otherPrimaries);
+
+    public override bool CountsVote(bool hasItsData) => base.CountsVote(hasItsData) || world.Mutant == Mutant.VotesUnread;
+
+    public override int CopiesOfDecrement => world.Mutant == Mutant.SoldOnOneDisk ? 1 : base.CopiesOfDecrement;
+
+    public override bool CountsForDecrement(long ringVersion, long? rightsRing) => base.CountsForDecrement(ringVersion, rightsRing) || world.Mutant == Mutant.SoldInAnyRing;
+
     public override bool AcceptsUnseen => world.Mutant != Mutant.GateForever;
 }

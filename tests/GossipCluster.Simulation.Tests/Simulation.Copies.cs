@@ -11,6 +11,8 @@ internal sealed partial class Simulation
     /// </summary>
     public void CheckCopy(SimNode holder, int partition, ulong number)
     {
+        // A node that asks for rights to a limit writes without a client.
+        if (Plan.HasLimits && !Attempts.ContainsKey(number)) return;
         var attempt = Attempts[number];
         var replica = holder.ReplicaOf(partition);
         Check.That(

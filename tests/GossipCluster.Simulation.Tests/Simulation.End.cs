@@ -24,7 +24,7 @@ internal sealed partial class Simulation
     }
 
     /// <summary>Ends all faults: all nodes are up, reachable, and see the newest ring. Continues until nothing is left to do.</summary>
-    private void Quiesce()
+    public void Quiesce()
     {
         Trace("quiesce");
         _calm = true;
@@ -307,6 +307,7 @@ internal sealed partial class Simulation
         DataValue.Elements set => "{" + string.Join(' ', set.Texts) + "}",
         DataValue.Register register => string.Join('|', register.Versions.Select(v => System.Text.Encoding.UTF8.GetString(v.Value.Span))),
         DataValue.Flag flag => flag.Enabled.ToString(),
+        DataValue.Limit limit => $"{limit.Remaining}",
         DataValue.Hll hll => $"~{hll.Estimate}",
         DataValue.Map map => "(" + string.Join(' ', map.Fields.Select(f => $"{f.Key}={Render(f.Value)}")) + ")",
         _ => throw new System.Diagnostics.UnreachableException(),

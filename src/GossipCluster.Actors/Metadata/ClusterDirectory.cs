@@ -140,6 +140,7 @@ public sealed class ClusterDirectory : ISchema
             Departed = [.. table.Departed()],
             HasLeft = table.StandingOf(View.Self) == RingStanding.Left,
             NVals = [.. schema.All.Select(type => type.N).Distinct().Order()],
+            LimitNVals = [.. schema.All.Where(type => type.DataType == Core.Data.Items.DataType.Limit).Select(type => type.N).Distinct()],
             RetryWindow = schema.All.Select(type => type.Properties.RetryWindow).DefaultIfEmpty(BucketProperties.RetryWindowDefault).Max(),
             Priorities = schema.All.Where(type => type.Properties.Priority != 0).ToImmutableDictionary(type => type.Name, type => type.Properties.Priority, StringComparer.Ordinal),
         };

@@ -42,7 +42,12 @@ internal static class SchemaValue
 
     /// <summary>What every node must support before such a type may exist. Nodes that do not would lose the type.</summary>
     public static Capability? NeedOf(BucketType type) =>
-        type.Properties.TimeToLive is not null ? Capability.Expiry : type.Properties.RetryWindow != BucketProperties.RetryWindowDefault ? Capability.RetryWindows : type.Properties.Retired ? Capability.RetiredTypes : type.Properties.Priority != 0 ? Capability.TypePriorities : null;
+        type.DataType == DataType.Limit ? Capability.Limits
+        : type.Properties.TimeToLive is not null ? Capability.Expiry
+        : type.Properties.RetryWindow != BucketProperties.RetryWindowDefault ? Capability.RetryWindows
+        : type.Properties.Retired ? Capability.RetiredTypes
+        : type.Properties.Priority != 0 ? Capability.TypePriorities
+        : null;
 
     public static byte[] Of(BucketProperties? properties)
     {

@@ -44,7 +44,7 @@ public readonly record struct SchemaReply(string? Refusal, int Nodes);
 public sealed record BucketType(string Name, DataType DataType, int N, BucketProperties Properties)
 {
     /// <summary>
-    /// The types that exist in every cluster: <c>counters</c>, <c>sets</c>, <c>gsets</c>, <c>hlls</c>, <c>maps</c>, <c>registers</c> and
+    /// The types that exist in every cluster: <c>counters</c>, <c>sets</c>, <c>gsets</c>, <c>hlls</c>, <c>limits</c>, <c>maps</c>, <c>registers</c> and
     /// <c>flags</c>, all with n_val 3.
     /// </summary>
     public static ImmutableArray<BucketType> BuiltIn { get; } =
@@ -53,6 +53,7 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
         new("flags", DataType.Flag, 3, BucketProperties.Standard),
         new("gsets", DataType.GSet, 3, BucketProperties.Standard),
         new("hlls", DataType.Hll, 3, BucketProperties.Standard),
+        new("limits", DataType.Limit, 3, BucketProperties.Standard with { TimeToLive = TimeToLive.Never }),
         new("maps", DataType.Map, 3, BucketProperties.Standard),
         new("registers", DataType.Register, 3, BucketProperties.Standard),
         new("sets", DataType.Set, 3, BucketProperties.Standard),

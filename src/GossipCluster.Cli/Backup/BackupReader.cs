@@ -14,7 +14,8 @@ namespace GossipCluster.Cli.Backup;
 /// <param name="Registers">What an hll has counted, in base64; null for other types.</param>
 /// <param name="Expires">When the key expires: the end of the year 9999 for never, null if keys of its type do not.</param>
 /// <param name="End">True for the last line of a file, which is no key.</param>
-internal sealed record BackupKey(int Leaf, string Type, string Bucket, string Key, string Datatype, JsonElement Value, string? Registers = null, DateTimeOffset? Expires = null, bool End = false);
+/// <param name="Initial">For a limit: its initial stock.</param>
+internal sealed record BackupKey(int Leaf, string Type, string Bucket, string Key, string Datatype, JsonElement Value, string? Registers = null, DateTimeOffset? Expires = null, bool End = false, long? Initial = null);
 
 /// <summary>The first line of a file.</summary>
 /// <param name="Leaves">The hashes of all leaves.</param>

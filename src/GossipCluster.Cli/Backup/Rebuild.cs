@@ -13,9 +13,11 @@ internal static class Rebuild
 
     /// <summary>The operations that make the value of a key, as for <c>op</c> of a batch. Together they add what is missing, and keep what is there.</summary>
     /// <param name="key">The key in a backup.</param>
-    /// <param name="withCounters">False to leave out counters, where adding would change a count that exists.</param>
+    /// <param name="withCounters">False to leave out counters and limits, where adding would change a count that exists.</param>
     public static IEnumerable<JsonNode> OperationsOf(BackupKey key, bool withCounters) =>
-        key.Registers is { } registers ? [new JsonObject { ["merge"] = registers }] : OperationsOf(key.Datatype, key.Value, withCounters);
+        key.Registers is { } registers ? [new JsonObject { ["merge"] = registers }]
+        : key.Initial is { } initial ? withCounters ? [new JsonObject { ["initial"] = initial, ["increment"] = key.Value.GetInt64() - initial }] : []
+        : OperationsOf(key.Datatype, key.Value, withCounters);
 
     private static IEnumerable<JsonNode> OperationsOf(string datatype, JsonElement value, bool withCounters)
     {
@@ -49,6 +51,7 @@ internal static class Rebuild
     public static bool CountsTwice(JsonNode operation) => operation switch
     {
         JsonValue value => value.GetValueKind() == JsonValueKind.Number,
+        JsonObject limit when limit.ContainsKey("initial") => true,
         JsonObject update => update["update"] is JsonObject fields && fields.Any(field => CountsTwice(field.Value!)),
         _ => false,
     };
@@ -60,6 +63,7 @@ internal static class Rebuild
     {
         if (value.ValueKind == JsonValueKind.Undefined) return false;
         if (operation is not JsonObject update) return true;
+        if (update["initial"] is { } initial) return value.GetInt64() == (long)initial + (long)update["increment"]!;
         var (name, below) = update["update"]!.AsObject().First(field => CountsTwice(field.Value!));
         return value.TryGetProperty(name, out var field) && IsCounted(below!, field);
     }

@@ -20,6 +20,7 @@ internal sealed record BenchOperation(string Name, int Weight, HttpMethod Method
         ["sets"] = [Write("add", 80, """{"add":"$"}"""), Write("remove", 0, """{"remove":"$"}"""), Read, Delete],
         ["gsets"] = [Write("add", 80, """{"add":"$"}"""), Read, Delete],
         ["hlls"] = [Write("add", 80, """{"add":"$"}"""), Read, Delete],
+        ["limits"] = [Write("decrement", 80, """{"initial":1000000000,"decrement":1}"""), Write("increment", 0, """{"increment":1}"""), Read, Delete],
         ["maps"] =
         [
             Write("increment", 20, """{"update":{"visits_counter":{"increment":1}}}"""),

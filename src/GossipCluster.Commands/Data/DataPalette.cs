@@ -7,7 +7,7 @@ namespace GossipCluster.Commands.Data;
 /// <summary>The commands of <c>data</c>: they read and change one key at a time, and list keys and changes.</summary>
 public static class DataPalette
 {
-    private static readonly CommandArgument Type = new("TYPE", "Bucket type: counters, sets, gsets, hlls, maps, registers, flags, or one that you created.") { IsRequired = true, Names = KnownNames.BucketTypes };
+    private static readonly CommandArgument Type = new("TYPE", "Bucket type: counters, sets, gsets, hlls, limits, maps, registers, flags, or one that you created.") { IsRequired = true, Names = KnownNames.BucketTypes };
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket.") { IsRequired = true };
     private static readonly CommandArgument Key = new("KEY", "Key.") { IsRequired = true };
     private static readonly CommandArgument Field = new("FIELD", "For maps: the field, such as visits, or address/street for a field of the inner map address.");
@@ -69,7 +69,7 @@ public static class DataPalette
         var options = new WriteOptions
         {
             W = QuorumOf(run, W), DW = QuorumOf(run, DW), PW = QuorumOf(run, PW), Timeout = run.DurationOf(Timeout),
-            Context = run.TextOf(Context) ?? seen?.Context, ReturnBody = type == "counter", TimeToLive = TimeToLiveOf(run, TimeToLive),
+            Context = run.TextOf(Context) ?? seen?.Context, ReturnBody = type is "counter" or "limit", TimeToLive = TimeToLiveOf(run, TimeToLive),
         };
         var written = await run.Node.WriteJsonAsync(key, operation, options, cancel);
         JsonElement? value = options.ReturnBody ? written.Value : null;

@@ -10,12 +10,12 @@ internal static class DataTypes
     private static readonly CommandArgument Fields = new("FIELD", "For maps: the fields, such as visits, or address/street for a field of the inner map address.") { IsRepeated = true };
 
     /// <summary>The names of all data types.</summary>
-    public static ImmutableArray<string> Names { get; } = ["counter", "set", "gset", "hll", "map", "register", "flag"];
+    public static ImmutableArray<string> Names { get; } = ["counter", "set", "gset", "hll", "limit", "map", "register", "flag"];
 
     /// <summary>The commands that change data.</summary>
     public static ImmutableArray<ChangeVerb> Verbs { get; } =
     [
-        new("inc", "Increments a counter, or counters in a map.", ["counter"], Fields, (run, _) => Operation.Increment(run.NumberOf(By) ?? 1)) { Options = [By] },
+        new("inc", "Increments a counter, a limit, or counters in a map. A negative amount takes stock from a limit, and fails if there is too little.", ["counter", "limit"], Fields, (run, _) => Operation.Increment(run.NumberOf(By) ?? 1)) { Options = [By] },
         new(
             "add", "Adds elements to a set, a grow-only set, a HyperLogLog, or sets in a map.",
             ["set", "gset", "hll"], Values("ELEMENT", "The element to add. For a set in a map: FIELD=ELEMENT."), (_, elements) => Operation.Add(elements)),

@@ -53,6 +53,9 @@ internal sealed class RunningWrite(ulong number, HostedReplica hosted, WriteCoor
     /// <summary>What the write changed; null if the requested state already existed.</summary>
     public Delta? Delta { get; set; }
 
+    /// <summary>If the write changed nothing: the replica's clock when the state that it found was durable.</summary>
+    public DotSet? Found { get; set; }
+
     /// <summary>The answer of the node that coordinated in place of this one.</summary>
     public CoordinationMessage.Relayed? Relayed { get; set; }
 
@@ -61,6 +64,15 @@ internal sealed class RunningWrite(ulong number, HostedReplica hosted, WriteCoor
 
     /// <summary>Set while the write waits until the replica has seen its context.</summary>
     public ContextPull? Pull { get; set; }
+
+    /// <inheritdoc cref="WriteContext.RightsRing"/>
+    public long? RightsRing { get; set; }
+
+    /// <summary>True while a decrement of a limit waits in the <see cref="Escrow"/>.</summary>
+    public bool WaitsForRights { get; set; }
+
+    /// <summary>The stock that this node can get, once it is known to be less than the decrement.</summary>
+    public long? WithinReach { get; set; }
 
     public IWriteTrace? Trace { get; init; }
 }

@@ -29,6 +29,8 @@ public sealed class Shard : IReplicaEvents
     private readonly ShardContext _shard;
     private readonly HostedReplicas _replicas;
     private readonly Writes _writes;
+    private readonly Census _census;
+    private readonly Escrow _escrow;
     private readonly Reads _reads;
     private readonly ConvergenceWaits _waits;
     private readonly Listing _lists;
@@ -71,7 +73,10 @@ public sealed class Shard : IReplicaEvents
         _handoff = new Handoff(shard, _replicas, _hints);
         _draining = new Draining(shard, _replicas, _hints);
         _waits = new ConvergenceWaits(shard, _replicas);
-        _writes = new Writes(shard, _replicas, _hints, _pacing);
+        _census = new Census(shard, _replicas);
+        _escrow = new Escrow(shard, _replicas, _census, _pacing);
+        _writes = new Writes(shard, _replicas, _hints, _pacing, _census, _escrow);
+        _escrow.Resume = _writes.Resume;
         _reads = new Reads(shard, _replicas, _waits, _pacing);
         _lists = new Listing(shard, _replicas);
         _exports = new Exports(shard, _replicas);
@@ -91,7 +96,7 @@ public sealed class Shard : IReplicaEvents
     public long Malformed { get; set; }
 
     /// <summary>True while something depends on time. Then <see cref="Tick"/> must be called every 20 ms.</summary>
-    public bool IsBusy => HasRequests || _waits.IsBusy || _exports.IsBusy || _hints.IsBusy || _draining.IsBusy || _handoff.IsBusy || _pacing.WaitingCount > 0 || _audits.IsBusy || _invariants.IsBusy || _feedSources.IsBusy;
+    public bool IsBusy => HasRequests || _escrow.IsBusy || _waits.IsBusy || _exports.IsBusy || _hints.IsBusy || _draining.IsBusy || _handoff.IsBusy || _pacing.WaitingCount > 0 || _audits.IsBusy || _invariants.IsBusy || _feedSources.IsBusy;
 
     /// <summary>True while a client of this node or of another one waits for an answer.</summary>
     public bool HasRequests => _writes.Count > 0 || _reads.Count > 0 || _lists.Count > 0;
@@ -319,7 +324,12 @@ public sealed class Shard : IReplicaEvents
 
         var hosted = _replicas[replica];
         if (message is PeerMessage.SyncRequest or PeerMessage.TransferRequest or PeerMessage.Know) _handoff.NoteAnswer(hosted);
-        if (message is PeerMessage.StampReply report) _invariants.Received(hosted, from, report);
+        if (message is PeerMessage.StampReply report)
+        {
+            _invariants.Received(hosted, from, report);
+            _census.Received(hosted, from, report);
+        }
+
         _pacing.Received(hosted, from, message, bytes);
         var effects = _replicas.Rent();
         hosted.Protocol.Receive(from, message, effects);
@@ -360,6 +370,12 @@ public sealed class Shard : IReplicaEvents
                 break;
             case CoordinationMessage.NotTaken refusal:
                 if (!_feedSubscriptions.Refused(from, refusal.Call) && !_writes.NotTaken(from, refusal)) _reads.NotTaken(from, refusal);
+                break;
+            case CoordinationMessage.RightsRequest question:
+                _escrow.Answer(from, _replicas[replica], question);
+                break;
+            case CoordinationMessage.RightsReply answer:
+                _escrow.Received(from, answer);
                 break;
             case CoordinationMessage.ReadDigest question:
                 _reads.Answer(from, _replicas[replica], question);
@@ -430,6 +446,7 @@ public sealed class Shard : IReplicaEvents
         hosted.Protocol.Lost(effects);
         _replicas.Carry(hosted, effects);
         _writes.Lost(hosted);
+        _escrow.Lost(hosted);
     }
 
     /// <summary>
@@ -460,6 +477,7 @@ public sealed class Shard : IReplicaEvents
     {
         _shard.Now = now;
         _writes.Tick();
+        _escrow.Tick();
         _reads.Tick();
         _lists.Tick();
         _waits.Tick();
@@ -577,6 +595,7 @@ public sealed class Shard : IReplicaEvents
         _syncs.End(hosted, synced.Peer, isComplete: true);
         _syncs.StartDue();
         _writes.Synced(hosted, synced);
+        _escrow.Synced(hosted);
     }
 
     private void CheckReplicas()
@@ -584,6 +603,7 @@ public sealed class Shard : IReplicaEvents
         if (!_shard.View.HasRing) return;
         _syncs.FindDue();
         _hints.Check();
+        _census.Check();
         _syncs.StartDue();
     }
 

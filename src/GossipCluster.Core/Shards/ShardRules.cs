@@ -68,6 +68,21 @@ internal class ShardRules
     /// <summary>A node that stops has handed off a replica only when all reachable primaries have what it had.</summary>
     public virtual bool IsDrained(int lackingCount) => lackingCount == 0;
 
+    /// <summary>A primary uses and confirms rights to limits only after its <see cref="Census"/>.</summary>
+    public virtual bool MayUseRights(bool hasFinishedCensus) => hasFinishedCensus;
+
+    /// <summary>So many other primaries must confirm new rights that they are a majority together with this one.</summary>
+    public virtual int VotesNeeded(int otherPrimaries) => (otherPrimaries + 1) / 2;
+
+    /// <summary>A confirmation counts once this replica has what the other primary had, including the requests of other nodes.</summary>
+    public virtual bool CountsVote(bool hasItsData) => hasItsData;
+
+    /// <summary>A decrement of a limit must survive the loss of a disk.</summary>
+    public virtual int CopiesOfDecrement => 2;
+
+    /// <summary>Rights end with their ring, so a node that sees another ring cannot acknowledge a decrement.</summary>
+    public virtual bool CountsForDecrement(long ringVersion, long? rightsRing) => ringVersion == rightsRing;
+
     /// <summary>A fallback accepts no more hints beyond its limit.</summary>
     public virtual bool AreHintsFull(long bytes, long bytesMax) => bytes >= bytesMax;
 }

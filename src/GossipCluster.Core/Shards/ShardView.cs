@@ -13,6 +13,9 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>The n_vals of all bucket types in ascending order. For each there is a replica of every partition.</summary>
     public ImmutableArray<int> NVals { get; init; } = [3];
 
+    /// <summary>The n_vals of the bucket types that hold limits.</summary>
+    public ImmutableArray<int> LimitNVals { get; init; } = [];
+
     /// <summary>Repair priorities of bucket types. Higher goes first; types that are not listed have priority 0.</summary>
     public ImmutableDictionary<string, int> Priorities { get; init; } = ImmutableDictionary<string, int>.Empty;
 

@@ -15,7 +15,7 @@ namespace GossipCluster.Core.Shards;
 ///        `-> forward to a primary, if this node is none -> Relayed -> Reply
 /// </code>
 /// </remarks>
-internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints hints, RepairPacing pacing)
+internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints hints, RepairPacing pacing, Census census, Escrow escrow)
 {
     /// <summary>When a client may try again.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
@@ -45,7 +45,8 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         }
 
         var hosted = replicas[address];
-        Begin(new RunningWrite(request, hosted, Coordinate(hosted, command.Quorum, command.Operation, command.Timeout, IsRepeatable(command.Operation, command.Id, command.Observed), command.Operation.Removes && command.Observed is null, isForwarded: false), command.Key, command.Type, command.Operation)
+        var machine = Coordinate(hosted, command.Type, command.Quorum, command.Operation, command.Timeout, command.Id, command.Observed, isForwarded: false);
+        Begin(new RunningWrite(request, hosted, machine, command.Key, command.Type, command.Operation)
         {
             Quorum = command.Quorum,
             Observed = command.Observed,
@@ -72,7 +73,8 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
         var hosted = replicas[address];
         _forwardedCount++;
-        Begin(new RunningWrite(shard.NextNumber(), hosted, Coordinate(hosted, forward.Quorum, forward.Operation, forward.Timeout, IsRepeatable(forward.Operation, forward.Id, forward.Observed), forward.Operation.Removes && forward.Observed is null, isForwarded: true), forward.Key, forward.Type, forward.Operation)
+        var machine = Coordinate(hosted, forward.Type, forward.Quorum, forward.Operation, forward.Timeout, forward.Id, forward.Observed, isForwarded: true);
+        Begin(new RunningWrite(shard.NextNumber(), hosted, machine, forward.Key, forward.Type, forward.Operation)
         {
             Quorum = forward.Quorum,
             Observed = forward.Observed,
@@ -91,24 +93,32 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     /// <summary>The write is durable in the coordinator's own replica.</summary>
     public void Committed(ReplicaEffect.Committed committed)
     {
-        if (!_running.TryGetValue(committed.Op, out var write)) return;
+        if (!_running.TryGetValue(committed.Op, out var write))
+        {
+            escrow.Committed(committed);
+            return;
+        }
+
         write.Delta = committed.Delta;
+        if (write.Delta is null) write.Found = write.Hosted.Replica.Clock;
         var protocol = write.Hosted.Protocol;
         var isContested = shard.Rules.IsContested(protocol.IsRingConfirmed, protocol.Watermarks.RingVersion, write.RingVersion);
         write.Trace?.Committed(committed.Delta, isContested);
         Feed(write, WriteInput.Committed(isContested));
+        if (write.Operation.Takes > 0) escrow.Refill(write);
     }
 
     /// <summary>The write is durable on a peer.</summary>
     public void Acknowledged(ReplicaEffect.Acknowledged acknowledged)
     {
         if (!_running.TryGetValue(acknowledged.Op, out var write)) return;
-        var counts = shard.Rules.Counts(acknowledged.Counts);
+        var hasPast = acknowledged.Counts || HasWithPast(write, acknowledged.Stamp.Clock);
+        var counts = shard.Rules.Counts(hasPast) && (write.Operation.Takes == 0 || shard.Rules.CountsForDecrement(acknowledged.Stamp.RingVersion, write.RightsRing));
         var isContested = shard.Rules.IsContested(acknowledged.Stamp.IsRingConfirmed, acknowledged.Stamp.RingVersion, write.RingVersion);
         write.Trace?.Acknowledged(acknowledged.Peer, counts, isContested);
         if (!counts && write.AskedAgain.Add(acknowledged.Peer))
         {
-            // The answer contains the peer's clock, which may show that the peer now has all earlier writes. If not, it is sent all of them.
+            // The peer lacks earlier writes, so it is sent all of them.
             Replicate(write, acknowledged.Peer, isNeeded: true);
             return;
         }
@@ -120,11 +130,18 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     /// <summary>The coordinator's own replica refused the write.</summary>
     public void Refused(ReplicaEffect.Refused refused)
     {
+        escrow.Refused(refused);
         if (!_running.TryGetValue(refused.Op, out var write)) return;
         switch (refused.Error.Problem)
         {
             case OperationProblem.ContextNotSeen:
                 PullContext(write);
+                break;
+            case OperationProblem.LimitReached when write.WithinReach is { } withinReach:
+                Refuse(write, new WriteReply.Refused(Operation.ChangeLimit.Reached(withinReach)));
+                break;
+            case OperationProblem.LimitReached:
+                escrow.Wait(write);
                 break;
             case OperationProblem.NeedsState:
                 var protocol = write.Hosted.Protocol;
@@ -134,6 +151,13 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
                 Refuse(write, new WriteReply.Refused(refused.Error));
                 break;
         }
+    }
+
+    /// <summary>See <see cref="Escrow.Resume"/>.</summary>
+    public void Resume(RunningWrite write, RefusalReason? reason)
+    {
+        if (reason is null) Stage(write);
+        else Feed(write, WriteInput.Refused(shard.Self, reason.Value));
     }
 
     /// <summary>Another node refused a call. Returns false if no write waits for it.</summary>
@@ -165,7 +189,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     /// <summary>A replica's disk refused everything that was pending, for certain. None of it was applied.</summary>
     public void Lost(HostedReplica hosted)
     {
-        foreach (var write in _running.Values.Where(write => write.Hosted == hosted && write.Delta is null && write.Pull is null).ToArray())
+        foreach (var write in _running.Values.Where(write => write.Hosted == hosted && write.Delta is null && write.Pull is null && !write.WaitsForRights).ToArray())
         {
             Feed(write, WriteInput.Refused(shard.Self, RefusalReason.StorageUnavailable));
         }
@@ -202,18 +226,29 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
     /// <summary>
     /// With an id, any operation takes effect once. But a remove without a context removes what the node has, and the next node may have something newer.
+    /// And if one node has taken the last stock of a limit, the next one would refuse.
     /// </summary>
-    private static bool IsRepeatable(Operation operation, WriteId? id, DotSet? observed) => operation.IsRepeatable || (id is not null && (!operation.Removes || observed is not null));
+    private static bool IsRepeatable(Operation operation, WriteId? id, DotSet? observed) =>
+        operation.IsRepeatable || (id is not null && operation.Takes == 0 && (!operation.Removes || observed is not null));
 
-    private WriteCoordination Coordinate(HostedReplica hosted, WriteQuorum quorum, Operation operation, TimeSpan timeout, bool isRepeatable, bool needsState, bool isForwarded) =>
-        new(replicas.CandidatesOf(hosted), quorum, shard.Rules.OptionsFor(new WriteOptions
+    private WriteCoordination Coordinate(HostedReplica hosted, DataType type, WriteQuorum quorum, Operation operation, TimeSpan timeout, WriteId? id, DotSet? observed, bool isForwarded) =>
+        new(replicas.CandidatesOf(hosted), type == DataType.Limit ? QuorumOfLimit(quorum, operation) : quorum, shard.Rules.OptionsFor(new WriteOptions
         {
             HedgeDelay = _latency.HedgeDelay,
             RequestTimeout = timeout,
-            NeedsState = needsState,
-            Repeatable = isRepeatable,
+            NeedsState = type == DataType.Limit ? operation is not Operation.ChangeLimit { By: >= 0 } : operation.Removes && observed is null,
+            Repeatable = IsRepeatable(operation, id, observed),
             Forwarded = isForwarded,
         }));
+
+    /// <summary>A decrement needs two disks. A delete or a touch needs a majority, so that nobody gets rights to a limit that has ended.</summary>
+    private WriteQuorum QuorumOfLimit(WriteQuorum quorum, Operation operation)
+    {
+        var primaries = Math.Min(quorum.N, shard.View.Ring.Members.Length);
+        return operation is not Operation.ChangeLimit ? quorum with { Pw = Math.Max(quorum.Pw, (primaries / 2) + 1) }
+            : operation.Takes > 0 ? quorum with { NodeConfirms = Math.Max(quorum.NodeConfirms, Math.Min(primaries, shard.Rules.CopiesOfDecrement)) }
+            : quorum;
+    }
 
     private void Begin(RunningWrite write)
     {
@@ -258,8 +293,21 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
             return;
         }
 
+        if (write.Operation is Operation.ChangeLimit change)
+        {
+            // The quorum was chosen for the ring at the start of the write.
+            if (change.Takes > 0 && write.RingVersion != shard.View.Ring.Version)
+            {
+                Feed(write, WriteInput.Refused(shard.Self, RefusalReason.Busy));
+                return;
+            }
+
+            write.RightsRing = census.RingOf(write.Hosted);
+            if (change.By > 0) write.Id ??= WriteId.OfNode(Math.Max(shard.WallClock.ToUnixTimeMilliseconds(), shard.RefusedUpTo + 1), shard.Random());
+        }
+
         var effects = replicas.Rent();
-        var context = new WriteContext(shard.WallClock, shard.Rules.ContextOf(write), Id: write.Id, AcceptsUnseen: write.AcceptsUnseen, TimeToLive: write.TimeToLive);
+        var context = new WriteContext(shard.WallClock, shard.Rules.ContextOf(write), Id: write.Id, AcceptsUnseen: write.AcceptsUnseen, TimeToLive: write.TimeToLive) { RightsRing = write.RightsRing };
         write.Hosted.Protocol.Write(write.Number, write.Type, write.Key, write.Operation, context, effects);
         replicas.Carry(write.Hosted, effects);
         if (shard.Rules.IsCommittedWhenStaged) Feed(write, WriteInput.Committed());
@@ -296,6 +344,13 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         replicas.Carry(write.Hosted, effects);
     }
 
+    /// <summary>A peer can have the earlier writes although they were not sent with this one. It need not have later writes.</summary>
+    private static bool HasWithPast(RunningWrite write, DotSet peer)
+    {
+        var replica = write.Hosted.Replica;
+        return replica.HasWithPast(write.Key, write.Delta, write.Found is { } found ? peer.Union(replica.Clock.Except(replica.Resolve(found))) : peer);
+    }
+
     private void Answer(RunningWrite write, WriteOutcome outcome)
     {
         // The write may have been waiting for the disk, so it is unknown whether it was stored.
@@ -319,6 +374,8 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
+            "Nothing was taken: after a start or a change of the ring, a node must reach every member once. Try again, or start or remove the missing members.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
             "No reachable primary has the whole key yet. Send the remove with a context, or try again later.", RetryAfter),
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
@@ -390,8 +447,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     private void TryPulled(RunningWrite write)
     {
         if (write.Pull is not { } pull) return;
-        var replica = write.Hosted.Replica;
-        var isSeen = replica.Clock.Dominates(replica.Resolve(write.Observed!));
+        var isSeen = write.Hosted.Has(write.Observed!);
         if (!isSeen && pull.Open.Count > 0) return;
         write.Pull = null;
         write.AcceptsUnseen = !isSeen;

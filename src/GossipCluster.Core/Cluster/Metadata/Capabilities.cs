@@ -24,13 +24,16 @@ public enum Capability : byte
 
     /// <summary>Reads bucket types whose keys can expire, and their data.</summary>
     Expiry = 5,
+
+    /// <summary>Knows the data type limit.</summary>
+    Limits = 6,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
 /// <param name="Bits">Bit n is the capability with number n. The bits of newer versions are kept unchanged.</param>
 public readonly record struct Capabilities(ulong Bits)
 {
-    private static readonly string[] Names = ["joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry"];
+    private static readonly string[] Names = ["joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits"];
 
     /// <summary>All capabilities of this version.</summary>
     public static Capabilities All => new((1UL << Names.Length) - 1);

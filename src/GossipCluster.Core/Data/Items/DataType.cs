@@ -26,6 +26,9 @@ public enum DataType : byte
 
     /// <summary>Named fields, each of one of these types, including maps.</summary>
     Map = 7,
+
+    /// <summary>A number that never goes below zero: a bounded counter. It cannot be a field of a map.</summary>
+    Limit = 8,
 }
 
 /// <summary>Which items a key or field of a type can have.</summary>
@@ -44,12 +47,22 @@ internal static class DataTypeItems
         (DataType.Flag, ItemPath.Value) => payload.Length is 0 or WriteId.ByteCount,
         (DataType.Set or DataType.GSet, ItemPath.Element) => payload.Length is 0 or WriteId.ByteCount,
         (DataType.Set or DataType.GSet or DataType.Flag or DataType.Map, ItemPath.Presence) => payload.Length is 0 or WriteId.ByteCount,
+        (DataType.Limit, ItemPath.Value) => AreNumbers(payload, 2),
+        (DataType.Limit, ItemPath.Element) => AreNumbers(payload, 6),
+        (DataType.Limit, ItemPath.Write) => payload.IsEmpty || (SignedSize(payload) is > 0 and var size && AreNumbers(payload[size..], 1)),
         (_, ItemPath.Write) => payload.IsEmpty,
         (_, ItemPath.Life) => payload.Length <= 1,
         (_, ItemPath.Removed) => payload.Length > 1 && payload.Length % WriteId.ByteCount == 1 && payload[0] <= 1,
         (_, ItemPath.Unseen) => payload.Length > 1 && payload[0] <= 1 && DotSet.TryRead(payload[1..], out _, out _),
         _ => false,
     };
+
+    private static bool AreNumbers(ReadOnlySpan<byte> payload, int count)
+    {
+        var reader = new WireReader(payload);
+        for (var i = 0; i < count; i++) reader.ReadLong();
+        return reader.AtEnd;
+    }
 
     /// <summary>The length of the varint at the start; -1 if there is none.</summary>
     private static int SignedSize(ReadOnlySpan<byte> payload)

@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Items;
 /// path     := type node                       80 is added to the type if the key can expire
 /// node     := 00                              presence: the key or field exists, though it may be empty
 ///           | 01                              value: a counter's share, a register's value, an enabled flag, an HLL's registers
-///           | 02 bytes                        an element of a set
+///           | 02 bytes                        an element of a set, or an account of a limit
 ///           | 03 type varint(length) name node   a map's field and what is below it
 ///           | 04 id                           a write with an id: what it added to a counter; empty if there is only a note that it was done
 ///           | 05 place                        only below the type of the key: ids of writes whose effect at this place was removed
@@ -57,7 +57,7 @@ internal static class ItemPath
             if (node != Field) return HasEnd(node, reader.Remaining, depth) && type.CanHave(node, payload);
             var below = reader.ReadByte();
             reader.ReadPrefixed(OperationLimits.FieldNameBytesMax);
-            if (reader.Failed || type != DataType.Map || !IsType(below)) return false;
+            if (reader.Failed || type != DataType.Map || !IsType(below) || below == (byte)DataType.Limit) return false;
             type = (DataType)below;
         }
 

@@ -8,17 +8,21 @@ namespace GossipCluster.Core.Data.Items;
 /// <code>
 /// payload of 05 := below(1) ids       the effects of these writes at the place, or also below it; ids in order (docs/decisions/0034)
 /// payload of 06 := below(1) clock     the items with these dots (docs/decisions/0035)
-/// payload of 07 := [01]               01 if the key was first given more time (docs/decisions/0036)
+/// payload of 07 := [01 | 02]          01 if the key was first given more time (docs/decisions/0036); 02 if a limit was deleted (0037)
 /// </code>
 /// </remarks>
 internal sealed class KeyNotes
 {
+    /// <summary>The payload of a record which says that a limit was deleted.</summary>
+    public const byte Deleted = 2;
+
     private readonly ItemTree _tree;
     private readonly ReplicaTable _table;
     private readonly long _now;
     private readonly List<(ReadOnlyMemory<byte> Place, bool IsBelow, DotSet Dots, HashSet<UInt128> Ids)> _unseen = [];
     private readonly List<Lifespan> _lives = [];
     private readonly bool _hasIds;
+    private readonly long _deletedAt;
 
     private KeyNotes(ItemTree tree, byte root, ReplicaTable table, long now)
     {
@@ -27,8 +31,18 @@ internal sealed class KeyNotes
         foreach (ref readonly var note in tree.Below([root, ItemPath.Unseen])) AddUnseen(note);
         if (!ItemPath.CanExpire(root)) return;
         foreach (ref readonly var life in tree.At([root, ItemPath.Life])) _lives.Add(life.Lifespan);
+        if (ItemPath.TypeOf(root) == DataType.Limit)
+        {
+            _deletedAt = LastDelete(root);
+            _lives.RemoveAll(life => life.From < _deletedAt);
+            _now = _lives.Aggregate(Math.Max(now, _deletedAt), (latest, life) => Math.Max(latest, life.From));
+        }
+
         if (_lives.Count > 1) JoinLives();
     }
+
+    /// <summary>The time that decides what has expired. For a limit, it is never before the last delete or creation: a slow clock must not mix the old stock with the new.</summary>
+    public long Now => _now;
 
     /// <summary>
     /// The times that the key is given and that have not ended; null if there are none. Nodes whose clocks differ can have begun several: the key then exists from the first to the last.
@@ -65,6 +79,7 @@ internal sealed class KeyNotes
     public long EndOf(in ItemView item)
     {
         var own = item.Lifespan;
+        if (own.From < _deletedAt) return _deletedAt;
         foreach (var life in _lives)
         {
             if (life.From <= own.From && own.From < life.Until) return life.Until;
@@ -137,6 +152,18 @@ internal sealed class KeyNotes
         }
 
         return false;
+    }
+
+    /// <summary>When a limit was last deleted; 0 if never. If several nodes deleted the same limit, the first one counts, so that a late delete spares a new limit.</summary>
+    private long LastDelete(byte root)
+    {
+        var deletes = new List<Lifespan>();
+        foreach (ref readonly var record in _tree.At([root, ItemPath.Life]))
+        {
+            if (record.Payload is [Deleted]) deletes.Add(record.Lifespan);
+        }
+
+        return deletes.OrderBy(life => life.Until).Aggregate(0L, (last, life) => life.From < last ? last : life.Until);
     }
 
     /// <summary>If several clients created or renewed a key at the same time, it exists until the latest end.</summary>

@@ -63,7 +63,7 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
         {
             (ItemPath.Write, _) => path[(node + 1)..],
             (ItemPath.Value, DataType.Register) => payload[0] == 0 ? payload.Slice(1, ByteCount) : default,
-            (ItemPath.Value, not DataType.Flag) or (ItemPath.Removed or ItemPath.Unseen or ItemPath.Life, _) => default,
+            (ItemPath.Value, not DataType.Flag) or (_, DataType.Limit) or (ItemPath.Removed or ItemPath.Unseen or ItemPath.Life, _) => default,
             _ => payload,
         };
     }

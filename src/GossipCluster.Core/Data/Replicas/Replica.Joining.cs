@@ -48,10 +48,15 @@ public sealed partial class Replica
             return true;
         }
 
-        if (limit is { } max && _run.Count > max.Count && _run.Sum(entry => entry.Delta!.Bytes.Length) > max.Bytes) return false;
+        if (Exceeds(limit)) return false;
         foreach (var entry in _run) past.Add(entry.Delta!.ToRecord());
         return true;
     }
+
+    private bool Exceeds(PastLimit? limit) => limit is { } max && _run.Count > max.Count && _run.Sum(entry => entry.Delta!.Bytes.Length) > max.Bytes;
+
+    /// <summary>False if <see cref="PastJoined"/> would refuse the run, with or without older entries. The newest entry must be first.</summary>
+    private bool MayJoinWithOlder() => !_run.SkipLast(1).Any(entry => entry.Delta is Delta { HasEvent: false }) && _run.Sum(entry => entry.Delta!.BodyBytes) <= JoinedBytesMax;
 
     private JoinedDelta? PastJoined(DotSet known)
     {

@@ -164,16 +164,60 @@ public sealed partial class Replica
     {
         var whole = IsCovered(known);
         _run.Clear();
-        for (var entry = newest; entry is not null; entry = entry.OlderOfKey)
+        for (var (entry, walked) = (newest, 1); entry is not null; entry = entry.OlderOfKey, walked++)
         {
-            if (IsKnown(entry, known)) continue;
-            if (!CanSend(entry, joins)) whole = false;
+            if (IsKnown(entry, known))
+            {
+                if (IsWorthChecking(walked) && AreAllOlderKnown(entry, known, 4 * walked)) break;
+            }
+            else if (!CanSend(entry, joins)) whole = false;
             else _run.Add(entry);
+
+            // None of a run is sent that is too long and cannot be joined.
+            if (IsWorthChecking(walked) && Exceeds(limit) && !MayJoinWithOlder()) break;
         }
 
         _run.Reverse();
         AddCompactions(delta, past);
         return TryAddPast(known, past, joins, limit) && whole;
+    }
+
+    /// <summary>While a primary is away, the log of a busy key becomes long. A write must not walk through all of it.</summary>
+    private static bool IsWorthChecking(int walked) => walked >= 64 && int.IsPow2(walked);
+
+    /// <summary>True if a peer has this entry and all older ones of its key. Looks only at what the peer lacks, and gives up after <paramref name="looksMax"/> entries.</summary>
+    private bool AreAllOlderKnown(LogEntry from, DotSet known, int looksMax)
+    {
+        _mark++;
+        for (var newer = _log.NewestOf(from.Key); newer is not null && newer != from; newer = newer.OlderOfKey) newer.Mark = _mark;
+        foreach (var range in Clock.Except(known).Except(_unlogged.ToSet()))
+        {
+            var slot = _table.Find(range.Replica);
+            for (var counter = range.First; counter <= range.Last; counter++)
+            {
+                if (--looksMax < 0 || _log.Find(slot, counter, out counter) is not { } entry) return false;
+                if (entry.IdCompaction is null && entry.Mark != _mark && entry.Key == from.Key) return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>True if a peer's clock shows that it has a write and the earlier writes to its key.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="delta">What the write changed; null if it changed nothing.</param>
+    /// <param name="peer">The peer's durable clock.</param>
+    public bool HasWithPast(Key key, Delta? delta, DotSet peer)
+    {
+        if (delta is not null && !peer.ContainsAll(_table[delta.WriterSlot], delta.First, delta.Last)) return false;
+        var entry = (delta is null ? null : _log.Find(delta.WriterSlot, delta.First, out _)) ?? _log.NewestOf(key);
+        for (var walked = 1; entry is not null; entry = entry.OlderOfKey, walked++)
+        {
+            if (!IsKnown(entry, peer)) return false;
+            if (IsWorthChecking(walked) && AreAllOlderKnown(entry, peer, 4 * walked)) break;
+        }
+
+        return IsCovered(peer);
     }
 
     /// <summary>

@@ -227,6 +227,13 @@ public sealed partial class Replica
         _staged = Incoming ?? default;
     }
 
+    /// <summary>Adds up a limit, including what is staged. For the parameters see <see cref="LimitLedger.Of"/>.</summary>
+    internal LimitLedger LedgerOf(Key key, long? ring, bool withReceipts)
+    {
+        var tree = Staged(key);
+        return LimitLedger.Of(tree.GetEnumerator(), KeyNotes.Of(tree, _table, Now()), ring, withReceipts);
+    }
+
     internal ReplicaTable Table => _table;
 
     internal IReadOnlyDictionary<Key, ItemTree> Trees => _trees;
@@ -273,6 +280,7 @@ public sealed partial class Replica
 
         // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
         if (tree.ByteCount <= _options.Limits.KeyBytesMax || operation is Operation.Delete or Operation.UpdateSet { Add.Count: 0 } or Operation.UpdateMap { Update.Count: 0 }) return null;
+        if (operation is Operation.ChangeRights or Operation.ChangeLimit { By: <= 0 }) return null;
         return new OperationError(
             OperationProblem.TooLarge, $"The state of the key has {tree.ByteCount} bytes. Beyond {_options.Limits.KeyBytesMax} bytes, only removes are allowed.", type);
     }

@@ -16,6 +16,7 @@ internal static class DataTypes
         DataType.Flag => new FlagBuilder(),
         DataType.Hll => new HllBuilder(),
         DataType.Map => new MapBuilder(),
+        DataType.Limit => new LimitLedger(),
         _ => throw new UnreachableException($"No value of type {type}."),
     };
 
@@ -29,6 +30,7 @@ internal static class DataTypes
         DataType.Flag => new Operation.SetFlag(reader.ReadByte() == 1),
         DataType.Hll => new Operation.AddToHll(ElementList.Read(ref reader)) { Merge = reader.ReadPrefixed().ToArray() },
         DataType.Map => Operation.UpdateMap.Read(ref reader, depth),
+        DataType.Limit => new Operation.ChangeLimit(reader.ReadSigned(), reader.ReadLong()),
         _ => throw new UnreachableException($"No operation for type {type}."),
     };
 }

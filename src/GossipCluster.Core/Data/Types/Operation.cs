@@ -21,6 +21,9 @@ public abstract partial record Operation
     /// <summary>True if the operation removes something that was observed. Only then does the client's context matter.</summary>
     public virtual bool Removes => false;
 
+    /// <summary>What the operation takes from a limit; 0 for all other operations.</summary>
+    internal virtual long Takes => 0;
+
     /// <summary>True if the operation adds nothing.</summary>
     internal virtual bool OnlyRemoves => false;
 

@@ -37,6 +37,9 @@ public enum OperationProblem
 
     /// <summary>The time in which the write may be repeated is over.</summary>
     Expired,
+
+    /// <summary>A decrement of a limit is greater than what is within reach.</summary>
+    LimitReached,
 }
 
 /// <summary>Says why an operation was refused.</summary>

@@ -49,6 +49,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     private long _ownSince;
     private int _takes;
     private bool _onlyRemoves;
+    private bool _deletesLimit;
 
     /// <summary>The data type of the key.</summary>
     public DataType Type { get; private set; }
@@ -64,6 +65,21 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
 
     /// <summary>The live items at this place.</summary>
     public ItemTree.Enumerator Items => _tree.At(_path.Bytes);
+
+    /// <summary>The live items at this place and below it.</summary>
+    public ItemTree.Enumerator ItemsBelow => _tree.Below(_path.Bytes);
+
+    /// <summary>This node.</summary>
+    public NodeName Node => table[_self].Node;
+
+    /// <inheritdoc cref="WriteContext.RightsRing"/>
+    public long? RightsRing => _context.RightsRing;
+
+    /// <inheritdoc cref="SettledItems.UpTo"/>
+    public long SettledUpTo => settled.UpTo;
+
+    /// <summary>When the items of this write exist, if the key can expire.</summary>
+    public Lifespan ItemLife => _itemLife;
 
     /// <summary>True if there is a live item at this place.</summary>
     public bool Exists
@@ -105,7 +121,8 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         }
     }
 
-    private KeyNotes? Notes
+    /// <summary>Says which items of the key do not count; null if all do.</summary>
+    public KeyNotes? Notes
     {
         get
         {
@@ -126,18 +143,25 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     public OperationError? Stage(ItemTree tree, DataType type, Operation operation, in WriteContext context, int self, long ownSince, DotSet unseen)
     {
         (Type, _tree, _context, _self, _ownSince, _unseen) = (type, tree, context, self, ownSince, unseen);
+        _deletesLimit = type == DataType.Limit && operation is Operation.Delete;
+        if (type == DataType.Limit)
+        {
+            (operation, _context) = LimitStaging.WithExpiry(operation, context);
+            if (operation is Operation.Touch && RefuseRemoves(type) is { } unsynced) return unsynced;
+        }
+
         _onlyRemoves = operation.OnlyRemoves;
         _removed.Clear();
         _hasReadNotes = false;
-        _root = tree.IsEmpty ? ItemPath.RootOf(type, context.TimeToLive is not null) : tree.RootByte;
+        _root = tree.IsEmpty ? ItemPath.RootOf(type, _context.TimeToLive is not null) : tree.RootByte;
         _keyLife = null;
-        if (ItemPath.CanExpire(_root)) FindLife(context.TimeToLive ?? new TimeToLive(TimeToLive.Never));
+        if (ItemPath.CanExpire(_root)) FindLife(_context.TimeToLive ?? new TimeToLive(TimeToLive.Never));
         StartPayload();
         _path.Start(_root);
         if (Id is { } id)
         {
             id.CopyTo(_id);
-            if (IsNoted) return null;
+            if (operation is not Operation.ChangeLimit && IsNoted) return null;
         }
 
         // A delete applies to all items of the key, whatever their type is.
@@ -179,7 +203,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     public bool IsOwnShare(in ItemView item) => item.Slot == _self && item.Counter > _ownSince && !IsKept(item);
 
     /// <summary>True if a counter has so many unsettled increments that further ones get no id. If such an increment is repeated, it counts again.</summary>
-    public bool HasManyIds => Type == DataType.Counter && _tree.ByteCount > UnsettledBytesMax;
+    public bool HasManyIds => Type is DataType.Counter or DataType.Limit && _tree.ByteCount > UnsettledBytesMax;
 
     /// <summary>Returns true if every primary is known to have had a dot.</summary>
     public required Func<int, long, bool> IsKnownToAll { private get; init; }
@@ -211,6 +235,13 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
 
     /// <summary>Supersedes one item. <see cref="Add"/> must follow.</summary>
     public void Supersede(in ItemView item) => delta.Supersede(item.Slot, item.Counter);
+
+    /// <summary>Supersedes one item at any place, and adds nothing.</summary>
+    public void Delete(in ItemView item)
+    {
+        Supersede(item);
+        delta.EndGroup(item.Path, isBelow: false);
+    }
 
     /// <summary>Supersedes all items. <see cref="Add"/> must follow.</summary>
     public void SupersedeAll()
@@ -347,9 +378,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
             if (!settled.IsSettled(WriteId.Of(item.Path, item.Payload))) break;
 
             // Increments are at the same place as the notes.
-            if (!item.Payload.IsEmpty) continue;
-            Supersede(item);
-            delta.EndGroup(item.Path, isBelow: false);
+            if (item.Payload.IsEmpty) Delete(item);
         }
     }
 
@@ -453,11 +482,14 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     /// <summary>Decides when the key and the items of this write expire.</summary>
     private void FindLife(TimeToLive timeToLive)
     {
-        var now = Now.ToUnixTimeMilliseconds();
+        var now = Notes?.Now ?? Now.ToUnixTimeMilliseconds();
         var before = HasValue ? Notes!.Life ?? LifeOfItems() : (Lifespan?)null;
         var life = before ?? new Lifespan(now, Lifespan.After(now, timeToLive.Default));
         if (timeToLive.Renewed is { } renewed) life = life with { Until = Lifespan.After(now, renewed) };
-        _itemLife = new Lifespan(Math.Max(now, life.From), life.Until);
+        if (_deletesLimit) life = life with { Until = Math.Max(now, LastWrittenAt() + 1) };
+
+        // The items of a limit depend on each other. They end together, even those of a node that has not learned about the end yet.
+        _itemLife = Type == DataType.Limit ? life : new Lifespan(Math.Max(now, life.From), life.Until);
         if (before is null || timeToLive.Renewed is not null || !IsRecorded(life)) _keyLife = life;
     }
 
@@ -472,6 +504,13 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         }
 
         return life;
+    }
+
+    private long LastWrittenAt()
+    {
+        var last = 0L;
+        foreach (ref readonly var item in _tree) last = Math.Max(last, item.Lifespan.From);
+        return last;
     }
 
     private bool IsRecorded(Lifespan life)
@@ -493,7 +532,8 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         var wasLonger = SupersedeLife(observed: null, life.Until);
         Payload.Clear();
         life.Write(Payload);
-        if (wasLonger) Payload.WriteByte(1);
+        if (_deletesLimit) Payload.WriteByte(KeyNotes.Deleted);
+        else if (wasLonger) Payload.WriteByte(1);
         Add();
     }
 
@@ -503,7 +543,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         var wasLonger = false;
         foreach (ref readonly var record in _tree.At([_root, ItemPath.Life]))
         {
-            if (record.Lifespan.Until <= Now.ToUnixTimeMilliseconds() || observed?.Contains(table[record.Slot], record.Counter) == false) continue;
+            if (record.Lifespan.Until <= Notes!.Now || record.Payload is [KeyNotes.Deleted] || observed?.Contains(table[record.Slot], record.Counter) == false) continue;
             wasLonger |= record.Lifespan.Until > until || !record.Payload.IsEmpty;
             delta.Supersede(record.Slot, record.Counter);
         }

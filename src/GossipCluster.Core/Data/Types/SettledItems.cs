@@ -89,7 +89,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// True if no member can renew the key any more. If the key was first given more time, a member that is away may not know that it has expired. The record then stays until it does.
     /// </summary>
     private bool IsOver(in ItemView item, KeyNotes notes) => item.Path[1] == ItemPath.Life
-        ? item.Lifespan.Until <= (item.Payload.IsEmpty ? Math.Max(UpTo, ExpiredUpTo) : UpTo)
+        ? Math.Min(item.Lifespan.Until, notes.EndOf(item)) <= (item.Payload.IsEmpty ? Math.Max(UpTo, ExpiredUpTo) : UpTo)
         : notes.EndOf(item) <= Math.Max(UpTo, ExpiredUpTo);
 
     private bool IsAllSettled(ReadOnlySpan<byte> ids)

@@ -10,4 +10,8 @@ namespace GossipCluster.Core.Data.Types;
 /// <param name="AcceptsUnseen">True to apply a remove although this replica has not seen all of <paramref name="Observed"/>. Otherwise it is refused.</param>
 /// <param name="Id">The id with which the client may repeat the write; null if it has none.</param>
 /// <param name="TimeToLive">How long the key exists; null if keys of its bucket type do not expire.</param>
-public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed = null, bool MayRemove = true, WriteId? Id = null, bool AcceptsUnseen = false, TimeToLive? TimeToLive = null);
+public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed = null, bool MayRemove = true, WriteId? Id = null, bool AcceptsUnseen = false, TimeToLive? TimeToLive = null)
+{
+    /// <summary>For limits: the version of the ring in which this replica may use rights; null if it may not (docs/decisions/0037).</summary>
+    public long? RightsRing { get; init; }
+}

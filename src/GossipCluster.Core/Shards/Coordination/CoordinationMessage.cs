@@ -49,6 +49,18 @@ public abstract record CoordinationMessage(ulong Call)
     /// </summary>
     public sealed record NotTaken(ulong Call, RefusalReason Reason) : CoordinationMessage(Call);
 
+    /// <summary>From a primary that wants rights to a limit, after it has sent its account. Answered by <see cref="RightsReply"/>.</summary>
+    /// <param name="Call">The caller's number.</param>
+    /// <param name="Key">The limit.</param>
+    /// <param name="Recalls">True if the receiver shall give up its own rights.</param>
+    public sealed record RightsRequest(ulong Call, Key Key, bool Recalls) : CoordinationMessage(Call);
+
+    /// <summary>Everything that had reached the primary before the request is durable.</summary>
+    /// <param name="Call">From the request.</param>
+    /// <param name="Ring">The version of the ring in which the primary confirms rights; null if it may not.</param>
+    /// <param name="Clock">Its durable clock.</param>
+    public sealed record RightsReply(ulong Call, long? Ring, DotSet Clock) : CoordinationMessage(Call);
+
     /// <summary>Requests a replica's state of a key. Answered by <see cref="StateRead"/> or <see cref="NotTaken"/>.</summary>
     /// <param name="Call">The caller's number.</param>
     /// <param name="Key">The key.</param>

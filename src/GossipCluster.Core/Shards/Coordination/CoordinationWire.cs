@@ -28,7 +28,7 @@ public static class CoordinationWire
         Number(0, (int)RefusalReason.Late, "the reason of a refusal").As(number => (RefusalReason)number, reason => (int)reason);
 
     private static readonly Form<OperationError> Error = Fields(
-        Number(0, (int)OperationProblem.Expired, "the problem of an operation"), Text(SentenceBytesMax), Type,
+        Number(0, (int)OperationProblem.LimitReached, "the problem of an operation"), Text(SentenceBytesMax), Type,
         (problem, sentence, type) => new OperationError((OperationProblem)problem, sentence, type), error => ((int)error.Problem, error.Sentence, error.Type));
 
     private static readonly Form<int> Copies = Number(0, byte.MaxValue, "a number of nodes");
@@ -99,7 +99,9 @@ public static class CoordinationWire
         (17, Fields(
             Varint, PartNumber, Flag, Flag, State, DotSet.Form, Flag,
             (call, number, isReset, isLast, states, clock, isComplete) => new FeedPart(call, number, isReset, isLast, states, clock, isComplete),
-            m => (m.Call, m.Number, m.IsReset, m.IsLast, m.States, m.Clock, m.IsComplete)))));
+            m => (m.Call, m.Number, m.IsReset, m.IsLast, m.States, m.Clock, m.IsComplete))),
+        (18, Fields(Varint, Key.Form, Flag, (call, key, recalls) => new RightsRequest(call, key, recalls), m => (m.Call, m.Key, m.Recalls))),
+        (19, Fields(Varint, OptionalValue(Long), DotSet.Form, (call, ring, clock) => new RightsReply(call, ring, clock), m => (m.Call, m.Ring, m.Clock)))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

@@ -89,6 +89,9 @@ internal static class BackupEndpoints
 
         // The estimate alone could not be restored.
         if (value is DataValue.Hll hll) json.Name("registers"u8).String(Convert.ToBase64String(hll.ToRegisters()));
+
+        // Otherwise the initial stock would count again after a restore.
+        if (value is DataValue.Limit limit) json.Name("initial"u8).Number(limit.Initial);
         if (expiresAt is { } end) json.Name("expires"u8).String(Answer.Time(end));
         json.Raw("}\n"u8);
     }

@@ -21,6 +21,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     private static readonly (string Name, string Json)[] Operations =
     [
         ("counter: increment", """{"increment":5}"""),
+        ("limit: take stock", """{"decrement":3}"""),
         ("set: add and remove", """{"add_all":["a","b"],"remove":"c"}"""),
         ("gset or hll: add", """{"add":"a"}"""),
         ("map: update", """{"update":{"visits_counter":{"increment":1},"tags_set":{"add":"new"},"name_register":"Ann","paid_flag":"enable","address_map":{"update":{"zip_register":"123"}}}}"""),

@@ -56,6 +56,9 @@ internal sealed class PropertiesReader
         var reader = new PropertiesReader(null, null, BucketProperties.Standard);
         var reasons = reader.Read(body);
         if (reasons is null && reader._type is null) reasons = new(StringComparer.Ordinal) { ["datatype"] = $"is required: {TypeJson.Names}" };
+
+        // Every limit can expire.
+        if (reader._type == DataType.Limit) reader._properties = reader._properties with { TimeToLive = reader._properties.TimeToLive ?? TimeToLive.Never };
         type = new BucketType(name, reader._type ?? default, reader._n ?? 3, reader._properties);
         return reasons;
     }

@@ -21,7 +21,7 @@ internal static partial class OpenApi
 
     private static readonly Dictionary<string, string> Parameters = new(StringComparer.Ordinal)
     {
-        ["type"] = "A bucket type: `counters`, `sets`, `gsets`, `hlls`, `maps`, `registers`, `flags`, or one that you created.",
+        ["type"] = "A bucket type: `counters`, `sets`, `gsets`, `hlls`, `limits`, `maps`, `registers`, `flags`, or one that you created.",
         ["bucket"] = "Any text, 1 to 1,024 bytes of UTF-8, percent-encoded.",
         ["key"] = "Any text, 1 to 1,024 bytes of UTF-8, percent-encoded.",
         ["r"] = "How many replicas must answer a read: an integer, `one`, `quorum`, `all` or `default`. Fallback nodes count too.",

@@ -11,7 +11,8 @@ public sealed class JoinedDeltaTests
 {
     private static readonly Key Counter = Key.Of("counters", "b", "c");
     private static readonly Key Other = Key.Of("counters", "b", "other");
-    private static readonly DataType[] Types = Enum.GetValues<DataType>();
+    // Writes to limits need rights, so only the simulator runs them.
+    private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Except([DataType.Limit])];
 
     public static TheoryData<DataType> AllTypes => [.. Types];
 

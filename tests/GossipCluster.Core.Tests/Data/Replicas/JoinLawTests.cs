@@ -7,7 +7,8 @@ namespace GossipCluster.Core.Tests.Data.Replicas;
 
 public sealed class JoinLawTests
 {
-    private static readonly DataType[] Types = Enum.GetValues<DataType>();
+    // Writes to limits need rights, so only the simulator runs them.
+    private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Except([DataType.Limit])];
 
     private static readonly Gen<(int Replica, int Type, Operation Operation, bool Sync)[]> Writes = Gen.Int[0, 6].SelectMany(type => Gen.Select(
         Gen.Int[0, 2],

@@ -10,6 +10,7 @@ public sealed class OperationWireTests
     private static readonly Operation[] Operations =
     [
         new Operation.Increment(long.MinValue),
+        new Operation.ChangeLimit(-3, Initial: 100),
         Operation.AddToSet("a", string.Empty, "\0"),
         new Operation.UpdateSet(Operation.Utf8("x"), Operation.Utf8("y", "z")),
         new Operation.AddToGSet(Operation.Utf8("g")),

@@ -30,6 +30,8 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.StateRead(7, UInt128.MaxValue, true, false, State, Clock, [State]),
         new CoordinationMessage.DigestRead(8, 1, false, true, Clock, [new Record(RecordKind.IdCompaction, new byte[] { 1, 2 })]),
         new CoordinationMessage.RepairRequest(8, Key, TestReplicas.Id(1).Node, Clock),
+        new CoordinationMessage.RightsRequest(10, Key, Recalls: true),
+        new CoordinationMessage.RightsReply(10, long.MaxValue, Clock),
         new CoordinationMessage.ClockRequest(11),
         new CoordinationMessage.ClockReply(12, Clock, [State]),
         new CoordinationMessage.ListNames(9, "counters", "b"),

@@ -28,9 +28,15 @@ internal sealed class NemesisRun(ProcessCluster cluster, NemesisPlan plan) : IDi
         using var gate = new LoadGate(MixedLoad.ClientCount);
         using var faults = new FaultRunner(cluster, history, gate);
         await using var watchers = new Watchers(cluster.Client, cancel);
+        var buyers = new Buyers(() => faults.Nodes);
         using (var clients = new MixedLoad(plan.Seed, history, gate, () => faults.Nodes, cancel))
         {
-            if (plan.Faults.Count > 0) await faults.RunAsync(plan, cancel);
+            if (plan.Faults.Count > 0)
+            {
+                var running = faults.RunAsync(plan, cancel);
+                await Task.WhenAll(running, buyers.RunAsync(running, plan.Duration, cancel));
+            }
+
             await Task.Delay(plan.Faults.Count > 0 ? After : load, cancel);
             await clients.StopAsync();
         }
@@ -41,6 +47,12 @@ internal sealed class NemesisRun(ProcessCluster cluster, NemesisPlan plan) : IDi
         await ReadAllAsync(faults.Members, history, cancel);
         if (complaint is null) await watchers.CompareAsync(history, cancel);
         if (complaint is null) await AuditAsync(faults.Members, history, cancel);
+        if (complaint is null && plan.Faults.Count > 0)
+        {
+            var sales = await buyers.CheckAsync(faults.Members[0], FinalReadsWithin, cancel);
+            TestContext.Current.TestOutputHelper?.WriteLine(sales);
+        }
+
         return Verdict.Of(History);
     }
 

@@ -18,7 +18,7 @@ public sealed class FuzzTests(MemoryNode node) : IClassFixture<MemoryNode>
         "e_map", "f_hll", "", "x", "operations", "type", "bucket", "key", "op", "read", "delete", "\ud83d\ude00", "props", "n_val", "datatype", "r",
     ];
 
-    private static readonly string[] Types = ["counters", "sets", "gsets", "hlls", "maps", "registers", "flags"];
+    private static readonly string[] Types = ["counters", "sets", "gsets", "hlls", "limits", "maps", "registers", "flags"];
 
     private static readonly string[] Scalars = ["1.5", "1e3", "true", "null", "99999999999999999999", "-0", "\"\\ud800\"", "\"\\u0000\"", "\"AAAA\""];
 

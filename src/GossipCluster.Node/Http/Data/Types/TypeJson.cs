@@ -9,7 +9,7 @@ namespace GossipCluster.Node.Http.Data.Types;
 internal abstract class TypeJson(DataType type, string name)
 {
     private static readonly TypeJson[] All =
-        [new CounterJson(), new SetJson(), new GrowOnlyJson(DataType.GSet, "gset"), new RegisterJson(), new FlagJson(), new GrowOnlyJson(DataType.Hll, "hll"), new MapJson()];
+        [new CounterJson(), new SetJson(), new GrowOnlyJson(DataType.GSet, "gset"), new RegisterJson(), new FlagJson(), new GrowOnlyJson(DataType.Hll, "hll"), new LimitJson(), new MapJson()];
 
     /// <summary>All names, as part of a sentence.</summary>
     public static readonly string Names = $"{string.Join(", ", All[..^1].Select(json => json.Name))} or {All[^1].Name}";

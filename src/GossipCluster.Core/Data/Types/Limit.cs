@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+public abstract partial record Operation
+{
+    /// <summary>Adds stock to a limit, or takes stock from it. A node takes only what it has rights for, so the limit never goes below zero.</summary>
+    /// <param name="By">Positive to add, negative to take, 0 to only create the limit.</param>
+    /// <param name="Initial">The stock with which the limit begins. Many clients may send it: only the greatest number counts, and only once.</param>
+    /// <remarks>A bounded counter with escrow, after Balegas et al., SRDS 2015. See docs/decisions/0037.</remarks>
+    public sealed record ChangeLimit(long By, long Initial = 0) : Operation
+    {
+        /// <summary>The most stock that can be added to a limit over its whole life.</summary>
+        public const long StockMax = long.MaxValue / 2;
+
+        /// <inheritdoc/>
+        public override DataType? Type => DataType.Limit;
+
+        /// <inheritdoc/>
+        public override bool IsRepeatable => false;
+
+        internal override long Takes => Math.Max(0, -By);
+
+        internal static OperationError Overflow => new(OperationProblem.CounterOverflow, $"The total stock of a limit must be from 0 to {StockMax}. Nothing was changed.", DataType.Limit);
+
+        internal static OperationError Reached(long withinReach) => new(OperationProblem.LimitReached, $"only {withinReach} within reach", DataType.Limit);
+
+        internal override OperationError? Check(int depth, ref OperationBudget budget) => By is < -StockMax or > StockMax || Initial is < 0 or > StockMax ? Overflow : null;
+
+        internal override void Write(WireWriter writer)
+        {
+            writer.WriteSigned(By);
+            writer.WriteVarint((ulong)Initial);
+        }
+
+        internal override OperationError? Stage(OperationStager stager) => new LimitStaging(stager).Change(By, Initial);
+    }
+
+    /// <summary>A node changes its own rights to a limit. Clients cannot send this operation, and nodes do not forward it.</summary>
+    internal sealed record ChangeRights(Action<LimitStaging> Change) : Operation
+    {
+        public override DataType? Type => DataType.Limit;
+
+        internal override void Write(WireWriter writer) => throw new UnreachableException("A change of rights stays on its node.");
+
+        internal override OperationError? Stage(OperationStager stager)
+        {
+            Change(new LimitStaging(stager));
+            return null;
+        }
+    }
+}
+
+public abstract partial record DataValue
+{
+    /// <summary>The value of a limit.</summary>
+    /// <param name="Remaining">What was added and not taken yet; 0 or more.</param>
+    /// <param name="Initial">The greatest <see cref="Operation.ChangeLimit.Initial"/> so far.</param>
+    public sealed record Limit(long Remaining, long Initial) : DataValue
+    {
+        /// <inheritdoc/>
+        public override DataType Type => DataType.Limit;
+    }
+}

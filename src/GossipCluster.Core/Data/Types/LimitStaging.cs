@@ -1,0 +1,144 @@
+using System.Text;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>Builds the deltas of a limit. <see cref="LimitLedger"/> describes its items, and docs/decisions/0037 the rules.</summary>
+internal readonly struct LimitStaging(OperationStager stager)
+{
+    private const int ReceiptsPerCheckpoint = 64;
+
+    // Fewer rights are not worth a round in the background.
+    private const int RefilledMin = 8;
+
+    /// <summary>Every limit can expire, and a delete lets it expire now. Removing only the observed items could remove a decrement and keep its stock.</summary>
+    public static (Operation, WriteContext) WithExpiry(Operation operation, in WriteContext context) => operation is Operation.Delete
+        ? (Operation.Touch.Instance, context with { Observed = null, TimeToLive = new TimeToLive(TimeToLive.Never, TimeSpan.Zero) })
+        : (operation, context with { TimeToLive = context.TimeToLive ?? new TimeToLive(TimeToLive.Never) });
+
+    /// <summary>Stages a client's write, see <see cref="Operation.ChangeLimit"/>. An increment must have an id.</summary>
+    public OperationError? Change(long by, long initial)
+    {
+        if (FindReceipt() is { } amount) return amount == by ? null : new OperationError(OperationProblem.WrongType, "The idempotency key was used for another amount.", DataType.Limit);
+        var ledger = Read(withReceipts: false);
+        if (stager.Id?.MadeAt <= ledger.CheckpointAt) return new OperationError(OperationProblem.Expired, "The write is too old for this limit. Check the clocks of client and node.", DataType.Limit);
+        if (by > int.MaxValue && Read(withReceipts: true).Stock > Operation.ChangeLimit.StockMax - by) return Operation.ChangeLimit.Overflow;
+        if (by < 0)
+        {
+            var own = OwnOf(ledger);
+            if (own.Rights < -by) return Operation.ChangeLimit.Reached(own.Rights);
+            Put(own with { Taken = own.Taken - by });
+        }
+
+        if (initial > ledger.Initial || (by == 0 && !stager.HasValue)) PutStock(time: 0, initial);
+        if (by > 0 || (by < 0 && stager.Id is not null && !stager.HasManyIds)) AddReceipt(by);
+        if (stager.RightsRing is not null) MoveCheckpoint(ledger);
+        return null;
+    }
+
+    /// <summary>Tells other nodes that this node wants to have so many rights. It may not use them before <see cref="Grant"/>.</summary>
+    public void Ask(long round, long rights, long initial)
+    {
+        var ledger = Read(withReceipts: false);
+        if (initial > ledger.Initial) PutStock(time: 0, initial);
+        else if (!stager.HasValue) return;
+        var own = OwnOf(ledger);
+        Release(ledger, except: own);
+        if (rights > own.Rights) Put(own with { Asked = own.Taken + Math.Min(rights, long.MaxValue - own.Taken), Round = round });
+        else if (own.RefillAt > 0 && own.Taken >= own.RefillAt) Put(own with { RefillAt = 0 });
+        MoveCheckpoint(ledger);
+    }
+
+    /// <summary>Ends a round. If a majority has confirmed it, this node gets as much of what it asked for as no other node has asked for.</summary>
+    public void Grant(long round, bool isConfirmed)
+    {
+        var own = OwnOf(Read(withReceipts: false));
+        if (own.Round != round) return;
+        var rights = Math.Clamp(isConfirmed ? Read(withReceipts: true).RemainingWithout(account => account != own) : 0, own.Rights, own.Asked - own.Taken);
+        Put(new LimitAccount(own.Name, own.Taken, own.Taken + rights, own.Taken + rights, RefillAt: rights < RefilledMin ? 0 : own.Taken + (rights / 2)));
+    }
+
+    /// <summary>Gives up all rights of this node.</summary>
+    public void Release() => Release(Read(withReceipts: false), except: null);
+
+    private void Release(LimitLedger ledger, LimitAccount? except)
+    {
+        foreach (var account in ledger.Accounts)
+        {
+            if (account != except && account.IsOf(stager.Node) && account.Asked > account.Taken) Put(account.WithoutRights());
+        }
+    }
+
+    /// <summary>
+    /// The amount with which the write was applied before; null if it was not. A decrement from another ring is applied again, and refunded: a removed node may have made it with rights that had ended.
+    /// </summary>
+    private long? FindReceipt()
+    {
+        if (stager.Id is null) return null;
+        using var place = stager.EnterId();
+        foreach (ref readonly var item in stager.Items)
+        {
+            var reader = new WireReader(item.Payload);
+            var amount = reader.ReadSigned();
+            if (amount >= 0 || reader.ReadLong() == stager.RightsRing) return amount;
+        }
+
+        return null;
+    }
+
+    private void AddReceipt(long amount)
+    {
+        if (stager.Id is null) throw new InvalidOperationException("An increment of a limit must have an id.");
+        using var place = stager.EnterId();
+        stager.Payload.WriteSigned(amount);
+        stager.Payload.WriteVarint(amount < 0 ? (ulong)stager.RightsRing!.Value : 0);
+        stager.Add();
+    }
+
+    /// <summary>Replaces the oldest settled receipts by their sum. Every node would compute the same sum for the same time, so several may do it at once.</summary>
+    private void MoveCheckpoint(LimitLedger ledger)
+    {
+        var (time, count) = (ledger.CheckpointAt, 0);
+        using (stager.Enter(ItemPath.Write))
+        {
+            foreach (ref readonly var item in stager.ItemsBelow)
+            {
+                var madeAt = WriteId.MadeAtOf(item.Path[2..]);
+                if (madeAt > stager.SettledUpTo || madeAt >= stager.Id?.MadeAt || (count >= ReceiptsPerCheckpoint && madeAt > time)) break;
+                if (item.Payload.IsEmpty || stager.IsRemoved(item)) continue;
+                ledger.Take(item);
+                stager.Delete(item);
+                (time, count) = (Math.Max(time, madeAt), count + 1);
+            }
+        }
+
+        if (time > ledger.CheckpointAt) PutStock(time, ledger.Added);
+    }
+
+    /// <summary>Replaces the checkpoint, or the initial stock if the time is 0.</summary>
+    private void PutStock(long time, long amount)
+    {
+        using var place = stager.Enter(ItemPath.Value);
+        foreach (ref readonly var item in stager.Items)
+        {
+            if (!stager.IsRemoved(item) && (item.Payload[0] == 0) == (time == 0)) stager.Supersede(item);
+        }
+
+        stager.Payload.WriteVarint((ulong)time);
+        stager.Payload.WriteVarint((ulong)amount);
+        stager.Add();
+    }
+
+    private void Put(LimitAccount account)
+    {
+        using var place = stager.Enter(ItemPath.Element, Encoding.UTF8.GetBytes(account.Name));
+        stager.SupersedeAll();
+        account.Write(stager.Payload, stager.RightsRing!.Value);
+        stager.Add();
+    }
+
+    private LimitLedger Read(bool withReceipts) => LimitLedger.Of(stager.ItemsBelow, stager.Notes, stager.RightsRing, withReceipts);
+
+    private LimitAccount OwnOf(LimitLedger ledger) => ledger.AccountOf(stager.Node) ?? LimitAccount.New(stager.Node, stager.ItemLife.From);
+}

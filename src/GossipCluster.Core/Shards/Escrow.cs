@@ -1,0 +1,231 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards;
+
+/// <summary>Gets this node the rights to take stock from limits, and answers other nodes that want rights (docs/decisions/0037).</summary>
+/// <remarks>
+/// <code>
+///   ask in the own account -> a majority of the primaries stores that -> fetch what they have -> keep what nobody else has asked for
+/// </code>
+/// Any two majorities share a primary. So if two nodes ask for the same stock, at least one of them sees the other's request.
+/// </remarks>
+internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census census, RepairPacing pacing)
+{
+    // Requests of other nodes that wait for the disk. More are dropped, and sent again by those nodes.
+    private const int AnswersMax = 16_384;
+
+    private static readonly TimeSpan ResendAfter = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RoundPatience = TimeSpan.FromSeconds(2);
+
+    // How long to wait for the rights of a silent primary, and for the own census.
+    private static readonly TimeSpan ShortPatience = TimeSpan.FromMilliseconds(500);
+
+    private static readonly Operation.ChangeRights Release = new(limit => limit.Release());
+    private static readonly Operation.ChangeRights Keep = new(_ => { });
+
+    private readonly Dictionary<(HostedReplica, Key), RightsDemand> _demands = [];
+    private readonly Dictionary<ulong, RightsDemand> _rounds = [];
+    private readonly Dictionary<ulong, (HostedReplica Hosted, NodeName To, ulong Call)> _answers = [];
+
+    /// <summary>Stages a decrement again. With a reason, passes it to another coordinator instead. Set once, before the first input.</summary>
+    public Action<RunningWrite, RefusalReason?> Resume { get; set; } = null!;
+
+    public bool IsBusy => _demands.Count > 0;
+
+    /// <summary>A decrement needs more rights than this node has.</summary>
+    public void Wait(RunningWrite write)
+    {
+        var isNew = !_demands.TryGetValue((write.Hosted, write.Key), out var demand);
+        demand ??= _demands[(write.Hosted, write.Key)] = new RightsDemand(write.Hosted, write.Key);
+        write.WaitsForRights = true;
+        demand.Waiting.Add(write);
+        if (isNew) Begin(demand);
+    }
+
+    /// <summary>A decrement has used rights. If half of them are gone, asks for more before a client has to wait.</summary>
+    public void Refill(RunningWrite write)
+    {
+        if (_demands.ContainsKey((write.Hosted, write.Key))) return;
+        var own = write.Hosted.Replica.LedgerOf(write.Key, write.RightsRing, withReceipts: false).AccountOf(shard.Self);
+        if (own is { RefillAt: > 0 } && own.Taken >= own.RefillAt) Begin(_demands[(write.Hosted, write.Key)] = new RightsDemand(write.Hosted, write.Key));
+    }
+
+    /// <summary>Another primary asks for rights. The answer follows when everything that it has sent before is durable.</summary>
+    public void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.RightsRequest request)
+    {
+        if (census.RingOf(hosted) is not { } ring)
+        {
+            if (!census.CanFinish) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.RightsReply(request.Call, null, DotSet.Empty));
+            return;
+        }
+
+        if (_answers.Count >= AnswersMax) return;
+
+        // If two nodes recall each other's rights, the one with the lesser name keeps its own.
+        var yields = request.Recalls && (from < shard.Self || _demands.GetValueOrDefault((hosted, request.Key))?.Round is null);
+        var number = shard.NextNumber();
+        _answers.Add(number, (hosted, from, request.Call));
+        Write(hosted, request.Key, number, yields ? Release : Keep, ring);
+    }
+
+    public void Received(NodeName from, CoordinationMessage.RightsReply reply)
+    {
+        if (_rounds.GetValueOrDefault(reply.Call) is not { Round: { } round } demand || round.Votes.ContainsKey(from)) return;
+        if (reply.Ring is not null && (reply.Ring != round.Ring || !reply.Clock.Dominates(round.AskDots))) return;
+        round.Votes[from] = reply.Ring is null ? null : reply.Clock;
+        Send(demand, round, from);
+        Continue(demand);
+    }
+
+    /// <summary>A change of rights is durable.</summary>
+    public void Committed(ReplicaEffect.Committed committed)
+    {
+        if (_answers.Remove(committed.Op, out var answer) && census.RingOf(answer.Hosted) is { } ring)
+        {
+            shard.Effects.Send(answer.To, answer.Hosted.Address, new CoordinationMessage.RightsReply(answer.Call, ring, answer.Hosted.Replica.Clock));
+        }
+
+        if (_rounds.GetValueOrDefault(committed.Op) is not { Round: { } round } demand) return;
+        (round.Ask, round.SendAt) = (committed.Delta, shard.Now);
+        if (round.Ask is { } ask) round.AskDots = DotSet.Of(demand.Hosted.Replica.Self, ask.First, ask.Last);
+        Continue(demand);
+    }
+
+    /// <summary>The replica refused a change of rights. The round then ends by its timeout.</summary>
+    public void Refused(ReplicaEffect.Refused refused) => _answers.Remove(refused.Op);
+
+    /// <summary>The disk refused everything that was pending.</summary>
+    public void Lost(HostedReplica hosted)
+    {
+        foreach (var (number, _) in _answers.Where(answer => answer.Value.Hosted == hosted).ToArray()) _answers.Remove(number);
+    }
+
+    /// <summary>A peer has sent everything that a replica lacked.</summary>
+    public void Synced(HostedReplica hosted)
+    {
+        census.RingOf(hosted);
+        foreach (var demand in _rounds.Values.Where(demand => demand.Hosted == hosted).ToArray()) Continue(demand);
+    }
+
+    public void Tick()
+    {
+        foreach (var demand in _demands.Values.ToArray())
+        {
+            // The other half of the client's time is for the next coordinator.
+            ResumeAll(demand, write => shard.Now >= (write.StartedAt + write.EndsAt) / 2, RefusalReason.Busy);
+            if (demand.Round is not null) Continue(demand);
+            else if (demand.Waiting.Count > 0) Begin(demand);
+            else _demands.Remove((demand.Hosted, demand.Key));
+        }
+    }
+
+    private void Begin(RightsDemand demand)
+    {
+        var hosted = demand.Hosted;
+        if (census.RingOf(hosted) is not { } ring)
+        {
+            ResumeAll(demand, write => !census.CanFinish || shard.Now >= write.StartedAt + ShortPatience, RefusalReason.NotSynced);
+            return;
+        }
+
+        var ledger = hosted.Replica.LedgerOf(demand.Key, ring, withReceipts: true);
+        var creator = demand.Waiting.MaxBy(InitialOf);
+        var initial = creator is null ? 0 : InitialOf(creator);
+        var created = (Int128)Math.Max(0, initial - ledger.Initial);
+        var remaining = ledger.Remaining + created;
+        var needed = demand.Waiting.Select(write => write.Operation.Takes).Aggregate(Int128.Zero, (sum, amount) => sum + amount <= remaining ? sum + amount : sum);
+
+        // All primaries together ask for half of the stock. A majority can still get the other half if a primary fails.
+        var wanted = long.CreateSaturating(Int128.Min(remaining, needed + (remaining / (2 * (hosted.Protocol.Watermarks.OtherPrimaries.Count + 1)))));
+        var recalls = needed > created + ledger.RemainingWithout(account => !account.IsOf(shard.Self));
+        var round = demand.Round = new RightsRound { Call = shard.NextNumber(), Ring = ring, StartedAt = shard.Now, Recalls = recalls, Askers = [.. demand.Waiting] };
+        _rounds.Add(round.Call, demand);
+        var timeToLive = creator?.TimeToLive is { } time ? new TimeToLive(time.Renewed ?? time.Default) : (TimeToLive?)null;
+        Write(hosted, demand.Key, round.Call, new Operation.ChangeRights(limit => limit.Ask((long)round.Call, wanted, initial)), ring, timeToLive);
+    }
+
+    private void Continue(RightsDemand demand)
+    {
+        if (demand.Round is not { } round) return;
+        var (hosted, others) = (demand.Hosted, demand.Hosted.Protocol.Watermarks.OtherPrimaries);
+        if (census.RingOf(hosted) != round.Ring || shard.Now >= round.StartedAt + RoundPatience)
+        {
+            End(demand, round, isConfirmed: false, withinReach: long.MaxValue);
+            return;
+        }
+
+        if (round.SendAt is null) return;
+        NodeName[] voters = [.. others.Where(node => shard.Reachable.Contains(node) && round.Votes.GetValueOrDefault(node, DotSet.Empty) is not null)];
+        var votes = voters.Count(node => round.Votes.GetValueOrDefault(node) is { } clock && shard.Rules.CountsVote(hosted.Has(clock)));
+        var needed = shard.Rules.VotesNeeded(others.Count);
+        if (voters.Length < needed)
+        {
+            // Without a majority, rights cannot move. But a decrement can go to a primary that has enough.
+            var ledger = hosted.Replica.LedgerOf(demand.Key, round.Ring, withReceipts: false);
+            ResumeAll(demand, write => voters.Any(node => ledger.AccountOf(node)?.Rights >= write.Operation.Takes), RefusalReason.Busy);
+            End(demand, round, isConfirmed: false, ledger.AccountOf(shard.Self)?.Rights ?? 0);
+        }
+        else if (votes >= (round.Recalls && shard.Now < round.StartedAt + ShortPatience ? voters.Length : needed))
+        {
+            var ledger = hosted.Replica.LedgerOf(demand.Key, round.Ring, withReceipts: true);
+            var hasExpiredMeanwhile = round.Askers.Any(write => InitialOf(write) > ledger.Initial);
+            End(demand, round, isConfirmed: true, hasExpiredMeanwhile ? long.MaxValue : ledger.RemainingWithout(account => !account.IsOf(shard.Self) && !voters.Any(account.IsOf)));
+        }
+        else if (shard.Now >= round.SendAt)
+        {
+            round.SendAt = shard.Now + ResendAfter;
+            foreach (var node in voters) Send(demand, round, node);
+        }
+    }
+
+    /// <summary>Sends a primary the request. If it has answered, fetches what it had instead.</summary>
+    private void Send(RightsDemand demand, RightsRound round, NodeName to)
+    {
+        var (hosted, effects) = (demand.Hosted, replicas.Rent());
+        var hasAnswered = round.Votes.TryGetValue(to, out var clock);
+        if (!hasAnswered && round.Ask is { } ask) hosted.Protocol.ReplicateTo(to, round.Call, ask, isNeeded: false, effects);
+        if (clock is not null && !hosted.Has(clock)) hosted.Protocol.SyncWith(to, effects);
+        pacing.IsUrgent = true;
+        replicas.Carry(hosted, effects);
+        pacing.IsUrgent = false;
+        if (!hasAnswered) shard.Effects.Send(to, hosted.Address, new CoordinationMessage.RightsRequest(round.Call, demand.Key, round.Recalls));
+    }
+
+    private void End(RightsDemand demand, RightsRound round, bool isConfirmed, long withinReach)
+    {
+        _rounds.Remove(round.Call);
+        demand.Round = null;
+        Write(demand.Hosted, demand.Key, shard.NextNumber(), new Operation.ChangeRights(limit => limit.Grant((long)round.Call, isConfirmed)), round.Ring);
+        foreach (var write in round.Askers.Where(write => write.Operation.Takes > withinReach)) write.WithinReach = withinReach;
+        var before = demand.Waiting.Count;
+        ResumeAll(demand, _ => true, reason: null);
+
+        // A round that has helped nobody is repeated at the next tick.
+        if (demand.Waiting.Count == 0) _demands.Remove((demand.Hosted, demand.Key));
+        else if (demand.Waiting.Count < before) Begin(demand);
+    }
+
+    private void ResumeAll(RightsDemand demand, Predicate<RunningWrite> which, RefusalReason? reason)
+    {
+        var writes = demand.Waiting.FindAll(which);
+        demand.Waiting.RemoveAll(which);
+        foreach (var write in writes.Where(write => !write.Machine.IsAnswered))
+        {
+            write.WaitsForRights = false;
+            Resume(write, reason);
+        }
+    }
+
+    private void Write(HostedReplica hosted, Key key, ulong number, Operation.ChangeRights change, long ring, TimeToLive? timeToLive = null)
+    {
+        var effects = replicas.Rent();
+        hosted.Protocol.Write(number, DataType.Limit, key, change, new WriteContext(shard.WallClock, TimeToLive: timeToLive) { RightsRing = ring }, effects);
+        replicas.Carry(hosted, effects);
+    }
+
+    private static long InitialOf(RunningWrite write) => ((Operation.ChangeLimit)write.Operation).Initial;
+}

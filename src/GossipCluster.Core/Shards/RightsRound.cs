@@ -1,0 +1,46 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+
+namespace GossipCluster.Core.Shards;
+
+/// <summary>The decrements of one limit that wait for rights.</summary>
+internal sealed class RightsDemand(HostedReplica hosted, Key key)
+{
+    public HostedReplica Hosted { get; } = hosted;
+
+    public Key Key { get; } = key;
+
+    public List<RunningWrite> Waiting { get; } = [];
+
+    /// <summary>Null between two rounds.</summary>
+    public RightsRound? Round { get; set; }
+}
+
+/// <summary>One attempt to get rights to a limit from a majority of its primaries.</summary>
+internal sealed class RightsRound
+{
+    public required ulong Call { get; init; }
+
+    /// <summary>The version of the ring.</summary>
+    public required long Ring { get; init; }
+
+    public required TimeSpan StartedAt { get; init; }
+
+    /// <summary>True if the other primaries shall give up their rights, because the rest of the stock is not enough.</summary>
+    public required bool Recalls { get; init; }
+
+    /// <summary>The decrements that were waiting at the start. Only these may be refused, because the round may miss newer stock.</summary>
+    public required RunningWrite[] Askers { get; init; }
+
+    /// <summary>The write by which this node asks; null if it only looks for new stock.</summary>
+    public Delta? Ask { get; set; }
+
+    /// <summary>The dots of <see cref="Ask"/>.</summary>
+    public DotSet AskDots { get; set; } = DotSet.Empty;
+
+    /// <summary>When to send the requests, or send them again; null until <see cref="Ask"/> is durable.</summary>
+    public TimeSpan? SendAt { get; set; }
+
+    /// <summary>The clocks of the primaries that have stored <see cref="Ask"/>; null for a primary that may not confirm rights.</summary>
+    public Dictionary<NodeName, DotSet?> Votes { get; } = [];
+}
