@@ -1,4 +1,4 @@
-// One command does each thing: dotnet tool restore && dotnet cake --target=Build|Test|Simulate|EndToEnd|SplitClusters|MultiNodeFull|Nemesis|Healing|Bench|Publish|Format|Ci
+// One command does each thing: dotnet tool restore && dotnet cake --target=Build|Test|Simulate|EndToEnd|SplitClusters|MultiNodeFull|Nemesis|Healing|Bench|Pack|Publish|Format|Ci
 var target = Argument("target", "Test");
 var configuration = Argument("configuration", "Release");
 var seeds = Argument("seeds", 200_000);
@@ -9,6 +9,10 @@ var seed = Argument("seed", new System.Random().Next(1, 1_000_000));
 
 var version = Argument("package-version", XmlPeek("Directory.Build.props", "/Project/PropertyGroup/Version"));
 var rids = Argument("rid", IsRunningOnWindows() ? "win-x64" : "linux-x64").Split(',');
+
+// ContinuousIntegrationBuild keeps the paths of this machine out of the symbols.
+var common = $"-c Release -p:Version={version} -p:ContinuousIntegrationBuild=true";
+var packages = MakeAbsolute(Directory("artifacts/packages")).FullPath;
 
 void Run(string command, string arguments, IDictionary<string, string> environment = null)
 {
@@ -71,16 +75,21 @@ Task("Bench")
     .Description("Benchmarks: --filter=*Increment* (default: all).")
     .Does(() => Run("dotnet", $"run -c Release --project tests/GossipCluster.Benchmarks -- --filter {filter}"));
 
+Task("Pack")
+    .Description("The packages for applications, with symbols, into artifacts/packages: --package-version=N.")
+    .Does(() =>
+    {
+        CleanDirectory("artifacts");
+        foreach (var library in new[] { "Core", "Actors", "Client", "Commands", "Node", "Extensions", "Aspire" })
+            Run("dotnet", $"pack src/GossipCluster.{library} {common} -o {packages}");
+    });
+
 Task("Publish")
+    .IsDependentOn("Pack")
     .Description("Packages, the tool and self-contained programs, into artifacts/: --package-version=N, --rid=linux-x64,linux-arm64,… (default: linux-x64).")
     .Does(() =>
     {
-        // Paths as those who build see them do not belong in symbols.
-        var common = $"-c Release -p:Version={version} -p:ContinuousIntegrationBuild=true";
-        var packages = MakeAbsolute(Directory("artifacts/packages")).FullPath;
         var work = MakeAbsolute(Directory("artifacts/work")).FullPath;
-        CleanDirectory("artifacts");
-        foreach (var library in new[] { "Core", "Actors", "Client" }) Run("dotnet", $"pack src/GossipCluster.{library} {common} -o {packages}");
 
         // One tool for all systems, with a node that is compiled ahead for some of them: it runs on the runtime that runs the tool.
         Run("dotnet", $"publish src/GossipCluster.Node {common} -o {work}/tool-node/any");

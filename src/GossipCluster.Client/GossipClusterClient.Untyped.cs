@@ -1,28 +1,25 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace GossipCluster.Client;
 
-/// <content>Requests for tools: data of any type, lists of keys and buckets, and resources that have no method of their own.</content>
+/// <content>Requests for tools: bucket types, lists of keys and buckets, and resources that have no method of their own.</content>
 public sealed partial class GossipClusterClient
 {
-    /// <summary>Reads a datum of any data type.</summary>
-    /// <returns>The value in the JSON form of the HTTP API; undefined if the key does not exist.</returns>
-    public Task<Datum<JsonElement>> ReadJsonAsync(DataKey key, ReadOptions? options = null, CancellationToken cancel = default) =>
-        ReadAsync(key, options, json => json.Clone(), default, cancel);
+    /// <inheritdoc/>
+    public Task CreateTypeAsync(string name, string dataType, TimeSpan? timeToLive = null, CancellationToken cancel = default)
+    {
+        var properties = new JsonObject { ["datatype"] = dataType };
+        if (timeToLive is { } time) properties["ttl"] = JsonNode.Parse(QueryText.SecondsOf(time));
+        return JsonAsync(HttpMethod.Put, $"/types/{Uri.EscapeDataString(name)}", new JsonObject { ["props"] = properties }.ToJsonString(), cancel);
+    }
 
-    /// <summary>Writes a datum of any data type. The node refuses an operation that the type does not have.</summary>
-    /// <returns>With <see cref="WriteOptions.ReturnBody"/>, the value in the JSON form of the HTTP API.</returns>
-    public Task<Written<JsonElement>> WriteJsonAsync(DataKey key, Operation operation, WriteOptions? options = null, CancellationToken cancel = default) =>
-        WriteAsync(key, operation, options, json => json.Clone(), cancel);
-
-    /// <summary>Lists the keys of a bucket in no particular order. Every node scans all of its keys, so use this in tools and not for each request of an application.</summary>
-    /// <exception cref="GossipClusterException">The request was refused, or the list was cut short and is incomplete.</exception>
+    /// <inheritdoc/>
     public IAsyncEnumerable<string> KeysAsync(string bucketType, string bucket, CancellationToken cancel = default) =>
         NamesAsync($"{new DataKey(bucketType, bucket, null).BucketPath}/keys?keys=stream", "keys", cancel);
 
-    /// <summary>Lists the buckets of a type that have keys, in no particular order. It costs as much as <see cref="KeysAsync"/>.</summary>
-    /// <exception cref="GossipClusterException">The request was refused, or the list was cut short and is incomplete.</exception>
+    /// <inheritdoc/>
     public IAsyncEnumerable<string> BucketsAsync(string bucketType, CancellationToken cancel = default) =>
         NamesAsync($"/types/{Uri.EscapeDataString(bucketType)}/buckets?buckets=stream", "buckets", cancel);
 

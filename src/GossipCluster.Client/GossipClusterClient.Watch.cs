@@ -7,12 +7,7 @@ namespace GossipCluster.Client;
 /// <content>Watches: changes as server-sent events. If a connection ends, the client continues on the next node.</content>
 public sealed partial class GossipClusterClient
 {
-    /// <summary>Reports the changes of a key, or of a whole bucket if the key is null, until the caller ends the enumeration.</summary>
-    /// <remarks>
-    /// If a connection ends, the client continues on the next node from the last position. No change is lost, but some may be reported twice. If the connection ends before
-    /// the first position, <see cref="WatchEvent.Reset"/> and then all keys follow.
-    /// </remarks>
-    /// <exception cref="GossipClusterException">The cluster refuses the watch, for example because of an invalid prefix or an unknown bucket type.</exception>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<WatchEvent> WatchAsync(DataKey key, WatchOptions? options = null, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         options ??= new WatchOptions();
@@ -22,6 +17,7 @@ public sealed partial class GossipClusterClient
         {
             if (tried.Count == _nodes.Count)
             {
+                options.OnUnavailable?.Invoke();
                 await Task.Delay(options.RetryAfter, cancel);
                 tried.Clear();
             }

@@ -20,9 +20,13 @@ namespace GossipCluster.Client;
 /// var cart = await client.Sets.ReadAsync("carts", "alice");
 /// await client.Sets.RemoveAsync("carts", "alice", "milk", new WriteOptions { Context = cart.Context });
 /// </code></example>
-public sealed partial class GossipClusterClient : IDisposable
+public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 {
+    /// <summary>The name of the client's activity source and of its meter.</summary>
+    public const string TelemetryName = "GossipCluster.Client";
+
     private const string ContextHeader = "GossipCluster-Context";
+    private const string ReadyPath = "/health/ready";
     private const string CopiesHeader = "GossipCluster-Copies";
     private const string TimeToLiveHeader = "GossipCluster-TTL";
     private const string IdempotencyHeader = "Idempotency-Key";
@@ -53,7 +57,7 @@ public sealed partial class GossipClusterClient : IDisposable
         if (options.Nodes.Count == 0) throw new ArgumentException("Name at least one node.", nameof(options));
         Options = options;
         _requestTimeout = options.RequestTimeout;
-        _http = new HttpClient(new ConnectionErrors(new SocketsHttpHandler
+        _http = new HttpClient(new ConnectionErrors(options.Handler?.Invoke() ?? new SocketsHttpHandler
         {
             ConnectTimeout = options.ConnectTimeout,
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
@@ -67,7 +71,7 @@ public sealed partial class GossipClusterClient : IDisposable
             DefaultRequestHeaders = { Accept = { new MediaTypeWithQualityHeaderValue("application/json"), new MediaTypeWithQualityHeaderValue(Problem.MediaType) } },
         };
         if (options.Token is { } token) _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        _nodes = new NodeRotation([.. options.Nodes.Select(node => node.GetLeftPart(UriPartial.Authority))], StatusAsync, TimeProvider.System);
+        _nodes = new NodeRotation([.. options.Nodes.Select(node => node.GetLeftPart(UriPartial.Path).TrimEnd('/'))], StatusAsync, TimeProvider.System);
     }
 
     /// <summary>The base addresses of the nodes.</summary>
@@ -76,12 +80,7 @@ public sealed partial class GossipClusterClient : IDisposable
     /// <summary>The settings with which the client was created.</summary>
     public GossipClusterClientOptions Options { get; }
 
-    /// <summary>Deletes a key with its whole value.</summary>
-    /// <param name="key">The key to delete.</param>
-    /// <param name="context">The context of an earlier answer: later changes are kept. Null deletes everything that the node knows of.</param>
-    /// <param name="cancel">Stops waiting. The delete may still happen.</param>
-    /// <returns>False if the key did not exist.</returns>
-    /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
+    /// <inheritdoc/>
     public async Task<bool> DeleteAsync(DataKey key, string? context = null, CancellationToken cancel = default)
     {
         using var response = await SendAsync(HttpMethod.Delete, key.KeyPath, null, context, repeatable: true, cancel, makesId: true);
@@ -90,12 +89,7 @@ public sealed partial class GossipClusterClient : IDisposable
         return true;
     }
 
-    /// <summary>Changes the time after which a key expires, and nothing else.</summary>
-    /// <param name="key">The key. Its bucket type must have the property <c>ttl</c>.</param>
-    /// <param name="timeToLive">The time from now, in whole seconds; <see cref="Timeout.InfiniteTimeSpan"/> if the key shall not expire.</param>
-    /// <param name="cancel">Stops waiting. The change may still happen.</param>
-    /// <returns>False if the key does not exist.</returns>
-    /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
+    /// <inheritdoc/>
     public async Task<bool> TouchAsync(DataKey key, TimeSpan timeToLive, CancellationToken cancel = default)
     {
         using var response = await SendAsync(HttpMethod.Post, $"{key.DatatypePath}?ttl={QueryText.SecondsOf(timeToLive)}", null, null, repeatable: true, cancel, makesId: true);
@@ -104,9 +98,7 @@ public sealed partial class GossipClusterClient : IDisposable
         return true;
     }
 
-    /// <summary>Sends many operations in one request. Each one succeeds or fails on its own.</summary>
-    /// <returns>One result for each item, in the order of the items.</returns>
-    /// <exception cref="GossipClusterException">The whole batch was refused or got no answer.</exception>
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<BatchResult>> BatchAsync(IReadOnlyCollection<BatchItem> items, CancellationToken cancel = default)
     {
         BatchItem[] all = [.. items];
@@ -140,12 +132,12 @@ public sealed partial class GossipClusterClient : IDisposable
             member.GetProperty("name").GetString()!, member.GetProperty("reachable").GetBoolean(), TextOrNull(member, "http"), TextOrNull(member, "remote")))];
     }
 
-    /// <summary>Checks whether any of the nodes is ready. If no node accepts a connection, the result is "not ready" and not an exception.</summary>
+    /// <inheritdoc/>
     public async Task<Readiness> ReadinessAsync(CancellationToken cancel = default)
     {
         try
         {
-            using var response = await SendAsync(HttpMethod.Get, "/health/ready", null, null, repeatable: true, cancel);
+            using var response = await SendAsync(HttpMethod.Get, ReadyPath, null, null, repeatable: true, cancel);
             return new Readiness(response.IsSuccessStatusCode, (await Problem.OfAsync(response, cancel)).Sentence);
         }
         catch (GossipClusterException notAnswered)
@@ -161,7 +153,8 @@ public sealed partial class GossipClusterClient : IDisposable
         _http.Dispose();
     }
 
-    internal async Task<Datum<T>> ReadAsync<T>(DataKey key, ReadOptions? options, Func<JsonElement, T> value, T absent, CancellationToken cancel)
+    /// <inheritdoc/>
+    public async Task<Datum<JsonElement>> ReadJsonAsync(DataKey key, ReadOptions? options = null, CancellationToken cancel = default)
     {
         options ??= ReadOptions.None;
         using var response = await SendAsync(HttpMethod.Get, key.DatatypePath + options.Query(), null, options.AtLeast, repeatable: true, cancel);
@@ -171,17 +164,18 @@ public sealed partial class GossipClusterClient : IDisposable
             // 404 also means an unknown bucket type. A missing key has its own title, or a JSON body on servers that do not send problem details.
             var problem = await Problem.OfAsync(response, cancel);
             var isMissing = response.StatusCode == HttpStatusCode.NotFound && (problem.Title == Problem.NotFound || response.Content.Headers.ContentType?.MediaType == "application/json");
-            return isMissing ? new Datum<T>(false, absent, Header(response, ContextHeader)) : throw NotDone(response, problem);
+            return isMissing ? new Datum<JsonElement>(false, default, Header(response, ContextHeader)) : throw NotDone(response, problem);
         }
 
         using var document = await ParseAsync(response, cancel);
-        return new Datum<T>(true, value(document.RootElement.GetProperty("value")), ContextOf(response, document))
+        return new Datum<JsonElement>(true, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document))
         {
             TimeToLive = int.TryParse(Header(response, TimeToLiveHeader), CultureInfo.InvariantCulture, out var seconds) ? TimeSpan.FromSeconds(seconds) : null,
         };
     }
 
-    internal async Task<Written<T>> WriteAsync<T>(DataKey key, Operation operation, WriteOptions? options, Func<JsonElement, T> value, CancellationToken cancel)
+    /// <inheritdoc/>
+    public async Task<Written<JsonElement>> WriteJsonAsync(DataKey key, Operation operation, WriteOptions? options = null, CancellationToken cancel = default)
     {
         options ??= WriteOptions.None;
         using var response = await SendAsync(
@@ -197,16 +191,17 @@ public sealed partial class GossipClusterClient : IDisposable
 
         var name = key.Key ?? Uri.UnescapeDataString(response.Headers.Location!.OriginalString.Split('/')[^1]);
         _ = int.TryParse(Header(response, CopiesHeader), CultureInfo.InvariantCulture, out var copies);
-        if (!options.ReturnBody) return new Written<T>(name, default, Header(response, ContextHeader), copies);
+        if (!options.ReturnBody) return new Written<JsonElement>(name, default, Header(response, ContextHeader), copies);
 
         using var document = await ParseAsync(response, cancel);
-        return new Written<T>(name, value(document.RootElement.GetProperty("value")), ContextOf(response, document), copies);
+        return new Written<JsonElement>(name, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document), copies);
     }
 
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string pathAndQuery, string? body, string? context, bool repeatable, CancellationToken cancel, HttpCompletionOption completion = HttpCompletionOption.ResponseContentRead,
         bool makesId = false, Guid? id = null)
     {
+        using var call = new ClientCall(method, pathAndQuery);
         var isOwnId = makesId;
         if (makesId) id ??= _clock.NewId();
 
@@ -239,7 +234,8 @@ public sealed partial class GossipClusterClient : IDisposable
                     continue;
                 }
 
-                if (isLast || response.StatusCode != HttpStatusCode.ServiceUnavailable || (await Problem.OfAsync(response, deadline.Token)).Title != Problem.Unavailable) return response;
+                if (isLast || response.StatusCode != HttpStatusCode.ServiceUnavailable) return call.Answered(response);
+                if (pathAndQuery != ReadyPath && (await Problem.OfAsync(response, deadline.Token)).Title != Problem.Unavailable) return call.Answered(response);
                 response.Dispose();
                 _nodes.Failed(node);
             }

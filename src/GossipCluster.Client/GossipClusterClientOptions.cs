@@ -23,4 +23,11 @@ public sealed record GossipClusterClientOptions
     /// <summary>The time limit for opening a connection.</summary>
     /// <value>Default: 2 s. After that the client tries the next node.</value>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>Creates the handler that sends the requests, for example through a proxy. The client disposes of it.</summary>
+    /// <value>Default: direct connections without redirects. Only the default uses <see cref="CertificateCheck"/> and <see cref="ConnectTimeout"/>.</value>
+    public Func<HttpMessageHandler>? Handler { get; init; }
+
+    /// <summary>The nodes, without the token.</summary>
+    public override string ToString() => string.Join(',', Nodes);
 }

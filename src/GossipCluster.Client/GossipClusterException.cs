@@ -24,7 +24,8 @@ public sealed class GossipClusterException : Exception
     // The titles of 503 answers that guarantee that nothing was changed. Any other title guarantees nothing.
     private static readonly string[] NothingWasDone = [Problem.Unavailable, "context-not-seen", "no-primary", "bodies-full"];
 
-    internal GossipClusterException(Failure failure, string sentence, Exception inner)
+    /// <summary>Creates a failure without an answer from a node, for example in a test.</summary>
+    public GossipClusterException(Failure failure, string sentence, Exception? inner = null)
         : base(sentence, inner)
     {
         Failure = failure;
@@ -45,16 +46,16 @@ public sealed class GossipClusterException : Exception
     public Failure Failure { get; }
 
     /// <summary>The HTTP status; null if there was no answer.</summary>
-    public HttpStatusCode? Status { get; }
+    public HttpStatusCode? Status { get; init; }
 
     /// <summary>The error code for programs: one of the titles in docs/http.md, such as <c>quorum-not-reached</c>. Null if there was no answer or it had no title.</summary>
-    public string? Title { get; }
+    public string? Title { get; init; }
 
     /// <summary>The error message for people: the node's own, or the reason why there was no answer.</summary>
     public string Sentence { get; }
 
     /// <summary>How long to wait before trying again, if the server said so.</summary>
-    public TimeSpan? RetryAfter { get; }
+    public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>
     /// True if a write may have been applied or may still be applied. It is always applied as a whole. If you repeat it, it counts once only with the

@@ -17,7 +17,11 @@ public sealed record Datum<T>(bool Exists, T? Value, string? Context)
 /// <param name="Value">The value after the write if <see cref="WriteOptions.ReturnBody"/> is set; otherwise the default of its type.</param>
 /// <param name="Context">Says which changes the coordinator knew of right after the write.</param>
 /// <param name="Copies">On how many nodes the write is known to be; 0 if the server did not say.</param>
-public sealed record Written<T>(string Key, T? Value, string? Context, int Copies);
+public sealed record Written<T>(string Key, T? Value, string? Context, int Copies)
+{
+    /// <summary>True if a remove without a context found nothing to remove, so that nothing was written.</summary>
+    public bool WasAbsent { get; init; }
+}
 
 /// <summary>A member of the ring, as the node that answered sees it.</summary>
 /// <param name="Name">The node name.</param>

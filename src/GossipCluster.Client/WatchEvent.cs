@@ -56,5 +56,8 @@ public sealed record WatchOptions
     /// <value>Default: 1 s.</value>
     public TimeSpan RetryAfter { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>Called each time that no node has accepted the watch, before the client waits and tries again.</summary>
+    public Action? OnUnavailable { get; init; }
+
     internal string Query(bool snapshot) => QueryText.Of(("snapshot", snapshot ? "true" : null), ("prefix", string.IsNullOrEmpty(Prefix) ? null : Prefix));
 }

@@ -39,7 +39,6 @@ internal static partial class NodeHost
         await using var app = Build(settings, exit);
         var log = app.Services.GetRequiredService<ILogger<NodeRuntime>>();
         app.Lifetime.ApplicationStopping.Register(() => SayStopping(log));
-        if (settings.Options.Open) SayOpen(log);
         try
         {
             await StartAsync(app, exit, log, cancel);
@@ -75,15 +74,18 @@ internal static partial class NodeHost
     /// <summary>Creates a node that can be started.</summary>
     /// <param name="settings">Validated settings.</param>
     /// <param name="exit">Receives the exit code if it is not 0.</param>
-    public static WebApplication Build(NodeSettings settings, ExitCode exit)
+    /// <param name="embedder">The application in which the node runs; null if the node has its own process.</param>
+    public static WebApplication Build(NodeSettings settings, ExitCode exit, Embedding.Embedder? embedder = null)
     {
         var options = settings.Options;
         var http = WithPort(new Uri(options.Http));
-        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, EnvironmentName = Environments.Production });
+        ConfigureLogging(builder.Logging, options.LogFormat);
+        if (embedder is null) builder.Services.AddNodeExport(options.Name);
+        else embedder.Configure(builder);
         builder.WebHost.UseUrls(http.GetLeftPart(UriPartial.Authority));
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.AddServerHeader = false);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeoutOf(settings));
-        ConfigureLogging(builder.Logging, options.LogFormat);
 
         var directory = new ClusterDirectory(NodeName.Of(options.Name), options.Partitions);
         builder.Services.AddSingleton(settings).AddSingleton(options).AddSingleton(exit);
@@ -106,7 +108,6 @@ internal static partial class NodeHost
 
         builder.Services.AddSingleton(new AccessTokens(() => directory.Table, settings.NeedsTokens ? settings.Secret : null, TimeProvider.System));
         builder.Services.AddGossipClusterHttp(settings.Http);
-        builder.Services.AddNodeExport(options.Name);
         if (settings.Testing.LinkFaults) builder.Services.AddSingleton<LinkFaults>();
         if (options.Parent > 0) builder.Services.AddHostedService<ParentWatch>();
 
@@ -115,6 +116,8 @@ internal static partial class NodeHost
         builder.Services.AddHostedService(services => services.GetRequiredService<NodeRuntime>());
 
         var app = builder.Build();
+        if (options.Open) SayOpen(app.Services.GetRequiredService<ILogger<NodeRuntime>>());
+        if (embedder is not null) app.Use(embedder.Receive);
         app.MapGossipClusterHttp();
         if (settings.Testing.LinkFaults) app.MapLinkFaults();
         if (settings.Damage.Enabled) app.MapDamage();

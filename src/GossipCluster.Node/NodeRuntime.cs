@@ -296,7 +296,7 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
     }
 
     /// <summary>Ignores signals. The host of the process handles them and stops the incarnations.</summary>
-    private sealed class NoLifetime : IHostLifetime
+    internal sealed class NoLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

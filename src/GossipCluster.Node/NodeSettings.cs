@@ -64,9 +64,14 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
     }
 
     /// <summary>Loads and validates the settings. Returns null and adds one message for each error.</summary>
-    public static NodeSettings? Load(ParseResult parsed, IDictionary environment, ICollection<string> errors)
+    public static NodeSettings? Load(ParseResult parsed, IDictionary environment, ICollection<string> errors) =>
+        Load(FromCommandLine(parsed).WithFallback(FromEnvironment(environment, errors)).WithFallback(FromFile(parsed.GetValue<string>("--config"), errors)), environment, errors);
+
+    /// <summary>Does the same for the settings of an application, with keys below <c>gossip-cluster</c>.</summary>
+    public static NodeSettings? Load(IEnumerable<(string Key, string Value)> settings, ICollection<string> errors) => Load(Of(settings), Environment.GetEnvironmentVariables(), errors);
+
+    private static NodeSettings? Load(Config said, IDictionary environment, ICollection<string> errors)
     {
-        var said = FromCommandLine(parsed).WithFallback(FromEnvironment(environment, errors)).WithFallback(FromFile(parsed.GetValue<string>("--config"), errors));
         var profile = said.GetString("gossip-cluster.profile", "lan");
         var config = said.WithFallback(GossipHocon.Defaults(GossipHocon.Profiles.Contains(profile, StringComparer.Ordinal) ? profile : "lan"));
 

@@ -29,3 +29,6 @@ static int Complain(IEnumerable<string> errors, int exitCode = ExitCode.BadOptio
     foreach (var error in errors) Console.Error.WriteLine(error);
     return exitCode;
 }
+
+/// <summary>Declared here because the SDK would make it public, and it would then collide with the program of an application.</summary>
+internal sealed partial class Program;

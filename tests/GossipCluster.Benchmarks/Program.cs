@@ -9,6 +9,13 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- storage recover /tmp      recovery of a million counters
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- in-process 256 10        three nodes without HTTP: requests in flight, seconds
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- idle                      CPU of an idle node
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
+if (args is ["application"])
+{
+    await ApplicationCost.RunAsync(Console.Out);
+    return;
+}
+
 if (args is ["idle-node", .. var node])
 {
     await IdleCost.RunNodeAsync(node, Console.Out);

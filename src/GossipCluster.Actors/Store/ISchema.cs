@@ -43,12 +43,10 @@ public readonly record struct SchemaReply(string? Refusal, int Nodes);
 /// <param name="Properties">The properties that can change and that a bucket can override.</param>
 public sealed record BucketType(string Name, DataType DataType, int N, BucketProperties Properties)
 {
-    /// <summary>
-    /// The types that exist in every cluster: <c>counters</c>, <c>sets</c>, <c>gsets</c>, <c>hlls</c>, <c>limits</c>, <c>maps</c>, <c>registers</c> and
-    /// <c>flags</c>, all with n_val 3.
-    /// </summary>
+    /// <summary>The types that exist in every cluster: one for each data type, and <c>caches</c> for registers that can expire.</summary>
     public static ImmutableArray<BucketType> BuiltIn { get; } =
     [
+        new("caches", DataType.Register, 3, BucketProperties.Standard with { TimeToLive = TimeToLive.Never }),
         new("counters", DataType.Counter, 3, BucketProperties.Standard),
         new("flags", DataType.Flag, 3, BucketProperties.Standard),
         new("gsets", DataType.GSet, 3, BucketProperties.Standard),

@@ -34,7 +34,7 @@ internal static class Rebuild
                 foreach (var part in PartsOf(value)) yield return new JsonObject { ["add_all"] = part };
                 break;
             case "register":
-                yield return new JsonObject { ["assign"] = value.GetString() };
+                yield return value.ValueKind == JsonValueKind.Object ? JsonObject.Create(value.Clone())! : new JsonObject { ["assign"] = value.GetString() };
                 break;
             case "flag":
                 yield return value.GetBoolean() ? "enable" : "disable";

@@ -1,22 +1,41 @@
+using System.Net;
 using System.Text.Json;
 
 namespace GossipCluster.Client;
 
 /// <summary>The data of one bucket type, with values of one data type.</summary>
-public abstract class BucketType<T>
+/// <param name="client">The cluster.</param>
+/// <param name="name">The name of the bucket type.</param>
+/// <param name="parse">Reads a value from its JSON form in the HTTP API.</param>
+/// <param name="absent">The value of a key that does not exist.</param>
+public abstract class BucketType<T>(IGossipCluster client, string name, Func<JsonElement, T> parse, T absent)
 {
-    private readonly GossipClusterClient _client;
-    private readonly string _name;
-    private readonly Func<JsonElement, T> _parse;
-    private readonly T _absent;
-
-    private protected BucketType(GossipClusterClient client, string name, Func<JsonElement, T> parse, T absent) =>
-        (_client, _name, _parse, _absent) = (client, name, parse, absent);
-
     /// <summary>Reads a value. If the key does not exist, the value is 0, empty or false.</summary>
-    public Task<Datum<T>> ReadAsync(string bucket, string key, ReadOptions? options = null, CancellationToken cancel = default) =>
-        _client.ReadAsync(new DataKey(_name, bucket, key), options, _parse, _absent, cancel);
+    public Task<Datum<T>> ReadAsync(string bucket, string key, ReadOptions? options = null, CancellationToken cancel = default) => ReadAsAsync(bucket, key, parse, absent, options, cancel);
 
-    private protected Task<Written<T>> WriteAsync(string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel) =>
-        _client.WriteAsync(new DataKey(_name, bucket, key), operation, options, _parse, cancel);
+    /// <summary>Applies an operation of this data type.</summary>
+    protected async Task<Written<T>> WriteAsync(string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)
+    {
+        var written = await client.WriteJsonAsync(new DataKey(name, bucket, key), operation, options, cancel);
+        return new Written<T>(written.Key, written.Value.ValueKind == JsonValueKind.Undefined ? default : parse(written.Value), written.Context, written.Copies);
+    }
+
+    private protected async Task<Datum<TValue>> ReadAsAsync<TValue>(string bucket, string key, Func<JsonElement, TValue> convert, TValue none, ReadOptions? options, CancellationToken cancel)
+    {
+        var read = await client.ReadJsonAsync(new DataKey(name, bucket, key), options, cancel);
+        return new Datum<TValue>(read.Exists, read.Exists ? convert(read.Value) : none, read.Context) { TimeToLive = read.TimeToLive };
+    }
+
+    /// <summary>Only for operations that remove one thing. If a larger operation is refused, its other changes are lost, and the caller must notice that.</summary>
+    private protected async Task<Written<T>> RemoveOneAsync(string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)
+    {
+        try
+        {
+            return await WriteAsync(bucket, key, operation, options, cancel);
+        }
+        catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.PreconditionFailed)
+        {
+            return new Written<T>(key ?? string.Empty, default, Context: null, Copies: 0) { WasAbsent = true };
+        }
+    }
 }

@@ -6,7 +6,7 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>counters</c>.</summary>
+    /// <inheritdoc/>
     public CounterType Counters => new(this, "counters");
 }
 
@@ -17,7 +17,7 @@ public partial class Operation
 }
 
 /// <summary>Counters of one bucket type. The value is the sum of all increments.</summary>
-public sealed class CounterType(GossipClusterClient client, string bucketType) : BucketType<Int128>(client, bucketType, Parse, 0)
+public class CounterType(IGossipCluster client, string bucketType) : BucketType<Int128>(client, bucketType, Parse, 0)
 {
     /// <summary>Adds <paramref name="by"/> to the counter. The number may be negative.</summary>
     public Task<Written<Int128>> IncrementAsync(string bucket, string? key, long by = 1, WriteOptions? options = null, CancellationToken cancel = default) =>

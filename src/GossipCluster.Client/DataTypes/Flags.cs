@@ -5,7 +5,7 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>flags</c>.</summary>
+    /// <inheritdoc/>
     public FlagType Flags => new(this, "flags");
 }
 
@@ -19,9 +19,9 @@ public partial class Operation
 }
 
 /// <summary>Flags of one bucket type. If a flag is enabled and disabled at the same time, it is enabled.</summary>
-public sealed class FlagType(GossipClusterClient client, string bucketType) : BucketType<bool>(client, bucketType, json => json.GetBoolean(), absent: false)
+public class FlagType(IGossipCluster client, string bucketType) : BucketType<bool>(client, bucketType, json => json.GetBoolean(), absent: false)
 {
     /// <summary>Enables or disables the flag.</summary>
     public Task<Written<bool>> SetAsync(string bucket, string? key, bool enabled, WriteOptions? options = null, CancellationToken cancel = default) =>
-        WriteAsync(bucket, key, enabled ? Operation.Enable : Operation.Disable, options, cancel);
+        enabled ? WriteAsync(bucket, key, Operation.Enable, options, cancel) : RemoveOneAsync(bucket, key, Operation.Disable, options, cancel);
 }

@@ -2,12 +2,12 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>gsets</c>.</summary>
+    /// <inheritdoc/>
     public GrowOnlySetType GrowOnlySets => new(this, "gsets");
 }
 
 /// <summary>Grow-only sets of one bucket type. Reads return the elements sorted by their UTF-8 bytes.</summary>
-public sealed class GrowOnlySetType(GossipClusterClient client, string bucketType) : BucketType<IReadOnlyList<string>>(client, bucketType, SetType.Parse, [])
+public class GrowOnlySetType(IGossipCluster client, string bucketType) : BucketType<IReadOnlyList<string>>(client, bucketType, SetType.Parse, [])
 {
     /// <summary>Adds elements.</summary>
     public Task<Written<IReadOnlyList<string>>> AddAsync(string bucket, string? key, IEnumerable<string> elements, WriteOptions? options = null, CancellationToken cancel = default) =>

@@ -2,12 +2,12 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>hlls</c>.</summary>
+    /// <inheritdoc/>
     public HllType Hlls => new(this, "hlls");
 }
 
 /// <summary>HyperLogLogs of one bucket type: each estimates how many distinct elements were added.</summary>
-public sealed class HllType(GossipClusterClient client, string bucketType) : BucketType<Int128>(client, bucketType, CounterType.Parse, 0)
+public class HllType(IGossipCluster client, string bucketType) : BucketType<Int128>(client, bucketType, CounterType.Parse, 0)
 {
     /// <summary>Adds elements.</summary>
     public Task<Written<Int128>> AddAsync(string bucket, string? key, IEnumerable<string> elements, WriteOptions? options = null, CancellationToken cancel = default) =>

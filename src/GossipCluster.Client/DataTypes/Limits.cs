@@ -5,7 +5,7 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>limits</c>.</summary>
+    /// <inheritdoc/>
     public LimitType Limits => new(this, "limits");
 }
 
@@ -21,7 +21,7 @@ public partial class Operation
 public readonly record struct Taken(bool Succeeded, long WithinReach = 0);
 
 /// <summary>Limits of one bucket type: numbers that never go below zero, even if the network is split.</summary>
-public sealed class LimitType(GossipClusterClient client, string bucketType) : BucketType<long>(client, bucketType, json => json.GetInt64(), 0)
+public class LimitType(IGossipCluster client, string bucketType) : BucketType<long>(client, bucketType, json => json.GetInt64(), 0)
 {
     /// <summary>Adds stock.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="amount"/> is negative.</exception>

@@ -5,7 +5,7 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>maps</c>.</summary>
+    /// <inheritdoc/>
     public MapType Maps => new(this, "maps");
 }
 
@@ -31,6 +31,9 @@ public sealed class MapOperation : Operation
 
     /// <summary>Assigns a register field.</summary>
     public MapOperation Register(string field, string text) => Update($"{field}_register", Assign(text));
+
+    /// <summary>Assigns any bytes to a register field.</summary>
+    public MapOperation RegisterBytes(string field, ReadOnlySpan<byte> bytes) => Update($"{field}_register", AssignBytes(bytes));
 
     /// <summary>Enables or disables a flag field.</summary>
     public MapOperation Flag(string field, bool enabled) => Update($"{field}_flag", enabled ? Enable : Disable);
@@ -66,6 +69,9 @@ public sealed class MapValue(JsonElement json)
     /// <summary>Register fields.</summary>
     public IReadOnlyDictionary<string, string> Registers { get; } = Fields(json, "_register", RegisterType.Parse);
 
+    /// <summary>The same register fields as bytes.</summary>
+    public IReadOnlyDictionary<string, byte[]> RegisterBytes { get; } = Fields(json, "_register", RegisterType.BytesOf);
+
     /// <summary>Flag fields.</summary>
     public IReadOnlyDictionary<string, bool> Flags { get; } = Fields(json, "_flag", flag => flag.GetBoolean());
 
@@ -78,10 +84,14 @@ public sealed class MapValue(JsonElement json)
 }
 
 /// <summary>Maps of one bucket type.</summary>
-public sealed class MapType(GossipClusterClient client, string bucketType)
+public class MapType(IGossipCluster client, string bucketType)
     : BucketType<MapValue>(client, bucketType, json => new MapValue(json), new MapValue(JsonElement.Parse("{}")))
 {
     /// <summary>Changes fields. The node applies the whole change or none of it.</summary>
     public Task<Written<MapValue>> UpdateAsync(string bucket, string? key, MapOperation change, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsync(bucket, key, change, options, cancel);
+
+    /// <summary>Removes one field, such as <c>visits_counter</c>. If there is no such field, the result has <see cref="Written{T}.WasAbsent"/>.</summary>
+    public Task<Written<MapValue>> RemoveFieldAsync(string bucket, string key, string fieldWithType, WriteOptions? options = null, CancellationToken cancel = default) =>
+        RemoveOneAsync(bucket, key, Operation.Map().RemoveField(fieldWithType), options, cancel);
 }

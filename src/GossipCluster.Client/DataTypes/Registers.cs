@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -5,7 +6,7 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>registers</c>.</summary>
+    /// <inheritdoc/>
     public RegisterType Registers => new(this, "registers");
 }
 
@@ -13,14 +14,29 @@ public partial class Operation
 {
     /// <summary>Sets the text of a register.</summary>
     public static Operation Assign(string text) => new(new JsonObject { ["assign"] = text });
+
+    /// <summary>Sets a register to any bytes.</summary>
+    public static Operation AssignBytes(ReadOnlySpan<byte> bytes) => new(new JsonObject { ["base64"] = Convert.ToBase64String(bytes) });
 }
 
 /// <summary>Registers of one bucket type: of concurrent writes, the one with the latest timestamp wins.</summary>
-public sealed class RegisterType(GossipClusterClient client, string bucketType) : BucketType<string>(client, bucketType, Parse, string.Empty)
+public class RegisterType(IGossipCluster client, string bucketType) : BucketType<string>(client, bucketType, Parse, string.Empty)
 {
     /// <summary>Assigns the text.</summary>
     public Task<Written<string>> AssignAsync(string bucket, string? key, string text, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsync(bucket, key, Operation.Assign(text), options, cancel);
 
-    internal static string Parse(JsonElement json) => json.GetString() ?? string.Empty;
+    /// <summary>Assigns any bytes, up to 4 MiB.</summary>
+    public Task<Written<string>> AssignBytesAsync(string bucket, string? key, ReadOnlyMemory<byte> bytes, WriteOptions? options = null, CancellationToken cancel = default) =>
+        WriteAsync(bucket, key, Operation.AssignBytes(bytes.Span), options, cancel);
+
+    /// <summary>Reads the value as bytes. A text is returned in UTF-8.</summary>
+    public Task<Datum<byte[]>> ReadBytesAsync(string bucket, string key, ReadOptions? options = null, CancellationToken cancel = default) =>
+        ReadAsAsync(bucket, key, BytesOf, [], options, cancel);
+
+    /// <summary>Returns the bytes of a register from its JSON form, as in a watch or a batch.</summary>
+    public static byte[] BytesOf(JsonElement json) =>
+        json.ValueKind == JsonValueKind.Object ? json.GetProperty("base64").GetBytesFromBase64() : Encoding.UTF8.GetBytes(Parse(json));
+
+    internal static string Parse(JsonElement json) => json.ValueKind == JsonValueKind.Object ? Encoding.UTF8.GetString(BytesOf(json)) : json.GetString() ?? string.Empty;
 }

@@ -5,7 +5,7 @@ namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
 {
-    /// <summary>The bucket type <c>sets</c>.</summary>
+    /// <inheritdoc/>
     public SetType Sets => new(this, "sets");
 }
 
@@ -41,7 +41,7 @@ public sealed class SetOperation : Operation
 }
 
 /// <summary>Sets of one bucket type. If an element is added and removed at the same time, it stays. Reads return the elements sorted by their UTF-8 bytes.</summary>
-public sealed class SetType(GossipClusterClient client, string bucketType) : BucketType<IReadOnlyList<string>>(client, bucketType, Parse, [])
+public class SetType(IGossipCluster client, string bucketType) : BucketType<IReadOnlyList<string>>(client, bucketType, Parse, [])
 {
     /// <summary>Adds one element.</summary>
     public Task<Written<IReadOnlyList<string>>> AddAsync(string bucket, string? key, string element, WriteOptions? options = null, CancellationToken cancel = default) =>
@@ -50,12 +50,12 @@ public sealed class SetType(GossipClusterClient client, string bucketType) : Buc
     /// <summary>Removes one element.</summary>
     /// <remarks>
     /// With <see cref="WriteOptions.Context"/>, only the adds that the context covers are removed. Without it, the adds that the node knows of are removed; if the node does not
-    /// have the element, it refuses the request with 412.
+    /// have the element, the result has <see cref="Written{T}.WasAbsent"/>.
     /// </remarks>
     public Task<Written<IReadOnlyList<string>>> RemoveAsync(string bucket, string key, string element, WriteOptions? options = null, CancellationToken cancel = default) =>
-        UpdateAsync(bucket, key, Operation.Remove(element), options, cancel);
+        RemoveOneAsync(bucket, key, Operation.Remove(element), options, cancel);
 
-    /// <summary>Adds and removes elements in one write.</summary>
+    /// <summary>Adds and removes elements in one write. Without a context, the whole write is refused (412) if an element to remove is missing.</summary>
     public Task<Written<IReadOnlyList<string>>> UpdateAsync(string bucket, string? key, SetOperation change, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsync(bucket, key, change, options, cancel);
 

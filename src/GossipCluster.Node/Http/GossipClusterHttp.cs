@@ -23,22 +23,13 @@ internal static class GossipClusterHttp
     public static void AddGossipClusterHttp(this IServiceCollection services, HttpOptions options)
     {
         if (options.Validate() is { Count: > 0 } errors) throw new ValidationException(string.Join(Environment.NewLine, errors));
-        services.AddSingleton(options);
-        services.AddSingleton<RequestBodies>();
-        services.TryAddSingleton(new MemoryRoom());
-        services.AddSingleton<StoreGateway>();
-        services.AddSingleton<DatatypeEndpoints>();
-        services.AddSingleton<ListEndpoints>();
-        services.AddSingleton<SchemaEndpoints>();
-        services.AddSingleton<BatchEndpoints>();
+        services.AddDataEndpoints(options);
         services.AddSingleton<CommandEndpoints>();
         services.TryAddSingleton(AccessTokens.None);
         services.AddAccess();
         services.AddClientLimits(options);
         services.AddSingleton<AddressConnections>();
         services.AddSingleton<Actors.Hosting.PartHealth>();
-        services.AddSingleton(new Core.Shards.Feeds.FeedToken(options.TokenKeys));
-        services.AddSingleton<WatchEndpoints>();
         services.TryAddSingleton(TimeProvider.System);
         services.AddHttpForwarder();
         services.AddSingleton<RelayClient>();
@@ -77,6 +68,21 @@ internal static class GossipClusterHttp
                 else endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(certificate.Options) });
             });
         });
+    }
+
+    /// <summary>Registers the endpoints for data and bucket types, which need no server.</summary>
+    public static void AddDataEndpoints(this IServiceCollection services, HttpOptions options)
+    {
+        services.AddSingleton(options);
+        services.AddSingleton<RequestBodies>();
+        services.TryAddSingleton(new MemoryRoom());
+        services.AddSingleton<StoreGateway>();
+        services.AddSingleton<DatatypeEndpoints>();
+        services.AddSingleton<ListEndpoints>();
+        services.AddSingleton<SchemaEndpoints>();
+        services.AddSingleton<BatchEndpoints>();
+        services.AddSingleton(new Core.Shards.Feeds.FeedToken(options.TokenKeys));
+        services.AddSingleton<WatchEndpoints>();
     }
 
     /// <summary>Adds the API to an application. Call it once, before you map endpoints of your own.</summary>

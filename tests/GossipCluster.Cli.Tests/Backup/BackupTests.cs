@@ -24,6 +24,7 @@ public sealed class BackupTests : ClusterTest
         await client.WriteJsonAsync(Cart, new Operation(JsonNode.Parse("""{"add_all":["milk","tea"]}""")!), cancel: Cancel);
         await client.WriteJsonAsync(Profile, new Operation(JsonNode.Parse("""{"update":{"visits_counter":2,"name_register":"Ann","new_flag":"enable"}}""")!), cancel: Cancel);
         await client.Hlls.AddAsync("visitors", "today", ["a", "b", "c"], cancel: Cancel);
+        await client.Registers.AssignBytesAsync("files", "logo", new byte[] { 255, 0 }, cancel: Cancel);
         await client.Limits.TakeAsync("stock", "tea", 3, initial: 10, cancel: Cancel);
         var position = await PositionAsync(client);
 
@@ -48,6 +49,7 @@ public sealed class BackupTests : ClusterTest
         await RunAsync(restored, ExitCode.Done, "backup", "restore", _folder);
         foreach (var key in Enumerable.Range(1, Counters).Select(number => new DataKey("counters", "pages", $"p{number}")).Append(Cart).Append(Profile).Append(new DataKey("hlls", "visitors", "today")))
             Assert.Equal(await TextAsync(client, key), await TextAsync(restored.Client, key));
+        Assert.Equal([255, 0], (await restored.Client.Registers.ReadBytesAsync("files", "logo", cancel: Cancel)).Value);
         Assert.Equal(new Taken(false, 7), await restored.Client.Limits.TakeAsync("stock", "tea", 8, initial: 10, cancel: Cancel));
         Assert.Equal("102", await TextAsync(restored.Client, new DataKey("counters", "pages", "p2")));
         Assert.Equal(await PropertiesAsync(client), await PropertiesAsync(restored.Client));

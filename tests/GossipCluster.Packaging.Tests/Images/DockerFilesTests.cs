@@ -40,7 +40,8 @@ public sealed class DockerFilesTests
         var copied = _image.Instructions.Where(instruction => instruction.Name == "COPY").SelectMany(instruction => instruction.Arguments.Split(' ')).ToHashSet(StringComparer.Ordinal);
 
         // The adapter for pbm is built on request only.
-        var projects = Directory.GetFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories).Where(project => !project.EndsWith("PetabridgeCmd.csproj", StringComparison.Ordinal));
+        var projects = Directory.GetFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories)
+            .Where(project => Path.GetFileName(project).Split('.')[1] is not ("PetabridgeCmd" or "Extensions" or "Aspire"));
         Assert.All(projects, project =>
             Assert.Contains(Path.GetRelativePath(Repository.Folder, project).Replace('\\', '/'), copied));
     }

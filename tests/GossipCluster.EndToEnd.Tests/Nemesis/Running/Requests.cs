@@ -70,5 +70,7 @@ internal static class Requests
     private static MapOperation Update(string element, long by) =>
         Client.Operation.Map().Set(Projection.Set, Client.Operation.Add(element)).Counter(Projection.Counter, by).Register(Projection.Register, element);
 
-    private static Answer Done<T>(Written<T> written) => new() { Copies = written.Copies, Token = written.Context };
+    private static Answer Done<T>(Written<T> written) => written.WasAbsent
+        ? throw new GossipClusterException(Failure.Refused, "not present") { Status = System.Net.HttpStatusCode.PreconditionFailed }
+        : new() { Copies = written.Copies, Token = written.Context };
 }

@@ -5,7 +5,7 @@ using GossipCluster.Node.Http.Server;
 
 namespace GossipCluster.Node.Http.Data.Types;
 
-/// <summary><c>"text"</c> or <c>{"assign":"text","context":"..."}</c>. The value is a string.</summary>
+/// <summary><c>"text"</c>, <c>{"assign":"text","context":"..."}</c> or <c>{"base64":"/w=="}</c>. The value is a string, or has the last form if it is not UTF-8.</summary>
 internal sealed class RegisterJson() : TypeJson(DataType.Register, "register")
 {
     public override Operation Read(ref OperationParser parser, int depth)
@@ -17,6 +17,7 @@ internal sealed class RegisterJson() : TypeJson(DataType.Register, "register")
         while (parser.NextMember(out var name))
         {
             if (name.SequenceEqual("assign"u8) && value is null && parser.Token == JsonTokenType.String) value = parser.Text();
+            else if (name.SequenceEqual("base64"u8) && value is null && parser.TryBase64(out var bytes)) value = bytes;
             else if (name.SequenceEqual("context"u8) && depth == 0) parser.Context();
             else parser.Invalid(Type, start);
         }
@@ -27,7 +28,20 @@ internal sealed class RegisterJson() : TypeJson(DataType.Register, "register")
     public override void Write(JsonBuffer json, DataValue value, bool allVersions)
     {
         var register = (DataValue.Register)value;
-        if (allVersions) SetJson.WriteElements(json, [.. register.Versions.Select(version => version.Value)]);
-        else json.String(register.Value.Span);
+        if (!allVersions)
+        {
+            Write(json, register.Value.Span);
+            return;
+        }
+
+        json.Raw((byte)'[');
+        foreach (var version in register.Versions) Write(json.Comma(), version.Value.Span);
+        json.Raw((byte)']');
+    }
+
+    private static void Write(JsonBuffer json, ReadOnlySpan<byte> value)
+    {
+        if (System.Text.Unicode.Utf8.IsValid(value)) json.String(value);
+        else json.Raw("{\"base64\":"u8).String(Convert.ToBase64String(value)).Raw((byte)'}');
     }
 }

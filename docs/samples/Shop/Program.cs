@@ -1,0 +1,49 @@
+using GossipCluster.Client;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.FeatureManagement;
+
+if (args is ["three", .. var more])
+{
+    await Shop.ThreeInstances.RunAsync(more);
+    return;
+}
+
+var builder = WebApplication.CreateBuilder(args);
+var data = builder.Configuration["GossipCluster:Data"] ?? "gossip-data";
+
+// A node inside this process, or a cluster beside it. The rest is the same.
+if (builder.Configuration.GetConnectionString("store") is null) builder.AddGossipCluster();
+else builder.AddGossipClusterClient("store");
+
+builder.Services.AddGossipClusterCache("shop").AddHybridCache();
+builder.Services.AddGossipClusterFeatures("shop", Path.Combine(data, "features.json")).AddFeatureManagement();
+builder.Services.AddRateLimiter(limiter =>
+{
+    limiter.RejectionStatusCode = StatusCodes.Status429TooManyRequests;
+    limiter.AddGossipClusterLimiter("coupons", new() { PermitLimit = 5 }, http => http.GetRouteValue("user") as string);
+});
+
+var app = builder.Build();
+app.UseRateLimiter();
+app.MapHealthChecks("/health");
+
+app.MapGet("/", async (IGossipCluster store, IFeatureManager features) =>
+{
+    await store.Counters.IncrementAsync("pages", "home");
+    return new { Visitors = (await store.Counters.ReadAsync("pages", "home")).Value, Sale = await features.IsEnabledAsync("sale") };
+});
+
+app.MapGet("/carts/{user}", async (IGossipCluster store, string user) => (await store.Sets.ReadAsync("carts", user)).Value);
+app.MapPut("/carts/{user}/{item}", Task (IGossipCluster store, string user, string item) => store.Sets.AddAsync("carts", user, item));
+app.MapDelete("/carts/{user}/{item}", Task (IGossipCluster store, string user, string item) => store.Sets.RemoveAsync("carts", user, item));
+
+app.MapPut("/sale/{on:bool}", Task (IGossipCluster store, bool on) => store.Flags.SetAsync("shop", "sale", on));
+
+// Five coupons a minute for each user, over all instances.
+app.MapGet("/coupons/{user}", (string user) => $"10% off for {user}").RequireRateLimiting("coupons");
+
+// A random number stands for an expensive computation. All instances show the same one for a minute.
+var minute = new HybridCacheEntryOptions { Expiration = TimeSpan.FromMinutes(1) };
+app.MapGet("/prices/{item}", (HybridCache cache, string item) => cache.GetOrCreateAsync($"price/{item}", _ => ValueTask.FromResult(Random.Shared.Next(1, 10_000)), minute));
+
+await app.RunAsync();

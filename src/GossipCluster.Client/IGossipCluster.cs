@@ -1,0 +1,88 @@
+using System.Text.Json;
+
+namespace GossipCluster.Client;
+
+/// <summary>The data of a cluster. The same interface serves a remote cluster, a node inside the application, and a node in memory for tests.</summary>
+/// <remarks>Thread-safe. The typed properties only call <see cref="ReadJsonAsync"/> and <see cref="WriteJsonAsync"/>, so a decorator need not implement them.</remarks>
+public interface IGossipCluster
+{
+    /// <summary>The bucket type <c>counters</c>.</summary>
+    CounterType Counters => new(this, "counters");
+
+    /// <summary>The bucket type <c>limits</c>.</summary>
+    LimitType Limits => new(this, "limits");
+
+    /// <summary>The bucket type <c>sets</c>.</summary>
+    SetType Sets => new(this, "sets");
+
+    /// <summary>The bucket type <c>gsets</c>.</summary>
+    GrowOnlySetType GrowOnlySets => new(this, "gsets");
+
+    /// <summary>The bucket type <c>maps</c>.</summary>
+    MapType Maps => new(this, "maps");
+
+    /// <summary>The bucket type <c>registers</c>.</summary>
+    RegisterType Registers => new(this, "registers");
+
+    /// <summary>The bucket type <c>flags</c>.</summary>
+    FlagType Flags => new(this, "flags");
+
+    /// <summary>The bucket type <c>hlls</c>.</summary>
+    HllType Hlls => new(this, "hlls");
+
+    /// <summary>Reads a datum of any data type.</summary>
+    /// <returns>The value in the JSON form of the HTTP API; undefined if the key does not exist.</returns>
+    Task<Datum<JsonElement>> ReadJsonAsync(DataKey key, ReadOptions? options = null, CancellationToken cancel = default);
+
+    /// <summary>Writes a datum of any data type. The node refuses an operation that the type does not have.</summary>
+    /// <returns>With <see cref="WriteOptions.ReturnBody"/>, the value in the JSON form of the HTTP API.</returns>
+    Task<Written<JsonElement>> WriteJsonAsync(DataKey key, Operation operation, WriteOptions? options = null, CancellationToken cancel = default);
+
+    /// <summary>Deletes a key with its whole value.</summary>
+    /// <param name="key">The key to delete.</param>
+    /// <param name="context">The context of an earlier answer: later changes are kept. Null deletes everything that the node knows of.</param>
+    /// <param name="cancel">Stops waiting. The delete may still happen.</param>
+    /// <returns>False if the key did not exist.</returns>
+    /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
+    Task<bool> DeleteAsync(DataKey key, string? context = null, CancellationToken cancel = default);
+
+    /// <summary>Changes the time after which a key expires, and nothing else.</summary>
+    /// <param name="key">The key. Its bucket type must have the property <c>ttl</c>.</param>
+    /// <param name="timeToLive">The time from now, in whole seconds; <see cref="Timeout.InfiniteTimeSpan"/> if the key shall not expire.</param>
+    /// <param name="cancel">Stops waiting. The change may still happen.</param>
+    /// <returns>False if the key does not exist.</returns>
+    /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
+    Task<bool> TouchAsync(DataKey key, TimeSpan timeToLive, CancellationToken cancel = default);
+
+    /// <summary>Sends many operations in one request. Each one succeeds or fails on its own.</summary>
+    /// <returns>One result for each item, in the order of the items.</returns>
+    /// <exception cref="GossipClusterException">The whole batch was refused or got no answer.</exception>
+    Task<IReadOnlyList<BatchResult>> BatchAsync(IReadOnlyCollection<BatchItem> items, CancellationToken cancel = default);
+
+    /// <summary>Reports the changes of a key, or of a whole bucket if the key is null, until the caller ends the enumeration.</summary>
+    /// <remarks>
+    /// If a connection ends, the client continues on the next node from the last position. No change is lost, but some may be reported twice. If the connection ends before
+    /// the first position, <see cref="WatchEvent.Reset"/> and then all keys follow.
+    /// </remarks>
+    /// <exception cref="GossipClusterException">The cluster refuses the watch, for example because of an invalid prefix or an unknown bucket type.</exception>
+    IAsyncEnumerable<WatchEvent> WatchAsync(DataKey key, WatchOptions? options = null, CancellationToken cancel = default);
+
+    /// <summary>Lists the keys of a bucket in no particular order. Every node scans all of its keys, so use this in tools and not for each request of an application.</summary>
+    /// <exception cref="GossipClusterException">The request was refused, or the list was cut short and is incomplete.</exception>
+    IAsyncEnumerable<string> KeysAsync(string bucketType, string bucket, CancellationToken cancel = default);
+
+    /// <summary>Lists the buckets of a type that have keys, in no particular order. It costs as much as <see cref="KeysAsync"/>.</summary>
+    /// <exception cref="GossipClusterException">The request was refused, or the list was cut short and is incomplete.</exception>
+    IAsyncEnumerable<string> BucketsAsync(string bucketType, CancellationToken cancel = default);
+
+    /// <summary>Checks whether any of the nodes is ready. If no node accepts a connection, the result is "not ready" and not an exception.</summary>
+    Task<Readiness> ReadinessAsync(CancellationToken cancel = default);
+
+    /// <summary>Creates a bucket type, unless it exists. This needs the permission <c>admin</c>. Use it with a class of its data type, such as <see cref="SetType"/>.</summary>
+    /// <param name="name">1 to 128 bytes of UTF-8.</param>
+    /// <param name="dataType"><c>counter</c>, <c>limit</c>, <c>set</c>, <c>gset</c>, <c>map</c>, <c>register</c>, <c>flag</c> or <c>hll</c>.</param>
+    /// <param name="timeToLive">When new keys expire. With <see cref="Timeout.InfiniteTimeSpan"/>, only if a write says so. With null, keys can never expire.</param>
+    /// <param name="cancel">Stops waiting. The type may still be created.</param>
+    /// <exception cref="GossipClusterException">The name is used for another data type, or no node answered.</exception>
+    Task CreateTypeAsync(string name, string dataType, TimeSpan? timeToLive = null, CancellationToken cancel = default);
+}

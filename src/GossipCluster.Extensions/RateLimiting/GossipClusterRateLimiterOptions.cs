@@ -1,0 +1,39 @@
+namespace GossipCluster.Extensions;
+
+/// <summary>The settings of a <see cref="GossipClusterRateLimiter"/>. All instances must use the same limit and window.</summary>
+public sealed record GossipClusterRateLimiterOptions
+{
+    /// <summary>The permits in each window, for all instances together.</summary>
+    /// <value>1 or more.</value>
+    public required int PermitLimit { get; init; }
+
+    /// <summary>The length of a window. Windows begin at multiples of it by each instance's clock, for example at each full minute.</summary>
+    /// <value>1 second to 365 days. Default: 1 minute.</value>
+    public TimeSpan Window { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>How many permits an instance fetches before it needs them. Other instances cannot use these.</summary>
+    /// <value>0 to <see cref="PermitLimit"/>. Default: a twentieth of the limit, rounded down. With 0, each request waits for the cluster.</value>
+    public int? Prefetch { get; init; }
+
+    /// <summary>What happens if the cluster is away and the fetched permits are used up.</summary>
+    /// <value>Default: true, each instance then applies the whole limit by itself. False denies the requests.</value>
+    public bool AllowWhenUnavailable { get; init; } = true;
+
+    /// <summary>How long a request waits for permits that are being fetched. After that the cluster counts as away, and no request waits until it answers in time again.</summary>
+    /// <value>0 to 1 minute. Default: 250 ms. With 0, no request ever waits, and <see cref="AllowWhenUnavailable"/> decides whenever no permit is there.</value>
+    public TimeSpan FetchTimeout { get; init; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The bucket of the type <c>limits</c>. Applications with the same bucket share the limits that have the same name.</summary>
+    public string Bucket { get; init; } = "rate-limits";
+
+    internal GossipClusterRateLimiterOptions Validated()
+    {
+        var error = PermitLimit < 1 ? "PermitLimit must be 1 or more."
+            : Window < TimeSpan.FromSeconds(1) || Window > TimeSpan.FromDays(365) ? "Window must be 1 second to 365 days."
+            : Prefetch < 0 || Prefetch > PermitLimit ? "Prefetch must be 0 to PermitLimit."
+            : FetchTimeout < TimeSpan.Zero || FetchTimeout > TimeSpan.FromMinutes(1) ? "FetchTimeout must be 0 to 1 minute."
+            : string.IsNullOrEmpty(Bucket) ? "Bucket must not be empty."
+            : null;
+        return error is null ? this : throw new InvalidOperationException(error);
+    }
+}

@@ -1,0 +1,121 @@
+using System.Net;
+using GossipCluster.Actors.Store;
+using GossipCluster.Client;
+using GossipCluster.Commands.Security;
+using GossipCluster.Node.Http.Server;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
+
+namespace GossipCluster.Node.Embedding;
+
+/// <summary>Runs the <see cref="NodeHost"/> inside an application. It starts before the application's services and stops after them (docs/decisions/0038).</summary>
+internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthCheck, IAsyncDisposable, IDisposable
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly Refusal NotRunning = Refusal.Unavailable("The node in this application is not running. It starts and stops with the host.");
+
+    private readonly GossipClusterOptions _options;
+    private readonly IHostApplicationLifetime _application;
+    private readonly ILoggerFactory _loggers;
+    private readonly ILogger _log;
+    private readonly ExitCode _exit = new();
+    private WebApplication? _host;
+    private volatile RequestDelegate? _api;
+    private Uri _address = InProcessHandler.Address;
+    private string? _authorization;
+
+    public EmbeddedNode(IOptions<GossipClusterOptions> options, IHostApplicationLifetime application, ILoggerFactory loggers)
+    {
+        (_options, _application, _loggers, _log) = (options.Value, application, loggers, loggers.CreateLogger("GossipCluster.Node"));
+        Client = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [InProcessHandler.Address], Handler = () => new InProcessHandler(ServeAsync) });
+    }
+
+    public GossipClusterClient Client { get; }
+
+    /// <summary>Serves a request with all permissions. The application has decided who may send it.</summary>
+    public async Task ServeAsync(HttpContext http)
+    {
+        if (_api is not { } api || _host is not { } host)
+        {
+            await NotRunning.ExecuteAsync(http);
+            return;
+        }
+
+        // Commands call the node back at the address of their request.
+        (http.Request.Scheme, http.Connection.LocalPort) = (_address.Scheme, _address.Port);
+        if (!_address.IsLoopback && IPAddress.TryParse(_address.DnsSafeHost, out var ip) && ip.GetAddressBytes().Any(part => part != 0)) http.Connection.LocalIpAddress = ip;
+        await using var scope = host.Services.CreateAsyncScope();
+        (http.RequestServices, http.Request.Headers.Authorization) = (scope.ServiceProvider, _authorization);
+        await api(http);
+    }
+
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        List<string> errors = [];
+        var settings = NodeSettings.Load(_options.ToSettings(), errors);
+        if (settings is not null) errors.AddRange(Preflight.ErrorsOf(settings.Options));
+        if (settings is null || errors.Count > 0) throw new OptionsValidationException(Options.DefaultName, typeof(GossipClusterOptions), errors.Select(GossipClusterOptions.WithOwnNames));
+
+        StartHistory.Add(settings.Options.Data, DateTimeOffset.UtcNow);
+        RequestDelegate? api = null;
+        _host = NodeHost.Build(settings, _exit, new Embedder(_loggers, pipeline => api = pipeline));
+        _host.Lifetime.ApplicationStopping.Register(StopApplicationOnFailure);
+        await _host.StartAsync(cancellationToken);
+        (_address, _authorization) = (new Uri(_host.Urls.First()), settings.NeedsTokens ? $"Bearer {AdminToken.Of(settings.Secret)[0]}" : null);
+        _api = api;
+        if (!settings.NeedsTokens) SayNoSecret(_address);
+
+        var store = _host.Services.GetRequiredService<IStore>();
+        var since = TimeProvider.System.GetTimestamp();
+        while (!store.Status.IsReady && TimeProvider.System.GetElapsedTime(since) < _options.StartTimeout) await Task.Delay(PollInterval, cancellationToken);
+        if (store.Status.IsReady) SayReady(settings.Options.Name, _address);
+        else SayNotReady(store.Status.RecoveryProgress);
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Has its own time limit: the node must hand off and close its storage even if the application has used up the host's.</summary>
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        _api = null;
+        await using var host = Interlocked.Exchange(ref _host, null);
+        if (host is not null) await host.StopAsync(CancellationToken.None);
+    }
+
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var readiness = await Client.ReadinessAsync(cancellationToken);
+        return new HealthCheckResult(readiness.IsReady ? HealthStatus.Healthy : context.Registration.FailureStatus, readiness.Sentence);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StoppedAsync(CancellationToken.None);
+        Client.Dispose();
+    }
+
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    /// <summary>As a standalone node, the process ends if the node cannot continue, so that its service manager restarts it.</summary>
+    private void StopApplicationOnFailure()
+    {
+        if (_host is null) return;
+        Environment.ExitCode = _exit.Value;
+        _application.StopApplication();
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The node {Name} is ready. Its address for the gossip command is {Address}")]
+    private partial void SayReady(string name, Uri address);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Every program that reaches {Address} can read and change all data. In production, set GossipCluster:ClusterSecret")]
+    private partial void SayNoSecret(Uri address);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The application starts although its node is not ready: {Reason}")]
+    private partial void SayNotReady(string reason);
+}

@@ -1,0 +1,76 @@
+using System.Threading.RateLimiting;
+using GossipCluster.Client;
+
+namespace GossipCluster.Extensions.Tests.RateLimiting;
+
+/// <summary>The clock stands still, so a fetch is late only if a test says so.</summary>
+public sealed class RateLimiterTests : ApplicationTest
+{
+    [Theory]
+    [InlineData(5)]
+    [InlineData(1000)]
+    public async Task Three_instances_share_one_limit_in_each_window(int limit)
+    {
+        var limiters = Enumerable.Range(0, 3).Select(_ => Limiter(new() { PermitLimit = limit })).ToList();
+        for (var window = 0; window < 2; window++)
+        {
+            Assert.Equal(limit, (await Task.WhenAll(limiters.Select(limiter => CountAsync(limiter, limit + 1)))).Sum());
+            Assert.True((await limiters[0].AcquireAsync(1, Cancel)).TryGetMetadata(MetadataName.RetryAfter, out var retryAfter));
+            Assert.Null(limiters[0].IdleDuration);
+            Clock.Advance(retryAfter);
+        }
+
+        Assert.NotNull(limiters[0].IdleDuration);
+    }
+
+    [Theory]
+    [InlineData(true, 99)]
+    [InlineData(false, 10)]
+    public async Task Without_the_cluster_the_fetched_permits_are_used_and_then_the_option_decides(bool allows, int allowed)
+    {
+        var limiter = Limiter(new() { PermitLimit = 100, Prefetch = 10, AllowWhenUnavailable = allows });
+        Assert.Equal(1, await CountAsync(limiter, 1));
+
+        Node.FailsWith = Failure.Unavailable;
+
+        Assert.Equal(allowed, await CountAsync(limiter, 200));
+    }
+
+    [Fact]
+    public async Task Requests_that_were_allowed_without_the_cluster_count_when_it_is_back()
+    {
+        var limiter = Limiter(new() { PermitLimit = 10 });
+        Node.FailsWith = Failure.NotSent;
+        Assert.Equal(6, await CountAsync(limiter, 6));
+        Node.FailsWith = null;
+        Clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(1, await CountAsync(limiter, 1));
+
+        await SoonAsync(3, async () => (await Node.Client.Limits.ReadAsync("rate-limits", "api/2000-01-01T00:01:00", cancel: Cancel)).Value);
+    }
+
+    [Fact]
+    public async Task A_cluster_that_hangs_delays_only_the_requests_that_find_it_out()
+    {
+        using var store = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [new Uri("http://localhost")], Handler = () => new Hanging() });
+        var options = new GossipClusterRateLimiterOptions { PermitLimit = 10 };
+        var first = new GossipClusterRateLimiter(store, "ann", options, Clock).AcquireAsync(1, Cancel);
+
+        Clock.Advance(options.FetchTimeout);
+
+        Assert.True((await first).IsAcquired);
+        Assert.True(new GossipClusterRateLimiter(store, "bob", options, Clock).AttemptAcquire().IsAcquired);
+    }
+
+    private GossipClusterRateLimiter Limiter(GossipClusterRateLimiterOptions options) => new(Node.Client, "api", options, Clock);
+
+    private static async Task<int> CountAsync(RateLimiter limiter, int requests) =>
+        (await Task.WhenAll(Enumerable.Range(0, requests).Select(_ => limiter.AcquireAsync(1, Cancel).AsTask()))).Count(lease => lease.IsAcquired);
+
+    private sealed class Hanging : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,72 @@
+using GossipCluster.Client;
+
+namespace GossipCluster.Node.Tests.Embedding;
+
+/// <summary>What an application can expect of every <see cref="IGossipCluster"/>.</summary>
+public abstract class TypedApiContract
+{
+    private const string Key = "a/../b +%2F?ü";
+
+    private readonly string _bucket = Guid.NewGuid().ToString();
+
+    protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    protected abstract IGossipCluster Store { get; }
+
+    [Fact]
+    public async Task Every_data_type_is_written_and_read()
+    {
+        byte[] bytes = [255, 0, 128];
+        await Store.Counters.IncrementAsync(_bucket, Key, 2, cancel: Cancel);
+        await Store.Sets.AddAsync(_bucket, Key, "tea", cancel: Cancel);
+        await Store.Flags.SetAsync(_bucket, Key, true, cancel: Cancel);
+        await Store.Hlls.AddAsync(_bucket, Key, ["a", "b"], cancel: Cancel);
+        await Store.Registers.AssignBytesAsync(_bucket, Key, bytes, cancel: Cancel);
+        await Store.Maps.UpdateAsync(_bucket, Key, Operation.Map().RegisterBytes("photo", bytes).Register("name", "Ann"), cancel: Cancel);
+        await Store.Limits.AddAsync(_bucket, Key, 5, cancel: Cancel);
+
+        Assert.Equal(2, (await Store.Counters.ReadAsync(_bucket, Key, cancel: Cancel)).Value);
+        Assert.Equal(["tea"], (await Store.Sets.ReadAsync(_bucket, Key, cancel: Cancel)).Value);
+        Assert.True((await Store.Flags.ReadAsync(_bucket, Key, cancel: Cancel)).Value);
+        Assert.Equal(2, (await Store.Hlls.ReadAsync(_bucket, Key, cancel: Cancel)).Value);
+        Assert.Equal(bytes, (await Store.Registers.ReadBytesAsync(_bucket, Key, cancel: Cancel)).Value);
+        Assert.Equal(bytes, (await Store.Maps.ReadAsync(_bucket, Key, cancel: Cancel)).Value!.RegisterBytes["photo"]);
+        Assert.Equal(new Taken(true), await Store.Limits.TakeAsync(_bucket, Key, 3, cancel: Cancel));
+        Assert.Equal(new Taken(false, 2), await Store.Limits.TakeAsync(_bucket, Key, 3, cancel: Cancel));
+        Assert.Equal([Key], await Store.KeysAsync("sets", _bucket, Cancel).ToListAsync(Cancel));
+        Assert.Contains(_bucket, await Store.BucketsAsync("sets", Cancel).ToListAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task Removing_what_is_not_there_is_a_result()
+    {
+        Assert.True((await Store.Sets.RemoveAsync(_bucket, Key, "tea", cancel: Cancel)).WasAbsent);
+        Assert.True((await Store.Maps.RemoveFieldAsync(_bucket, Key, "n_counter", cancel: Cancel)).WasAbsent);
+        Assert.False(await Store.DeleteAsync(new DataKey("sets", _bucket, Key), cancel: Cancel));
+    }
+
+    [Fact]
+    public async Task A_batch_can_have_a_long_answer()
+    {
+        var results = await Store.BatchAsync([.. Enumerable.Range(0, 1500).Select(i => new BatchItem(new DataKey("counters", _bucket, $"{i}"), null))], Cancel);
+
+        Assert.Equal(1500, results.Count);
+    }
+
+    [Fact]
+    public async Task Keys_of_a_new_bucket_type_are_watched_and_renewed()
+    {
+        await Store.CreateTypeAsync("sessions", "set", TimeSpan.FromHours(1), Cancel);
+        await Store.CreateTypeAsync("sessions", "set", TimeSpan.FromHours(1), Cancel);
+        var (sessions, place) = (new SetType(Store, "sessions"), new DataKey("sessions", _bucket, null));
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        await foreach (var change in Store.WatchAsync(place, cancel: patience.Token))
+        {
+            if (change is WatchEvent.Changed { Key: Key }) break;
+            await sessions.AddAsync(_bucket, Key, "tea", cancel: Cancel);
+        }
+
+        Assert.True(await Store.TouchAsync(place with { Key = Key }, TimeSpan.FromHours(5), Cancel));
+        Assert.True((await sessions.ReadAsync(_bucket, Key, cancel: Cancel)).TimeToLive > TimeSpan.FromHours(4));
+    }
+}
