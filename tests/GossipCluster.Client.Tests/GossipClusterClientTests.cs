@@ -142,7 +142,7 @@ public sealed class GossipClusterClientTests
         using var client = new GossipClusterClient(server.Url);
 
         var unavailable = await Assert.ThrowsAsync<GossipClusterException>(() => client.Sets.RemoveAsync("carts", "alice", "x", cancel: Cancel));
-        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => client.Sets.RemoveAsync("carts", "alice", "x", cancel: Cancel));
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => client.Sets.UpdateAsync("carts", "alice", Operation.Remove("x").Add("y"), cancel: Cancel));
 
         Assert.Equal((true, TimeSpan.FromSeconds(2)), (unavailable.MayHaveBeenApplied, unavailable.RetryAfter));
         Assert.Equal((false, HttpStatusCode.PreconditionFailed), (refused.MayHaveBeenApplied, refused.Status));

@@ -17,11 +17,17 @@ public sealed class RetryTests : ClusterTest
     private const int Nodes = 4;
     private const int Clients = 4;
     private const int BatchSize = 100;
-    private const int CounterCount = 16;
     private const string Window = "10";
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(180);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
 
+    // One fault follows the other, so ids may never settle. A counter keeps only about 30,000 of them (docs/decisions/0034).
+    private static readonly int CounterCount = Math.Max(16, (Setting("GOSSIPCLUSTER_RETRIES") ?? 0) / 5000);
+
+    // A client that waited for the same hanging node three times would miss the window for retries.
+    private const int AvoidedMilliseconds = 10_000;
+
+    private readonly long[] _avoidedUntil = new long[Nodes];
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(3) };
 
     /// <summary>GOSSIPCLUSTER_RETRIES sets the number of increments, and GOSSIPCLUSTER_RETRIES_CUT the length of the faults in seconds.</summary>
@@ -134,6 +140,7 @@ public sealed class RetryTests : ClusterTest
         {
             repeats--;
             node = (node + random.Next(1, Nodes)) % Nodes;
+            if (Environment.TickCount64 < _avoidedUntil[node]) node = (node + 1) % Nodes;
             try
             {
                 using var content = new StringContent(body, Encoding.UTF8, "application/json");
@@ -152,6 +159,7 @@ public sealed class RetryTests : ClusterTest
             catch (Exception failed) when (failed is HttpRequestException or TaskCanceledException && !Cancel.IsCancellationRequested)
             {
                 // The node is down or hangs. The next one gets the same batch.
+                _avoidedUntil[node] = Environment.TickCount64 + AvoidedMilliseconds;
             }
         }
 

@@ -17,7 +17,7 @@ public sealed partial class ScrapeSpec : ClusterTest
         var cluster = await StartCompleteAsync();
         await cluster[0].Client.Counters.IncrementAsync("pages", key, cancel: Cancel);
         await cluster[0].Client.Counters.ReadAsync("pages", key, cancel: Cancel);
-        await Assert.ThrowsAsync<GossipClusterException>(() => cluster[0].Client.Sets.RemoveAsync("carts", key, "x", cancel: Cancel));
+        Assert.True((await cluster[0].Client.Sets.RemoveAsync("carts", key, "x", cancel: Cancel)).WasAbsent);
         string[] wanted = ["duration_seconds_count{outcome=\"written\"}", "duration_seconds_count{outcome=\"refused\"}", "http_route=\"/types/{type}/buckets/{bucket}/datatypes/{key}\""];
         var named = Names().Matches(MetricsTests.Resource("alerts.yml")).Select(match => SuffixOfHistogram().Replace(match.Value, string.Empty))
             .Concat(Rows().Matches(MetricsTests.Resource("metrics.md")).SelectMany(row => Names().Matches(row.Value)).Select(match => match.Value))

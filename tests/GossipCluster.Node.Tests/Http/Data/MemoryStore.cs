@@ -41,6 +41,8 @@ internal sealed class MemoryStore(TimeProvider clock) : IStore
 
     private WriteReply Write(WriteCommand command)
     {
+        // A shard gives every increment of a limit an id.
+        if (command.Type == DataType.Limit) command = command with { Id = command.Id ?? WriteId.Of(Guid.CreateVersion7().ToByteArray(bigEndian: true)) };
         lock (_gate)
         {
             var staged = _replica.Stage(command.Type, command.Key, command.Operation, new WriteContext(clock.GetUtcNow(), command.Observed, Id: command.Id, TimeToLive: command.TimeToLive));
