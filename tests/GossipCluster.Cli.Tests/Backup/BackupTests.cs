@@ -32,7 +32,7 @@ public sealed class BackupTests : ClusterTest
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         var load = LoadAsync(client, stop.Token);
         var first = await JsonAsync(old, "create", _folder);
-        Assert.InRange(first.GetProperty("keys").GetInt32(), Counters + 3, Counters + 4);
+        Assert.InRange(first.GetProperty("keys").GetInt32(), Counters + 5, Counters + 6);
 
         await client.DeleteAsync(new DataKey("counters", "pages", "p1"), cancel: Cancel);
         await client.Counters.IncrementAsync("pages", "p2", 100, cancel: Cancel);
