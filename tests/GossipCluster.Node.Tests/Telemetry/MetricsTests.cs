@@ -15,6 +15,8 @@ public sealed partial class MetricsTests
         {
             listener.InstrumentPublished = (instrument, _) =>
             {
+                // The client's instruments exist only if another test in this process has used a client.
+                if (instrument.Meter.Name == Client.GossipClusterClient.TelemetryName) return;
                 if (instrument.Meter.Name.StartsWith("GossipCluster.", StringComparison.Ordinal)) instruments.Add($"{NameOf(instrument)} {KindOf(instrument)}");
             };
             listener.Start();
