@@ -10,8 +10,8 @@ namespace GossipCluster.Extensions;
 
 /// <summary>One limit for each fixed window over all instances of an application. Each instance decides from permits that it has fetched ahead.</summary>
 /// <remarks>
-/// Each window is a key of the data type <c>limit</c>. <see cref="RateLimiter.AttemptAcquire"/> never waits, so it fails while the permits are still being fetched.
-/// <see cref="RateLimiter.AcquireAsync"/> waits for them, and ASP.NET Core calls it next.
+/// Each window is a key of the data type <c>limit</c>. If no permit is here yet, the request is allowed, and its permit is fetched afterwards.
+/// With <see cref="GossipClusterRateLimiterOptions.WaitForPermits"/>, <see cref="RateLimiter.AttemptAcquire"/> fails instead, and <see cref="RateLimiter.AcquireAsync"/> waits.
 /// </remarks>
 public sealed partial class GossipClusterRateLimiter : RateLimiter
 {
@@ -107,8 +107,9 @@ public sealed partial class GossipClusterRateLimiter : RateLimiter
             if (!isUsedUp) Fetch(window, _awaited + needed + _prefetch - window.Permits, now);
             if (isUsedUp || window.IsExhausted) return Deny(new TimeSpan(window.EndsAt - now));
             if (window.Fetch is not null && now - window.FetchedAt >= _options.FetchTimeout.Ticks) _state.IsAway = true;
-            if (window.Fetch is not null && !_state.IsAway && !isLate) return null;
-            if (!_options.AllowWhenUnavailable) return Deny(new TimeSpan(PauseTicks));
+            var arePermitsComing = window.Fetch is not null && !_state.IsAway && !isLate;
+            if (arePermitsComing && _options.WaitForPermits) return null;
+            if (!arePermitsComing && !_options.AllowWhenUnavailable) return Deny(new TimeSpan(PauseTicks));
         }
 
         (window.Permits, window.Used, _acquired) = (window.Permits - permitCount, window.Used + permitCount, _acquired + 1);
@@ -149,6 +150,7 @@ public sealed partial class GossipClusterRateLimiter : RateLimiter
             if (taken is not null) window.IsExhausted = taken < amount;
             if (taken != amount) window.PausedUntil = Now + PauseTicks;
             _state.IsAway = taken is null || Now - window.FetchedAt > _options.FetchTimeout.Ticks;
+            if (window.Permits < 0) Fetch(window, _prefetch - window.Permits, Now);
         }
     }
 
@@ -191,7 +193,7 @@ public sealed partial class GossipClusterRateLimiter : RateLimiter
     {
         public long EndsAt { get; } = endsAt;
 
-        /// <summary>Fetched and not used. Negative if requests were allowed while the cluster was away: the next fetch pays for them.</summary>
+        /// <summary>Fetched and not used. Negative if requests were allowed on credit: the next fetch pays for them.</summary>
         public long Permits { get; set; }
 
         public long Used { get; set; }

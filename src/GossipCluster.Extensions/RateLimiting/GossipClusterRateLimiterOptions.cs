@@ -12,15 +12,19 @@ public sealed record GossipClusterRateLimiterOptions
     public TimeSpan Window { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>How many permits an instance fetches before it needs them. Other instances cannot use these.</summary>
-    /// <value>0 to <see cref="PermitLimit"/>. Default: a twentieth of the limit, rounded down. With 0, each request waits for the cluster.</value>
+    /// <value>0 to <see cref="PermitLimit"/>. Default: a twentieth of the limit, rounded down. With 0, each request fetches its own permit.</value>
     public int? Prefetch { get; init; }
 
     /// <summary>What happens if the cluster is away and the fetched permits are used up.</summary>
     /// <value>Default: true, each instance then applies the whole limit by itself. False denies the requests.</value>
     public bool AllowWhenUnavailable { get; init; } = true;
 
-    /// <summary>How long a request waits for permits that are being fetched. After that the cluster counts as away, and no request waits until it answers in time again.</summary>
-    /// <value>0 to 1 minute. Default: 250 ms. With 0, no request ever waits, and <see cref="AllowWhenUnavailable"/> decides whenever no permit is there.</value>
+    /// <summary>Whether a request waits for permits that are being fetched. This keeps the limit exact while the cluster answers.</summary>
+    /// <value>Default: false. No request waits. Requests that arrive during a fetch are allowed, and can exceed the limit.</value>
+    public bool WaitForPermits { get; init; }
+
+    /// <summary>If a fetch takes longer, the cluster counts as away until it answers in time again. No request waits meanwhile.</summary>
+    /// <value>0 to 1 minute. Default: 250 ms.</value>
     public TimeSpan FetchTimeout { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The bucket of the type <c>limits</c>. Applications with the same bucket share the limits that have the same name.</summary>

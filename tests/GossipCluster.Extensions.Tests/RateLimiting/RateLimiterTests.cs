@@ -11,7 +11,7 @@ public sealed class RateLimiterTests : ApplicationTest
     [InlineData(1000)]
     public async Task Three_instances_share_one_limit_in_each_window(int limit)
     {
-        var limiters = Enumerable.Range(0, 3).Select(_ => Limiter(new() { PermitLimit = limit })).ToList();
+        var limiters = Enumerable.Range(0, 3).Select(_ => Limiter(new() { PermitLimit = limit, WaitForPermits = true })).ToList();
         for (var window = 0; window < 2; window++)
         {
             Assert.Equal(limit, (await Task.WhenAll(limiters.Select(limiter => CountAsync(limiter, limit + 1)))).Sum());
@@ -28,7 +28,7 @@ public sealed class RateLimiterTests : ApplicationTest
     [InlineData(false, 10)]
     public async Task Without_the_cluster_the_fetched_permits_are_used_and_then_the_option_decides(bool allows, int allowed)
     {
-        var limiter = Limiter(new() { PermitLimit = 100, Prefetch = 10, AllowWhenUnavailable = allows });
+        var limiter = Limiter(new() { PermitLimit = 100, Prefetch = 10, AllowWhenUnavailable = allows, WaitForPermits = true });
         Assert.Equal(1, await CountAsync(limiter, 1));
 
         Node.FailsWith = Failure.Unavailable;
@@ -39,7 +39,7 @@ public sealed class RateLimiterTests : ApplicationTest
     [Fact]
     public async Task Requests_that_were_allowed_without_the_cluster_count_when_it_is_back()
     {
-        var limiter = Limiter(new() { PermitLimit = 10 });
+        var limiter = Limiter(new() { PermitLimit = 10, WaitForPermits = true });
         Node.FailsWith = Failure.NotSent;
         Assert.Equal(6, await CountAsync(limiter, 6));
         Node.FailsWith = null;
@@ -51,16 +51,40 @@ public sealed class RateLimiterTests : ApplicationTest
     }
 
     [Fact]
-    public async Task A_cluster_that_hangs_delays_only_the_requests_that_find_it_out()
+    public async Task If_requests_wait_for_permits_a_cluster_that_hangs_delays_only_the_requests_that_find_it_out()
     {
         using var store = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [new Uri("http://localhost")], Handler = () => new Hanging() });
-        var options = new GossipClusterRateLimiterOptions { PermitLimit = 10 };
+        var options = new GossipClusterRateLimiterOptions { PermitLimit = 10, WaitForPermits = true };
         var first = new GossipClusterRateLimiter(store, "ann", options, Clock).AcquireAsync(1, Cancel);
 
         Clock.Advance(options.FetchTimeout);
 
         Assert.True((await first).IsAcquired);
         Assert.True(new GossipClusterRateLimiter(store, "bob", options, Clock).AttemptAcquire().IsAcquired);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task By_default_a_cluster_that_hangs_delays_no_request(bool allows)
+    {
+        using var store = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [new Uri("http://localhost")], Handler = () => new Hanging() });
+        var options = new GossipClusterRateLimiterOptions { PermitLimit = 10, AllowWhenUnavailable = allows };
+        var limiter = new GossipClusterRateLimiter(store, "ann", options, Clock);
+
+        var first = limiter.AcquireAsync(1, Cancel).AsTask();
+        Assert.True(first.IsCompleted && (await first).IsAcquired);
+        Clock.Advance(options.FetchTimeout);
+
+        Assert.Equal(allows ? 9 : 0, await CountAsync(limiter, 20));
+    }
+
+    [Fact]
+    public async Task Requests_that_were_allowed_on_credit_count_for_other_instances()
+    {
+        Assert.Equal(7, await CountAsync(Limiter(new() { PermitLimit = 10 }), 7));
+
+        await SoonAsync(3, async () => (await Node.Client.Limits.ReadAsync("rate-limits", "api/2000-01-01T00:01:00", cancel: Cancel)).Value);
     }
 
     private GossipClusterRateLimiter Limiter(GossipClusterRateLimiterOptions options) => new(Node.Client, "api", options, Clock);
