@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.IO.Compression;
 using System.Text.Json;
 using GossipCluster.Client;
@@ -14,9 +13,6 @@ namespace GossipCluster.Cli.Backup;
 internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, Action<string> progress) : IDisposable
 {
     private const int RoundsMax = 5;
-
-    // After each partition, a pause of twice the time that it took leaves most of the CPU to clients.
-    private const int PauseFactor = 2;
     private static readonly TimeSpan PartitionTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
@@ -85,13 +81,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         var (done, next) = (0, DateTime.UtcNow + ProgressInterval);
         foreach (var partition in partitions)
         {
-            var began = Stopwatch.GetTimestamp();
-            if (await CopyAsync(partition, chain, target, cancel) is { } file)
-            {
-                files.Add(file);
-                await Task.Delay(Stopwatch.GetElapsedTime(began) * PauseFactor, cancel);
-            }
-
+            if (await CopyAsync(partition, chain, target, cancel) is { } file) files.Add(file);
             done++;
             if (DateTime.UtcNow < next) continue;
             next = DateTime.UtcNow + ProgressInterval;

@@ -86,7 +86,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
     {
         var (failed, trouble) = (new List<Write>(), string.Empty);
         if (writes.Count == 0) return (failed, trouble);
-        var answer = await cluster.JsonAsync(HttpMethod.Post, "/batch", $"{{\"operations\":[{string.Join(',', writes.Select(write => write.Json))}]}}", cancel);
+        var answer = await cluster.JsonAsync(HttpMethod.Post, "/batch?include_context=false", $"{{\"operations\":[{string.Join(',', writes.Select(write => write.Json))}]}}", cancel);
         foreach (var (write, result) in writes.Zip(answer.GetProperty("results").EnumerateArray()))
         {
             var status = result.GetProperty("status").GetInt32();

@@ -25,7 +25,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas)
     /// <summary>How many exports a shard runs at once, at most. Each keeps old items in memory.</summary>
     public const int CountMax = 4;
 
-    private const int PartBytesMax = 256 << 10;
+    private const int PartBytesMax = 16 << 10;
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CatchUpPatience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ReaderPatience = TimeSpan.FromMinutes(1);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using GossipCluster.Actors.Hosting;
@@ -19,6 +20,10 @@ namespace GossipCluster.Node.Http.Cluster;
 internal static class BackupEndpoints
 {
     private const int LeafBytes = 16;
+
+    // An export works in short steps with pauses, so that requests of clients do not queue behind it.
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(0.5);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
 
     public static void MapBackup(this IEndpointRouteBuilder cluster)
     {
@@ -68,17 +73,27 @@ internal static class BackupEndpoints
                 json.Raw("]"u8).Name("keys"u8).Number(part.KeyCount).Raw("}\n"u8);
             }
 
-            if (part.Chunk is { } chunk)
-            {
-                foreach (var (key, value, expiresAt) in FrozenReplica.ValuesOf(chunk)) Write(json, key, value, expiresAt);
-            }
-
+            if (part.Chunk is { } chunk) await SendInStepsAsync(http, json, chunk);
             if (part.Next == part.KeyCount) json.Raw("{\"end\":true}\n"u8);
             await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
             json.Clear();
         }
 
         return Results.Empty;
+    }
+
+    private static async Task SendInStepsAsync(HttpContext http, JsonBuffer json, Record chunk)
+    {
+        var since = Stopwatch.GetTimestamp();
+        foreach (var (key, value, expiresAt) in FrozenReplica.ValuesOf(chunk))
+        {
+            Write(json, key, value, expiresAt);
+            if (Stopwatch.GetElapsedTime(since) < Step) continue;
+            await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
+            json.Clear();
+            await Task.Delay(Pause, http.RequestAborted);
+            since = Stopwatch.GetTimestamp();
+        }
     }
 
     private static void Write(JsonBuffer json, Key key, DataValue value, DateTimeOffset? expiresAt)
