@@ -35,6 +35,7 @@ internal static class InProcess
         Key[] keys = [.. Enumerable.Range(0, KeyCount).Select(i => Key.Of("counters", "bench", $"counter-{i}"))];
         NodeStore[] stores = [.. nodes.Select(node => node.Store)];
         await MeasureAsync("warm-up", stores, keys, inFlight, TimeSpan.FromSeconds(8), WriteAsync, TextWriter.Null);
+        await MeasureAsync("warm-up", stores, keys, inFlight, TimeSpan.FromSeconds(8), ReadAsync, TextWriter.Null);
         await MeasureAsync("increment", stores, keys, inFlight, duration, WriteAsync, output);
         await MeasureAsync("read", stores, keys, inFlight, duration, ReadAsync, output);
 
@@ -69,7 +70,7 @@ internal static class InProcess
     private static async Task<bool> WriteAsync(NodeStore store, Key key) =>
         await store.WriteAsync(new WriteCommand(key, DataType.Counter, new Operation.Increment(1), new WriteQuorum(3, 2, 2, 0, 0)) { TimeToLive = null }) is WriteReply.Written;
 
-    private static async Task<bool> ReadAsync(NodeStore store, Key key) => await store.ReadAsync(new ReadCommand(key, new ReadQuorum(3, 2, 0))) is ReadReply.Found;
+    private static async Task<bool> ReadAsync(NodeStore store, Key key) => await store.ReadAsync(new ReadCommand(key, new ReadQuorum(3, 2, 0))) is ReadReply.Found or ReadReply.NotFound;
 
     private static (ActorSystem System, IActorRef Root, NodeStore Store) Start(string name, ActorSystem? seed, DirectoryInfo directory)
     {

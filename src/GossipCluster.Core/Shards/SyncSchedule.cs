@@ -15,8 +15,9 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     // Until a write with an id is settled, a remove of what it added leaves a note. Such notes are small, and asking costs a message to each member.
     private static readonly TimeSpan SettleInterval = TimeSpan.FromSeconds(30);
 
-    // How many expired keys a replica finds in one step.
-    private const int ExpiredPerStep = 500;
+    // How many expired keys a replica finds in one step. Requests wait for the steps of all replicas, so a step is small, and grows by one key for each second of backlog.
+    private const int ExpiredPerStepMin = 20;
+    private const int ExpiredPerStepMax = 500;
 
     private readonly RepairOptions _options = shard.Options.Repair;
     private readonly PriorityQueue<(HostedReplica Hosted, NodeName Peer), (SyncRank Rank, TimeSpan Since)> _due = new();
@@ -155,7 +156,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
 
     private void TrySettle(HostedReplica hosted)
     {
-        hosted.Replica.FindExpired(ExpiredPerStep);
+        hosted.Replica.FindExpired((int)Math.Min(ExpiredPerStepMax, ExpiredPerStepMin + hosted.Replica.ExpiryBacklog.TotalSeconds));
         var effects = replicas.Rent();
         if (shard.Now - hosted.SettlingTriedAt < SettleInterval)
         {

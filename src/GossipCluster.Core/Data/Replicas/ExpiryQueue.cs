@@ -14,6 +14,9 @@ internal sealed class ExpiryQueue
     /// <summary>The number of entries, for tests.</summary>
     public int Count => _queue.Count;
 
+    /// <summary>For how many milliseconds the first entry has been due; 0 if none is.</summary>
+    public long BacklogAt(long now) => _queue.TryPeek(out _, out var until) ? Math.Max(0, now - until) : 0;
+
     /// <summary>Adds a key, unless it is to be looked at earlier.</summary>
     /// <param name="key">The key.</param>
     /// <param name="until">When it expires, in milliseconds since 1970 UTC.</param>

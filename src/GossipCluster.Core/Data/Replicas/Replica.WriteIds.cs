@@ -45,6 +45,9 @@ public sealed partial class Replica
     /// <summary>How many keys have notes.</summary>
     public int NoteCount => _withNotes.Count;
 
+    /// <summary>How long ago the oldest key expired that <see cref="FindExpired"/> has not found yet.</summary>
+    internal TimeSpan ExpiryBacklog => TimeSpan.FromMilliseconds(_expiry.BacklogAt(Now()));
+
     /// <summary>Deletes the notes about settled writes, with the items that they hide, and what has expired.</summary>
     /// <param name="keysMax">The most keys to look at. The others are looked at by later calls.</param>
     /// <param name="deletes">False if another replica deletes the notes, and this one only looks whether it has.</param>

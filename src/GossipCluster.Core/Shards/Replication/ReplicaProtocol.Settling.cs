@@ -6,8 +6,10 @@ namespace GossipCluster.Core.Shards.Replication;
 /// <summary>Finds out which writes with ids are settled: no node accepts them any more, and this replica has everything that they did (docs/decisions/0034).</summary>
 public partial class ReplicaProtocol
 {
-    // How many keys with notes one step looks at.
-    private const int NotesPerStep = 200;
+    // How many keys with notes one step looks at. The keys are spread over the steps between two calls of TrySettle.
+    private const int NotesPerStepMin = 20;
+    private const int NotesPerStepMax = 200;
+    private const int StepsPerRound = 30;
 
     private readonly HashSet<NodeName> _settlingOpen = [];
     private ulong _settlingNumber;
@@ -53,8 +55,9 @@ public partial class ReplicaProtocol
     public void DeleteNotes(List<ReplicaEffect> effects)
     {
         if (_notesToCheck <= 0 || Defers(DeleteNotes)) return;
-        _notesToCheck -= NotesPerStep;
-        Replica.StageSettled(NotesPerStep, deletes: _deletesNotes);
+        var step = Math.Clamp(Replica.NoteCount / StepsPerRound, NotesPerStepMin, NotesPerStepMax);
+        _notesToCheck -= step;
+        Replica.StageSettled(step, deletes: _deletesNotes);
         Persist(effects);
     }
 
