@@ -53,9 +53,12 @@ internal sealed partial class Simulation
                 break;
             }
 
+            foreach (var node in primaries) Oracles[partition].CheckState(node.Protocols[partition].Replica, node.Name.Text);
+
+            // A node may just have deleted a note, and that change is still on its way.
+            RoundUntilQuiet();
             foreach (var node in primaries)
             {
-                Oracles[partition].CheckState(node.Protocols[partition].Replica, node.Name.Text);
                 Check.That(
                     node.Protocols[partition].Replica.HashTree.Root == primaries[0].Protocols[partition].Replica.HashTree.Root,
                     $"{node.Name} has another audit root after the repair");

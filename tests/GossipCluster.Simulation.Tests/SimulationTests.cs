@@ -37,6 +37,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(98_551_435)] // The checks did not know that the only disk with a compaction of ids was put back to an older copy, so nobody could translate a client's context.
     [InlineData(50_083)] // The checks expected data on a node that had left the ring and handed it to others.
     [InlineData(98_948_141)] // The checks excused a read only while no new primary had received the write from those that had left the ring, not while one of two had.
+    [InlineData(99_161_955)] // The checks compared hash trees while the deletion of a note was on its way.
     public void Seeds_that_once_failed(int seed) => Simulation.Run(SimPlan.Of(seed));
 
     [Fact]
