@@ -109,6 +109,8 @@ internal static partial class NodeHost
         builder.Services.AddSingleton(new AccessTokens(() => directory.Table, settings.NeedsTokens ? settings.Secret : null, TimeProvider.System));
         builder.Services.AddGossipClusterHttp(settings.Http);
         if (settings.Testing.LinkFaults) builder.Services.AddSingleton<LinkFaults>();
+        if (Environment.GetEnvironmentVariable(Commands.Nodes.DevFile.Variable) is { Length: > 0 } devFile)
+            builder.Services.AddSingleton(new DevFileWatcher(devFile)).AddHostedService(services => services.GetRequiredService<DevFileWatcher>());
         if (options.Parent > 0) builder.Services.AddHostedService<ParentWatch>();
 
         // Registered before the HTTP server, which the builder adds, so that the actors start first and stop last.

@@ -161,7 +161,7 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = NodeHost.StopTimeoutOf(_settings));
         var incarnation = new Incarnation();
         builder.Services.AddAkka(NodeHost.SystemName, (akka, _) => Bounded(akka)
-            .AddSetup(new TransportSetup(_identity, _log))
+            .AddSetup(new TransportSetup(_identity, _log) { Dev = _services.GetService<DevFileWatcher>() })
             .AddHocon(AkkaConfig(), HoconAddMode.Replace)
             .ConfigureLoggers(loggers =>
             {

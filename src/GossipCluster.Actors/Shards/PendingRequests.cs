@@ -6,6 +6,7 @@ using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Actors.Shards;
@@ -121,6 +122,14 @@ internal sealed class PendingExportPart(ExportPart before) : PendingRequest<Expo
 
 /// <summary>The divergence of the shard's replicas.</summary>
 internal sealed class PendingEntropy() : PendingRequest<ShardEntropy?>(null);
+
+/// <summary>A key as this node has it.</summary>
+internal sealed class PendingCopy(ReplicaAddress address, Key key) : PendingRequest<(DataValue? Value, DotSet Clock)?>(null)
+{
+    public ReplicaAddress Address { get; } = address;
+
+    public Key Key { get; } = key;
+}
 
 /// <summary>An invariant check of the shard's replicas. The reply is null if too many checks are waiting.</summary>
 internal sealed class PendingInvariantCheck(TimeSpan wait) : PendingRequest<IReadOnlyList<ReplicaInvariants>?>(null)

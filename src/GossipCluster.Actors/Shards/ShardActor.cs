@@ -160,6 +160,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         OnRequest<PendingAudit>((request, audit, now) => _shard.Audit(request, audit.Starts, audit.Waits, now));
         OnRequest<PendingInvariantCheck>((request, check, now) => _shard.CheckInvariants(request, check.Wait, now));
         On<PendingEntropy>((pending, now) => pending.Complete(_shard.MeasureEntropy(now)));
+        Receive<PendingCopy>(copy =>
+        {
+            var replica = _shard.Replicas.FirstOrDefault(hosted => hosted.Address == copy.Address)?.Replica;
+            copy.Complete((replica?.Read(copy.Key), replica?.Clock ?? DotSet.Empty));
+        });
         On<PendingDamage>((damage, now) => damage.Complete(_shard.InjectDamage(damage.Address, damage.Key, damage.Kind, damage.IsOnDisk, now)));
     }
 

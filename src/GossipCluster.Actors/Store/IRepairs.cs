@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Actors.Store;
@@ -9,6 +11,9 @@ public interface IRepairs
 {
     /// <summary>The divergence of this node's replicas; null while the node starts.</summary>
     ValueTask<NodeEntropy?> EntropyAsync(CancellationToken cancel);
+
+    /// <summary>A key as this node has it, with the clock of its replica. Asks no other node and repairs nothing. Null while the node starts.</summary>
+    ValueTask<(DataValue? Value, DotSet Clock)?> CopyAsync(Key key, int n, CancellationToken cancel);
 
     /// <summary>
     /// Whether all primaries of a token's replica group have what the token covers. Answers as soon as they do, or after the wait. Null if

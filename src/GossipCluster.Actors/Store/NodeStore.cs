@@ -6,6 +6,7 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Actors.Store;
@@ -119,6 +120,16 @@ public sealed partial class NodeStore : IStore, IRepairs
             [.. parts.SelectMany(part => part!.Replicas).OrderBy(replica => (replica.N, replica.Partition))],
             parts.Select(part => part!.Repair).Aggregate((a, b) => a + b),
             parts.Select(part => part!.Hints).Aggregate((a, b) => a + b));
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<(DataValue? Value, DotSet Clock)?> CopyAsync(Key key, int n, CancellationToken cancel)
+    {
+        var state = _state;
+        if (!state.TakesRequests) return null;
+        var pending = new PendingCopy(state.AddressOf(key, n), key);
+        state.ShardOf(pending.Address.Partition).Tell(pending, ActorRefs.NoSender);
+        return (await AllOfAsync([pending.Task], EntropyPatience, cancel))?[0];
     }
 
     /// <inheritdoc/>

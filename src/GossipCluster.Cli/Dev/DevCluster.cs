@@ -1,6 +1,7 @@
 using System.Globalization;
+using System.Threading.Channels;
 using GossipCluster.Cli.Processes;
-using GossipCluster.Client;
+using GossipCluster.Commands.Nodes;
 
 namespace GossipCluster.Cli.Dev;
 
@@ -15,6 +16,9 @@ internal sealed class DevCluster : IAsyncDisposable
     private readonly NodeBinary _binary;
     private readonly DataFolder _folder;
     private readonly IReadOnlyList<DevNode> _nodes;
+
+    // Starts that the dashboard requests. Only the loop that watches the processes may replace them.
+    private readonly Channel<(DevNode Node, TaskCompletionSource Done)> _starts = Channel.CreateBounded<(DevNode, TaskCompletionSource)>(1);
 
     private DevCluster(DevSettings settings, NodeBinary binary, DataFolder folder, IReadOnlyList<DevNode> nodes)
     {
@@ -39,8 +43,11 @@ internal sealed class DevCluster : IAsyncDisposable
         var nodes = new List<DevNode>();
         try
         {
+            // The file of the last run may describe a split network.
+            File.Delete(settings.DevFilePath);
+            var environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = settings.DevFilePath };
             var plan = settings.NodeNames.Select((name, index) => new NodeSettings(
-                name, settings.HttpPort + index, settings.RemotePort + index, Seeds(settings), folder.Of(name)) { IsOnLocalhost = true }).ToList();
+                name, settings.HttpPort + index, settings.RemotePort + index, Seeds(settings), folder.Of(name)) { IsOnLocalhost = true, Environment = environment }).ToList();
             foreach (var node in plan)
             {
                 RequireFree(node.HttpPort, "--port");
@@ -75,8 +82,16 @@ internal sealed class DevCluster : IAsyncDisposable
                 throw new CommandException($"The cluster did not start. {WhereLogsAre()}");
             }
 
+            await using var server = new DevServer(_nodes, _settings.DevFilePath, node => RequestStartAsync(node, stop));
+            await server.StartAsync(_settings.DashboardPort);
+            output.Dashboard = server.Dashboard;
+            foreach (var node in _nodes) _ = node.WriteAsync(stop);
             output.Event("ready", "All nodes are ready.", _nodes);
             output.Text($$"""
+
+                Open the dashboard to kill nodes and split the network:
+
+                  {{server.Dashboard}}
 
                 You can send any request to any node. Try:
 
@@ -113,7 +128,7 @@ internal sealed class DevCluster : IAsyncDisposable
         deadline.CancelAfter(_settings.ReadyTimeout);
         while (true)
         {
-            await Task.WhenAll(_nodes.Select(node => node.LookAsync(_nodes.Count, stop)));
+            await Task.WhenAll(_nodes.Select(node => node.LookAsync(node.IsCutOff ? 1 : _nodes.Count(other => !other.IsCutOff), stop)));
             if (_nodes.All(node => node.IsComplete)) return true;
             if (_nodes.Where(node => node.Process.HasExited).ToArray() is { Length: > 0 } ended)
             {
@@ -138,14 +153,25 @@ internal sealed class DevCluster : IAsyncDisposable
     private async Task<int> WatchAsync(StartRequests requests, DevOutput output, CancellationToken stop)
     {
         var request = requests.NextAsync(stop);
+        var start = _starts.Reader.ReadAsync(stop).AsTask();
         var dead = new HashSet<DevNode>();
         while (true)
         {
             var running = _nodes.Except(dead).ToDictionary(node => (Task)node.Process.Exited);
-            var ended = await Task.WhenAny(running.Keys.Append(request));
+            var ended = await Task.WhenAny(running.Keys.Append(request).Append(start));
 
             // Ctrl-C also reaches the nodes, because they are in the same process group. They are stopping on request and did not fail.
-            if (stop.IsCancellationRequested) return dead.Count;
+            if (stop.IsCancellationRequested) return dead.Count(node => !node.WasKilled);
+            if (ended == start)
+            {
+                var (wanted, done) = await start;
+                if (!wanted.IsRunning) await wanted.RestartAsync(_binary);
+                dead.Remove(wanted);
+                done.SetResult();
+                start = _starts.Reader.ReadAsync(stop).AsTask();
+                continue;
+            }
+
             if (ended == request)
             {
                 var (exitCode, text) = await StartEndedAsync(dead, output, stop);
@@ -157,14 +183,24 @@ internal sealed class DevCluster : IAsyncDisposable
             var node = running[ended];
             dead.Add(node);
             await node.MarkEndedAsync();
+            if (node.WasKilled) continue;
             output.Event("died", $"{node.Name} {node.Status}. See its log: {node.Process.LogFile}", _nodes, node.Name);
             output.Text($"To start it again, run in another terminal: {StartRequests.CommandLineFor(_folder.Path)}");
         }
     }
 
-    /// <summary>Starts all nodes that have stopped. Reports their status when the cluster is complete or has failed to start.</summary>
+    private async Task RequestStartAsync(DevNode node, CancellationToken stop)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _starts.Writer.WriteAsync((node, done), stop);
+        await done.Task.WaitAsync(stop);
+    }
+
+    /// <summary>Resumes paused nodes and starts those that have stopped. Reports their status when the cluster is complete or has failed to start.</summary>
     private async Task<(int ExitCode, string Text)> StartEndedAsync(HashSet<DevNode> dead, DevOutput output, CancellationToken stop)
     {
+        foreach (var node in _nodes) node.SetPaused(false);
+
         // `dead` may be incomplete: a request can arrive before the end of a node is noticed.
         var ended = _nodes.Where(node => node.Process.HasExited).ToArray();
         if (ended.Length == 0) return (ExitCode.Done, "All nodes are running.");

@@ -11,6 +11,9 @@ internal sealed class DevOutput(OutputFormat format)
 
     private string _progress = string.Empty;
 
+    /// <summary>The address of the dashboard.</summary>
+    public string? Dashboard { get; set; }
+
     /// <summary>Reports an event, and the status of all nodes.</summary>
     /// <param name="name">Identifies the event for programs.</param>
     /// <param name="text">The event for people.</param>
@@ -21,7 +24,7 @@ internal sealed class DevOutput(OutputFormat format)
         if (format == OutputFormat.Json)
         {
             var states = nodes.Select(one => new { name = one.Name, url = one.Url, pid = one.Process.Id, status = one.Status, log = one.Process.LogFile });
-            Console.WriteLine(JsonSerializer.Serialize(new { @event = name, node, text, nodes = states }, Json));
+            Console.WriteLine(JsonSerializer.Serialize(new { @event = name, node, text, dashboard = Dashboard, nodes = states }, Json));
             return;
         }
 

@@ -17,6 +17,12 @@ internal sealed record DevSettings(int NodeCount, int HttpPort, int RemotePort, 
         }
     }
 
+    /// <summary>The preferred port of the dashboard; 0 for any.</summary>
+    public int DashboardPort => HttpPort == 8091 ? 8090 : 0;
+
+    /// <summary>The path of the <see cref="Commands.Nodes.DevFile"/>.</summary>
+    public string DevFilePath => Path.Combine(DataFolder, "gossip-dev.json");
+
     public IEnumerable<string> NodeNames => Enumerable.Range(1, NodeCount).Select(NameOf);
 
     /// <summary>Validates the options. Returns one message for each error.</summary>

@@ -8,21 +8,22 @@ namespace GossipCluster.Commands.Doctor;
 internal static class DoctorCommand
 {
     private static readonly CommandArgument Audit = new("--audit", "First compare all replicas item by item and repair differences. This takes seconds to minutes.", ArgumentKind.Flag);
+    private static readonly CommandArgument Quick = new("--quick", "Skip the checks that read all data.", ArgumentKind.Flag);
 
     public static CommandDefinition Definition { get; } = new(
-        "doctor", "Checks the whole cluster and reports what is wrong, what it means for the data, and what to do. Exit code 3: problems were found.", CheckInvariantsAsync, Audit);
+        "doctor", "Checks the whole cluster and reports what is wrong, what it means for the data, and what to do. Exit code 3: problems were found.", CheckInvariantsAsync, Audit, Quick);
 
     private static async Task<int> CheckInvariantsAsync(CommandRun run, CancellationToken cancel)
     {
         if (run.Has(Audit)) await AuditCommand.AuditAsync(run, isAll: true, isWait: true, cancel);
-        var snapshot = await SnapshotReader.ReadAsync(run, cancel);
+        var snapshot = await SnapshotReader.ReadAsync(run, run.Has(Quick), cancel);
         var findings = Check.CheckInvariants(snapshot);
         if (run.IsJson) run.JsonLine(JsonOf(snapshot, findings));
-        else Say(run.Output, snapshot, findings);
+        else Say(run.Output, snapshot, findings, run.Has(Quick));
         return findings.IsEmpty ? ExitCode.Done : ExitCode.WithFailures;
     }
 
-    private static void Say(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Finding> findings)
+    private static void Say(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Finding> findings, bool isQuick)
     {
         for (var index = 0; index < findings.Length; index++)
         {
@@ -33,7 +34,7 @@ internal static class DoctorCommand
             output.Line(string.Empty);
         }
 
-        foreach (var node in snapshot.Answering.Where(node => node.Rules is null)) output.Line($"{node.Name} did not check its own data, because it is starting or too busy. Try again later.");
+        foreach (var node in snapshot.Answering.Where(node => node.Rules is null && !isQuick)) output.Line($"{node.Name} did not check its own data, because it is starting or too busy. Try again later.");
         var (asked, answering) = (snapshot.Nodes.Length, snapshot.Answering.Count());
         output.Line(string.Create(CultureInfo.InvariantCulture, $"{answering} of {asked} nodes answered, {snapshot.Answering.Sum(node => node.Rules?.Items ?? 0):N0} items checked, {Check.All.Length} checks: {(findings.IsEmpty ? "no problems found." : findings.Length == 1 ? "1 problem found." : $"{findings.Length} problems found, the most serious first.")}"));
     }

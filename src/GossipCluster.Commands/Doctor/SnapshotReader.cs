@@ -21,12 +21,12 @@ internal static class SnapshotReader
 
     /// <summary>Takes a snapshot.</summary>
     /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
-    public static async Task<ClusterSnapshot> ReadAsync(CommandRun run, CancellationToken cancel)
+    public static async Task<ClusterSnapshot> ReadAsync(CommandRun run, bool skipsData, CancellationToken cancel)
     {
         using var nodes = await NodeSet.FindAsync(run, isAll: true, Patience, cancel);
 
         // The slowest request comes first, so that the other answers are from about the same moment.
-        var rules = await Task.WhenAll(nodes.All.Select(node => RulesAsync(node, cancel)));
+        var rules = skipsData ? new InvariantsAnswer?[nodes.All.Length] : await Task.WhenAll(nodes.All.Select(node => RulesAsync(node, cancel)));
         var snapshots = await LookAsync();
         if (snapshots.Any(node => node.Self is null && snapshots.Any(other => other.Reaches(node.Name))))
         {

@@ -1,5 +1,6 @@
 using GossipCluster.Client;
 using GossipCluster.Node;
+using GossipCluster.Node.Dashboard;
 using GossipCluster.Node.Embedding;
 using GossipCluster.Node.Http.Server;
 using Microsoft.AspNetCore.Authorization;
@@ -10,7 +11,7 @@ namespace Microsoft.Extensions.Hosting;
 /// <summary>Runs a node inside an application. The instances of the application form the cluster.</summary>
 public static class GossipClusterNodeExtensions
 {
-    private static readonly Refusal Closed = new(403, "not-allowed", "The application has not said who may use this API. Call RequireAuthorization with a policy on the result of MapGossipCluster.");
+    private static readonly Refusal Closed = new(403, "not-allowed", "The application has not said who may use this API. Call RequireAuthorization with a policy on the result of MapGossipCluster or MapGossipDashboard.");
     private static readonly Refusal BadPrefix = new(400, "bad-path", "Write the beginning of the path without escapes and dots.");
 
     /// <summary>Adds a node that starts and stops with the host, an <see cref="IGossipCluster"/> for its data, and the health check <c>gossipcluster</c>.</summary>
@@ -38,15 +39,24 @@ public static class GossipClusterNodeExtensions
     /// The endpoint. It answers 403 until you call <c>RequireAuthorization</c> with a policy on it. Callers that pass are administrators of the whole cluster.
     /// </returns>
     /// <exception cref="InvalidOperationException"><see cref="AddGossipCluster"/> was not called.</exception>
-    public static IEndpointConventionBuilder MapGossipCluster(this IEndpointRouteBuilder routes, string prefix = "/gossip")
+    public static IEndpointConventionBuilder MapGossipCluster(this IEndpointRouteBuilder routes, string prefix = "/gossip") => Map(routes, prefix, isDashboard: false);
+
+    /// <summary>Serves the dashboard below a path of the application, with only the part of the API that the page uses.</summary>
+    /// <returns>
+    /// The endpoint. It answers 403 until you call <c>RequireAuthorization</c> with a policy on it. Callers that pass can read and change all data, and change the ring.
+    /// </returns>
+    /// <exception cref="InvalidOperationException"><see cref="AddGossipCluster"/> was not called.</exception>
+    public static IEndpointConventionBuilder MapGossipDashboard(this IEndpointRouteBuilder routes, string prefix = "/gossip-dashboard") => Map(routes, prefix, isDashboard: true);
+
+    private static IEndpointConventionBuilder Map(IEndpointRouteBuilder routes, string prefix, bool isDashboard)
     {
         ArgumentNullException.ThrowIfNull(routes);
-        var node = routes.ServiceProvider.GetService<EmbeddedNode>() ?? throw new InvalidOperationException("Call AddGossipCluster before MapGossipCluster.");
+        var node = routes.ServiceProvider.GetService<EmbeddedNode>() ?? throw new InvalidOperationException("Call AddGossipCluster first.");
         var stopping = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        return routes.MapGroup(prefix).Map("{**rest}", http => ServeAsync(node, http, stopping)).ExcludeFromDescription();
+        return routes.MapGroup(prefix).Map("{**rest}", http => ServeAsync(node, http, isDashboard, stopping)).ExcludeFromDescription();
     }
 
-    private static async Task ServeAsync(EmbeddedNode node, HttpContext http, CancellationToken stopping)
+    private static async Task ServeAsync(EmbeddedNode node, HttpContext http, bool isDashboard, CancellationToken stopping)
     {
         // The default and fallback policies are not enough: they usually admit every user. AllowAnonymous on a group would switch any policy off.
         var metadata = http.GetEndpoint()!.Metadata;
@@ -55,6 +65,14 @@ public static class GossipClusterNodeExtensions
         if (!isOpen || TargetOf(http, prefix) is not { } target)
         {
             await (isOpen ? BadPrefix : Closed).ExecuteAsync(http);
+            return;
+        }
+
+        if (isDashboard && !DashboardEndpoints.Uses(http.Request.Method, target))
+        {
+            // Relative, because a proxy may have removed the beginning of the path.
+            var page = http.Request.Path.Value?.EndsWith('/') == true ? "dashboard" : $"./{Path.GetFileName(http.Request.PathBase.Add(prefix).ToUriComponent())}/dashboard";
+            await (target.Split('?')[0] == "/" ? Results.Redirect(page) : Results.NotFound()).ExecuteAsync(http);
             return;
         }
 
@@ -68,6 +86,7 @@ public static class GossipClusterNodeExtensions
         http.Response.OnStarting(() =>
         {
             if (http.Response.Headers.Location is [['/', ..] location]) http.Response.Headers.Location = http.Request.PathBase.Add(prefix).ToUriComponent() + location;
+            if (stopping.IsCancellationRequested && http.Response.ContentType == "text/event-stream") inner.Abort();
             return Task.CompletedTask;
         });
 

@@ -1,9 +1,11 @@
 using System.ComponentModel.DataAnnotations;
 using System.Text;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Dashboard;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Overview;
 using GossipCluster.Node.Http.Schema;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
@@ -36,6 +38,8 @@ internal static class GossipClusterHttp
         services.AddSingleton<ReadyMembers>();
         services.TryAddSingleton(provider => new MemberAddresses(provider.GetRequiredService<Actors.Store.IStore>(), directory: null, provider.GetRequiredService<TimeProvider>()));
         services.AddHostedService(provider => provider.GetRequiredService<MemberAddresses>());
+        services.AddSingleton<MemberReader>().AddSingleton<OverviewEndpoints>().AddSingleton<ReplicaEndpoints>();
+        services.AddSingleton<TrafficHistory>().AddHostedService(provider => provider.GetRequiredService<TrafficHistory>());
         services.AddRoutingCore();
         services.AddRequestDecompression();
         services.AddCors(cors => cors.AddDefaultPolicy(policy => policy
@@ -107,11 +111,13 @@ internal static class GossipClusterHttp
         services.GetRequiredService<DatatypeEndpoints>().Map(data);
         services.GetRequiredService<BatchEndpoints>().Map(data);
         services.GetRequiredService<WatchEndpoints>().Map(data);
+        services.GetRequiredService<ReplicaEndpoints>().Map(data);
         services.GetRequiredService<ListEndpoints>().Map(app.MapGroup(string.Empty).WithTags("Keys and buckets").Needs(Access.Read));
         services.GetRequiredService<SchemaEndpoints>().Map(app.MapGroup(string.Empty).WithTags("Bucket types and properties").Needs(Access.Read));
         app.MapNode();
         app.MapRuntime();
         var cluster = app.MapGroup("/cluster").WithTags("Cluster").AddEndpointFilter(RequireJsonAsync).Needs(Access.Observe);
+        services.GetRequiredService<OverviewEndpoints>().Map(cluster);
         cluster.MapRing();
         cluster.MapMembers();
         cluster.MapTokens();
@@ -119,6 +125,7 @@ internal static class GossipClusterHttp
         app.MapGroup("/cluster").WithTags("Repair and audit").AddEndpointFilter(RequireJsonAsync).Needs(Access.Observe).MapRepairs();
         services.GetRequiredService<CommandEndpoints>().Map(app);
 
+        app.MapDashboard();
         app.MapOpenApi().Needs(Access.Observe);
         if (options.Docs)
             app.MapScalarApiReference("/docs", page => page.WithTitle("GossipCluster").DisableDefaultFonts().DisableTelemetry().DisableAgent().DisableMcp().HideDeveloperTools().HideClientButton()).Needs(Access.Observe);

@@ -22,6 +22,9 @@ internal sealed class TransportSetup(LinkIdentity? identity, ILogger log) : Setu
     public LinkIdentity? Identity => identity;
 
     public ILogger Log => log;
+
+    /// <summary>Splits the network in <c>gossip dev</c>; null everywhere else.</summary>
+    public Testing.DevFileWatcher? Dev { get; init; }
 }
 
 /// <summary>The connections of Akka.Remote: TCP, with mutual TLS if the node has a cluster secret.</summary>
@@ -39,6 +42,7 @@ internal sealed partial class NodeTransport : Transport, IDisposable
 
     private readonly LinkIdentity? _identity;
     private readonly ILogger _log;
+    private readonly Testing.DevFileWatcher? _dev;
     private readonly TimeSpan _connectTimeout;
     private readonly ConcurrentDictionary<Connection, bool> _open = new(ReferenceEqualityComparer.Instance);
     private readonly CancellationTokenSource _stopped = new();
@@ -50,7 +54,7 @@ internal sealed partial class NodeTransport : Transport, IDisposable
     public NodeTransport(ActorSystem system, Config config)
     {
         var setup = system.Settings.Setup.Get<TransportSetup>().Value;
-        (_identity, _log) = (setup.Identity, setup.Log);
+        (_identity, _log, _dev) = (setup.Identity, setup.Log, setup.Dev);
         (System, Config, SchemeIdentifier) = (system, config, _identity is null ? "tcp" : "ssl.tcp");
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 128_000;
         _connectTimeout = config.GetTimeSpan("connection-timeout");
@@ -84,6 +88,7 @@ internal sealed partial class NodeTransport : Transport, IDisposable
         {
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stopped.Token);
             patience.CancelAfter(_connectTimeout);
+            if (IsCut()) throw new IOException("The network is split in the dashboard of gossip dev.");
             await socket.ConnectAsync(remoteAddress.Host!, remoteAddress.Port!.Value, patience.Token);
             stream = new NetworkStream(socket, ownsSocket: true);
             if (_identity is not null)
@@ -93,7 +98,7 @@ internal sealed partial class NodeTransport : Transport, IDisposable
                 await tls.AuthenticateAsClientAsync(_identity.ClientOptions($"{remoteAddress.Host}:{remoteAddress.Port}"), patience.Token);
             }
 
-            return Open(stream, remoteAddress);
+            return Open(stream, remoteAddress, _dev is null ? null : IsCut);
         }
         catch (Exception failed)
         {
@@ -101,6 +106,9 @@ internal sealed partial class NodeTransport : Transport, IDisposable
             socket.Dispose();
             throw new InvalidAssociationException($"{failed.GetBaseException().Message} {remoteAddress}", failed);
         }
+
+        // An incoming connection does not name its node, so each node cuts the connections that it has opened.
+        bool IsCut() => _dev?.IsCut(_local.Port!.Value, remoteAddress.Port!.Value) == true;
     }
 
     /// <inheritdoc/>
@@ -184,9 +192,9 @@ internal sealed partial class NodeTransport : Transport, IDisposable
         socket.Dispose();
     }
 
-    private Connection Open(Stream stream, Address remote)
+    private Connection Open(Stream stream, Address remote, Func<bool>? isCut = null)
     {
-        var connection = new Connection(_local, remote, stream, (int)MaximumPayloadBytes);
+        var connection = new Connection(_local, remote, stream, (int)MaximumPayloadBytes, isCut);
         _open[connection] = true;
         _ = connection.RunAsync().ContinueWith(_ => _open.TryRemove(connection, out var _), TaskScheduler.Default);
         return connection;
@@ -196,7 +204,7 @@ internal sealed partial class NodeTransport : Transport, IDisposable
     private static partial void SayFailed(ILogger log, Exception error, IPAddress? address);
 
     /// <summary>One connection: a loop that writes what waits, and one that reads.</summary>
-    private sealed class Connection(Address local, Address remote, Stream stream, int messageBytesMax) : AssociationHandle(local, remote)
+    private sealed class Connection(Address local, Address remote, Stream stream, int messageBytesMax, Func<bool>? isCut) : AssociationHandle(local, remote)
     {
         private const int LengthBytes = 4;
         private const int FlushBytes = 64 << 10;
@@ -250,7 +258,7 @@ internal sealed partial class NodeTransport : Transport, IDisposable
             try
             {
                 var writer = PipeWriter.Create(stream);
-                while (await _outgoing.Reader.WaitToReadAsync())
+                while (await _outgoing.Reader.WaitToReadAsync() && isCut?.Invoke() != true)
                 {
                     while (_outgoing.Reader.TryRead(out var payload))
                     {
@@ -281,6 +289,7 @@ internal sealed partial class NodeTransport : Transport, IDisposable
                 while (true)
                 {
                     var read = await reader.ReadAsync();
+                    if (isCut?.Invoke() == true) break;
                     var rest = read.Buffer;
                     while (TryTake(ref rest) is { } payload) listener.Notify(new InboundPayload(payload));
                     reader.AdvanceTo(rest.Start, rest.End);

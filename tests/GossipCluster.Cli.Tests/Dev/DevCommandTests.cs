@@ -35,6 +35,23 @@ public sealed class DevCommandTests : IDisposable
         Assert.Contains("n1 stopped", File.ReadAllText(Path.Combine(_folder, "logs", "n1.log")), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Origin", "http://evil.example", false)]
+    [InlineData("Host", "evil.example", false)]
+    [InlineData("Accept", "*/*", true)]
+    public async Task Only_the_dashboard_kills_nodes_and_that_is_no_failure(string header, string value, bool kills)
+    {
+        using var dev = Dev();
+        var ready = await dev.EventAsync("ready", Cancel);
+        using var http = new HttpClient { BaseAddress = new Uri(ready.GetProperty("dashboard").GetString()!), DefaultRequestHeaders = { { header, value } } };
+
+        using var answer = await http.PostAsync("/dev/n1/kill", null, Cancel);
+
+        Assert.Equal((kills, !kills), (answer.IsSuccessStatusCode, IsRunning(Pids(ready)[0])));
+        Signal.Terminate(dev.Id);
+        Assert.Equal(ExitCode.Done, (await dev.EndAsync(Cancel)).Code);
+    }
+
     // Like `gossip dev &` in a script.
     [Fact]
     public async Task A_background_job_of_a_script_stops_on_SIGINT_too()

@@ -32,7 +32,10 @@ public sealed class Application : IHttpNode, IAsyncLifetime
         Microsoft.AspNetCore.DataProtection.DataProtectionBuilderExtensions.PersistKeysToFileSystem(builder.Services.AddDataProtection(), _data.CreateSubdirectory("keys"));
         _app = builder.Build();
         _app.MapHealthChecks("/health");
-        _app.MapGossipCluster().RequireAuthorization(policy => policy.RequireAssertion(check => ((HttpContext)check.Resource!).Request.Headers.Authorization == "Bearer operator"));
+        var operators = _app.MapGroup(string.Empty).RequireAuthorization(policy => policy.RequireAssertion(check => ((HttpContext)check.Resource!).Request.Headers.Authorization == "Bearer operator"));
+        operators.MapGossipCluster();
+        operators.MapGossipDashboard("/admin/store");
+        _app.MapGossipDashboard();
         _app.MapGossipCluster("/forgotten");
         _app.MapGroup("/public").AllowAnonymous().MapGossipCluster().RequireAuthorization(policy => policy.RequireRole("operator"));
         await _app.StartAsync(TestContext.Current.CancellationToken);
@@ -105,6 +108,16 @@ public sealed class MappedApiTests(Application application) : TypedApiContract, 
         Assert.StartsWith("/gossip/types/", (await application.PostAsync("/gossip/types/counters/buckets/b/datatypes", "1", token)).Header("Location"), StringComparison.Ordinal);
         Assert.Contains("n1", (await application.PostAsync("/gossip/commands/cluster/show", "{}", token)).Body, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("GET", "/admin/store/cluster/overview", "operator", 200)]
+    [InlineData("GET", "/admin/store/dashboard", "stranger", 401)]
+    [InlineData("GET", "/gossip-dashboard/dashboard", "operator", 403)]
+    [InlineData("GET", "/admin/store/cluster/tokens", "operator", 404)]
+    [InlineData("POST", "/admin/store/commands/token/create", "operator", 404)]
+    [InlineData("PUT", "/admin/store/types/sets/props", "operator", 404)]
+    public async Task The_dashboard_opens_only_what_its_page_uses(string method, string path, string token, int status) =>
+        Assert.Equal(status, (await application.SendAsync(method, path, null, null, ("Authorization", $"Bearer {token}"))).Status);
 
     public void Dispose() => _client.Dispose();
 }

@@ -41,7 +41,7 @@ public sealed class MemoryNode : IHttpNode, IAsyncLifetime
 
     internal static HttpOptions Options { get; } = new() { TokenKeys = new TokenKeys("the secret of all tests"u8.ToArray()) };
 
-    internal MemoryCluster Cluster { get; } = new("b", "c", "d");
+    internal MemoryCluster Cluster { get; init; } = new(16, "b", "c", "d");
 
     internal MemoryRepairs Repairs { get; } = new();
 

@@ -47,7 +47,7 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
         string[] allowed =
         [
             "GET /", "GET /ping", "GET /health/live", "GET /health/ready", "GET /types/sets/buckets/b/datatypes/k", "GET /types/sets/buckets/b/datatypes", "GET /types/sets/buckets/b/keys/k",
-            "GET /types/sets/buckets/b/keys", "GET /types/sets/buckets/b/keys/k/watch", "GET /types/sets/buckets/b/watch", "GET /types/sets/buckets/b/props",
+            "GET /types/sets/buckets/b/keys", "GET /types/sets/buckets/b/keys/k/replicas", "GET /types/sets/buckets/b/keys/k/watch", "GET /types/sets/buckets/b/watch", "GET /types/sets/buckets/b/props",
             "POST /batch", "GET /commands", "POST /commands/p/c",
         ];
         var answered = new List<string>();
@@ -83,6 +83,7 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
     [InlineData("admin:sets", "GET", "/metrics", false)]
     [InlineData("observe", "GET", "/cluster/members", true)]
     [InlineData("observe", "GET", "/types", true)]
+    [InlineData("observe", "GET", "/types/sets/buckets/b/keys/k/replicas", false)]
     [InlineData("observe", "GET", "/types/sets/buckets/b/datatypes/k", false)]
     [InlineData("observe", "POST", "/cluster/sync", false)]
     [InlineData("observe", "GET", "/cluster/tokens", false)]
@@ -194,6 +195,8 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
 
     private async Task<HttpResponseMessage> SendAsync(string method, string path, string? token, string? body = null)
     {
+        // The other members of this node do not exist.
+        if (path.EndsWith("/replicas", StringComparison.Ordinal)) path += "?local=true";
         var url = new Uri(_node.Address.GetLeftPart(UriPartial.Authority) + path, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
         using var request = new HttpRequestMessage(new HttpMethod(method), url);
         if (method is "POST" or "PUT") request.Content = new StringContent(body ?? "{}", Encoding.UTF8, "application/json");

@@ -154,6 +154,7 @@ internal static class NodeEndpoints
             <h1>GossipCluster</h1>
             <p>This is node <b>{{HtmlEncoder.Default.Encode(node)}}</b> of a store of counters, sets, maps and other replicated data types.</p>
             <ul>
+            <li><a href="/dashboard">Dashboard</a>: is everything all right?</li>
             {{(hasDocs ? "<li><a href=\"/docs\">API documentation</a>, where you can also try out requests</li>" : string.Empty)}}
             <li><a href="/health/ready">Health</a>: is this node ready?</li>
             <li><a href="/cluster/members">Members</a> of the cluster</li>

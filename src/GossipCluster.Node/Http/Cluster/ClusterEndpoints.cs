@@ -38,8 +38,8 @@ internal static class ClusterEndpoints
     }
 
     /// <summary>Show the ring</summary>
-    /// <remarks>The number of partitions, the ring version, and for each member and each n_val in use the number of partitions of which it is a primary.</remarks>
-    internal static IResult ShowRing(ICluster cluster)
+    /// <remarks>The number of partitions, the ring version, and for each member and each n_val in use the number of partitions of which it is a primary. With `primaries=true`, also the primaries of each partition.</remarks>
+    internal static IResult ShowRing(bool? primaries, ICluster cluster)
     {
         var state = cluster.State;
         var counts = state.NVals.Select(n => (N: n, Primary: RingPlan.PrimaryCounts(state.Ring, n))).ToArray();
@@ -50,6 +50,7 @@ internal static class ClusterEndpoints
             RingVersion = VersionOf(state.Ring.Version),
             Partitions = state.Ring.PartitionCount,
             state.NVals,
+            Primaries = primaries == true ? PrimariesOf(state.Ring, state) : null,
             Members = state.Ring.Members.Select((member, index) => new
             {
                 Name = member.Name.Text,
@@ -82,7 +83,7 @@ internal static class ClusterEndpoints
     /// Shows how much data a change would move, without making it. Set one of the parameters: `leave=NAME`, `weight=NAME:W` or `join=NAME[:W[:ZONE]]`. `places` counts replicas: one
     /// for each partition, n_val and copy.
     /// </remarks>
-    internal static IResult Plan(string? leave, string? weight, string? join, ICluster cluster)
+    internal static IResult Plan(string? leave, string? weight, string? join, bool? primaries, ICluster cluster)
     {
         var state = cluster.State;
         var badPlan = Refusal.BadParameter("A plan needs exactly one of the parameters leave=NAME, weight=NAME:W and join=NAME[:W[:ZONE]].");
@@ -112,12 +113,17 @@ internal static class ClusterEndpoints
         {
             RingVersion = VersionOf(state.Ring.Version),
             Members = after.Members.Select(member => new { Name = member.Name.Text, member.Weight, member.Zone }),
+            Primaries = primaries == true ? PrimariesOf(after, state) : null,
             Places = plan.PlaceCount,
             Moved = plan.MovedCount,
             MovedShare = Math.Round(plan.MovedShare, 4),
             Moves = plan.Moves.Select(move => new { From = Answer.OrNull(move.From?.Text), To = Answer.OrNull(move.To?.Text), Places = move.Count }),
         });
     }
+
+    /// <summary>The primaries of each partition for the greatest n_val in use. A smaller n_val uses the beginning of each list.</summary>
+    private static IEnumerable<IEnumerable<string>> PrimariesOf(Ring ring, ClusterState state) => Enumerable.Range(0, ring.PartitionCount)
+        .Select(partition => ring.PreferenceList(partition).Members.Take(state.NVals.LastOrDefault()).Select(node => node.Text));
 
     private static object Describe(NodeState node, NodeName self) => new
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using GossipCluster.Node.Http.Server;
@@ -12,8 +13,8 @@ internal sealed class ListEndpoints(StoreGateway gateway)
 
     public void Map(IEndpointRouteBuilder lists)
     {
-        lists.MapRead("/types/{type}/buckets/{bucket}/keys", KeysAsync).WithQuery("keys", "timeout");
-        lists.MapRead("/types/{type}/buckets", BucketsAsync).WithQuery("buckets", "timeout");
+        lists.MapRead("/types/{type}/buckets/{bucket}/keys", KeysAsync).WithQuery("keys", "prefix", "limit", "timeout");
+        lists.MapRead("/types/{type}/buckets", BucketsAsync).WithQuery("buckets", "prefix", "limit", "timeout");
     }
 
     /// <summary>List the keys of a bucket</summary>
@@ -42,6 +43,9 @@ internal sealed class ListEndpoints(StoreGateway gateway)
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
         var asked = http.Request.Query.First(member);
         if (asked is not ("true" or "stream")) return new Answer(StatusCodes.Status200OK, Negotiation.Json, Encoding.UTF8.GetBytes(unasked));
+        var (prefix, left) = (http.Request.Query.First("prefix") ?? string.Empty, int.MaxValue);
+        if (http.Request.Query.First("limit") is { } limit && !(int.TryParse(limit, NumberStyles.None, CultureInfo.InvariantCulture, out left) && left > 0))
+            return Refusal.BadParameter("'limit' must be an integer of 1 or more.");
         http.Response.ContentType = Negotiation.Json;
         if (HttpMethods.IsHead(http.Request.Method)) return Results.Empty;
 
@@ -57,10 +61,11 @@ internal sealed class ListEndpoints(StoreGateway gateway)
                 // A partition has no reachable replica, and an incomplete list would look like a complete one.
                 if (part is null)
                     return Break(http, Refusal.Again("listing-incomplete", "Some keys have no reachable replica, so the list would be incomplete. Try again later.", TimeSpan.FromSeconds(5)));
-                if (part.Count == 0) continue;
+                var names = part.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Take(left).ToList();
+                if (names.Count == 0) continue;
                 if (isStream) json.Raw(begin);
                 isFirst |= isStream;
-                foreach (var name in part)
+                foreach (var name in names)
                 {
                     if (!isFirst) json.Raw((byte)',');
                     isFirst = false;
@@ -69,6 +74,8 @@ internal sealed class ListEndpoints(StoreGateway gateway)
                 }
 
                 if (isStream) await SendAsync(http, json.Raw("]}"u8));
+                left -= names.Count;
+                if (left == 0) break;
             }
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)

@@ -26,7 +26,8 @@ internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte
     // Smaller bodies fit into one packet, so compression gains nothing.
     private const int CompressionBytesMin = 1024;
 
-    private static readonly JsonSerializerOptions Options = new()
+    /// <summary>How objects are written as JSON, and how the answers of other nodes are read.</summary>
+    public static readonly JsonSerializerOptions Options = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -40,7 +40,8 @@ internal static partial class OpenApi
         ["context"] = "A context from an earlier answer. The value is at least as new as that answer.",
         ["keys"] = "`true`: all keys in one object. `stream`: one object for each part, an empty one last.",
         ["buckets"] = "`true`: all buckets in one object. `stream`: one object for each part, an empty one last.",
-        ["prefix"] = "Only keys that start with this text.",
+        ["prefix"] = "Only names that start with this text.",
+        ["limit"] = "At most this number of names, in no particular order.",
         ["snapshot"] = "`true`: report all existing keys first. The first position marks their end.",
     };
 

@@ -20,6 +20,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     /// <summary>When the client may try again; null if the same request would fail again.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>Whether the store has counted this failure. Otherwise it is added to the traffic when it is sent.</summary>
+    private bool IsCounted { get; init; }
+
     /// <summary>With <see cref="NotFound"/>: the data type of the missing key.</summary>
     public DataType? Missing { get; init; }
 
@@ -91,8 +94,8 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     {
         WriteReply.Written => null,
         WriteReply.Refused refused => Of(refused.Error),
-        WriteReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence),
-        WriteReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter),
+        WriteReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true },
+        WriteReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter) with { IsCounted = true },
         _ => throw new System.Diagnostics.UnreachableException(reply.GetType().Name),
     };
 
@@ -101,13 +104,15 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     {
         ReadReply.Found => null,
         ReadReply.NotFound => NotFound(type),
-        ReadReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence),
-        ReadReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter),
+        ReadReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true },
+        ReadReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter) with { IsCounted = true },
         _ => throw new System.Diagnostics.UnreachableException(reply.GetType().Name),
     };
 
     public Task ExecuteAsync(HttpContext httpContext)
     {
+        if (Status is 429 or >= 500 && !IsCounted && httpContext.Request.Path.Value is "/batch" or "/types/-/buckets/-/datatypes" or "/types/-/buckets/-/datatypes/-" or "/types/-/buckets/-/keys/-")
+            httpContext.RequestServices?.GetService<Telemetry.TrafficHistory>()?.Count(!HttpMethods.IsGet(httpContext.Request.Method), seconds: 0, hasFailed: true);
         if (RetryAfter is { } wait) httpContext.Response.Headers.RetryAfter = Math.Max(1, (long)Math.Ceiling(wait.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
         var (contentType, body) = Negotiation.WantsProblem(httpContext.Request) ? (Negotiation.Problem, Problem())
             : Missing is { } type ? (Negotiation.Json, $$"""{"type":"{{TypeJson.Of(type).Name}}","error":"notfound"}""")

@@ -92,6 +92,7 @@ internal sealed class RequestPath
         (6, "buckets", "keys") => "/types/-/buckets/-/keys/-",
         (5, "buckets", "watch") => "/types/-/buckets/-/watch",
         (7, "buckets", "keys") when segments[6] == "watch" => "/types/-/buckets/-/keys/-/watch",
+        (7, "buckets", "keys") when segments[6] == "replicas" => "/types/-/buckets/-/keys/-/replicas",
         (5, "buckets", "datatypes") => "/types/-/buckets/-/datatypes",
         (6, "buckets", "datatypes") => "/types/-/buckets/-/datatypes/-",
         _ => Unknown,

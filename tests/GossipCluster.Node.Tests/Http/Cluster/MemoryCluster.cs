@@ -14,11 +14,13 @@ internal sealed class MemoryCluster : ICluster
 {
     private static readonly NodeName Self = NodeName.Of("a");
     private readonly Lock _gate = new();
+    private readonly int _partitions;
     private MetadataTable _table = MetadataTable.Empty;
 
-    public MemoryCluster(params string[] others)
+    public MemoryCluster(int partitions, params string[] others)
     {
-        _table = _table.Merge(_table.Next(MetadataName.Cluster, Self, new ClusterFacts(new ClusterIdentity("gossip", 16), 7).ToValue()));
+        _partitions = partitions;
+        _table = _table.Merge(_table.Next(MetadataName.Cluster, Self, new ClusterFacts(new ClusterIdentity("gossip", partitions), 7).ToValue()));
         foreach (var name in others.Prepend("a"))
         {
             Assert.True(_table.TryAdd(new RingMember(NodeName.Of(name)), mayReturn: false, Self, out var entry, out _));
@@ -49,7 +51,7 @@ internal sealed class MemoryCluster : ICluster
         {
             lock (_gate)
             {
-                return new ClusterState(Self, _table.Ring(16), [3], [.. _table.Under(MetadataName.RingPrefix).Select(NodeOf).OrderBy(node => node.Member.Name)]);
+                return new ClusterState(Self, _table.Ring(_partitions), [3], [.. _table.Under(MetadataName.RingPrefix).Select(NodeOf).OrderBy(node => node.Member.Name)]);
             }
         }
     }

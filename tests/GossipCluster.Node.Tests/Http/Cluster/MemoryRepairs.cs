@@ -1,5 +1,7 @@
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Node.Tests.Http.Cluster;
@@ -26,6 +28,8 @@ internal sealed class MemoryRepairs : IRepairs
     }
 
     public ValueTask<int?> HintsLeftAsync(TimeSpan wait, CancellationToken cancel) => ValueTask.FromResult(HintsLeft);
+
+    public ValueTask<(DataValue? Value, DotSet Clock)?> CopyAsync(Key key, int n, CancellationToken cancel) => new((null, DotSet.Empty));
 
     public void SyncNow() => Orders.Add("sync");
 

@@ -17,7 +17,7 @@ public sealed partial class BrowserTests(MemoryNode node) : IClassFixture<Memory
         Assert.Contains("<h1>GossipCluster</h1>", page, StringComparison.Ordinal);
         Assert.Contains($"curl {node.Address}types/counters/", page, StringComparison.Ordinal);
         var links = Link().Matches(page).Select(link => link.Groups["to"].Value).ToArray();
-        Assert.Equal(["/docs", "/health/ready", "/cluster/members", "/metrics"], links);
+        Assert.Equal(["/dashboard", "/docs", "/health/ready", "/cluster/members", "/metrics"], links);
         foreach (var link in links) Assert.InRange((await node.GetAsync(link)).Status, 200, 302);
     }
 

@@ -1,0 +1,43 @@
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Security;
+
+namespace GossipCluster.Node.Dashboard;
+
+/// <summary>Serves the files of the dashboard, which are part of this assembly. The page uses only the public API (docs/decisions/0039).</summary>
+internal static class DashboardEndpoints
+{
+    private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+
+    public static void MapDashboard(this IEndpointRouteBuilder routes) =>
+        routes.MapRead("/dashboard/{file?}", Serve).Needs(Access.Observe).DisableHttpMetrics().ExcludeFromDescription();
+
+    /// <summary>Whether a request belongs to the parts of the API that the page uses.</summary>
+    /// <param name="method">The HTTP method.</param>
+    /// <param name="target">Path and query, still percent-encoded.</param>
+    public static bool Uses(string method, string target) => (method, target.Split('?', '#')[0].Split('/', StringSplitOptions.RemoveEmptyEntries)) is
+        ("GET" or "HEAD", ["dashboard" or "types", ..] or ["cluster", "overview" or "ring", ..])
+        or ("POST", ["types", _, "buckets", _, "datatypes", _])
+        or ("POST" or "PUT", ["cluster", "members", _, "leave" or "join" or "weight"] or ["commands", "health", "doctor"]);
+
+    private static IResult Serve(string? file, HttpContext http)
+    {
+        // All addresses in the page are relative, so that it works behind any path prefix.
+        if (file is null && http.Request.Path.Value!.EndsWith('/')) return Results.Redirect("../dashboard");
+        using var content = typeof(DashboardEndpoints).Assembly.GetManifestResourceStream($"dashboard/{file ?? "index.html"}");
+        if (content is null || file == "index.html") return Results.NotFound();
+        var bytes = new byte[content.Length];
+        content.ReadExactly(bytes);
+        var headers = http.Response.Headers;
+        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers.CacheControl) = (Policy, "nosniff", "no-cache");
+        var type = Path.GetExtension(file) switch
+        {
+            ".js" => "text/javascript",
+            ".css" => "text/css",
+            ".svg" => "image/svg+xml",
+            _ => "text/html",
+        };
+        return new Answer(StatusCodes.Status200OK, $"{type}; charset=utf-8", bytes);
+    }
+}

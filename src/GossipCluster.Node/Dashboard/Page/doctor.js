@@ -1,0 +1,52 @@
+// The findings of `gossip doctor`. A check costs much more than an overview, so it runs when the state changes, and otherwise rarely.
+import { send } from './api.js';
+import { attempt, byId, errorText, h, render } from './dom.js';
+import { now, time } from './format.js';
+
+const intervalSeconds = { changed: 5, troubled: 60, calm: 300 };
+
+let checked = { at: 0 };
+let isRunning = false;
+
+export async function show({ statements }) {
+  const situation = statements.map(({ id, text }) => id === 'errors' || id === 'behind' ? id : text).join();
+  const reason = situation !== checked.situation ? 'changed' : checked.isClean ? 'calm' : 'troubled';
+  if (isRunning || now() - checked.at < intervalSeconds[reason]) return;
+  isRunning = true;
+  if (reason === 'changed') render('findings', h('p', { class: 'muted' }, 'Checking…'));
+  checked = { situation };
+  try {
+    const { findings } = await run({ '--quick': true });
+    checked.isClean = findings.length === 0;
+    render('findings', report(findings, 'Checked'));
+  } catch (error) {
+    render('findings', h('p', {}, errorText(error)));
+  }
+  [checked.at, isRunning] = [now(), false];
+}
+
+async function run(options) {
+  const response = await send('POST', 'commands/health/doctor', { body: JSON.stringify({ arguments: options }), seconds: 180 });
+  const result = JSON.parse((await response.text()).trim().split('\n')[0]);
+  if (!result.findings) throw new Error(result.error);
+  return result;
+}
+
+const report = (findings, what) => [h('p', { class: 'muted' }, `${what} at ${time(now())}.`, findings.length === 0 && ' No problems found.'), findings.map(article)];
+
+const article = ({ what, means, remedy }) => h('article', {}, h('h3', {}, what), h('p', {}, means), h('ul', {}, remedy.map(step => {
+  const [text, ...command] = step.split(/(?<=^|: )(?=gossip )/);
+  return h('li', {}, text, h('code', {}, command));
+})));
+
+byId('check-data').onclick = async ({ target: button }) => {
+  if (button.ariaDisabled) return;
+  button.ariaDisabled = 'true';
+  await attempt('data-findings', async () => {
+    const { nodes, findings } = await run({});
+    const examined = nodes.filter(node => node.items_examined != null).length;
+    if (!examined) throw new Error('No node has checked its data. This needs the permission admin.');
+    return report(findings, `${examined} of ${nodes.length} nodes checked their data`);
+  });
+  button.ariaDisabled = null;
+};

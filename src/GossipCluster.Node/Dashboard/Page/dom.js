@@ -1,0 +1,54 @@
+// Builds and updates elements. Text always becomes a text node, so data cannot inject markup.
+
+const svgTags = new Set(['svg', 'path', 'circle', 'rect', 'text', 'title']);
+const events = ['onclick', 'onfocus', 'onblur', 'onpointerenter', 'onpointerleave', 'onpointermove'];
+
+export const byId = id => document.getElementById(id);
+
+/** Creates an element. Attributes and children that are false, null or undefined are left out. */
+export function h(tag, attributes, ...children) {
+  const element = svgTags.has(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) {
+    if (events.includes(name)) element[name] = value;
+    else if (isPresent(value)) element.setAttribute(name, value);
+  }
+  element.append(...children.flat(Infinity).filter(isPresent));
+  return element;
+}
+
+/** Replaces the content of an element. It changes only what differs, so focus and selected text stay. */
+export function render(target, ...children) {
+  updateChildren(typeof target === 'string' ? byId(target) : target, h('div', {}, children));
+}
+
+/** Runs an action of the user, and shows the text that it returns or its error. */
+export async function attempt(target, action) {
+  render(target, 'Working…');
+  try {
+    render(target, await action());
+  } catch (error) {
+    render(target, errorText(error));
+  }
+}
+
+export const errorText = error => h('span', { class: 'error' }, error.message);
+
+const isPresent = value => value !== false && value != null;
+
+function updateChildren(old, next) {
+  const children = [...next.childNodes];
+  children.forEach((child, index) => old.childNodes[index] ? update(old.childNodes[index], child) : old.append(child));
+  while (old.childNodes.length > children.length) old.lastChild.remove();
+}
+
+function update(old, next) {
+  if (old.nodeName !== next.nodeName) return old.replaceWith(next);
+  if (old.nodeValue !== next.nodeValue) old.nodeValue = next.nodeValue;
+  if (old.nodeType !== Node.ELEMENT_NODE) return;
+
+  // The user decides whether details are open.
+  for (const name of old.getAttributeNames()) if (!next.hasAttribute(name) && name !== 'open') old.removeAttribute(name);
+  for (const { name, value } of next.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+  for (const name of events) old[name] = next[name];
+  updateChildren(old, next);
+}

@@ -1,0 +1,49 @@
+// The buttons that kill, pause and cut off nodes. Only `gossip dev` serves their requests.
+import { get, send } from './api.js';
+import { byId, errorText, h, render } from './dom.js';
+import { swatch } from './format.js';
+
+let isEnabled = false;
+
+export function enable() {
+  if (isEnabled) return;
+  isEnabled = true;
+  refresh();
+}
+
+export function refresh() {
+  // If this fails, the overview fails too and says so.
+  if (isEnabled) get('dev').then(show, () => {});
+}
+
+export function showLink(address) {
+  byId('try').hidden = false;
+  render('faults', 'This cluster runs in gossip dev. ', h('a', { href: address }, 'Try it: kill nodes and split the network.'));
+}
+
+function show({ nodes, writing, can_pause: canPause }) {
+  byId('try').hidden = false;
+  render('faults',
+    h('div', { class: 'row' }, h('h2', {}, 'Try it'),
+      h('button', { class: !writing && 'primary', onclick: () => act('all', writing ? 'stop-writes' : 'start-writes') }, writing ? 'Stop the writes' : 'Start writes')),
+    h('p', { class: 'muted' }, 'Start writes, cut a node off, and heal it. All nodes increment ',
+      h('a', { href: '#data?type=counters&bucket=demo&key=visits' }, 'one counter'), '. After the heal, each has the whole sum.'),
+    h('div', { class: 'nodes' }, nodes.map(({ name, running, paused, cut }) => h('div', {},
+      h('p', {}, swatch(name), h('b', {}, name), !running ? ' stopped' : paused ? ' paused' : cut ? ' cut off' : ' running'),
+      h('div', { class: 'row' },
+        button(name, cut ? 'Heal' : 'Cut', cut),
+        canPause && button(name, paused ? 'Resume' : 'Pause', paused, !running),
+        button(name, running ? 'Kill' : 'Start', !running))))));
+}
+
+const button = (node, label, isRemedy, disabled) =>
+  h('button', { 'aria-label': `${label} ${node}`, 'class': isRemedy && 'primary', disabled, 'onclick': () => act(node, label.toLowerCase()) }, label);
+
+async function act(node, action) {
+  try {
+    show(await (await send('POST', `dev/${node}/${action}`)).json());
+    render('fault-result');
+  } catch (error) {
+    render('fault-result', errorText(error));
+  }
+}

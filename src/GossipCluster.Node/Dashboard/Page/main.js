@@ -1,0 +1,110 @@
+// Polls the overview while the page is visible, and passes it to the parts of the page.
+import { send } from './api.js';
+import { byId, h, render } from './dom.js';
+import { colourOf, now, time } from './format.js';
+import * as data from './data.js';
+import * as divergence from './divergence.js';
+import * as doctor from './doctor.js';
+import * as faults from './faults.js';
+import * as key from './key.js';
+import * as ring from './ring.js';
+import * as traffic from './traffic.js';
+
+const pages = { overview: [divergence, doctor], ring: [ring], data: [data, key], traffic: [traffic] };
+const causes = { served: 'traffic', errors: 'traffic', stalled: 'traffic', behind: 'divergence', moving: 'ring', upgrade: 'ring' };
+
+let page;
+let overview;
+let answeredAt;
+let timer;
+let isPolling = false;
+
+// The node asks all others, so a large cluster is polled less often.
+const intervalSeconds = () => Math.max(2, (overview?.nodes.length ?? 0) / 4);
+
+async function poll() {
+  clearTimeout(timer);
+  if (isPolling || document.hidden) return;
+  isPolling = true;
+
+  // Behind a load balancer, the second attempt may reach another node.
+  await refresh().catch(refresh).catch(showSilence);
+  isPolling = false;
+  timer = setTimeout(poll, intervalSeconds() * 1000);
+}
+
+async function refresh() {
+  faults.refresh();
+  const history = page === 'traffic' ? traffic.missingSeconds() : null;
+  const response = await send('GET', `cluster/overview${history ? `?history=${history}` : ''}`, { seconds: 6 });
+  overview = await response.json();
+  if (document.hidden) return;
+  answeredAt = now();
+  overview.nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  overview.nodes.forEach(node => colourOf(node.name));
+  if (response.headers.has('GossipCluster-Dev')) faults.enable();
+  else if (overview.dev_dashboard) faults.showLink(overview.dev_dashboard);
+  divergence.record(overview, intervalSeconds());
+  if (history) traffic.record(overview);
+  render('source', `Asked ${overview.node} at ${time(answeredAt)}`);
+  showState(overview);
+  showPage();
+}
+
+function showState({ state, statements, nodes }) {
+  const commands = [...new Set(statements.flatMap(statement => statement.command ?? []))];
+  const members = nodes.filter(node => !node.has_left).length;
+  announce(state, statements.filter(statement => statement.id !== 'behind').map(statement => statement.text));
+  render('state',
+    h('h1', {}, statements.map(({ id, text, command }) => [h('a', { href: `#${causes[id] ?? 'doctor'}`, title: command }, text), ' '])),
+    commands.length === 0
+      ? h('p', {}, members === 1 ? 'The only node is running.' : `All ${members} nodes are running, and none is behind.`)
+      : h('p', {}, 'In a terminal: ', commands.map(command => h('code', {}, command))));
+}
+
+function showSilence(error) {
+  const sentence = 'The state of the cluster is unknown.';
+  announce('unknown', [sentence]);
+  render('state',
+    h('h1', {}, h('b', {}, sentence), ` ${error.message}`),
+    h('p', {}, 'This page keeps trying. You can open it on any node.', answeredAt && ` The figures below are from ${time(answeredAt)}.`));
+}
+
+/** Screen readers do not get the number of missing changes, which differs in each poll. */
+function announce(state, sentences) {
+  byId('state').className = state;
+  document.title = `${sentences[0]} – GossipCluster`;
+  render('announcement', sentences.join(' '));
+}
+
+function showPage() {
+  if (overview) pages[page].forEach(part => part.show(overview));
+}
+
+/** The address names a page, a section of a page, or a key: #data?type=…&bucket=…&key=… */
+function navigate() {
+  const [id, query] = location.hash.slice(1).split('?');
+  const target = byId(id || 'overview');
+  page = target?.closest('.page')?.id ?? 'overview';
+  for (const name of Object.keys(pages)) byId(name).hidden = name !== page;
+  for (const link of document.querySelectorAll('nav a')) link.ariaCurrent = link.hash === `#${page}` ? 'page' : null;
+  const place = page === 'data' ? Object.fromEntries(new URLSearchParams(query)) : {};
+  data.fill(place);
+  key.open(place);
+  showPage();
+  if (id !== page) target?.focus();
+  else if (!query) scrollTo(0, 0);
+}
+
+// A hidden page does not poll, so it must not keep saying that all is well.
+document.addEventListener('visibilitychange', () => {
+  announce('unknown', ['Paused']);
+  render('state', h('h1', {}, 'Asking the nodes…'));
+  poll();
+});
+addEventListener('hashchange', () => {
+  navigate();
+  if (page === 'traffic') poll();
+});
+navigate();
+poll();

@@ -1,0 +1,109 @@
+using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Store;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Http.Cluster;
+using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Telemetry;
+using GossipCluster.Node.Testing;
+
+namespace GossipCluster.Node.Http.Overview;
+
+/// <summary>Collects a report from every node and says what they mean together.</summary>
+internal sealed class OverviewEndpoints(ICluster cluster, IStore store, IRepairs repairs, TrafficHistory traffic, MemoryRoom memory, MemberReader members, TimeProvider clock, DevFileWatcher? dev = null)
+{
+    // Under load, some changes are always on their way.
+    private static readonly TimeSpan InTransit = TimeSpan.FromSeconds(1.5);
+
+    // Shorter than other nodes wait for the report, so that they learn about a shard that hangs.
+    private static readonly TimeSpan ShardTimeout = TimeSpan.FromSeconds(1.5);
+
+    // The speed of repairs is measured between two overviews that are this far apart.
+    private static readonly TimeSpan SpeedIntervalMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SpeedIntervalMax = TimeSpan.FromMinutes(1);
+    private static readonly Refusal BadHistory = Refusal.BadParameter($"'history' must be 1 to {TrafficHistory.SecondsMax} seconds.");
+
+    private volatile Earlier _earlier = new([], 0);
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapRead("/overview", OverviewAsync).DisableHttpMetrics();
+        routes.MapRead("/report", ReportAsync).DisableHttpMetrics();
+    }
+
+    /// <summary>Show the state of the whole cluster</summary>
+    /// <remarks>Says in sentences whether requests are served and what is wrong, with the report of each node. `history` is the number of seconds of traffic to include.</remarks>
+    internal async Task<IResult> OverviewAsync(HttpContext http, int history = TrafficHistory.IntervalSeconds)
+    {
+        if (history is < 1 or > TrafficHistory.SecondsMax) return BadHistory;
+        var state = cluster.State;
+        if (state.Nodes.IsEmpty) return Refusal.Unavailable("This node is starting and does not know the other nodes yet.");
+        var answers = await Task.WhenAll(state.Nodes.Where(node => node.Standing != RingStanding.Left || node.IsReachable).Select(async node =>
+        {
+            var name = node.Member.Name;
+            var report = name == state.Self ? await OwnReportAsync(history, http.RequestAborted) : await members.GetAsync<NodeReport>(node, $"/cluster/report?history={history}", http);
+            return new NodeOverview(name.Text, report?.Node == name.Text ? report : null) { HasLeft = node.Standing == RingStanding.Left, Version = node.Facts?.Version };
+        }));
+
+        var earlier = _earlier;
+        var elapsed = clock.GetElapsedTime(earlier.At);
+        var nodes = NodeOverview.Compare(answers, elapsed < SpeedIntervalMax ? earlier.Nodes : [], elapsed);
+        if (elapsed >= SpeedIntervalMin) _earlier = new(nodes, clock.GetTimestamp());
+        var verdict = Verdict.Of(nodes, state.Ring, state.NVals.FirstOrDefault());
+        return Answer.Json(new
+        {
+            verdict.State,
+            verdict.Statements,
+            Node = state.Self.Text,
+            RingVersion = ClusterEndpoints.VersionOf(state.Ring.Version),
+            state.NVals,
+            DevDashboard = dev?.Dashboard,
+            Nodes = nodes,
+        });
+    }
+
+    /// <summary>Show this node's part of the overview</summary>
+    /// <remarks>Which nodes it reaches, which changes they lack, and its traffic in the last `history` seconds, up to an hour.</remarks>
+    internal async Task<IResult> ReportAsync(HttpContext http, int history = TrafficHistory.IntervalSeconds) =>
+        history is < 1 or > TrafficHistory.SecondsMax ? BadHistory : Answer.Json(await OwnReportAsync(history, http.RequestAborted));
+
+    private async Task<NodeReport> OwnReportAsync(int history, CancellationToken cancel)
+    {
+        var status = store.Status;
+        var entropy = status.IsReady ? await EntropyAsync(cancel) : null;
+        var replicas = entropy?.Replicas ?? [];
+        return new NodeReport(cluster.State.Self.Text)
+        {
+            Now = clock.GetUtcNow().ToUnixTimeSeconds(),
+            NotReady = status.IsReady ? null : status.RecoveryProgress,
+            Stalled = status.IsReady && entropy is null,
+            DiskRefusesWrites = status.DiskTrouble.Length > 0,
+            MemoryIsFull = !memory.Has(0),
+            Reaches = [.. status.Reachable],
+            Lags =
+            [
+                .. from replica in replicas
+                   from peer in replica.Peers
+                   where peer.DotsLacking > 0 && (peer.OldestAge >= InTransit || !peer.IsReachable)
+                   select new Lag(peer.Node, replica.N, replica.Partition, peer.DotsLacking),
+            ],
+            Receiving = [.. replicas.Where(replica => replica is { IsPrimary: true, HasSynced: false }).Select(replica => replica.Partition).Distinct()],
+            HandingOff = replicas.Count(replica => !replica.IsPrimary),
+            Traffic = traffic.Last(history),
+        };
+    }
+
+    private async Task<NodeEntropy?> EntropyAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await repairs.EntropyAsync(CancellationToken.None).AsTask().WaitAsync(ShardTimeout, clock, cancel);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Earlier(NodeOverview[] Nodes, long At);
+}

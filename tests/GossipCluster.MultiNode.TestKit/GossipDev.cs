@@ -1,0 +1,43 @@
+using System.Diagnostics;
+using System.Text.Json;
+using GossipCluster.Cli.Processes;
+
+namespace GossipCluster.MultiNode.TestKit;
+
+/// <summary>Runs <c>gossip dev</c> with three real nodes.</summary>
+public sealed class GossipDev : IAsyncDisposable
+{
+    private readonly ClusterTurn _turn = ClusterTurn.Take();
+    private readonly PortRange _ports = PortRange.Take();
+    private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("gossip-test-");
+    private readonly Process _process;
+
+    /// <summary>Starts the command.</summary>
+    public GossipDev()
+    {
+        string[] arguments = [typeof(NodeBinary).Assembly.Location, "dev", "--output", "json", "--data", _data.FullName, "--port", $"{_ports.First}", "--remote-port", $"{_ports.First + 3}"];
+        _process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false, Environment = { [NodeBinary.Variable] = ProcessCluster.BuiltAlong } })!;
+    }
+
+    /// <summary>Waits until the cluster is ready. Returns the address of the dashboard.</summary>
+    public async Task<Uri> ReadyAsync(CancellationToken cancel)
+    {
+        while (await _process.StandardOutput.ReadLineAsync(cancel) is { } line)
+        {
+            if (JsonElement.Parse(line).TryGetProperty("dashboard", out var address)) return new Uri(address.GetString()!);
+        }
+
+        throw new InvalidOperationException("gossip dev ended before its cluster was ready.");
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (!_process.HasExited) Signal.Terminate(_process.Id);
+        await _process.WaitForExitAsync();
+        _process.Dispose();
+        _data.Delete(recursive: true);
+        _ports.Dispose();
+        _turn.Dispose();
+    }
+}

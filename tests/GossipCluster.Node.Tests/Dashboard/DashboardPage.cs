@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
+using Deque.AxeCore.Playwright;
+using GossipCluster.MultiNode.TestKit;
+using Microsoft.Playwright;
+
+namespace GossipCluster.Node.Tests.Dashboard;
+
+/// <summary>The dashboard in Chromium. With <c>GOSSIPCLUSTER_SCREENSHOTS=DIRECTORY</c>, every inspection leaves pictures there.</summary>
+internal sealed class DashboardPage(IPlaywright playwright, IBrowser browser, IPage page) : IAsyncDisposable
+{
+    private const float PatienceMs = 120_000;
+
+    private readonly ConcurrentQueue<string> _errors = new();
+
+    public IPage Page => page;
+
+    public static async Task<DashboardPage> StartAsync(BrowserNewPageOptions? options = null)
+    {
+        LongTests.Require();
+        var chromium = (Environment.GetEnvironmentVariable("PATH") ?? string.Empty).Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists);
+        Assert.SkipWhen(chromium is null, "Chromium is missing: .ci/run installs it.");
+        var playwright = await Playwright.CreateAsync();
+        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = ["--disable-gpu", "--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"] });
+        var dashboard = new DashboardPage(playwright, browser, await browser.NewPageAsync(options));
+        dashboard.Page.SetDefaultTimeout(PatienceMs);
+        dashboard.Page.PageError += (_, error) => dashboard._errors.Enqueue(error);
+        dashboard.Page.Console += (_, message) =>
+        {
+            if (message.Text.Contains("Content Security Policy", StringComparison.Ordinal)) dashboard._errors.Enqueue(message.Text);
+        };
+        return dashboard;
+    }
+
+    public Task OpenAsync(Uri site, string path) => page.GotoAsync(new Uri(site, path).AbsoluteUri);
+
+    public Task FollowAsync(string link) => page.GetByRole(AriaRole.Link, new() { Name = link, Exact = true }).ClickAsync();
+
+    /// <summary>Uses the keyboard, so that the tests show that it is enough.</summary>
+    public Task PressAsync(string button) => page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true, Disabled = false }).PressAsync("Enter");
+
+    /// <summary>Waits until the visible text of an element matches a regular expression.</summary>
+    public Task ShowsAsync(string selector, string pattern) => Assertions.Expect(page.Locator(selector).Filter(new() { Visible = true }))
+        .ToHaveTextAsync(new Regex(pattern, RegexOptions.Singleline, TimeSpan.FromSeconds(5)), new() { Timeout = PatienceMs, UseInnerText = true });
+
+    /// <summary>Checks accessibility and width, on a phone and a desktop, in both themes.</summary>
+    public async Task InspectAsync(string name)
+    {
+        var folder = Environment.GetEnvironmentVariable("GOSSIPCLUSTER_SCREENSHOTS");
+        (int, ColorScheme)[] views = [(390, ColorScheme.Light), (1440, ColorScheme.Dark), (390, ColorScheme.Dark), (1440, ColorScheme.Light)];
+        foreach (var (width, theme) in folder is null ? views[2..] : views)
+        {
+            await page.SetViewportSizeAsync(width, 760);
+            await page.EmulateMediaAsync(new() { ColorScheme = theme });
+            if (folder is not null) await page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{width}-{theme}.png"), FullPage = true });
+            Assert.InRange(await page.EvaluateAsync<int>("document.documentElement.scrollWidth"), 0, width);
+            var violations = (await page.RunAxe()).Violations.SelectMany(rule => rule.Nodes.Select(node => $"{name}, {width}, {theme}: {rule.Help}: {node.Html}")).ToList();
+            Assert.True(violations.Count == 0, string.Join('\n', violations));
+        }
+
+        Assert.True(_errors.IsEmpty, string.Join('\n', _errors));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await browser.DisposeAsync();
+        playwright.Dispose();
+    }
+}

@@ -1,0 +1,179 @@
+using GossipCluster.Commands.Security;
+using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Http.Overview;
+using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Telemetry;
+using GossipCluster.Node.Tests.Embedding;
+using GossipCluster.Node.Tests.Http;
+using GossipCluster.Node.Tests.Http.Cluster;
+
+namespace GossipCluster.Node.Tests.Dashboard;
+
+[Collection(nameof(Application))]
+public sealed class DashboardSpec(Application application) : ClusterTest
+{
+    private const string AllIsWell = @"^All reads and writes are served\.\s*$";
+
+    [Fact]
+    public async Task A_visitor_of_gossip_dev_sees_cuts_pauses_and_kills_heal()
+    {
+        await using var page = await DashboardPage.StartAsync();
+        await using var dev = new GossipDev();
+        await page.OpenAsync(await dev.ReadyAsync(Cancel), "/");
+        await page.ShowsAsync(".served h1", AllIsWell);
+
+        await CutAndHealAsync(page);
+
+        await page.PressAsync("Pause n1");
+        await page.ShowsAsync("h1", "n1 does not answer");
+        await page.PressAsync("Resume n1");
+        await page.ShowsAsync(".served h1", AllIsWell);
+
+        // The page has used n2 since n1 was paused.
+        await page.PressAsync("Kill n2");
+        await page.ShowsAsync(".served h1", @"^All reads and writes are served\. n2 does not answer");
+        await page.FollowAsync("n2 does not answer.");
+        await page.ShowsAsync("#findings", "n2 is down.*gossip cluster leave n2");
+        await page.FollowAsync("Ring");
+        await page.ShowsAsync("#shares", "n2 33%, no answer");
+        await page.PressAsync("Start n2");
+        await page.ShowsAsync(".served h1", AllIsWell);
+
+        await page.FollowAsync("Traffic");
+        await page.Page.Locator("[aria-label^='Writes per second']:not([aria-label$=': 0'])").WaitForAsync();
+        await page.InspectAsync("traffic");
+
+        // Only the page has looked at the counter.
+        Assert.Equal(1, await page.Page.GetByLabel("Reads per second. Highest value: 0", new() { Exact = true }).CountAsync());
+
+        await RemoveNodeAsync(page);
+    }
+
+    [Fact]
+    public async Task A_token_decides_what_the_page_shows_and_a_dead_node_is_not_shown_as_healthy()
+    {
+        await using var page = await DashboardPage.StartAsync();
+        var cluster = await StartCompleteAsync(2, new ClusterPlan { Environment = new Dictionary<string, string> { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create() } });
+        var created = await cluster[0].Client.JsonAsync(HttpMethod.Post, "/cluster/tokens", """{"name":"viewer","permissions":["observe"]}""", cancel: Cancel);
+
+        await page.OpenAsync(new UriBuilder(cluster[0].Url) { UserName = "viewer", Password = created.GetProperty("token").GetString() }.Uri, "/dashboard/");
+
+        await page.ShowsAsync(".served h1", AllIsWell);
+        await page.ShowsAsync("#findings", "Checked at");
+        Assert.True(await page.Page.Locator("#try").IsHiddenAsync());
+        await page.Page.EvaluateAsync("location.hash = 'data?type=sets&bucket=b&key=k'");
+        await page.ShowsAsync("#copies", "needs the permission read:sets/b");
+
+        await cluster[0].KillAsync();
+        await page.ShowsAsync(".unknown h1", "The state of the cluster is unknown");
+        await page.InspectAsync("unknown");
+    }
+
+    [Fact]
+    public async Task Inside_an_application_keys_are_found_and_changed_whatever_they_contain()
+    {
+        const string hostile = "<img src=x onerror=alert(1)> a/b%2F+?#&ü";
+        await using var page = await DashboardPage.StartAsync(new() { ExtraHTTPHeaders = [new("Authorization", "Bearer operator")] });
+        await page.OpenAsync(application.Address, "/admin/store");
+        await page.ShowsAsync("#findings", "Checked at");
+        await page.PressAsync("Check all data");
+        await page.ShowsAsync("#data-findings", "1 of 1 nodes checked their data");
+        await page.FollowAsync("Data");
+
+        foreach (var (type, input, value) in new[] { ("flags", null, "true"), ("counters", "9007199254740993", "9007199254740993"), ("maps", null, "Ann"), ("sets", hostile, "<img src=x") })
+        {
+            await page.Page.Locator("[name=type]").SelectOptionAsync(type);
+            await page.Page.Locator("[name=bucket]").FillAsync("dashboard");
+            await page.Page.Locator("[name=key]").FillAsync(hostile);
+            await page.PressAsync("Open");
+            await page.ShowsAsync("#copies", $"^{type}.*does not exist");
+            if (input is not null) await page.Page.Locator("[name=value]").FillAsync(input);
+            await page.PressAsync("Send");
+            await page.ShowsAsync("#copies table", value);
+            await page.ShowsAsync("#changes", value);
+        }
+
+        await page.Page.Locator("[name=bucket]").FillAsync("dash");
+        await page.PressAsync("List buckets");
+        await page.PressAsync("dashboard");
+        await page.PressAsync(hostile);
+        Assert.Equal(0, await page.Page.Locator("main img").CountAsync());
+        await page.InspectAsync("console");
+    }
+
+    /// <summary>The ring is computed by a node. The reports are made up, because 50 processes do not fit on a test machine.</summary>
+    [Fact]
+    public async Task Fifty_nodes_and_1024_partitions_fit_on_a_phone()
+    {
+        await using var page = await DashboardPage.StartAsync();
+        string[] names = ["a", .. Enumerable.Range(1, 49).Select(number => $"gossip-eu-west-{number}")];
+        await using var node = new MemoryNode { Cluster = new MemoryCluster(1024, names[1..]) };
+        await node.InitializeAsync();
+        var nodes = NodeOverview.Compare([.. names.Select((name, index) => new NodeOverview(name, new(name)
+        {
+            Now = 3600,
+            Reaches = names,
+            Lags = [new(names[index * 7 % 11], 3, index, 3000 * index)],
+            Traffic = [.. Enumerable.Range(1, 360).Select(step => new TrafficSample(10 * step) { ReadsPerSecond = 1000 + (20 * index) + (step % 9) })],
+        }))], [], default);
+        var verdict = Verdict.Of(nodes, node.Cluster.State.Ring, 3);
+        await page.Page.RouteAsync("**/cluster/overview*", route => route.FulfillAsync(new() { BodyBytes = Answer.Serialize(new { verdict.State, verdict.Statements, Node = "a", RingVersion = "1", Nodes = nodes }) }));
+        await page.Page.RouteAsync("**/doctor", route => route.FulfillAsync(new() { Body = """{"findings":[]}""" }));
+        await page.OpenAsync(node.Address, "/dashboard#traffic");
+
+        foreach (var (link, text) in new[] { ("Traffic", "and 44 more"), ("Ring", "1,024 partitions"), ("Overview", "all 50 nodes") })
+        {
+            await page.FollowAsync(link);
+            await page.ShowsAsync(".page", text);
+            await page.InspectAsync($"large-{link}");
+        }
+    }
+
+    private static async Task CutAndHealAsync(DashboardPage page)
+    {
+        await page.PressAsync("Start writes");
+        await page.PressAsync("Cut n3");
+        await page.ShowsAsync(".served h1", @"^All reads and writes are served\. n3 is cut off from n1 and n2\. n3 is up to [\d,]{3,} changes behind");
+        await page.ShowsAsync("#matrix", @"n1 lacks\s+0\s+[1-9][\d,]*\s+no link.*n3 lacks(\s+[1-9][\d,]*\s+no link){2}");
+        await page.FollowAsync("one counter");
+        await page.ShowsAsync("#changes", @"\d+");
+        await page.PressAsync("Stop the writes");
+        await page.ShowsAsync("#copies", @"The copies differ.*n1\s+(\d+)\s.*n2\s+\1\s.*n3\s+(?!\1\s)\d+");
+        await page.InspectAsync("key");
+        await page.FollowAsync("Overview");
+        await page.ShowsAsync("#findings", "n3 does not reach n1");
+        await page.InspectAsync("cut");
+
+        await page.PressAsync("Heal n3");
+        await page.ShowsAsync(".served h1", AllIsWell);
+        await page.ShowsAsync("#matrix", @"(n\d lacks\s+0\s+0\s*){3}$");
+        await page.ShowsAsync("#curve .legend", @"n1 0\s+n2 0\s+n3 0");
+        await page.FollowAsync("one counter");
+        await page.ShowsAsync("#copies", @"All copies have the same value.*n1\s+(\d+)\s.*n2\s+\1\s.*n3\s+\1\s");
+    }
+
+    private static async Task RemoveNodeAsync(DashboardPage page)
+    {
+        await page.FollowAsync("Ring");
+        await page.Page.Locator("#change [name=node]").FillAsync("n4");
+        await page.PressAsync("Preview");
+        await page.ShowsAsync("#plan", @"\d+ of 192 copies .* would move");
+        await page.InspectAsync("ring");
+        await page.Page.Locator("#shares button").Last.FocusAsync();
+        await page.ShowsAsync("#partitions", @"n4\s*\d+ of 64 partitions");
+
+        await page.Page.Locator("[name=kind]").SelectOptionAsync("leave");
+        await page.Page.Locator("#change [name=node]").FillAsync("n3");
+        await page.PressAsync("Preview");
+
+        // The cut keeps the data from moving, so that the page has progress to show.
+        await page.PressAsync("Cut n2");
+        await page.ShowsAsync("h1", "n2 is cut off");
+        await page.PressAsync("Remove n3");
+        await page.ShowsAsync("#movement", "Copies still to receive");
+        await page.PressAsync("Heal n2");
+        await page.ShowsAsync("#shares", @"^n1 50%\s+n2 50%\s*$");
+        await page.ShowsAsync("#movement", @"No data is waiting to move\.");
+        await page.ShowsAsync(".served h1", AllIsWell);
+    }
+}

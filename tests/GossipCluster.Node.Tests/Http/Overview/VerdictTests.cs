@@ -1,0 +1,76 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Node.Http.Overview;
+
+namespace GossipCluster.Node.Tests.Http.Overview;
+
+public sealed class VerdictTests
+{
+    private const string Served = "served: All reads and writes are served.";
+    private static readonly string[] Names = ["n1", "n2", "n3", "n4", "n5"];
+
+    [Fact]
+    public void A_node_that_is_down_does_not_change_the_state() =>
+        Assert.Equal($"{Served} n5 does not answer.", Judge(Nodes(report => report.Node == "n5" ? null : report with { Reaches = Names[..4] })));
+
+    [Fact]
+    public void A_node_that_others_reach_is_not_down() =>
+        Assert.Equal("served: All reads and writes are served on the nodes that report. n5 is connected, but did not report over HTTP.", Judge(Nodes(report => report.Node == "n5" ? null : report)));
+
+    [Fact]
+    public void A_side_without_any_copy_of_some_keys_is_degraded() => Assert.Equal(
+        "degraded: Some keys may seem to be missing: n4 and n5 cannot reach any node that stores them. n4 and n5 are cut off from n1, n2 and n3.",
+        Judge(Nodes(report => report with { Reaches = report.Node is "n4" or "n5" ? Names[3..] : Names[..3] })));
+
+    [Fact]
+    public void A_change_that_several_nodes_report_counts_once_and_the_speed_gives_the_time()
+    {
+        var nodes = NodeOverview.Compare(Lacking(1200), Lacking(1620), TimeSpan.FromSeconds(2));
+
+        Assert.Equal($"{Served} n3 is 1,204 changes behind and will be equal in about 6 s.", Judge(nodes));
+        Assert.Equal($"{Served} n3 is 1,204 changes behind.", Judge(NodeOverview.Compare(nodes, Lacking(1000), TimeSpan.FromSeconds(2))));
+
+        static NodeOverview[] Lacking(long changes) => Nodes(report => report.Node == "n3" ? report : report with { Lags = [new("n3", 3, 0, changes), new("n3", 3, 1, 4)] });
+    }
+
+    [Fact]
+    public void An_upgrade_is_a_state_of_its_own() => Assert.Equal(
+        "upgrading: All reads and writes are served. An upgrade is in progress: n1 runs 0.2.0; n2, n3, n4 and n5 run 0.1.0.",
+        Judge([.. Nodes(report => report).Select(node => node with { Version = node.Name == "n1" ? "0.2.0" : "0.1.0" })]));
+
+    [Theory]
+    [InlineData(0, Served)]
+    [InlineData(0.5, "served: More than 99% of reads and writes are served.")]
+    [InlineData(3, "degraded: 150 of 5,000 recent requests failed.")]
+    [InlineData(60, "failing: 3,000 of 5,000 recent requests failed.")]
+    public void Failed_requests_decide_the_state(double errors, string verdict) =>
+        Assert.Equal(verdict, Judge(Nodes(report => report with { Traffic = [new(0) { ErrorsPerSecond = 100 }, new(10) { WritesPerSecond = 100, ErrorsPerSecond = errors }] })));
+
+    [Fact]
+    public void Full_disks_matter_when_no_node_can_write()
+    {
+        Assert.Equal($"{Served} n1 cannot write to disk.", Judge(Nodes(report => report with { DiskRefusesWrites = report.Node == "n1" })));
+        Assert.Equal("failing: Reads are served, but no node can write. n1, n2, n3 and 2 more cannot write to disk.", Judge(Nodes(report => report with { DiskRefusesWrites = true })));
+    }
+
+    [Fact]
+    public void One_failure_on_an_idle_cluster_is_no_outage() => Assert.Equal(
+        "degraded: 1 of 1 recent requests failed.", Judge(Nodes(report => report.Node == "n1" ? report with { Traffic = [new(0) { WritesPerSecond = 0.1, ErrorsPerSecond = 0.1 }] } : report)));
+
+    [Fact]
+    public void A_shard_that_hangs_degrades_the_state() =>
+        Assert.Equal("degraded: Requests to n2 are delayed.", Judge(Nodes(report => report with { Stalled = report.Node == "n2" })));
+
+    [Fact]
+    public void Nodes_that_are_starting_do_not_count_as_copies() =>
+        Assert.StartsWith("degraded: Some keys", Judge(Nodes(report => report.Node is "n1" or "n2" ? report : report with { NotReady = "Starting." })), StringComparison.Ordinal);
+
+    private static NodeOverview[] Nodes(Func<NodeReport, NodeReport?> change) =>
+        NodeOverview.Compare([.. Names.Select(name => new NodeOverview(name, change(new NodeReport(name) { Reaches = Names })))], [], default);
+
+    private static string Judge(NodeOverview[] nodes)
+    {
+        var verdict = Verdict.Of(nodes, Ring.Of(Names.Select(name => new RingMember(NodeName.Of(name)))), 3);
+        return $"{verdict.State}: {string.Join(' ', verdict.Statements.Select(statement => statement.Text))}";
+    }
+}
