@@ -185,7 +185,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     {
         if (states is [LocalState alone])
         {
-            Reply(read, ReplyOf(alone.Snapshot.Value, read.ClockOf(states), alone.Snapshot.ExpiresAt));
+            Reply(read, ReplyOf(alone.Snapshot.Value, read.ClockOf(alone.Digest), alone.Snapshot.ExpiresAt));
             return;
         }
 

@@ -42,7 +42,7 @@ internal sealed class RunningRead(ulong request, HostedReplica hosted, ReadCoord
 
     public void Add(NodeName node, UInt128 digest, DotSet clock, IReadOnlyList<Record> idCompactions)
     {
-        IdCompactions.AddRange(idCompactions);
+        if (idCompactions.Count > 0) IdCompactions.AddRange(idCompactions);
         Answers.Add((node, digest, clock));
         Trace?.Answered(node, digest, clock);
     }

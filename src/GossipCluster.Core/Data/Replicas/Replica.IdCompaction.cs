@@ -50,7 +50,7 @@ public sealed partial class Replica
     /// All renamings as id compactions, one for each id that has compacted others, however many compactions it has made. A reader needs them to join
     /// the state of a key with states of replicas that this one does not know (<see cref="KeyReader.TryLearn"/>).
     /// </summary>
-    public IReadOnlyList<Record> AllCompactions() => CompactionsOf(_ => true);
+    public IReadOnlyList<Record> AllCompactions() => _table.HasRenamings ? CompactionsOf(_ => true) : Array.Empty<Record>();
 
     /// <summary>
     /// The id compactions that a reader needs to understand the clock of another replica, which may not know them yet: those of the old ids in that clock.
