@@ -5,7 +5,7 @@ import { bytes, now, short } from './format.js';
 
 const secondsMax = 3600;
 const sampleSeconds = 10;
-const milliseconds = number => `${short(number)} ms`;
+const milliseconds = number => number < 1000 ? `${short(number)} ms` : `${short(number / 1000)} s`;
 const charts = [
   ['Reads per second', 'reads_per_second', short],
   ['Writes per second', 'writes_per_second', short],
