@@ -5,7 +5,8 @@ namespace GossipCluster.Packaging.Tests;
 /// <summary>Runs programs until they exit.</summary>
 internal static class Command
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    // Building the image takes minutes, and several times as long beside other tests.
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
 
     /// <summary>The exit code and all output.</summary>
     public static async Task<(int Code, string Output)> RunAsync(IReadOnlyList<string> command, string? folder = null, IReadOnlyDictionary<string, string>? environment = null)
