@@ -1,4 +1,4 @@
-// One command does each thing: dotnet tool restore && dotnet cake --target=Build|Test|Simulate|EndToEnd|SplitClusters|MultiNodeFull|Nemesis|Healing|Bench|Pack|Publish|Format|Ci
+// One command does each thing: dotnet tool restore && dotnet cake --target=Build|Test|Simulate|EndToEnd|SplitClusters|MultiNodeFull|Nemesis|Healing|Bench|Compare|Pack|Publish|Format|Ci
 var target = Argument("target", "Test");
 var configuration = Argument("configuration", "Release");
 var seeds = Argument("seeds", 200_000);
@@ -74,6 +74,31 @@ Task("Healing")
 Task("Bench")
     .Description("Benchmarks: --filter=*Increment* (default: all).")
     .Does(() => Run("dotnet", $"run -c Release --project tests/GossipCluster.Benchmarks -- --filter {filter}"));
+
+Task("Compare")
+    .Description("CPU time of an operation, this tree against a commit: --base=COMMIT (default: HEAD), --workloads=write,read,..., --rounds=N, --keys=N.")
+    .Does(() =>
+    {
+        var commit = Argument("base", "HEAD");
+        var source = System.IO.Directory.CreateTempSubdirectory("gossip-base-").FullName;
+        try
+        {
+            CleanDirectory("artifacts/compare");
+            Run("git", $"archive --output={source}/base.tar {commit}");
+            Run("tar", $"-xf {source}/base.tar -C {source}");
+            Run("dotnet", $"publish {source}/src/GossipCluster.Node -c Release -p:RunAnalyzers=false -o artifacts/compare/base");
+            Run("dotnet", "publish src/GossipCluster.Node -c Release -o artifacts/compare/new");
+
+            // Each version runs as it was shipped.
+            var asShipped = System.IO.File.ReadAllText($"{source}/docker/Dockerfile").Contains("DOTNET_GCgen0size") ? "" : ",DOTNET_GCgen0size=0";
+            var options = string.Concat(new[] { "workloads", "rounds", "keys" }.Where(HasArgument).Select(name => $" --{name} {Argument<string>(name)}"));
+            Run("dotnet", $"run -c Release --project tests/GossipCluster.Benchmarks -- compare artifacts/compare/base{asShipped} artifacts/compare/new{options}");
+        }
+        finally
+        {
+            System.IO.Directory.Delete(source, recursive: true);
+        }
+    });
 
 Task("Pack")
     .Description("The packages for applications, with symbols, into artifacts/packages: --package-version=N.")

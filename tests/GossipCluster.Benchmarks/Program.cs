@@ -10,6 +10,13 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- in-process 256 10        three nodes without HTTP: requests in flight, seconds
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- idle                      CPU of an idle node
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- compare --help            versions of the node side by side
+if (args is ["compare", .. var versions])
+{
+    Environment.ExitCode = await GossipCluster.Benchmarks.Comparison.Comparison.RunAsync(versions);
+    return;
+}
+
 if (args is ["application"])
 {
     await ApplicationCost.RunAsync(Console.Out);

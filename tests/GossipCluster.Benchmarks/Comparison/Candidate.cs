@@ -1,0 +1,150 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net.Http.Headers;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using GossipCluster.Commands.Security;
+using GossipCluster.MultiNode.TestKit;
+using static System.FormattableString;
+
+namespace GossipCluster.Benchmarks.Comparison;
+
+/// <summary>A cluster of one version, and its clients. A request that fails ends the comparison.</summary>
+internal sealed partial class Candidate : IAsyncDisposable
+{
+    private const double CompilerShareMax = 0.05;
+    private const int WarmUpRoundsMax = 60;
+    private const int FillBatch = 200;
+    private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(30);
+
+    private readonly ProcessCluster _cluster;
+    private readonly HttpClient[] _clients;
+    private readonly bool _sendsIds;
+
+    public Candidate(string version)
+    {
+        var words = version.Split(',');
+        var environment = words.Skip(1).Select(word => word.Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[^1], StringComparer.Ordinal);
+        _sendsIds = environment.Remove("ids");
+        if (environment.Remove("secret")) environment["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create();
+        var nodes = environment.Remove("nodes", out var count) ? int.Parse(count, CultureInfo.InvariantCulture) : 3;
+        Name = string.Join(',', [Path.GetFileName(words[0]), .. words[1..]]);
+        _cluster = ProcessCluster.Start(nodes, new ClusterPlan { Environment = environment }, Path.GetFullPath(Path.Combine(words[0], "GossipCluster.Node.dll")));
+        _clients = [.. _cluster.Select(node => new HttpClient(new SocketsHttpHandler { ActivityHeadersPropagator = null, UseCookies = false, UseProxy = false, AllowAutoRedirect = false })
+        {
+            BaseAddress = node.Url,
+            DefaultRequestHeaders = { Authorization = node.Token is { } token ? new AuthenticationHeaderValue("Bearer", token) : null },
+        })];
+    }
+
+    public string Name { get; }
+
+    [GeneratedRegex(@"bytes_sent:(?<bytes>\d+)", RegexOptions.NonBacktracking)]
+    private static partial Regex SocketLine { get; }
+
+    /// <summary>Runs each workload until the compiler has finished with its code.</summary>
+    public async Task WarmUpAsync(IEnumerable<Workload> workloads, CancellationToken cancel)
+    {
+        await Console.Error.WriteLineAsync($"Warming up {Name}, processes {string.Join(',', _cluster.Select(node => node.ProcessId))}");
+        await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), cancel);
+        await AddKeysAsync(Workload.KeyCount, cancel);
+        foreach (var workload in workloads.Where(one => one.Connections > 1))
+        {
+            for (int round = 0, quiet = 0; round < WarmUpRoundsMax && quiet < 2; round++)
+                quiet = (await MeasureAsync(workload, TimeSpan.FromSeconds(1), cancel)).CompilerShare < CompilerShareMax ? quiet + 1 : 0;
+        }
+    }
+
+    public async Task<Sample> MeasureAsync(Workload workload, TimeSpan time, CancellationToken cancel)
+    {
+        var before = await ReadMetricsAsync(cancel);
+        var (cpu, watch) = (CpuSeconds(), Stopwatch.StartNew());
+        var connections = await Task.WhenAll(Enumerable.Range(0, workload.Connections).Select(async connection =>
+        {
+            List<double> latencies = [];
+            while (watch.Elapsed is var start && start < time)
+            {
+                await SendAsync(connection, workload.Request(), cancel);
+                latencies.Add((watch.Elapsed - start).TotalMilliseconds);
+            }
+
+            return latencies;
+        }));
+        watch.Stop();
+        cpu = CpuSeconds() - cpu;
+        var after = await ReadMetricsAsync(cancel);
+        double[] all = [.. connections.SelectMany(latencies => latencies).Order()];
+        var operations = all.Length * workload.OperationsInRequest;
+        return new Sample(
+            cpu * 1e6 / operations, (after.Allocated - before.Allocated) / operations, operations / watch.Elapsed.TotalSeconds,
+            all[all.Length / 2], all[all.Length * 99 / 100], (after.Compiling - before.Compiling) / cpu);
+    }
+
+    /// <summary>Adds counters, and reports how much the working sets have grown.</summary>
+    public async Task<string> FillAsync(int keys, CancellationToken cancel)
+    {
+        var before = Sum(process => process.WorkingSet64);
+        await AddKeysAsync(Workload.KeyCount + keys, cancel);
+        var after = Sum(process => process.WorkingSet64);
+        return Invariant($"{Name}: a node grew from {before / _cluster.Count / 1e6:0} to {after / _cluster.Count / 1e6:0} MB: {(after - before) / keys / Math.Min(3, _cluster.Count):0} bytes for a key and replica");
+    }
+
+    /// <summary>Reports what a node costs without clients. Needs <c>ss</c> of iproute2.</summary>
+    public async Task<string> RestAsync(CancellationToken cancel)
+    {
+        // Repairs and snapshots of the load before have to end first.
+        await Task.Delay(RestTime / 2, cancel);
+        var (sent, cpu) = ((await ReadSocketsAsync(cancel)).Sum(), CpuSeconds());
+        await Task.Delay(RestTime, cancel);
+        var (sockets, share) = (await ReadSocketsAsync(cancel), _cluster.Count * RestTime.TotalSeconds);
+        return Invariant($"{Name}: an idle node uses {100 * (CpuSeconds() - cpu) / share:0.0} % of a core, and sends {(sockets.Sum() - sent) / share:N0} bytes/s over {(double)sockets.Length / _cluster.Count:0.#} connections");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var client in _clients) client.Dispose();
+        await _cluster.DisposeAsync();
+    }
+
+    private Task AddKeysAsync(int keys, CancellationToken cancel) => Parallel.ForAsync(
+        0, keys / FillBatch, new ParallelOptions { MaxDegreeOfParallelism = 6, CancellationToken = cancel },
+        async (batch, token) => await SendAsync(batch, Workload.Increments(Enumerable.Range(batch * FillBatch, FillBatch)), token));
+
+    private async Task SendAsync(int connection, HttpRequestMessage request, CancellationToken cancel)
+    {
+        var isBatch = request.RequestUri!.OriginalString == "/batch";
+        if (_sendsIds && !isBatch && request.Method == HttpMethod.Post) request.Headers.Add("Idempotency-Key", Guid.CreateVersion7().ToString());
+        using var response = await _clients[connection % _clients.Length].SendAsync(request, cancel);
+        if (!response.IsSuccessStatusCode) throw new InvalidOperationException($"{Name}: {await response.Content.ReadAsStringAsync(cancel)}");
+        if (!isBatch) return;
+        using var answer = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(cancel));
+        foreach (var result in answer.RootElement.GetProperty("results").EnumerateArray())
+        {
+            if (result.GetProperty("status").GetInt32() >= 300) throw new InvalidOperationException($"{Name}: {result}");
+        }
+    }
+
+    private async Task<(double Allocated, double Compiling)> ReadMetricsAsync(CancellationToken cancel)
+    {
+        var lines = string.Concat(await Task.WhenAll(_clients.Select(client => client.GetStringAsync("/metrics", cancel)))).Split('\n');
+        return (Total("dotnet_gc_heap_total_allocated"), Total("dotnet_jit_compilation_time"));
+
+        double Total(string name) => lines.Where(line => line.StartsWith(name, StringComparison.Ordinal)).Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>The bytes sent so far, for each end of a connection between nodes.</summary>
+    private async Task<long[]> ReadSocketsAsync(CancellationToken cancel)
+    {
+        using var ss = Process.Start(new ProcessStartInfo("ss", "--tcp --numeric --info --oneline") { RedirectStandardOutput = true })!;
+        var lines = (await ss.StandardOutput.ReadToEndAsync(cancel)).Split('\n').Where(line => _cluster.Any(node => line.Contains(node.Remote[node.Remote.LastIndexOf(':')..] + " ", StringComparison.Ordinal)));
+        return [.. lines.Select(line => SocketLine.Match(line)).Where(match => match.Success).Select(match => long.Parse(match.Groups["bytes"].Value, CultureInfo.InvariantCulture))];
+    }
+
+    private double CpuSeconds() => Sum(process => process.TotalProcessorTime.TotalSeconds);
+
+    private double Sum(Func<Process, double> figure) => _cluster.Sum(node =>
+    {
+        using var process = Process.GetProcessById(node.ProcessId);
+        return figure(process);
+    });
+}

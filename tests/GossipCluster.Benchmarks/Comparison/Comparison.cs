@@ -1,0 +1,77 @@
+using System.CommandLine;
+using static System.FormattableString;
+
+namespace GossipCluster.Benchmarks.Comparison;
+
+/// <summary>Compares versions of the node on a noisy machine.</summary>
+/// <remarks>
+/// All clusters run at the same time, and get load one after another in short rounds. Noise that lasts longer than a round hits all of them, so the ratios within a round
+/// vary much less than the figures themselves.
+/// </remarks>
+internal static class Comparison
+{
+    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(2);
+
+    public static Task<int> RunAsync(string[] args)
+    {
+        var versions = new Argument<string[]>("versions")
+        {
+            Description = "Folders of published nodes; the first is the base. Each may be followed by ,secret or ,ids or ,nodes=N or ,VARIABLE=VALUE.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var names = new Option<string>("--workloads") { Description = $"Of {string.Join(',', Workload.All.Select(one => one.Name))}.", DefaultValueFactory = _ => "write,read,set-add,batch,one-writer" };
+        var rounds = new Option<int>("--rounds") { DefaultValueFactory = _ => 7 };
+        var keys = new Option<int>("--keys") { Description = "First add so many counters, and report their memory." };
+        var command = new RootCommand("Compares the CPU time of an operation between versions of the node.") { versions, names, rounds, keys };
+        command.SetAction(async (parsed, cancel) =>
+        {
+            Workload[] workloads = [.. parsed.GetValue(names)!.Split(',').Select(Workload.Named)];
+            List<Candidate> candidates = [];
+            try
+            {
+                foreach (var version in parsed.GetValue(versions)!)
+                {
+                    candidates.Add(new Candidate(version));
+                    await candidates[^1].WarmUpAsync(workloads, cancel);
+                    if (parsed.GetValue(keys) is > 0 and var count) Console.WriteLine(await candidates[^1].FillAsync(count, cancel));
+                }
+
+                Console.WriteLine("| workload | version | CPU: median ratio (least, most) | CPU µs | allocated kB | operations/s | p50 ms | p99 ms |\n| --- | --- | --- | --- | --- | --- | --- | --- |");
+                foreach (var workload in workloads) await CompareAsync(candidates, workload, parsed.GetValue(rounds), cancel);
+            }
+            finally
+            {
+                foreach (var candidate in candidates) await candidate.DisposeAsync();
+            }
+        });
+        return command.Parse(args).InvokeAsync();
+    }
+
+    private static async Task CompareAsync(List<Candidate> candidates, Workload workload, int rounds, CancellationToken cancel)
+    {
+        if (workload.Connections == 0)
+        {
+            foreach (var line in await Task.WhenAll(candidates.Select(candidate => candidate.RestAsync(cancel)))) Console.WriteLine(line);
+            return;
+        }
+
+        var samples = candidates.ToDictionary(candidate => candidate, _ => new List<Sample>());
+        for (var round = 0; round < rounds; round++)
+        {
+            foreach (var candidate in round % 2 == 0 ? candidates : Enumerable.Reverse(candidates)) samples[candidate].Add(await candidate.MeasureAsync(workload, RoundTime, cancel));
+        }
+
+        foreach (var (candidate, own) in samples)
+        {
+            double[] ratios = [.. own.Zip(samples[candidates[0]], (sample, standard) => sample.CpuMicroseconds / standard.CpuMicroseconds).Order()];
+            Console.WriteLine(
+                Invariant($"| {workload.Name} | {candidate.Name} | {ratios[rounds / 2]:0.00} ({ratios[0]:0.00}, {ratios[^1]:0.00}) | {Median(one => one.CpuMicroseconds):0} | ")
+                + Invariant($"{Median(one => one.AllocatedBytes) / 1000:0.0} | {Median(one => one.PerSecond):N0} | {Median(one => one.P50):0.00} | {Median(one => one.P99):0.0} |"));
+
+            double Median(Func<Sample, double> figure) => own.Select(figure).Order().ElementAt(rounds / 2);
+        }
+    }
+}
+
+/// <summary>One round on one cluster. CPU time and allocations are for one operation on all nodes together; latencies are in milliseconds.</summary>
+internal sealed record Sample(double CpuMicroseconds, double AllocatedBytes, double PerSecond, double P50, double P99, double CompilerShare);
