@@ -46,8 +46,10 @@ COPY --from=build --chown=1654:1654 /data /data
 USER 1654:1654
 
 # The node listens on all addresses of the container; the command gossip asks this node.
+# 32 MiB between garbage collections save CPU time (docs/benchmarks.md).
 ENV PATH=/app:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     ASPNETCORE_HTTP_PORTS= \
+    DOTNET_GCgen0size=0x2000000 \
     GOSSIPCLUSTER__DATA=/data \
     GOSSIPCLUSTER__HTTP=http://0.0.0.0:8098 \
     GOSSIPCLUSTER__REMOTE_BIND=0.0.0.0 \

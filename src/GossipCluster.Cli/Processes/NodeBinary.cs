@@ -41,6 +41,9 @@ internal sealed record NodeBinary(string Path)
             UseShellExecute = false,
         };
         foreach (var argument in command.Skip(1)) start.ArgumentList.Add(argument);
+
+        // 32 MiB between garbage collections, as in the image. .NET reads this only from the environment.
+        start.Environment.TryAdd("DOTNET_GCgen0size", "0x2000000");
         foreach (var (name, value) in settings.Environment) start.Environment[name] = value;
         return start;
     }
