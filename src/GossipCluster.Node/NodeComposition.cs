@@ -42,6 +42,7 @@ internal static class NodeComposition
         {
             Storage = settings.Storage,
             Links = HoconOptions.Read<Actors.Links.LinkOptions>(settings.Config, []),
+            Frames = node.Capabilities.Has(Capability.DirectLinks) ? system.Settings.Setup.Get<Network.TransportSetup>().Value.Frames : null,
             Shards = HoconOptions.Read<ShardOptions>(settings.Config, []) with
             {
                 Repair = settings.Repair,

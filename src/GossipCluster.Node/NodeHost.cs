@@ -8,6 +8,7 @@ using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Core.Causality;
 using GossipCluster.Node.Http;
 using GossipCluster.Node.Logging;
+using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Telemetry;
 using GossipCluster.Node.Testing;

@@ -10,6 +10,7 @@ using GossipCluster.Actors.Testing;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Logging;
+using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Testing;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -161,7 +162,7 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = NodeHost.StopTimeoutOf(_settings));
         var incarnation = new Incarnation();
         builder.Services.AddAkka(NodeHost.SystemName, (akka, _) => Bounded(akka)
-            .AddSetup(new TransportSetup(_identity, _log) { Dev = _services.GetService<DevFileWatcher>() })
+            .AddSetup(new TransportSetup(_identity, _log) { Dev = _services.GetService<DevFileWatcher>(), Faults = _services.GetService<LinkFaults>() })
             .AddHocon(AkkaConfig(), HoconAddMode.Replace)
             .ConfigureLoggers(loggers =>
             {

@@ -245,7 +245,7 @@ public sealed class NodeSettingsTests : IDisposable
         Assert.Equal(("0.0.0.0", 4053), (akka.GetString("remote.dot-netty.tcp.hostname"), akka.GetInt("remote.dot-netty.tcp.port")));
         Assert.Equal(("db1.example", 4053), (akka.GetString("remote.dot-netty.tcp.public-hostname"), akka.GetInt("remote.dot-netty.tcp.public-port")));
         Assert.Equal(["node:n1"], akka.GetStringList("cluster.roles"));
-        Assert.StartsWith("GossipCluster.Node.Security.NodeTransport,", akka.GetString("remote.dot-netty.tcp.transport-class"), StringComparison.Ordinal);
+        Assert.StartsWith("GossipCluster.Node.Network.NodeTransport,", akka.GetString("remote.dot-netty.tcp.transport-class"), StringComparison.Ordinal);
     }
 
     [Theory]

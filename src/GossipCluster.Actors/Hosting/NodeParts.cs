@@ -25,6 +25,9 @@ public sealed record NodeParts(LocalNode Node, ClusterDirectory Directory, NodeS
     /// <summary>Settings of the links.</summary>
     public LinkOptions Links { get; init; } = new();
 
+    /// <summary>Opens direct connections to other nodes; null to send all frames through Akka.Remote.</summary>
+    public IFrameTransport? Frames { get; init; }
+
     /// <summary>Settings of the shards.</summary>
     public ShardOptions Shards { get; init; } = new();
 

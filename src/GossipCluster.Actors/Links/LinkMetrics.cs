@@ -17,6 +17,7 @@ internal sealed class LinkMetrics : IDisposable
     static LinkMetrics()
     {
         Meter.CreateObservableGauge("gossipcluster.links.reachable", () => Each(peer => peer.IsReachable ? 1L : 0), "{peer}", "1 where the peer is reachable by link.");
+        Meter.CreateObservableGauge("gossipcluster.links.direct", () => Each(peer => peer.IsDirect ? 1L : 0), "{peer}", "1 where frames from the peer arrive on a direct connection, and not through Akka.Remote.");
         Meter.CreateObservableGauge(
             "gossipcluster.links.round_trip", () => Each(peer => peer.RoundTrip.TotalSeconds), "s", "From this node to the peer and back, smoothed over about ten frames. It includes the time in both mailboxes.");
         Meter.CreateObservableGauge("gossipcluster.links.waiting", () => Each(peer => peer.BytesWaiting), "By", "Bytes that are waiting to be sent.");
@@ -37,4 +38,7 @@ internal sealed class LinkMetrics : IDisposable
 }
 
 /// <summary>One link at the last heartbeat.</summary>
-internal readonly record struct LinkCounts(string Peer, bool IsReachable, TimeSpan RoundTrip, long BytesWaiting, long BytesDropped, long FramesLost);
+internal readonly record struct LinkCounts(string Peer, bool IsReachable, TimeSpan RoundTrip, long BytesWaiting, long BytesDropped, long FramesLost)
+{
+    public bool IsDirect { get; init; }
+}

@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Remote;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Wire;
@@ -14,6 +15,7 @@ namespace GossipCluster.Actors.Links;
 /// <summary>All links of a node: packs messages into frames, unpacks frames, and decides which nodes are reachable. See <see cref="PeerLink"/>.</summary>
 /// <remarks>
 /// One actor serves all peers. All messages that arise for a peer at one moment leave in one frame, because the cost is per frame and not per byte.
+/// Frames use <see cref="DirectConnections"/>, or Akka.Remote if either node lacks them.
 /// A restart loses all waiting messages, as a broken connection does, and every peer is unreachable until its next frame. Subscribers and shards stay known.
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "PostStop disposes of the metrics.")]
@@ -37,20 +39,24 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private readonly WireWriter _frame = new(64 << 10);
     private readonly LinkMetrics _metrics = new();
     private readonly SilentConnections _connections;
+    private readonly IFrameTransport? _transport;
+    private readonly DirectConnections _direct;
     private readonly ReassemblyRoom _room;
     private List<LinkProtocol.Envelope>?[] _arrived = [];
     private bool _flushing;
 
-    public LinksActor(NodeName self, long incarnation, LinkOptions options, Served served)
+    public LinksActor(NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport, Served served)
     {
         (_self, _incarnation, _options, _served) = (self, incarnation, options, served);
         _arrived = new List<LinkProtocol.Envelope>?[served.Shards.Length];
         _room = new ReassemblyRoom(LargeMessagesMax * (long)options.MessageBytesMax);
         _ownAddress = _provider.DefaultAddress.ToString();
         _connections = new SilentConnections(options.ResetAfter);
+        (_transport, _direct) = (transport, new DirectConnections(transport, options.ResetAfter));
 
         Receive<LinkProtocol.SendRun>(send => Enqueue(send.To, send.Lane, send.Run));
-        Receive<LinkFrame>(frame => TakeApart(frame.Bytes));
+        Receive<IFrameTransport.Received>(received => TakeApart(received.Frame, usesRemote: false));
+        Receive<LinkFrame>(ReceiveRemote);
         Receive<LinkProtocol.Send>(Send);
         Receive<Flush>(_ => SendFrames());
         Receive<Beat>(_ => JudgeAll());
@@ -59,9 +65,11 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Receive<LinkProtocol.Subscribe>(Subscribe);
         Receive<LinkProtocol.Asked>(asked => _connections.Asked(asked.Address.ToString()));
         Receive<LinkProtocol.Answered>(answered => _connections.Answered(answered.Address.ToString()));
+        Receive<IFrameTransport.Opened>(opened => Add(opened.Connection));
+        Receive<IFrameTransport.Closed>(closed => Remove(closed.Connection));
         Receive<AssociatedEvent>(made => _connections.Made(made.RemoteAddress.ToString(), Now));
-        Receive<AssociationErrorEvent>(failed => Break(failed.RemoteAddress));
-        Receive<DisassociatedEvent>(failed => Break(failed.RemoteAddress));
+        Receive<AssociationErrorEvent>(failed => Break(failed.RemoteAddress.ToString()));
+        Receive<DisassociatedEvent>(failed => Break(failed.RemoteAddress.ToString()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -72,10 +80,11 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     /// <param name="self">Its name.</param>
     /// <param name="incarnation">Greater than at earlier starts: milliseconds since 1970.</param>
     /// <param name="options">Limits and timeouts.</param>
-    public static Props CreateProps(NodeName self, long incarnation, LinkOptions options)
+    /// <param name="transport">Null to send all frames through Akka.Remote.</param>
+    public static Props CreateProps(NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport = null)
     {
         var served = new Served();
-        return Props.Create(() => new LinksActor(self, incarnation, options, served));
+        return Props.Create(() => new LinksActor(self, incarnation, options, transport, served));
     }
 
     protected override void PostRestart(Exception reason)
@@ -92,9 +101,33 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Timers.StartPeriodicTimer(Beat.Instance, Beat.Instance, _options.HeartbeatInterval / 2);
+        _transport?.Links = Self;
     }
 
-    protected override void PostStop() => _metrics.Dispose();
+    protected override void PostStop()
+    {
+        _transport?.Links = null;
+        _direct.CloseAll();
+        _metrics.Dispose();
+    }
+
+    private void Add(IFrameConnection connection)
+    {
+        _direct.Add(connection, Now);
+        foreach (var link in LinksAt(connection.Address)) link.Greet();
+        FlushSoon();
+    }
+
+    private void Remove(IFrameConnection connection)
+    {
+        if (_direct.Remove(connection)) Break(connection.Address);
+    }
+
+    private void ReceiveRemote(LinkFrame frame)
+    {
+        if (frame.Bytes is not [var probe]) TakeApart(frame.Bytes, usesRemote: true);
+        else foreach (var link in LinksAt(Sender.Path.Address.ToString())) link.Probe.Receive(probe, Now);
+    }
 
     private void Send(LinkProtocol.Send send)
     {
@@ -110,7 +143,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         FlushSoon();
     }
 
-    private void TakeApart(byte[] bytes)
+    private void TakeApart(byte[] bytes, bool usesRemote)
     {
         var reader = new WireReader(bytes);
         var head = FrameHead.Read(ref reader);
@@ -128,6 +161,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
         var link = LinkTo(head.From);
         if (!link.Receive(head, Now)) return;
+        link.UsesRemote = usesRemote;
         Judge(link);
         FlushSoon();
 
@@ -178,7 +212,32 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
     private void SendFrames(PeerLink link)
     {
-        while (link.TryNextFrame(_ownAddress, Now, _frame)) RemoteOf(link).Tell(new LinkFrame(_frame.ToArray()), Self);
+        if (link.Address is not { } address) return;
+        var connection = _direct.To(address);
+        if (connection is null && MayConnect(link))
+        {
+            _direct.Connect(address, Now);
+
+            // Frames that took Akka.Remote meanwhile would be overtaken and lost.
+            if (!link.UsesRemote) return;
+        }
+
+        while (link.TryNextFrame(_ownAddress, Now, _frame))
+        {
+            if (connection is not null) connection.Send(_frame.Written);
+            else RemoteOf(link).Tell(new LinkFrame(_frame.ToArray()), Self);
+        }
+    }
+
+    private bool MayConnect(PeerLink link) => _transport is not null && _served.View?.Can(link.Peer, Capability.DirectLinks) == true;
+
+    private IEnumerable<PeerLink> LinksAt(string address) => _links.Values.Where(link => link.Address == address);
+
+    private void CheckRemote(PeerLink link, string address)
+    {
+        var isDirect = _direct.To(address) is not null;
+        if (isDirect && link.Probe.Next(Now) is { } probe) RemoteOf(link).Tell(new LinkFrame(probe), Self);
+        if (_connections.MustReset(address, isDirect ? link.Probe.Works(Now) : link.IsReachable, Now)) Reset(address);
     }
 
     private IActorRef RemoteOf(PeerLink link)
@@ -202,13 +261,15 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         {
             Judge(link);
             if (link.TooLarge(Now) is { } bytes) _log.Warning("Dropped a message of {Bytes} bytes from {Node}: the limit on this node is {BytesMax}. Set links.message-bytes-max to the same value on both nodes; until then this node lacks that data", bytes, link.Peer, _options.MessageBytesMax);
-            if (link.Address is { } address && _connections.MustReset(address, link.IsReachable, Now)) Reset(address);
+            if (link.Address is { } address) CheckRemote(link, address);
             SendFrames(link);
         }
 
         foreach (var address in _connections.Unanswered(Now)) Reset(address);
+        var reachable = _links.Values.Where(link => link.IsReachable).Select(link => link.Address).ToHashSet(StringComparer.Ordinal);
+        foreach (var address in _direct.CloseSilent(reachable, Now)) ReportReset(address);
 
-        _metrics.Publish([.. _links.Values.Select(link => new LinkCounts(link.Peer.Text, link.IsReachable, link.RoundTrip, link.BytesWaiting, link.BytesDropped, link.FramesLost))]);
+        _metrics.Publish([.. _links.Values.Select(link => new LinkCounts(link.Peer.Text, link.IsReachable, link.RoundTrip, link.BytesWaiting, link.BytesDropped, link.FramesLost) { IsDirect = link.IsReachable && !link.UsesRemote })]);
     }
 
     private void Judge(PeerLink link)
@@ -216,21 +277,26 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         if (link.Judge(Now)) Announce(link);
     }
 
-    private void Break(Address address)
+    private void Break(string address)
     {
-        var text = address.ToString();
-        foreach (var link in _links.Values)
+        if (_direct.To(address) is not null) return;
+        foreach (var link in LinksAt(address))
         {
-            if (link.Address == text && link.Break()) Announce(link);
+            if (link.Break()) Announce(link);
         }
     }
 
     /// <summary>A quarantine without a uid excludes nobody: Akka.Remote closes the connections to the address, and connects again after <c>retry-gate-closed-for</c>.</summary>
     private void Reset(string address)
     {
+        ReportReset(address);
+        _provider.Quarantine(Address.Parse(address), uid: null);
+    }
+
+    private void ReportReset(string address)
+    {
         _log.Info("{Address} is connected but sends nothing: its connections are reset", address);
         LinkMetrics.Resets.Add(1);
-        _provider.Quarantine(Address.Parse(address), uid: null);
     }
 
     private void Announce(PeerLink link)

@@ -40,6 +40,11 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
 
     public bool IsReachable { get; private set; }
 
+    /// <summary>Whether the peer's last frame came through Akka.Remote. The peer then has no direct connection, whatever its facts say.</summary>
+    public bool UsesRemote { get; set; }
+
+    public RemoteProbe Probe { get; } = new(options.SilenceMax);
+
     /// <summary>Round-trip time, smoothed as in TCP (RFC 6298); zero until it is known.</summary>
     public TimeSpan RoundTrip { get; private set; }
 
@@ -61,11 +66,12 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
 
     public bool Enqueue(Lane lane, ReadOnlyMemory<byte> messageRun) => lane == Lane.Foreground ? _foreground.Add(messageRun) : _background.Add(messageRun);
 
-    /// <summary>Receives a frame's head. False where the frame is from an earlier incarnation: ignore it.</summary>
+    /// <summary>Receives a frame's head. False where the frame is from an earlier incarnation, or a later frame came first on another connection: ignore it.</summary>
     /// <remarks>The greater incarnation is the later one, except where the node's clock was set back. Then the greater one has stopped sending.</remarks>
     public bool Receive(in FrameHead head, TimeSpan now)
     {
-        if (head.Incarnation < PeerIncarnation && _receivedAt != TimeSpan.MinValue && now - _receivedAt <= options.SilenceMax) return false;
+        var isOld = head.Incarnation < PeerIncarnation || (head.Incarnation == PeerIncarnation && head.SentAt < _timeThere);
+        if (isOld && _receivedAt != TimeSpan.MinValue && now - _receivedAt <= options.SilenceMax) return false;
         if (head.Incarnation != PeerIncarnation) MeetNewIncarnation(head.Incarnation, now);
         Address = head.Address;
         (_receivedAt, _timeThere) = (now, head.SentAt);
@@ -123,6 +129,9 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
         return true;
     }
 
+    /// <summary>Makes the next heartbeat due at once.</summary>
+    public void Greet() => _sentAt = TimeSpan.MinValue;
+
     /// <summary>Writes the next frame. False where there is nothing to send, or too much is unacknowledged.</summary>
     public bool TryNextFrame(string ownAddress, TimeSpan now, WireWriter frame)
     {
@@ -153,7 +162,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
         (_acked, _ackedAt, _isDeaf) = (_sent, now, false);
 
         // Answer at once: the peer counts this node as unreachable until then.
-        _sentAt = TimeSpan.MinValue;
+        Greet();
         _reassembly.Clear();
     }
 

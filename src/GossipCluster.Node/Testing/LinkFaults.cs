@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Remote.Transport;
+using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Testing;
 using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
 
@@ -9,11 +11,12 @@ namespace GossipCluster.Node.Testing;
 /// <summary>The connection faults that tests have set on this node. They also apply to later ActorSystems of this process.</summary>
 /// <remarks>
 /// The faults use <c>trttl</c>, a transport adapter of Akka.Remote. It drops the traffic to or from an address, or limits its rate. Sockets stay open, so the node
-/// sees a silent network, as in a real network failure. Each peer has one setting.
+/// sees a silent network, as in a real network failure. Each peer has one setting. <see cref="FaultyConnection"/> does the same to direct connections.
 /// </remarks>
 internal sealed class LinkFaults(NodeSettings settings) : IDisposable
 {
-    private readonly Dictionary<HostPort, (Direction Direction, ThrottleMode Mode)> _faults = [];
+    private readonly ConcurrentDictionary<HostPort, Fault> _faults = [];
+    private readonly ConcurrentDictionary<FaultyConnection, HostPort> _direct = [];
     private readonly SemaphoreSlim _turn = new(1, 1);
     private ActorSystem? _system;
 
@@ -26,7 +29,7 @@ internal sealed class LinkFaults(NodeSettings settings) : IDisposable
             _system = system;
             foreach (var text in settings.Testing.Cut.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
             {
-                if (HostPort.TryParse(text, out var peer)) _faults.TryAdd(peer, (Direction.Both, Blackhole.Instance));
+                if (HostPort.TryParse(text, out var peer)) _faults.TryAdd(peer, new Fault(Direction.Both, BytesPerSecond: 0));
             }
 
             foreach (var (peer, fault) in _faults) await SetAsync(peer, fault.Direction, fault.Mode);
@@ -40,17 +43,17 @@ internal sealed class LinkFaults(NodeSettings settings) : IDisposable
     /// <summary>Sets the fault for a peer. Between two ActorSystems, it applies from the start of the next one.</summary>
     /// <param name="peer">The address of the other node.</param>
     /// <param name="direction">The direction from this node's point of view.</param>
-    /// <param name="mode">Cut, pass or throttle.</param>
-    public async Task ApplyAsync(HostPort peer, Direction direction, ThrottleMode mode)
+    /// <param name="bytesPerSecond">0 cuts the link, and null restores it.</param>
+    public async Task ApplyAsync(HostPort peer, Direction direction, int? bytesPerSecond)
     {
         await _turn.WaitAsync();
         try
         {
             // The adapter keeps the last setting for each direction of an open connection. A direction that the new fault does not cover must be reset.
             var isNarrower = direction != Direction.Both && _faults.ContainsKey(peer);
-            _faults[peer] = (direction, mode);
+            var fault = _faults[peer] = new Fault(direction, bytesPerSecond);
             if (isNarrower) await SetAsync(peer, Direction.Both, Unthrottled.Instance);
-            await SetAsync(peer, direction, mode);
+            await SetAsync(peer, direction, fault.Mode);
         }
         finally
         {
@@ -65,12 +68,24 @@ internal sealed class LinkFaults(NodeSettings settings) : IDisposable
         await _turn.WaitAsync();
         try
         {
+            foreach (var (connection, _) in _direct.Where(one => one.Value == peer)) connection.Forget();
             await CommandAsync(address => new ForceDisassociateExplicitly(address, DisassociateInfo.Unknown), peer);
         }
         finally
         {
             _turn.Release();
         }
+    }
+
+    /// <summary>Whether at least one direction is cut, so that no connection can be opened.</summary>
+    public bool IsCut(HostPort peer) => _faults.GetValueOrDefault(peer) is { BytesPerSecond: 0 };
+
+    /// <summary>Applies present and later faults to a direct connection.</summary>
+    public FaultyConnection Wrap(IFrameConnection connection, HostPort peer, IActorRef links)
+    {
+        var faulty = new FaultyConnection(this, connection, peer, links);
+        _direct[faulty] = peer;
+        return faulty;
     }
 
     public void Dispose() => _turn.Dispose();
@@ -84,5 +99,52 @@ internal sealed class LinkFaults(NodeSettings settings) : IDisposable
         var provider = (IRemoteActorRefProvider)((ExtendedActorSystem)system).Provider;
         var done = provider.Transport.ManagementCommand(command(new Address(provider.DefaultAddress.Protocol, system.Name, peer.Host, peer.Port)));
         if (await Task.WhenAny(done, system.WhenTerminated) == done) await done;
+    }
+
+    /// <summary>A direct connection that loses or delays frames.</summary>
+    internal sealed class FaultyConnection(LinkFaults faults, IFrameConnection inner, HostPort peer, IActorRef links) : IFrameConnection, IDisposable
+    {
+        private volatile bool _isForgotten;
+
+        public string Address => inner.Address;
+
+        private Fault? Fault => _isForgotten ? new Fault(Direction.Both, 0) : faults._faults.GetValueOrDefault(peer);
+
+        public void Send(ReadOnlySpan<byte> frame)
+        {
+            if (Fault is not { BytesPerSecond: 0, Direction: not Direction.Receive }) inner.Send(frame);
+        }
+
+        /// <summary>Whether a received frame goes on. Tests throttle both ends of a link, so the receiver can do it for the sender.</summary>
+        public async Task<bool> PassesAsync(int bytes)
+        {
+            const int stepsPerSecond = 100;
+            for (; bytes > 0 && Fault?.BytesPerSecond is > 0 and { } rate; bytes -= Math.Max(1, rate / stepsPerSecond)) await Task.Delay(1000 / stepsPerSecond);
+            return Fault is not { BytesPerSecond: 0, Direction: not Direction.Send };
+        }
+
+        /// <summary>Ends the connection for this node, and leaves its socket open.</summary>
+        public void Forget()
+        {
+            _isForgotten = true;
+            links.Tell(new IFrameTransport.Closed(this), ActorRefs.NoSender);
+        }
+
+        public void Close()
+        {
+            if (!_isForgotten) inner.Close();
+        }
+
+        public void Dispose() => faults._direct.TryRemove(this, out _);
+    }
+
+    private sealed record Fault(Direction Direction, int? BytesPerSecond)
+    {
+        public ThrottleMode Mode => BytesPerSecond switch
+        {
+            null => Unthrottled.Instance,
+            0 => Blackhole.Instance,
+            { } rate => new TokenBucket(rate, rate, 0, 0),
+        };
     }
 }

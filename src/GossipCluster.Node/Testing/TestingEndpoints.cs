@@ -1,4 +1,3 @@
-using Akka.Remote.Transport;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
@@ -24,14 +23,13 @@ internal static class TestingEndpoints
     private static async Task<IResult> SetLinkAsync(string peer, string direction, string mode, [FromQuery(Name = "bytes-per-second")] int? rate, LinkFaults faults)
     {
         if (!HostPort.TryParse(peer, out var address) || !Enum.TryParse<Direction>(direction, ignoreCase: true, out var way)) return Results.BadRequest();
-        ThrottleMode? fault = mode switch
+        await (mode switch
         {
-            "blackhole" => Blackhole.Instance,
-            "pass" => Unthrottled.Instance,
-            "throttle" => new TokenBucket(rate!.Value, rate.Value, 0, 0),
-            _ => null,
-        };
-        await (fault is null ? faults.DisconnectAsync(address) : faults.ApplyAsync(address, way, fault));
+            "blackhole" => faults.ApplyAsync(address, way, 0),
+            "pass" => faults.ApplyAsync(address, way, null),
+            "throttle" => faults.ApplyAsync(address, way, rate!.Value),
+            _ => faults.DisconnectAsync(address),
+        });
         return Results.NoContent();
     }
 

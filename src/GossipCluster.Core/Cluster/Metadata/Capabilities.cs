@@ -27,13 +27,16 @@ public enum Capability : byte
 
     /// <summary>Knows the data type limit.</summary>
     Limits = 6,
+
+    /// <summary>Accepts connections that carry frames without Akka.Remote.</summary>
+    DirectLinks = 7,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
 /// <param name="Bits">Bit n is the capability with number n. The bits of newer versions are kept unchanged.</param>
 public readonly record struct Capabilities(ulong Bits)
 {
-    private static readonly string[] Names = ["joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits"];
+    private static readonly string[] Names = ["joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links"];
 
     /// <summary>All capabilities of this version.</summary>
     public static Capabilities All => new((1UL << Names.Length) - 1);

@@ -4,10 +4,11 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using GossipCluster.Commands.Security;
+using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace GossipCluster.Node.Tests.Security;
+namespace GossipCluster.Node.Tests.Network;
 
 /// <summary>Real ActorSystems that reach each other over <see cref="NodeTransport"/>.</summary>
 public sealed class NodeTransportTests : IAsyncDisposable

@@ -1,0 +1,37 @@
+using Akka.Actor;
+
+namespace GossipCluster.Actors.Links;
+
+/// <summary>Opens direct connections between nodes. They carry frames without Akka.Remote (decision 0040). No method blocks.</summary>
+public interface IFrameTransport
+{
+    /// <summary>
+    /// For each connection, this actor receives <see cref="Opened"/>, then each <see cref="Received"/>, then <see cref="Closed"/>. While it is null, connections are refused.
+    /// </summary>
+    IActorRef? Links { get; set; }
+
+    /// <summary>Tries to connect to the Akka address of a node. A failure is not reported.</summary>
+    void Connect(string address);
+
+    /// <summary>A connection is ready, whichever side opened it.</summary>
+    sealed record Opened(IFrameConnection Connection) : INoSerializationVerificationNeeded;
+
+    /// <summary>A frame has arrived.</summary>
+    sealed record Received(byte[] Frame) : INoSerializationVerificationNeeded;
+
+    /// <summary>A connection has ended.</summary>
+    sealed record Closed(IFrameConnection Connection) : INoSerializationVerificationNeeded;
+}
+
+/// <summary>A direct connection to another node, for both directions.</summary>
+public interface IFrameConnection
+{
+    /// <summary>The Akka address of the other node.</summary>
+    string Address { get; }
+
+    /// <summary>Sends a copy of the frame. If too many bytes are waiting for the other node, the connection closes.</summary>
+    void Send(ReadOnlySpan<byte> frame);
+
+    /// <summary>Closes the connection at once.</summary>
+    void Close();
+}

@@ -1,0 +1,94 @@
+using System.Text;
+using Akka.Actor;
+using GossipCluster.Actors.Links;
+
+namespace GossipCluster.Node.Network;
+
+/// <summary>Direct connections for frames. They share the port and the TLS of Akka.Remote.</summary>
+/// <remarks>Each side first sends a greeting with its host and port. No message of Akka.Remote starts with a zero byte, so the port can tell the two kinds apart.</remarks>
+internal sealed partial class FrameTransport(NodePort port, Address self, TransportSetup setup) : IFrameTransport
+{
+    private readonly byte[] _greeting = [.. Greeting, .. Encoding.UTF8.GetBytes($"{self.Host}:{self.Port}")];
+    private volatile IActorRef? _links;
+
+    public IActorRef? Links
+    {
+        get => _links;
+        set => _links = value;
+    }
+
+    private static ReadOnlySpan<byte> Greeting => "\0frames 1 "u8;
+
+    /// <summary>Reads the address of a node from its greeting. False for any other message.</summary>
+    public static bool TryReadGreeting(ReadOnlySpan<byte> message, out HostPort peer)
+    {
+        peer = default;
+        return message.Length <= FrameHead.AddressBytesMax && message.StartsWith(Greeting) && HostPort.TryParse(Encoding.UTF8.GetString(message[Greeting.Length..]), out peer);
+    }
+
+    public void Connect(string address) => _ = Task.Run(() => ConnectAsync(address));
+
+    /// <summary>Runs a connection that another node has opened.</summary>
+    public async Task AcceptAsync(MessagePipe pipe, HostPort peer)
+    {
+        if (_links is { } links && MayConnect(peer) && pipe.TrySend(_greeting)) await RunAsync(pipe, peer, links);
+    }
+
+    private async Task ConnectAsync(string address)
+    {
+        MessagePipe? pipe = null;
+        try
+        {
+            if (!HostPort.TryParse(address[(address.IndexOf('@', StringComparison.Ordinal) + 1)..], out var peer) || !MayConnect(peer)) return;
+            pipe = await port.ConnectAsync(peer);
+            if (pipe.TrySend(_greeting) && TryReadGreeting(await port.ReceiveFirstAsync(pipe), out _) && _links is { } links) await RunAsync(pipe, peer, links);
+        }
+        catch (Exception failed)
+        {
+            // The links try again, and report that the node is unreachable.
+            SayFailed(setup.Log, failed, address);
+        }
+        finally
+        {
+            pipe?.Abort();
+        }
+    }
+
+    private async Task RunAsync(MessagePipe pipe, HostPort peer, IActorRef links)
+    {
+        var connection = new Connection(self.WithHost(peer.Host).WithPort(peer.Port).ToString(), pipe);
+        using var faulty = setup.Faults?.Wrap(connection, peer, links);
+        var shown = (IFrameConnection?)faulty ?? connection;
+        links.Tell(new IFrameTransport.Opened(shown), ActorRefs.NoSender);
+        try
+        {
+            while (await pipe.ReceiveAsync() is { } frame && ReferenceEquals(links, _links) && !IsCutInDev(peer))
+            {
+                if (faulty is null || await faulty.PassesAsync(frame.Length)) links.Tell(new IFrameTransport.Received(frame), ActorRefs.NoSender);
+            }
+        }
+        finally
+        {
+            links.Tell(new IFrameTransport.Closed(shown), ActorRefs.NoSender);
+        }
+    }
+
+    private bool MayConnect(HostPort peer) => !IsCutInDev(peer) && setup.Faults?.IsCut(peer) != true;
+
+    private bool IsCutInDev(HostPort peer) => setup.Dev?.IsCut(self.Port!.Value, peer.Port) == true;
+
+    [LoggerMessage(Level = LogLevel.Debug, Message = "A connection to {Address} failed")]
+    private static partial void SayFailed(ILogger log, Exception error, string address);
+
+    private sealed class Connection(string address, MessagePipe pipe) : IFrameConnection
+    {
+        public string Address => address;
+
+        public void Send(ReadOnlySpan<byte> frame)
+        {
+            if (!pipe.TrySend(frame)) Close();
+        }
+
+        public void Close() => pipe.Abort();
+    }
+}

@@ -1,0 +1,140 @@
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using GossipCluster.Node.Security;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace GossipCluster.Node.Network;
+
+/// <summary>The port for other nodes, and connections to theirs: TCP, with mutual TLS if the node has a cluster secret.</summary>
+/// <param name="identity">Null without a cluster secret.</param>
+/// <param name="messageBytesMax">The size of the largest message.</param>
+/// <param name="patience">How long each step of a new connection may take.</param>
+internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, TimeSpan patience)
+{
+    // Strangers can open connections. Each one has to prove itself in time, and the number of handshakes is limited, also for each address.
+    private const int HandshakesOfAddressMax = 64;
+    private const int HandshakesMax = 4_096;
+
+    private readonly AddressCounter _handshakes = new();
+    private WebApplication? _server;
+
+    /// <summary>Starts to accept connections, and returns the number of the port.</summary>
+    /// <param name="endpoint">Where to listen.</param>
+    /// <param name="serve">Runs a connection until it ends. It also receives the first message, which says what the connection is for.</param>
+    public async Task<int> ListenAsync(IPEndPoint endpoint, Func<MessagePipe, byte[], IPEndPoint, Task> serve)
+    {
+        // Not the server for HTTP: that one stops first, while the node still hands off its data.
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, EnvironmentName = Environments.Production });
+        builder.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NodeRuntime.NoLifetime>());
+        ListenOptions? bound = null;
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true).ConfigureKestrel(kestrel => kestrel.Listen(endpoint, port =>
+        {
+            bound = port;
+            port.Protocols = HttpProtocols.Http1;
+            port.Use(next => connection => AdmitAsync(connection, next));
+            if (identity is not null)
+                port.UseHttps(new TlsHandshakeCallbackOptions { HandshakeTimeout = patience, OnConnection = tls => ValueTask.FromResult(identity.ServerOptions($"{PeerOf(tls.Connection).Address}")) });
+            port.Run(connection => ServeAsync(connection, serve));
+        }));
+        _server = builder.Build();
+        await _server.StartAsync();
+        return bound!.IPEndPoint!.Port;
+    }
+
+    /// <summary>Closes the port and all accepted connections.</summary>
+    public async Task StopAsync()
+    {
+        if (Interlocked.Exchange(ref _server, null) is not { } server) return;
+        await server.StopAsync(new CancellationToken(canceled: true));
+        await server.DisposeAsync();
+    }
+
+    /// <summary>Connects to another node. Throws if that fails.</summary>
+    public async Task<MessagePipe> ConnectAsync(HostPort peer)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Stream? stream = null;
+        try
+        {
+            using var deadline = new CancellationTokenSource(patience);
+            await socket.ConnectAsync(peer.Host, peer.Port, deadline.Token);
+            stream = new NetworkStream(socket, ownsSocket: true);
+            if (identity is not null)
+            {
+                var tls = new SslStream(stream);
+                stream = tls;
+                await tls.AuthenticateAsClientAsync(identity.ClientOptions(peer.ToString()), deadline.Token);
+            }
+
+            return new MessagePipe(
+                PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: MessagePipe.BufferBytes)),
+                PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: MessagePipe.BufferBytes)),
+                messageBytesMax,
+                stream.Dispose);
+        }
+        catch
+        {
+            if (stream is not null) await stream.DisposeAsync();
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The first message of a connection; null if it does not arrive in time.</summary>
+    public async Task<byte[]?> ReceiveFirstAsync(MessagePipe pipe)
+    {
+        using var deadline = new CancellationTokenSource(patience);
+        await using var abort = deadline.Token.Register(pipe.Abort);
+        return await pipe.ReceiveAsync();
+    }
+
+    private static IPEndPoint PeerOf(ConnectionContext connection)
+    {
+        var peer = (IPEndPoint)connection.RemoteEndPoint!;
+        return peer.Address.IsIPv4MappedToIPv6 ? new IPEndPoint(peer.Address.MapToIPv4(), peer.Port) : peer;
+    }
+
+    private async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        using var handshake = new Handshake(_handshakes, PeerOf(connection).Address);
+        connection.Features.Set(handshake);
+        if (handshake.IsAllowed) await next(connection);
+    }
+
+    private async Task ServeAsync(ConnectionContext connection, Func<MessagePipe, byte[], IPEndPoint, Task> serve)
+    {
+        var pipe = new MessagePipe(connection.Transport.Input, connection.Transport.Output, messageBytesMax, connection.Abort);
+        try
+        {
+            if (await ReceiveFirstAsync(pipe) is not { } first) return;
+            connection.Features.GetRequiredFeature<Handshake>().Dispose();
+            await serve(pipe, first, PeerOf(connection));
+        }
+        finally
+        {
+            // Kestrel takes its buffers back when this method returns.
+            pipe.Abort();
+            await pipe.Closed;
+        }
+    }
+
+    /// <summary>Counts a connection until its first message.</summary>
+    private sealed class Handshake(AddressCounter counter, IPAddress address) : IDisposable
+    {
+        private bool _hasEnded;
+
+        public bool IsAllowed { get; } = counter.Enter(address) <= HandshakesOfAddressMax && counter.Total <= HandshakesMax;
+
+        public void Dispose()
+        {
+            if (!_hasEnded) counter.Leave(address);
+            _hasEnded = true;
+        }
+    }
+}
