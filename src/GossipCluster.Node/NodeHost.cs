@@ -29,6 +29,17 @@ internal static partial class NodeHost
     /// <summary>The time limit of a stop: longer than all phases of CoordinatedShutdown in akka.conf plus the time for handoff.</summary>
     public static TimeSpan StopTimeoutOf(NodeSettings settings) => TimeSpan.FromSeconds(90) + settings.Repair.HandoffOnStop;
 
+    /// <summary>Lets the thread that receives bytes also handle them (decision 0041). Call it before the first socket exists; what the operator has set stays.</summary>
+    public static void TuneSockets(NodeSettings settings)
+    {
+        // With a database server, the recovery of the data would run on these threads.
+        if (settings.Storage.Provider != Actors.Storage.StorageProvider.Sqlite) return;
+        Default("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", 1);
+        Default("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", Math.Max(1, Environment.ProcessorCount / 2));
+
+        static void Default(string name, int value) => Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name) ?? value.ToString(CultureInfo.InvariantCulture));
+    }
+
     /// <summary>Runs a node until it is stopped.</summary>
     /// <remarks>If the start fails or is interrupted by a signal, the process still ends in order and releases its ports.</remarks>
     /// <returns>The exit code of the process.</returns>
@@ -86,6 +97,7 @@ internal static partial class NodeHost
         else embedder.Configure(builder);
         builder.WebHost.UseUrls(http.GetLeftPart(UriPartial.Authority));
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.AddServerHeader = false);
+        builder.WebHost.UseSockets(sockets => (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (embedder is null, false));
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeoutOf(settings));
 
         var directory = new ClusterDirectory(NodeName.Of(options.Name), options.Partitions);
@@ -108,7 +120,7 @@ internal static partial class NodeHost
         }
 
         builder.Services.AddSingleton(new AccessTokens(() => directory.Table, settings.NeedsTokens ? settings.Secret : null, TimeProvider.System));
-        builder.Services.AddGossipClusterHttp(settings.Http);
+        builder.Services.AddGossipClusterHttp(settings.Http with { AnswersOnLoop = embedder is null });
         if (settings.Testing.LinkFaults) builder.Services.AddSingleton<LinkFaults>();
         if (Environment.GetEnvironmentVariable(Commands.Nodes.DevFile.Variable) is { Length: > 0 } devFile)
             builder.Services.AddSingleton(new DevFileWatcher(devFile)).AddHostedService(services => services.GetRequiredService<DevFileWatcher>());

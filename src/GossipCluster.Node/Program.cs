@@ -7,6 +7,8 @@ var command = NodeSettings.Command(async (parsed, cancel) =>
     List<string> errors = [];
     if (NodeSettings.Load(parsed, Environment.GetEnvironmentVariables(), errors) is not { } settings) return Complain(errors);
 
+    NodeHost.TuneSockets(settings);
+
     // Recorded before anything can fail, so that restart loops of a node that fails at once are detected too.
     StartHistory.Add(settings.Options.Data, DateTimeOffset.UtcNow);
     if (Preflight.ErrorsOf(settings.Options).ToList() is { Count: > 0 } obstacles) return Complain(obstacles, ExitCode.Failed);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using GossipCluster.Actors.Configuration;
 using GossipCluster.Actors.Hosting;
@@ -15,6 +16,8 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Node.Network;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GossipCluster.Benchmarks;
 
@@ -26,7 +29,6 @@ internal static class InProcess
     /// <summary>Measures counter increments with N = 3, W = 2 and both copies on disk, then quorum reads. Prints the CPU time of each.</summary>
     public static async Task RunAsync(TextWriter output, int inFlight, TimeSpan duration)
     {
-        ThreadPool.SetMinThreads(16, 16);
         var directory = Directory.CreateTempSubdirectory("gossip-in-process");
         var nodes = new List<(ActorSystem System, IActorRef Root, NodeStore Store)>();
         for (var i = 0; i < 3; i++) nodes.Add(Start($"n{i + 1}", nodes.Count == 0 ? null : nodes[0].System, directory));
@@ -76,11 +78,12 @@ internal static class InProcess
     {
         var node = NodeName.Of(name);
         var storage = new StorageOptions { DataDirectory = Path.Combine(directory.FullName, name), Owner = name };
-        var system = ActorSystem.Create("gossip-cluster", ConfigurationFactory.ParseString($$"""
+        var transport = new TransportSetup(identity: null, NullLogger.Instance);
+        var system = ActorSystem.Create("gossip-cluster", ActorSystemSetup.Create(transport, BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString($$"""
             akka.loglevel = WARNING
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, transport-class = "{{typeof(NodeTransport).AssemblyQualifiedName}}" }
             akka.cluster.roles = ["{{MemberRoles.Of(node)}}"]
-            """).WithFallback(StorageConfig.Hocon(storage)).WithFallback(GossipHocon.Defaults("local")));
+            """).WithFallback(StorageConfig.Hocon(storage)).WithFallback(GossipHocon.Defaults("local")))));
         var self = Akka.Cluster.Cluster.Get(system).SelfUniqueAddress;
         var local = new LocalNode(node, new ClusterIdentity("gossip", 64), self.Address, self.Uid, "http://127.0.0.1:1", "0.0.0")
         {
@@ -89,6 +92,6 @@ internal static class InProcess
         var cluster = new ClusterDirectory(node, 64);
         var store = new NodeStore(cluster);
         system.ActorOf(Props.Create<UndeliveredActor>(), "gossip-undelivered");
-        return (system, system.ActorOf(NodeActor.CreateProps(new NodeParts(local, cluster, store, null) { Storage = storage }), "gossip"), store);
+        return (system, system.ActorOf(NodeActor.CreateProps(new NodeParts(local, cluster, store, null) { Storage = storage, Frames = transport.Frames }), "gossip"), store);
     }
 }

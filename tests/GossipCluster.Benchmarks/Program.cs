@@ -13,7 +13,7 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- compare --help            versions of the node side by side
 if (args is ["compare", .. var versions])
 {
-    Environment.ExitCode = await GossipCluster.Benchmarks.Comparison.Comparison.RunAsync(versions);
+    Environment.ExitCode = await GossipCluster.Benchmarks.Compare.Comparison.RunAsync(versions);
     return;
 }
 

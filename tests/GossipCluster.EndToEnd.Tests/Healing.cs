@@ -98,4 +98,15 @@ internal static class Healing
         if (node.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         return await Http.SendAsync(request, cancel);
     }
+
+    /// <summary>Waits until the frames of so many peers reach the node on direct connections.</summary>
+    public static async Task WaitDirectAsync(ClusterNode node, int peers, CancellationToken cancel)
+    {
+        using var http = new HttpClient { BaseAddress = node.Url };
+        await Eventually.EqualAsync(
+            peers,
+            async token => (await http.GetStringAsync("/metrics", token)).Split('\n').Count(line => line.StartsWith("gossipcluster_links_direct{", StringComparison.Ordinal) && line.Split(' ')[1] == "1"),
+            TimeSpan.FromSeconds(60),
+            cancel);
+    }
 }

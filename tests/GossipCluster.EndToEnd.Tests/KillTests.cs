@@ -35,15 +35,28 @@ public sealed class KillTests : ClusterTest
     {
         TakesLong();
         var cluster = await StartCompleteAsync();
-        using var load = new Load(cluster, Cancel);
-        await load.RunUntilAsync(Load.Duration / 2, Cancel);
+        var kills = int.TryParse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_KILLS"), System.Globalization.CultureInfo.InvariantCulture, out var count) ? count : 1;
+        List<Load> loads = [];
+        while (loads.Count < kills)
+        {
+            using var load = new Load(cluster, Cancel);
+            loads.Add(load);
+            var writes = Random.Shared.Next(300, 1_500);
+            await Eventually.TrueAsync(_ => Task.FromResult(load.Acknowledged < writes ? "too few writes" : null), Recovery, Cancel);
 
-        await Task.WhenAll(cluster.Select(node => node.KillAsync()));
-        await load.StopAsync();
-        foreach (var node in cluster) await node.RestartAsync();
-        await cluster.WaitRingCompleteAsync(Recovery, Cancel);
+            await Task.WhenAll(cluster.Select(node => node.KillAsync()));
+            await load.StopAsync();
+            foreach (var node in cluster) await node.RestartAsync();
+            await cluster.WaitRingCompleteAsync(Recovery, Cancel);
 
-        foreach (var node in cluster) await load.AssertNothingLostAsync(node, Cancel);
+            await load.AssertNothingLostAsync(cluster[loads.Count % cluster.Count], Cancel);
+            TestContext.Current.SendDiagnosticMessage($"Kill {loads.Count}: {loads.Sum(each => each.Acknowledged)} writes are acknowledged");
+        }
+
+        foreach (var load in loads)
+        {
+            foreach (var node in cluster) await load.AssertNothingLostAsync(node, Cancel);
+        }
     }
 
     [Fact]

@@ -9,21 +9,21 @@ public sealed class ClusterNode : IAsyncDisposable
 {
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(20);
 
-    private readonly NodeBinary _binary;
     private readonly string _logFile;
+    private NodeBinary _binary;
     private NodeSettings _settings;
     private PortLease _http;
     private PortLease _remote;
     private NodeProcess? _process;
     private GossipClusterClient _client;
 
-    internal ClusterNode(NodeBinary binary, string name, string folder, NetworkHost? host = null)
+    internal ClusterNode(NodeBinary binary, string name, string folder, string loopback, NetworkHost? host = null)
     {
         _binary = binary;
         _logFile = Path.Combine(folder, $"{name}.log");
         _http = PortLease.Take();
         _remote = PortLease.Take();
-        _settings = new NodeSettings(name, _http.Port, _remote.Port, [], Path.Combine(folder, name));
+        _settings = new NodeSettings(name, _http.Port, _remote.Port, [], Path.Combine(folder, name)) { Host = loopback };
         if (host is not null) _settings = _settings with { Host = host.Address, Launcher = host.Launcher };
         Host = host;
         _client = new GossipClusterClient(_settings.Http);
@@ -119,6 +119,9 @@ public sealed class ClusterNode : IAsyncDisposable
 
         Start();
     }
+
+    /// <summary>Later starts use this GossipCluster.Node.dll. Null: the node from the same build.</summary>
+    public void Install(string? binary) => _binary = new NodeBinary(binary ?? ProcessCluster.BuiltAlong);
 
     /// <summary>Copies the data directory. The node must not run.</summary>
     public string CopyDisk()

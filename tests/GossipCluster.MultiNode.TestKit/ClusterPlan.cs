@@ -9,6 +9,9 @@ public sealed record ClusterPlan
     /// <summary>A network in which each node is a host and tests can cut links. Null: all nodes use loopback.</summary>
     public NamespaceNetwork? Network { get; init; }
 
+    /// <summary>The address of all nodes, if there is no <see cref="Network"/>.</summary>
+    public string Loopback { get; init; } = "127.0.0.1";
+
     /// <summary>A separate disk for one node. Null: all nodes use the same disk.</summary>
     public OwnDisk? Disk { get; init; }
 

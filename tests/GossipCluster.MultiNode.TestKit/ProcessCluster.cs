@@ -54,7 +54,7 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
         var folder = Directory.CreateTempSubdirectory("gossip-test-").FullName;
         var node = new NodeBinary(binary ?? BuiltAlong);
         var cluster = new ProcessCluster(folder, node, plan, [.. Enumerable.Range(1, nodes).Select(number =>
-            new ClusterNode(node, "n" + number.ToString(CultureInfo.InvariantCulture), folder, plan.Network?[number - 1]))]);
+            new ClusterNode(node, "n" + number.ToString(CultureInfo.InvariantCulture), folder, plan.Loopback, plan.Network?[number - 1]))]);
         var seeds = cluster.Select(member => member.Remote).Take(plan.Seeds ?? nodes).ToArray();
         foreach (var member in cluster) cluster.Start(member, seeds);
         return cluster;
@@ -64,7 +64,7 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     /// <returns>The new node, which is now the last of the cluster.</returns>
     public ClusterNode Add()
     {
-        var node = new ClusterNode(_binary, "n" + (_nodes.Count + 1).ToString(CultureInfo.InvariantCulture), _folder, _plan.Network?[_nodes.Count]);
+        var node = new ClusterNode(_binary, "n" + (_nodes.Count + 1).ToString(CultureInfo.InvariantCulture), _folder, _plan.Loopback, _plan.Network?[_nodes.Count]);
         var seeds = _nodes.Select(member => member.Remote).ToArray();
         _nodes.Add(node);
         Start(node, seeds);

@@ -26,6 +26,7 @@ internal sealed partial class SimNode : IShardEffects
         if (Dies) return;
         if (message is PeerMessage.TransferNeeded) world.Count(TransferNeeded);
         if (message is PeerMessage.Replicated { Counts: true } copy) world.CheckCopy(this, replica.Partition, copy.Op);
+        if (message is PeerMessage.ReplicatedAll copies) foreach (var op in copies.Ops) world.CheckCopy(this, replica.Partition, op);
         if (message is PeerMessage.Replicate write && PretendToSend(to, replica.Partition, write)) return;
         if (message is PeerMessage.Replicate) PretendLateIsGone(to, Mutant.LateIsGone);
         var (sent, bytes) = Encoded(message, PeerMessageWire.Write, PeerMessageWire.TryRead);

@@ -6,6 +6,7 @@ using Akka.Event;
 using GossipCluster.Actors.Dissemination;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Load;
+using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Shards;
@@ -121,12 +122,14 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
             return;
         }
 
-        _storage = StartPart(StorageActor.CreateProps(_parts.Storage, _parts.Shards.Replica), "storage");
+        _storage = StartPart(StorageActor.CreateProps(_parts.Storage, _parts.Shards.Replica), "storage", loop: 0);
         _storage.Tell(StorageProtocol.Recover.Instance);
         Publish();
     }
 
     private static IActorRef StartPart(Props props, string name) => Context.Watch(Context.ActorOf(props, name));
+
+    private static IActorRef StartPart(Props props, string name, int loop) => StartPart(props.WithDispatcher(EventLoop.IdOf(Context.System, loop)), name);
 
     private void Begin(StorageProtocol.Recovered recovered)
     {
@@ -141,7 +144,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _log.Info("Recovered {Replicas} replicas and {Facts} facts from disk", recovered.Replicas.Count, recovered.Facts.Count);
         _readiness.Progress = string.Empty;
         var incarnation = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        _links = StartPart(LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames), "links");
+        _links = StartPart(LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames), "links", loop: 0);
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.None, Self));
         BeginMetadata(recovered, incarnation);
         BeginShards(recovered);
@@ -170,7 +173,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         [
             .. Enumerable.Range(0, count).Select(index =>
             {
-                var shard = StartPart(ShardActor.CreateProps(_self, index, count, _parts.Shards, _storage, _links), $"shard-{index}");
+                var shard = StartPart(ShardActor.CreateProps(_self, index, count, _parts.Shards, _storage, _links), $"shard-{index}", loop: index);
                 shard.Tell(adopt);
                 return shard;
             }),

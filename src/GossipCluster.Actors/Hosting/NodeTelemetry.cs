@@ -17,7 +17,7 @@ public static class NodeTelemetry
         Type[] holders =
         [
             typeof(Actors.Shards.StoreMetrics), typeof(NodeMetrics), typeof(Storage.Service.StorageMetrics), typeof(Actors.Shards.ShardMetrics), typeof(Actors.Shards.AuditMetrics),
-            typeof(Links.LinkMetrics), typeof(Dissemination.DisseminationMetrics), typeof(Feeds.FeedMetrics),
+            typeof(Links.LinkMetrics), typeof(Dissemination.DisseminationMetrics), typeof(Feeds.FeedMetrics), typeof(Loop.LoopMetrics),
         ];
         foreach (var holder in holders) RuntimeHelpers.RunClassConstructor(holder.TypeHandle);
     }

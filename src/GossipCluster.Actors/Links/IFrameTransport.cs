@@ -29,8 +29,8 @@ public interface IFrameConnection
     /// <summary>The Akka address of the other node.</summary>
     string Address { get; }
 
-    /// <summary>Sends a copy of the frame. If too many bytes are waiting for the other node, the connection closes.</summary>
-    void Send(ReadOnlySpan<byte> frame);
+    /// <summary>Sends a copy of a frame that is given in parts. If too many bytes are waiting for the other node, the connection closes.</summary>
+    void Send(params ReadOnlySpan<ReadOnlyMemory<byte>> frame);
 
     /// <summary>Closes the connection at once.</summary>
     void Close();

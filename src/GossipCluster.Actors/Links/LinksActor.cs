@@ -36,7 +36,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private readonly Dictionary<NodeName, PeerLink> _links = [];
     private readonly Dictionary<NodeName, (string Address, IActorRef Ref)> _remotes = [];
     private readonly Served _served;
-    private readonly WireWriter _frame = new(64 << 10);
+    private readonly OutgoingFrame _frame = new();
     private readonly LinkMetrics _metrics = new();
     private readonly SilentConnections _connections;
     private readonly IFrameTransport? _transport;
@@ -175,9 +175,9 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
         for (var shard = 0; shard < _arrived.Length; shard++)
         {
-            if (_arrived[shard] is not { } messageRun) continue;
-            _arrived[shard] = null;
-            _served.Shards[shard].Tell(new LinkProtocol.Arrived(head.From, messageRun, head.SentAt - head.SentAtThere));
+            if (_arrived[shard] is not { Count: > 0 } messageRun) continue;
+            _served.Shards[shard].Tell(new LinkProtocol.Arrived(head.From, messageRun.ToArray(), head.SentAt - head.SentAtThere));
+            messageRun.Clear();
         }
     }
 
@@ -224,7 +224,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
         while (link.TryNextFrame(_ownAddress, Now, _frame))
         {
-            if (connection is not null) connection.Send(_frame.Written);
+            if (connection is not null) connection.Send(_frame.Parts);
             else RemoteOf(link).Tell(new LinkFrame(_frame.ToArray()), Self);
         }
     }

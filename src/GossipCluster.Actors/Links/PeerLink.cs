@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Links;
 
@@ -133,7 +132,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
     public void Greet() => _sentAt = TimeSpan.MinValue;
 
     /// <summary>Writes the next frame. False where there is nothing to send, or too much is unacknowledged.</summary>
-    public bool TryNextFrame(string ownAddress, TimeSpan now, WireWriter frame)
+    public bool TryNextFrame(string ownAddress, TimeSpan now, OutgoingFrame frame)
     {
         if (Address is null) return false;
         var hasMessages = BytesWaiting > 0 && _sent - _acked < options.FramesInFlightMax && IsReachable;
@@ -148,7 +147,8 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
         _receivedAcked = _received;
         _sentAt = now;
         var there = _receivedAt == TimeSpan.MinValue ? TimeSpan.Zero : _timeThere + (now - _receivedAt);
-        new FrameHead(self, peer, incarnation, wantsAck ? _sent : 0, PeerIncarnation, _received, now, there, ownAddress).Write(frame);
+        new FrameHead(self, peer, incarnation, wantsAck ? _sent : 0, PeerIncarnation, _received, now, there, ownAddress).Write(frame.Heads);
+        frame.AddHead();
         if (!hasMessages) return true;
         _foreground.Fill(frame, options.FrameBytesMax);
         _background.Fill(frame, options.FrameBytesMax);

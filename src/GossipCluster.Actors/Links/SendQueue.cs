@@ -43,7 +43,7 @@ internal sealed class SendQueue(Lane lane, int bytesMax)
     }
 
     /// <summary>Moves messages to the frame until it has <paramref name="frameBytesMax"/> bytes or nothing waits.</summary>
-    public void Fill(WireWriter frame, int frameBytesMax)
+    public void Fill(OutgoingFrame frame, int frameBytesMax)
     {
         while (frame.Length < frameBytesMax && Bytes > 0)
         {
@@ -53,7 +53,7 @@ internal sealed class SendQueue(Lane lane, int bytesMax)
     }
 
     /// <summary>Moves the next message to the frame, or begins to send it in fragments. False where it does not fit.</summary>
-    private bool TakeEnvelope(WireWriter frame, int frameBytesMax)
+    private bool TakeEnvelope(OutgoingFrame frame, int frameBytesMax)
     {
         while (_front.IsEmpty)
         {
@@ -76,25 +76,26 @@ internal sealed class SendQueue(Lane lane, int bytesMax)
             return false;
         }
 
-        frame.WriteBytes(before.Span[..bytes]);
+        frame.Add(before[..bytes]);
         Bytes -= bytes;
         return true;
     }
 
-    private bool TakeFragment(WireWriter frame, int frameBytesMax)
+    private bool TakeFragment(OutgoingFrame frame, int frameBytesMax)
     {
         const int head = 48;
         var room = frameBytesMax - frame.Length - head;
         if (room < 1024) return false;
         var part = _large.Slice(_largeOffset, Math.Min(room, _large.Length - _largeOffset));
         var start = WireWriter.VarintSize(_stream) + 1 + WireWriter.VarintSize((ulong)_large.Length) + WireWriter.VarintSize((ulong)_largeOffset);
-        frame.WriteByte(MessageRun.Fragment);
-        frame.WriteCount(start + part.Length);
-        frame.WriteVarint(_stream);
-        frame.WriteByte(_largeKind);
-        frame.WriteCount(_large.Length);
-        frame.WriteCount(_largeOffset);
-        frame.WriteBytes(part.Span);
+        frame.Heads.WriteByte(MessageRun.Fragment);
+        frame.Heads.WriteCount(start + part.Length);
+        frame.Heads.WriteVarint(_stream);
+        frame.Heads.WriteByte(_largeKind);
+        frame.Heads.WriteCount(_large.Length);
+        frame.Heads.WriteCount(_largeOffset);
+        frame.AddHead();
+        frame.Add(part);
         _largeOffset += part.Length;
         Bytes -= part.Length;
         if (_largeOffset == _large.Length) _large = default;

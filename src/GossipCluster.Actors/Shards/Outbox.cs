@@ -21,11 +21,10 @@ namespace GossipCluster.Actors.Shards;
 internal sealed class Outbox(JoinTraces joins) : IShardEffects
 {
     private readonly Dictionary<ulong, IPendingRequest> _pending = [];
-    private readonly Dictionary<NodeName, Runs> _peers = [];
-    private readonly List<Runs> _dirty = [];
+    private readonly Dictionary<(NodeName, Lane), Run> _runs = [];
+    private readonly List<Run> _dirty = [];
     private readonly ImmutableArray<StagedBatch>.Builder _batches = ImmutableArray.CreateBuilder<StagedBatch>(64);
     private readonly List<StorageProtocol.PutFact> _facts = [];
-    private readonly WireWriter _body = new(1024);
     private (NodeName To, ActivityContext Context)? _trace;
 
     public bool IsEmpty => _dirty.Count == 0 && _batches.Count == 0 && _facts.Count == 0;
@@ -63,26 +62,17 @@ internal sealed class Outbox(JoinTraces joins) : IShardEffects
     {
         if (message is PeerMessage.Replicate { Op: var op }) SendTrace(to, replica, op);
         if (message is PeerMessage.Replicated answer) joins.End(to, answer.Op);
-        Begin(replica);
-        PeerMessageWire.Write(_body, message);
-        Add(to, LaneOf(message), MessageKind.Replica);
+        if (message is PeerMessage.ReplicatedAll all) foreach (var each in all.Ops) joins.End(to, each);
+        Add(to, LaneOf(message), MessageKind.Replica, replica, message, PeerMessageWire.Write);
     }
 
     public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
     {
         if (message is CoordinationMessage.Forward { Call: var call }) SendTrace(to, replica, call);
-        Begin(replica);
-        CoordinationWire.Write(_body, message);
-        Add(to, LaneOf(message), MessageKind.Coordination);
+        Add(to, LaneOf(message), MessageKind.Coordination, replica, message, CoordinationWire.Write);
     }
 
-    public int Send(NodeName to, ReplicaAddress replica, AuditProtocol.Message message)
-    {
-        Begin(replica);
-        AuditWire.Write(_body, message);
-        Add(to, Lane.Background, MessageKind.Audit);
-        return _body.Length;
-    }
+    public int Send(NodeName to, ReplicaAddress replica, AuditProtocol.Message message) => Add(to, Lane.Background, MessageKind.Audit, replica, message, AuditWire.Write);
 
     /// <summary>Empties the outbox. Batches leave first, because messages about them have to wait for the disk anyway.</summary>
     public void Flush(IOutboxSink sink)
@@ -90,12 +80,12 @@ internal sealed class Outbox(JoinTraces joins) : IShardEffects
         if (_batches.Count > 0) sink.Append(_batches.DrainToImmutable());
         foreach (var fact in _facts) sink.Put(fact);
         _facts.Clear();
-        foreach (var peer in _dirty) peer.Flush(sink);
+        foreach (var run in _dirty) run.Flush(sink);
         _dirty.Clear();
     }
 
     private static Lane LaneOf(PeerMessage message) =>
-        message is PeerMessage.Replicate or PeerMessage.Replicated or PeerMessage.Repair or PeerMessage.SyncRequest or PeerMessage.IdCompactions or PeerMessage.Know ? Lane.Foreground : Lane.Background;
+        message is PeerMessage.Replicate or PeerMessage.Replicated or PeerMessage.ReplicatedAll or PeerMessage.Repair or PeerMessage.SyncRequest or PeerMessage.IdCompactions or PeerMessage.Know ? Lane.Foreground : Lane.Background;
 
     // All messages of a feed use one lane, which keeps them in order.
     private static Lane LaneOf(CoordinationMessage message) => message is
@@ -108,46 +98,42 @@ internal sealed class Outbox(JoinTraces joins) : IShardEffects
     {
         if (_trace is not { } trace || trace.To != to) return;
         _trace = null;
-        Begin(replica);
-        TraceEnvelope.Write(_body, call, trace.Context);
-        Add(to, Lane.Foreground, MessageKind.Trace);
+        Add(to, Lane.Foreground, MessageKind.Trace, replica, (call, trace.Context), static (writer, traced) => TraceEnvelope.Write(writer, traced.call, traced.Context));
     }
 
-    private void Begin(ReplicaAddress replica)
+    /// <summary>Writes a message in the form of <see cref="MessageRun"/>, and returns its size.</summary>
+    private int Add<T>(NodeName to, Lane lane, MessageKind kind, ReplicaAddress replica, T message, Action<WireWriter, T> write)
     {
-        _body.Clear();
-        _body.WriteCount(replica.N);
-        _body.WriteCount(replica.Partition);
+        if (!_runs.TryGetValue((to, lane), out var run)) _runs[(to, lane)] = run = new Run(to, lane);
+        if (run.IsEmpty) _dirty.Add(run);
+        var writer = run.Writer;
+        writer.WriteByte((byte)kind);
+        var start = writer.BeginPrefixed();
+        writer.WriteCount(replica.N);
+        writer.WriteCount(replica.Partition);
+        write(writer, message);
+        return writer.EndPrefixed(start);
     }
 
-    private void Add(NodeName to, Lane lane, MessageKind kind)
+    /// <summary>Messages that are waiting to be sent to one node in one lane. The links get a part of the buffer, so a buffer is never used twice.</summary>
+    private sealed class Run(NodeName to, Lane lane)
     {
-        if (!_peers.TryGetValue(to, out var peer)) _peers[to] = peer = new Runs(to);
-        if (peer.IsEmpty) _dirty.Add(peer);
-        MessageRun.Write(peer[lane], kind, _body.Written);
-    }
+        private const int BufferBytes = 32 << 10;
 
-    /// <summary>Messages that are waiting to be sent to one node.</summary>
-    private sealed class Runs(NodeName to)
-    {
-        private readonly WireWriter _foreground = new(4096);
-        private readonly WireWriter _background = new(256);
+        private int _sent;
 
-        public bool IsEmpty => _foreground.Length == 0 && _background.Length == 0;
+        public WireWriter Writer { get; private set; } = new();
 
-        public WireWriter this[Lane lane] => lane == Lane.Foreground ? _foreground : _background;
+        public bool IsEmpty => Writer.Length == _sent;
 
         public void Flush(IOutboxSink sink)
         {
-            Send(_foreground, Lane.Foreground);
-            Send(_background, Lane.Background);
+            var run = Writer.From(_sent);
+            sink.Send(to, lane, run);
 
-            void Send(WireWriter run, Lane lane)
-            {
-                if (run.Length == 0) return;
-                sink.Send(to, lane, run.ToArray());
-                run.Clear();
-            }
+            // The next run should fit even if it is larger.
+            if (Writer.Length + (2 * run.Length) > BufferBytes) Writer = new WireWriter(BufferBytes);
+            _sent = Writer.Length;
         }
     }
 }

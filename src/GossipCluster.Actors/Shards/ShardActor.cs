@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Links;
+using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
@@ -42,6 +43,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private int _notDurableSeen;
     private bool _isFlushing;
     private bool _isTicking;
+    private bool _isScanning;
     private bool _isFollowing;
     private IActorRef? _drainer;
 
@@ -131,6 +133,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         {
             _isTicking = false;
             _shard.Tick(now);
+        });
+        On<Scan>((_, now) =>
+        {
+            _isScanning = false;
+            _shard.Scan(now);
         });
         On<Check>((_, now) =>
         {
@@ -238,10 +245,16 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
             Self.Tell(Flush.Instance);
         }
 
+        if (!_isScanning && _shard.IsScanning)
+        {
+            _isScanning = true;
+            Self.Tell(Scan.Instance);
+        }
+
         if (!_isTicking && _shard.IsBusy)
         {
             _isTicking = true;
-            Timers.StartSingleTimer(Tick.Instance, Tick.Instance, TickInterval);
+            EventLoop.Remind(Context, Tick.Instance, TickInterval);
         }
 
         if (!_isFollowing && _shard.HasFeeds)
@@ -284,6 +297,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private sealed record Tick : INoSerializationVerificationNeeded
     {
         public static readonly Tick Instance = new();
+    }
+
+    private sealed record Scan : INoSerializationVerificationNeeded
+    {
+        public static readonly Scan Instance = new();
     }
 
     private sealed record Check : INoSerializationVerificationNeeded

@@ -54,6 +54,10 @@ public sealed class ContextToken
     private const int CheckBytes = TokenKeys.CheckBytes;
     private const int PlaceBytes = 1 + sizeof(ulong);
     private const int HeadBytes = 1 + CheckBytes + PlaceBytes;
+
+    [ThreadStatic]
+    private static WireWriter? _writer;
+
     private readonly TokenKeys _keys;
 
     /// <summary>Makes and checks tokens with keys that all nodes of a cluster share.</summary>
@@ -65,7 +69,8 @@ public sealed class ContextToken
     public string Encode(TokenPlace place, DotSet clock)
     {
         ArgumentNullException.ThrowIfNull(clock);
-        var writer = new WireWriter(128);
+        var writer = _writer ??= new WireWriter();
+        writer.Clear();
         writer.WriteByte(Version);
         writer.WriteUInt64(0);
         writer.WriteByte(checked((byte)place.N));

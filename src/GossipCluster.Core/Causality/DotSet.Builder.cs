@@ -15,6 +15,7 @@ public sealed partial class DotSet
         // If _lent is true, a set may share the outer array. It may also share each array of ranges whose bit is not set in _owned.
         private bool _lent;
         private ulong _owned;
+        private DotSet _last = Empty;
 
         /// <summary>Creates a builder of an empty set.</summary>
         public Builder()
@@ -109,7 +110,9 @@ public sealed partial class DotSet
             if (_count == 0) return Empty;
             _lent = true;
             _owned = 0;
-            return new DotSet(_runs, _count);
+
+            // Every change since the last call has replaced the array.
+            return ReferenceEquals(_last._runs, _runs) ? _last : _last = new DotSet(_runs, _count);
         }
 
         /// <summary>The index of the replica id, or the bitwise complement of the index at which to insert it.</summary>

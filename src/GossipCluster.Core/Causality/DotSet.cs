@@ -178,7 +178,7 @@ public sealed partial class DotSet : IEquatable<DotSet>, IEnumerable<DotRange>
     /// <summary>The dots that are in at least one of the two sets.</summary>
     public DotSet Union(DotSet other)
     {
-        if (other.IsEmpty || ReferenceEquals(this, other)) return this;
+        if (Dominates(other)) return this;
         if (IsEmpty) return other;
         var builder = ToBuilder();
         builder.Add(other);

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.IO.Hashing;
 using System.Text;
 using GossipCluster.Core.Wire;
 
@@ -13,6 +14,10 @@ public readonly record struct NodeName : IComparable<NodeName>
 
     /// <summary>The name as a field of a message.</summary>
     public static readonly Form<NodeName> Form = Forms.Text(LengthMax).Where(text => TryParse(text, out _), "the name of a node").As(Of, name => name.Text);
+
+    // Every clock in every message repeats the same few names.
+    private const int RecentCount = 1024;
+    private static readonly string[] Recent = new string[RecentCount];
 
     private readonly string? _text;
 
@@ -44,8 +49,15 @@ public readonly record struct NodeName : IComparable<NodeName>
     }
 
     /// <summary>Returns true if the ASCII bytes are a valid name.</summary>
-    public static bool TryParse(ReadOnlySpan<byte> ascii, out NodeName name) =>
-        TryParse(ascii.Length <= LengthMax ? Encoding.Latin1.GetString(ascii) : null, out name);
+    public static bool TryParse(ReadOnlySpan<byte> ascii, out NodeName name)
+    {
+        ref var recent = ref Recent[XxHash3.HashToUInt64(ascii) % RecentCount];
+        name = new NodeName(recent);
+        if (name._text is { } text && Ascii.Equals(ascii, text)) return true;
+        if (!TryParse(ascii.Length <= LengthMax ? Encoding.Latin1.GetString(ascii) : null, out name)) return false;
+        recent = name.Text;
+        return true;
+    }
 
     /// <inheritdoc/>
     public int CompareTo(NodeName other) => string.CompareOrdinal(Text, other.Text);

@@ -10,6 +10,10 @@ public sealed class TokenKeys
     /// <summary>The length of a signature in bytes.</summary>
     public const int CheckBytes = 8;
 
+    // Preparing a key costs several times as much as a signature.
+    [ThreadStatic]
+    private static (byte[]? Key, IncrementalHash? Hash) _last;
+
     private readonly ImmutableArray<byte[]> _keys;
 
     /// <summary>Creates the keys.</summary>
@@ -43,7 +47,14 @@ public sealed class TokenKeys
     private static void Sign(byte[] key, ReadOnlySpan<byte> content, Span<byte> check)
     {
         Span<byte> mac = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(key, content, mac);
+        if (_last.Key != key)
+        {
+            _last.Hash?.Dispose();
+            _last = (key, IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key));
+        }
+
+        _last.Hash!.AppendData(content);
+        _last.Hash.GetHashAndReset(mac);
         mac[..CheckBytes].CopyTo(check);
     }
 }

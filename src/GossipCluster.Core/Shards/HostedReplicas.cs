@@ -161,6 +161,7 @@ internal sealed class HostedReplicas(ShardContext shard)
         replica.Now = () => shard.WallClock.ToUnixTimeMilliseconds();
         var protocol = shard.Rules.ProtocolFor(shard.Self, replica, shard.Random, shard.Options.Replication);
         protocol.RefusedUpTo = () => shard.RefusedUpTo;
+        protocol.JoinsAcksFor = peer => shard.View.Can(peer, Capability.JoinedAcks);
         protocol.FindDeparted = shard.FindDeparted;
         protocol.IsLongAway = shard.IsLongAway;
         return _all[address] = new HostedReplica(address, protocol);

@@ -28,6 +28,12 @@ internal sealed class RunningRead(ulong request, HostedReplica hosted, ReadCoord
 
     public IReadTrace? Trace { get; init; }
 
+    /// <summary>This node's state of a large key, which was read before the coordination began.</summary>
+    public Replica.KeySnapshot? Scanned { get; init; }
+
+    /// <summary>Whether the replica was behind when that state was taken.</summary>
+    public bool WasBehind { get; init; }
+
     /// <summary>What the answer has seen, if several states were joined.</summary>
     public DotSet? Joined { get; set; }
 
@@ -35,10 +41,10 @@ internal sealed class RunningRead(ulong request, HostedReplica hosted, ReadCoord
     public ImmutableArray<NodeName> Lacking { get; set; } = [];
 
     /// <summary>Digest and clock of each node that has answered, including this one.</summary>
-    public List<(NodeName Node, UInt128 Digest, DotSet Clock)> Answers { get; } = new(3);
+    public List<(NodeName Node, UInt128 Digest, DotSet Clock)> Answers { get; } = new(command.Quorum.R);
 
     /// <summary>Explain the names in the clocks of all answers, also of those without a state.</summary>
-    public List<Record> IdCompactions { get; } = [];
+    public List<Record> IdCompactions => field ??= [];
 
     public void Add(NodeName node, UInt128 digest, DotSet clock, IReadOnlyList<Record> idCompactions)
     {

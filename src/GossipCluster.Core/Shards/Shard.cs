@@ -32,6 +32,7 @@ public sealed class Shard : IReplicaEvents
     private readonly Census _census;
     private readonly Escrow _escrow;
     private readonly Reads _reads;
+    private readonly KeyScans _scans;
     private readonly ConvergenceWaits _waits;
     private readonly Listing _lists;
     private readonly Exports _exports;
@@ -77,7 +78,8 @@ public sealed class Shard : IReplicaEvents
         _escrow = new Escrow(shard, _replicas, _census, _pacing);
         _writes = new Writes(shard, _replicas, _hints, _pacing, _census, _escrow);
         _escrow.Resume = _writes.Resume;
-        _reads = new Reads(shard, _replicas, _waits, _pacing);
+        _scans = new KeyScans(shard);
+        _reads = new Reads(shard, _replicas, _waits, _pacing, _scans);
         _lists = new Listing(shard, _replicas);
         _exports = new Exports(shard, _replicas);
         _snapshots = new Snapshots(_replicas);
@@ -100,6 +102,9 @@ public sealed class Shard : IReplicaEvents
 
     /// <summary>True while a client of this node or of another one waits for an answer.</summary>
     public bool HasRequests => _writes.Count > 0 || _reads.Count > 0 || _lists.Count > 0;
+
+    /// <summary>True while a large key is being read. Then <see cref="Scan"/> should be called between other inputs, without a pause.</summary>
+    public bool IsScanning => _scans.Count > 0;
 
     /// <summary>True while something is being written to disk.</summary>
     public bool HasPending => _replicas.All.Any(hosted => hosted.Replica.HasPending);
@@ -489,6 +494,13 @@ public sealed class Shard : IReplicaEvents
         _audits.Tick(IsLoaded);
         if (_invariants.IsBusy) _invariants.Tick(IsLoaded);
         TickFeeds(now);
+    }
+
+    /// <summary>Reads the next slice of a large key.</summary>
+    public void Scan(TimeSpan now)
+    {
+        _shard.Now = now;
+        _scans.Step();
     }
 
     /// <summary>Handles the leases and heartbeats of change feeds.</summary>

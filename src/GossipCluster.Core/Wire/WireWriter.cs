@@ -30,6 +30,32 @@ public sealed class WireWriter : IBufferWriter<byte>
     /// <summary>Copies the written bytes to a new array.</summary>
     public byte[] ToArray() => Written.ToArray();
 
+    /// <summary>The bytes from a position on, without a copy. Valid until the next <see cref="Clear"/>.</summary>
+    public ReadOnlyMemory<byte> From(int position) => _buffer.AsMemory(position.._length);
+
+    /// <summary>Returns the written bytes and ends the use of the writer. It copies nothing if the capacity was exact.</summary>
+    public byte[] Finish() => _length == _buffer.Length ? _buffer : ToArray();
+
+    /// <summary>Starts bytes whose length is not known yet. Pass the result to <see cref="EndPrefixed"/>.</summary>
+    public int BeginPrefixed()
+    {
+        WriteByte(0);
+        return _length;
+    }
+
+    /// <summary>Puts the length before the bytes, as <see cref="WritePrefixed"/> does, and returns it. More than 127 bytes have to move for that.</summary>
+    public int EndPrefixed(int start)
+    {
+        var count = _length - start;
+        var more = VarintSize((ulong)count) - 1;
+        Grow(more);
+        if (more > 0) _buffer.AsSpan(start, count).CopyTo(_buffer.AsSpan(start + more));
+        _length = start - 1;
+        WriteCount(count);
+        _length += count;
+        return count;
+    }
+
     /// <summary>Writes one byte.</summary>
     public void WriteByte(byte value)
     {

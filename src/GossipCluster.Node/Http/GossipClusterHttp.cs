@@ -29,7 +29,7 @@ internal static class GossipClusterHttp
         services.AddSingleton<CommandEndpoints>();
         services.TryAddSingleton(AccessTokens.None);
         services.AddAccess();
-        services.AddClientLimits(options);
+        services.AddSingleton<ClientLimits>();
         services.AddSingleton<AddressConnections>();
         services.AddSingleton<Actors.Hosting.PartHealth>();
         services.TryAddSingleton(TimeProvider.System);
@@ -46,7 +46,7 @@ internal static class GossipClusterHttp
             .WithOrigins([.. options.CorsOrigins]).AllowAnyMethod().AllowAnyHeader().SetPreflightMaxAge(TimeSpan.FromHours(1))
             .WithExposedHeaders(Answer.ContextHeader, Answer.CopiesHeader, Answer.NodesHeader, "Location", "Retry-After")));
         services.AddOpenApiDocument();
-        services.AddExceptionHandler<FaultHandler>();
+        services.AddSingleton<FaultHandler>().AddExceptionHandler<FaultHandler>();
 
         // An invalid parameter is then answered with a message, not only with a status.
         services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
@@ -56,6 +56,9 @@ internal static class GossipClusterHttp
             // Otherwise every request makes two lines, and every request that is forwarded two more.
             .AddFilter("Microsoft.AspNetCore", LogLevel.Warning)
             .AddFilter("Yarp", LogLevel.Warning)
+
+            // While this category logs anything, every request gets an activity and a logging scope.
+            .AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None)
 
             // The audit log reports refusals, and not each one.
             .AddFilter(typeof(TokenAuthentication).FullName, LogLevel.Warning));
@@ -93,11 +96,13 @@ internal static class GossipClusterHttp
     public static void MapGossipClusterHttp(this WebApplication app)
     {
         var (services, options) = (app.Services, app.Services.GetRequiredService<HttpOptions>());
-        app.UseExceptionHandler(_ => { });
-        app.UseStatusCodePages(page => ExplainStatusAsync(page.HttpContext));
+        app.Use(ShortcutMiddleware.TakeTurns);
         if (!options.CorsOrigins.IsEmpty) app.UseCors();
         app.UseMiddleware<OriginMiddleware>();
         app.UseMiddleware<PathMiddleware>();
+        app.UseMiddleware<ShortcutMiddleware>();
+        app.UseExceptionHandler(_ => { });
+        app.UseStatusCodePages(page => ExplainStatusAsync(page.HttpContext));
 
         // The relay comes before decompression, so that bodies are forwarded unchanged.
         app.UseMiddleware<RelayMiddleware>();
@@ -105,7 +110,7 @@ internal static class GossipClusterHttp
         app.UseRouting();
         app.UseAuthentication();
         app.UseAuthorization();
-        app.UseRateLimiter();
+        app.Use(services.GetRequiredService<ClientLimits>().RunAsync);
 
         var data = app.MapGroup(string.Empty).WithTags("Data").Needs(Access.Read, Access.Write);
         services.GetRequiredService<DatatypeEndpoints>().Map(data);

@@ -15,6 +15,10 @@ internal sealed record HttpOptions
     [Browsable(false)]
     public required TokenKeys TokenKeys { get; init; }
 
+    /// <summary>Whether an event loop may send small answers. Never inside an application, because its code would then run there.</summary>
+    [Browsable(false)]
+    public bool AnswersOnLoop { get; init; }
+
     /// <summary>The largest body of one operation.</summary>
     /// <value>Bytes, 1 KiB to 64 MiB. Default: 10 MiB, enough for the largest operation (8 MiB) as JSON.</value>
     [Range(1024, 64 << 20)]

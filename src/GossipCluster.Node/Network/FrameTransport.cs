@@ -84,7 +84,7 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
     {
         public string Address => address;
 
-        public void Send(ReadOnlySpan<byte> frame)
+        public void Send(params ReadOnlySpan<ReadOnlyMemory<byte>> frame)
         {
             if (!pipe.TrySend(frame)) Close();
         }

@@ -6,55 +6,46 @@ using System.Runtime.CompilerServices;
 namespace GossipCluster.Node.Network;
 
 /// <summary>A connection between two nodes, as a sequence of messages. Each message is preceded by its length in four bytes, as in Akka's own transport.</summary>
-internal sealed class MessagePipe
+/// <param name="input">What arrives.</param>
+/// <param name="output">What leaves.</param>
+/// <param name="messageBytesMax">A peer that announces a larger message loses its connection.</param>
+/// <param name="abort">Closes the socket. It may be called several times.</param>
+internal sealed class MessagePipe(PipeReader input, PipeWriter output, int messageBytesMax, Action abort)
 {
     public const int BufferBytes = 64 << 10;
 
-    /// <summary>How many bytes may wait for a peer that does not read: as many frames of the largest size as links may have in flight.</summary>
-    public const long WaitingBytesMax = 64 << 20;
+    /// <summary>How many bytes may wait for a peer that does not read. By default, links have at most 2 MiB in flight.</summary>
+    public const int BacklogBytesMax = 32 << 20;
 
     private const int LengthBytes = 4;
     private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(2);
 
-    // The sender's thread writes to the socket, unless the socket is full.
-    private static readonly PipeOptions Inline = new(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, resumeWriterThreshold: 0, useSynchronizationContext: false);
-
-    private readonly Pipe _outgoing = new(Inline);
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
-    private readonly PipeReader _input;
-    private readonly int _messageBytesMax;
-    private readonly Action _abort;
-    private readonly Task _writing;
-    private long _waiting;
+
+    // What was sent while the socket was full.
+    private ArrayBufferWriter<byte>? _backlog;
+    private bool _isFlushing;
     private bool _isClosing;
 
-    /// <param name="input">What arrives.</param>
-    /// <param name="output">What leaves.</param>
-    /// <param name="messageBytesMax">A peer that announces a larger message loses its connection.</param>
-    /// <param name="abort">Closes the socket. It may be called several times.</param>
-    public MessagePipe(PipeReader input, PipeWriter output, int messageBytesMax, Action abort)
-    {
-        (_input, _messageBytesMax, _abort) = (input, messageBytesMax, abort);
-        _writing = WriteAsync(output);
-    }
+    /// <summary>Completes when nothing more is sent.</summary>
+    public Task Closed => _closed.Task;
 
-    /// <summary>Completes when nothing more can be sent.</summary>
-    public Task Closed => _writing;
-
-    /// <summary>Sends a copy of the message, and never blocks. False if the connection is closed or too many bytes are waiting.</summary>
-    public bool TrySend(ReadOnlySpan<byte> message)
+    /// <summary>Sends a copy of a message that is given in parts, and never blocks. False if the connection is closed or too many bytes are waiting.</summary>
+    public bool TrySend(params ReadOnlySpan<ReadOnlyMemory<byte>> message)
     {
         lock (_gate)
         {
-            if (_isClosing || Interlocked.Read(ref _waiting) > WaitingBytesMax) return false;
-            Interlocked.Add(ref _waiting, LengthBytes + message.Length);
-            var span = _outgoing.Writer.GetSpan(LengthBytes + message.Length);
-            BinaryPrimitives.WriteInt32LittleEndian(span, message.Length);
-            message.CopyTo(span[LengthBytes..]);
-            _outgoing.Writer.Advance(LengthBytes + message.Length);
-            var flushed = _outgoing.Writer.FlushAsync();
-            return flushed.IsCompletedSuccessfully;
+            if (_isClosing || _backlog?.WrittenCount > BacklogBytesMax) return false;
+            IBufferWriter<byte> to = output;
+            if (_isFlushing) to = _backlog ??= new();
+            Write(to, message);
+            if (_isFlushing) return true;
+            _isFlushing = true;
         }
+
+        _ = FlushAsync();
+        return true;
     }
 
     /// <summary>The next message; null if the connection has ended. For one caller at a time.</summary>
@@ -65,7 +56,7 @@ internal sealed class MessagePipe
         {
             while (true)
             {
-                var read = await _input.ReadAsync();
+                var read = await input.ReadAsync();
                 if (TryTake(read.Buffer) is { } message) return message;
                 if (read.IsCompleted) return null;
             }
@@ -80,67 +71,86 @@ internal sealed class MessagePipe
     public async Task CloseAsync()
     {
         StopSending();
-        await Task.WhenAny(_writing, Task.Delay(ClosePatience));
-        _abort();
+        await Task.WhenAny(Closed, Task.Delay(ClosePatience));
+        abort();
     }
 
     /// <summary>Closes the connection at once.</summary>
     public void Abort()
     {
-        _abort();
         StopSending();
+        abort();
     }
 
     private static bool IsBroken(Exception error) => error is IOException or InvalidOperationException or OperationCanceledException or InvalidDataException;
+
+    private static void Write(IBufferWriter<byte> to, ReadOnlySpan<ReadOnlyMemory<byte>> message)
+    {
+        var length = 0;
+        foreach (var part in message) length += part.Length;
+        var rest = to.GetSpan(LengthBytes + length);
+        BinaryPrimitives.WriteInt32LittleEndian(rest, length);
+        rest = rest[LengthBytes..];
+        foreach (var part in message)
+        {
+            part.Span.CopyTo(rest);
+            rest = rest[part.Length..];
+        }
+
+        to.Advance(LengthBytes + length);
+    }
 
     private void StopSending()
     {
         lock (_gate)
         {
-            if (_isClosing) return;
             _isClosing = true;
+            if (!_isFlushing) _closed.TrySetResult();
         }
-
-        _outgoing.Writer.Complete();
     }
 
     private byte[]? TryTake(in ReadOnlySequence<byte> arrived)
     {
         var reader = new SequenceReader<byte>(arrived);
         var hasLength = reader.TryReadLittleEndian(out int length);
-        if (length < 0 || length > _messageBytesMax) throw new InvalidDataException("A message is larger than akka.remote.dot-netty.tcp.maximum-frame-size.");
+        if (length < 0 || length > messageBytesMax) throw new InvalidDataException("A message is larger than akka.remote.dot-netty.tcp.maximum-frame-size.");
         if (!hasLength || !reader.TryReadExact(length, out var body))
         {
-            _input.AdvanceTo(arrived.Start, arrived.End);
+            input.AdvanceTo(arrived.Start, arrived.End);
             return null;
         }
 
         var message = body.ToArray();
-        _input.AdvanceTo(body.End);
+        input.AdvanceTo(body.End);
         return message;
     }
 
-    private async Task WriteAsync(PipeWriter output)
+    private async Task FlushAsync()
     {
         try
         {
-            while (true)
+            while (!(await output.FlushAsync()).IsCompleted)
             {
-                var read = await _outgoing.Reader.ReadAsync();
-                var bytes = read.Buffer.Length;
-                foreach (var segment in read.Buffer) output.Write(segment.Span);
-                _outgoing.Reader.AdvanceTo(read.Buffer.End);
-                if ((await output.FlushAsync()).IsCompleted || read.IsCompleted) return;
-                Interlocked.Add(ref _waiting, -bytes);
+                if (!TakeBacklog()) return;
             }
         }
         catch (Exception broken) when (IsBroken(broken))
         {
-            _abort();
+            // The reader notices the end too, and reports it.
         }
-        finally
+
+        Abort();
+        _closed.TrySetResult();
+    }
+
+    private bool TakeBacklog()
+    {
+        lock (_gate)
         {
-            StopSending();
+            if (_backlog is not null) output.Write(_backlog.WrittenSpan);
+            else if (_isClosing) _closed.TrySetResult();
+            (_isFlushing, _backlog) = (_backlog is not null, null);
+            return _isFlushing;
         }
     }
 }

@@ -33,7 +33,8 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, EnvironmentName = Environments.Production });
         builder.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NodeRuntime.NoLifetime>());
         ListenOptions? bound = null;
-        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true).ConfigureKestrel(kestrel => kestrel.Listen(endpoint, port =>
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (true, false));
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(endpoint, port =>
         {
             bound = port;
             port.Protocols = HttpProtocols.Http1;

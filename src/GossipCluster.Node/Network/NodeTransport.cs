@@ -129,7 +129,7 @@ internal sealed class NodeTransport : Transport
         public override bool Write(ByteString payload)
         {
             if (isCut()) pipe.Abort();
-            return pipe.TrySend(payload.Span);
+            return pipe.TrySend(payload.Memory);
         }
 
         [Obsolete("Akka calls the overload with a reason.")]

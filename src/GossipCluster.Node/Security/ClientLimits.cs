@@ -1,5 +1,5 @@
 using System.Net;
-using System.Threading.RateLimiting;
+using System.Runtime.InteropServices;
 using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Server;
 using Microsoft.AspNetCore.Connections;
@@ -23,35 +23,56 @@ internal enum RequestKind
 }
 
 /// <summary>Limits what one client can use at the same time, so that the others are still served. A client is a token, or an address if it has none.</summary>
-internal static class ClientLimits
+/// <remarks>The rate limiter of ASP.NET Core would wake an idle node twenty times a second.</remarks>
+internal sealed class ClientLimits(HttpOptions options)
 {
-    public static void AddClientLimits(this IServiceCollection services, HttpOptions options) => services.AddRateLimiter(limiter =>
+    private static readonly Refusal TooMany = new(
+        429, "too-many-requests", "This client has too many requests open on this node. Wait for some to end. The limits are in gossip-cluster.http-server (requests-per-client-max, commands-max).")
+        { RetryAfter = TimeSpan.FromSeconds(1) };
+
+    private readonly Dictionary<(RequestKind, object?), int> _open = [];
+    private readonly Lock _gate = new();
+
+    /// <summary>Runs for each request. An endpoint has its <see cref="RequestKind"/> among its metadata, unless it is short.</summary>
+    public async Task RunAsync(HttpContext http, RequestDelegate next)
     {
-        limiter.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, (RequestKind, object?)>(http =>
+        using var place = TryEnter(http, http.GetEndpoint()?.Metadata.OfType<RequestKind>().FirstOrDefault() ?? RequestKind.Short);
+        await (place is null ? TooMany.ExecuteAsync(http) : next(http));
+    }
+
+    /// <summary>Counts a request until the result is disposed. Null if the client has too many.</summary>
+    public Place? TryEnter(HttpContext http, RequestKind kind)
+    {
+        var client = (kind, http.User is Caller { Id.Length: > 0 } caller ? caller.Id : (object?)http.Connection.RemoteIpAddress);
+        lock (_gate)
         {
-            var kind = http.GetEndpoint()?.Metadata.GetMetadata<Limited>()?.Kind ?? RequestKind.Short;
-            var client = http.User is Caller { Id.Length: > 0 } caller ? caller.Id : (object?)http.Connection.RemoteIpAddress;
-            return kind == RequestKind.Health
-                ? RateLimitPartition.GetNoLimiter((kind, (object?)null))
-                : RateLimitPartition.GetConcurrencyLimiter((kind, client), one => new ConcurrencyLimiterOptions { PermitLimit = LimitOf(one.Item1, options) });
-        });
-        limiter.OnRejected = async (rejected, _) => await new Refusal(
-            429, "too-many-requests", "This client has too many requests open on this node. Wait for some to end. The limits are in gossip-cluster.http-server (requests-per-client-max, commands-max).")
-            { RetryAfter = TimeSpan.FromSeconds(1) }.ExecuteAsync(rejected.HttpContext);
-    });
+            ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(_open, client, out _);
+            if (count >= LimitOf(kind)) return null;
+            count++;
+            return new Place(this, client);
+        }
+    }
 
-    /// <summary>Sets the kind of request that an endpoint serves.</summary>
-    public static T Limit<T>(this T endpoints, RequestKind kind)
-        where T : IEndpointConventionBuilder => endpoints.WithMetadata(new Limited(kind));
-
-    private static int LimitOf(RequestKind kind, HttpOptions options) => kind switch
+    private int LimitOf(RequestKind kind) => kind switch
     {
+        RequestKind.Health => int.MaxValue,
+
         // So one client cannot take all places.
         RequestKind.Command => Math.Max(1, options.CommandsMax / 2),
         _ => options.RequestsPerClientMax,
     };
 
-    private sealed record Limited(RequestKind Kind);
+    /// <summary>An open request.</summary>
+    public readonly struct Place(ClientLimits limits, (RequestKind, object?) client) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (limits._gate)
+            {
+                if (--CollectionsMarshal.GetValueRefOrNullRef(limits._open, client) == 0) limits._open.Remove(client);
+            }
+        }
+    }
 }
 
 /// <summary>Closes connections of an address that has too many. If the node is full, only addresses with few connections get more, such as those of health checks.</summary>

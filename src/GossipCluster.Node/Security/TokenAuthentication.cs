@@ -13,9 +13,12 @@ internal sealed class TokenAuthentication(IOptionsMonitor<AuthenticationSchemeOp
 {
     public new const string Scheme = "token";
 
-    private static readonly AuthenticateResult Anybody = Success(Caller.Anybody);
     private static readonly Refusal NoToken = new(401, "token-required", "This node needs an access token: Authorization: Bearer gct_... To create one: gossip token create");
     private static readonly Refusal BadToken = new(401, "token-refused", "The access token is wrong, expired or revoked. To create a new one: gossip token create");
+
+    /// <summary>Who sends a request; null without a valid token.</summary>
+    public static Caller? CallerOf(HttpRequest request, AccessTokens tokens) =>
+        !tokens.AreRequired ? Caller.Anybody : TextOf(request.Headers.Authorization.ToString()) is { } text ? tokens.Find(text) : null;
 
     /// <summary>The token in the header; null if there is none.</summary>
     public static string? TextOf(string header)
@@ -47,13 +50,5 @@ internal sealed class TokenAuthentication(IOptionsMonitor<AuthenticationSchemeOp
         return AccessRequirement.Refuse(needed).ExecuteAsync(Context);
     }
 
-    private AuthenticateResult Authenticate()
-    {
-        if (!tokens.AreRequired) return Anybody;
-        var header = Request.Headers.Authorization.ToString();
-        if (TextOf(header) is not { } text) return AuthenticateResult.NoResult();
-        return tokens.Find(text) is { } caller ? Success(caller) : AuthenticateResult.NoResult();
-    }
-
-    private static AuthenticateResult Success(Caller caller) => AuthenticateResult.Success(new AuthenticationTicket(caller, Scheme));
+    private AuthenticateResult Authenticate() => CallerOf(Request, tokens) is { } caller ? AuthenticateResult.Success(new AuthenticationTicket(caller, Scheme)) : AuthenticateResult.NoResult();
 }

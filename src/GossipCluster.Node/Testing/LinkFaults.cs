@@ -110,7 +110,7 @@ internal sealed class LinkFaults(NodeSettings settings) : IDisposable
 
         private Fault? Fault => _isForgotten ? new Fault(Direction.Both, 0) : faults._faults.GetValueOrDefault(peer);
 
-        public void Send(ReadOnlySpan<byte> frame)
+        public void Send(params ReadOnlySpan<ReadOnlyMemory<byte>> frame)
         {
             if (Fault is not { BytesPerSecond: 0, Direction: not Direction.Receive }) inner.Send(frame);
         }

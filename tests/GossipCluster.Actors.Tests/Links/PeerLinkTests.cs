@@ -9,7 +9,7 @@ public sealed class PeerLinkTests
     private static readonly NodeName A = NodeName.Of("a");
     private static readonly NodeName B = NodeName.Of("b");
     private static readonly LinkOptions Options = new() { FrameBytesMax = 16 << 10, FramesInFlightMax = 4, QueueBytesMax = 1 << 20, MessageBytesMax = 1 << 20 };
-    private readonly WireWriter _frame = new();
+    private readonly OutgoingFrame _frame = new();
     private TimeSpan _now;
 
     [Fact]
@@ -282,6 +282,18 @@ public sealed class PeerLinkTests
         var (a, _) = Pair();
         _now = TimeSpan.FromSeconds(5);
         Assert.Equal(TimeSpan.Zero, Head(Assert.Single(FramesOf(a))).SentAtThere);
+    }
+
+    [Fact]
+    public void A_frame_that_was_overtaken_on_another_connection_is_ignored()
+    {
+        var (a, b) = Connected();
+        _now += Options.HeartbeatInterval;
+        var earlier = Assert.Single(FramesOf(a));
+        _now += Options.HeartbeatInterval;
+        Exchange(a, b);
+
+        Assert.False(b.Receive(Head(earlier), _now));
     }
 
     private (PeerLink A, PeerLink B) Pair(LinkOptions? optionsOfB = null)

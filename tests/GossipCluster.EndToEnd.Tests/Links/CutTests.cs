@@ -18,6 +18,7 @@ public sealed class CutTests : ClusterTest
         using var load = new Load([.. cluster], Cancel);
         await load.RunUntilAsync(TimeSpan.FromSeconds(1), Cancel);
 
+        await Healing.WaitDirectAsync(cluster[0], 2, Cancel);
         await cluster.Links.PartitionAsync([cluster[0]], [cluster[1], cluster[2]]);
         await Eventually.TrueAsync(
             async token => (await cluster[0].Client.MembersAsync(token)).Any(member => member.Reachable && member.Name != "n1") ? "n1 still reaches another node" : null, Patience, Cancel);
@@ -31,6 +32,7 @@ public sealed class CutTests : ClusterTest
 
         await Eventually.TrueAsync(token => DifferenceAsync(cluster, token), TimeSpan.FromSeconds(10), Cancel);
         foreach (var node in cluster) await load.AssertNothingLostAsync(node, Cancel);
+        await Healing.WaitDirectAsync(cluster[0], 2, Cancel);
         Assert.Equal(processes, cluster.Select(node => node.ProcessId));
         foreach (var node in cluster)
         {

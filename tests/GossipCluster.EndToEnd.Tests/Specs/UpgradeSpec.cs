@@ -13,7 +13,7 @@ public sealed class UpgradeSpec : MultiNodeSpec
     public async Task An_upgrade_node_by_node()
     {
         TakesLong();
-        var older = "joined-deltas,change-feed,type-priorities,retired-types,retry-windows,expiry,limits,direct-links";
+        var older = "joined-deltas,change-feed,type-priorities,retired-types,retry-windows,expiry,limits,direct-links,joined-acks";
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
             EnvironmentOf = name => name == "n3" && older.Length > 0
@@ -22,6 +22,7 @@ public sealed class UpgradeSpec : MultiNodeSpec
         });
         var all = older.Split(',').Length;
         Assert.Equal([all, all, 0], await CapabilitiesAsync(cluster[0]));
+        await Healing.WaitDirectAsync(cluster[0], 1, Cancel);
 
         // A newer node would receive the missed writes as joined deltas. The older node receives them in the older format and forwards them.
         await Healing.IncrementAsync(cluster[0], Counters, 2, Cancel);
@@ -47,6 +48,7 @@ public sealed class UpgradeSpec : MultiNodeSpec
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         await Eventually.TrueAsync(async _ => (await PutTypeAsync(cluster[0])) is (HttpStatusCode.Created, _) ? null : "n1 does not know that n3 is upgraded", Patience, Cancel);
         Assert.Equal([all, all, all], await CapabilitiesAsync(cluster[0]));
+        await Healing.WaitDirectAsync(cluster[0], 2, Cancel);
     }
 
     private static async Task<int[]> CapabilitiesAsync(ClusterNode asked) =>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using GossipCluster.Actors.Links;
 using GossipCluster.Commands.Security;
 using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
@@ -120,6 +121,62 @@ public sealed class NodeTransportTests : IAsyncDisposable
             }
         }
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_direct_connection_carries_frames_in_both_directions_and_reports_its_end(bool isEncrypted)
+    {
+        var (one, other) = (Start(isEncrypted ? Secret : null), Start(isEncrypted ? Secret : null));
+        using Inbox here = LinksOf(one), there = LinksOf(other);
+
+        FramesOf(one).Connect(AddressOf(other).ToString());
+        var (opened, accepted) = ((await NextAsync<IFrameTransport.Opened>(here)).Connection, (await NextAsync<IFrameTransport.Opened>(there)).Connection);
+
+        Assert.Equal((AddressOf(other).ToString(), AddressOf(one).ToString()), (opened.Address, accepted.Address));
+        foreach (var frame in new[] { 2, 4_096, 1 << 20 }.Select(System.Security.Cryptography.RandomNumberGenerator.GetBytes))
+        {
+            opened.Send(frame);
+            accepted.Send((await NextAsync<IFrameTransport.Received>(there)).Frame);
+            Assert.Equal(frame, (await NextAsync<IFrameTransport.Received>(here)).Frame);
+        }
+
+        accepted.Close();
+        await NextAsync<IFrameTransport.Closed>(here);
+        await NextAsync<IFrameTransport.Closed>(there);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_direct_connection_needs_the_secret(bool usesTls)
+    {
+        var node = Start(Secret);
+        using var links = LinksOf(node);
+        using var socket = new TcpClient();
+        await socket.ConnectAsync("127.0.0.1", AddressOf(node).Port!.Value, Cancel);
+        await using Stream stream = usesTls ? new System.Net.Security.SslStream(socket.GetStream()) : socket.GetStream();
+        var options = new LinkIdentity(ClusterSecret.TryParse(ClusterSecret.Create())!, NullLogger.Instance).ClientOptions("node");
+        options.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
+
+        await Assert.ThrowsAnyAsync<IOException>(async () =>
+        {
+            if (stream is System.Net.Security.SslStream tls) await tls.AuthenticateAsClientAsync(options, Cancel);
+            await stream.WriteAsync("\r\0\0\0\0frames 1 a:1"u8.ToArray(), Cancel);
+            await stream.ReadExactlyAsync(new byte[14], Cancel);
+        });
+    }
+
+    private static FrameTransport FramesOf(ActorSystem system) => system.Settings.Setup.Get<TransportSetup>().Value.Frames!;
+
+    private static Inbox LinksOf(ActorSystem system)
+    {
+        var inbox = Inbox.Create(system);
+        FramesOf(system).Links = inbox.Receiver;
+        return inbox;
+    }
+
+    private static async Task<T> NextAsync<T>(Inbox links) => Assert.IsType<T>(await links.ReceiveAsync(Patience));
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 

@@ -44,6 +44,21 @@ public sealed class RequestTests
     }
 
     [Fact]
+    public void A_large_key_is_read_in_slices_on_every_node_and_a_slow_read_times_out()
+    {
+        var world = new Scenario(nodes: 4);
+        world.WriteBy(world[0], Set, Operation.AddToSet([.. Enumerable.Range(0, 40).Select(number => $"{number}".PadRight(10_000))]), w: 3);
+
+        foreach (var node in world.Nodes) Assert.Equal(40, ((DataValue.Elements)Assert.IsType<ReadReply.Found>(world.ReadBy(node, Set, r: 3)).Value).Items.Count);
+        Assert.IsType<ReadReply.Unsatisfied>(world.Ask<ReadReply>(world[0], (shard, request, now) =>
+        {
+            shard.Read(request, new ReadCommand(Set, new(3, 1, 0)) { Timeout = TimeSpan.FromMilliseconds(1) }, new ReplicaAddress(3, 0), null, now);
+            shard.Scan(now);
+            Assert.True(shard.IsScanning);
+        }));
+    }
+
+    [Fact]
     public void A_refusal_by_another_coordinator_reaches_the_client()
     {
         var world = new Scenario(nodes: 4);

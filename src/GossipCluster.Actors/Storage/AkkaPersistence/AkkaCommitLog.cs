@@ -19,6 +19,7 @@ internal sealed class AkkaCommitLog(ActorSystem system, SqlDatabase database, st
     public Task Open() => Task.Run(() =>
     {
         AddThreads();
+        Loop.EventLoop.TryRegister(system, PluginConfig.JournalDispatcherId, blocks: true);
         var connection = database.Connect();
         lock (_gate)
         {

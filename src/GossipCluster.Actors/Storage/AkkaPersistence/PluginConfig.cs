@@ -9,6 +9,9 @@ internal static class PluginConfig
     /// <summary>The path of the journal's configuration.</summary>
     public const string JournalPluginId = "gossip-cluster.storage.journal";
 
+    /// <summary>The journal has its own thread if the system has event loops. Otherwise it uses the thread pool.</summary>
+    public const string JournalDispatcherId = "gossip-journal";
+
     /// <summary>The path of the snapshot store's configuration.</summary>
     public const string SnapshotPluginId = "gossip-cluster.storage.snapshots";
 
@@ -21,6 +24,7 @@ internal static class PluginConfig
                 "{{NameOf<StoredRow>()}}" = gossip-storage
               }
             }
+            {{JournalDispatcherId}}.type = Dispatcher
             gossip-cluster.storage {
               # Snapshots have a thread of their own, because SQLite blocks it for large reads and writes.
               dispatcher {
@@ -31,8 +35,7 @@ internal static class PluginConfig
               journal {
                 class = "{{NameOf<CommitLogJournal>()}}"
                 plugin-id = "{{JournalPluginId}}"
-                # The common threads: a change of thread pool would cost more than it saves. AkkaCommitLog adds threads to the pool for those that block.
-                plugin-dispatcher = "akka.actor.default-dispatcher"
+                plugin-dispatcher = {{JournalDispatcherId}}
                 materializer-dispatcher = "akka.actor.default-dispatcher"
                 provider-name = "{{database.Provider}}"
                 connection-string = "{{Quoted(database.LogConnectionString)}}"

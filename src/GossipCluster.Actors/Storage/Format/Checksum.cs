@@ -7,12 +7,13 @@ namespace GossipCluster.Actors.Storage.Format;
 /// <summary>The last eight bytes of every row that this node writes: XXH3 of all bytes before them.</summary>
 internal static class Checksum
 {
-    private const int ByteCount = 8;
+    public const int ByteCount = 8;
 
+    /// <summary>Ends a row. The writer must not be used again.</summary>
     public static byte[] Seal(WireWriter writer)
     {
         writer.WriteUInt64(XxHash3.HashToUInt64(writer.Written));
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryStrip(byte[] bytes, out ReadOnlyMemory<byte> body, out WireError error)

@@ -11,7 +11,7 @@ internal enum CommitLogEntryKind : byte
     Fact = 2,
 }
 
-/// <summary>Builds an event of the log, which is one group commit, in one buffer that it reuses.</summary>
+/// <summary>Builds an event of the log, which is one group commit.</summary>
 /// <remarks>
 /// <code>
 ///   version (1)
@@ -26,11 +26,16 @@ internal sealed class CommitLogEventBuilder(ulong incarnation)
 {
     public const byte Version = 1;
 
-    private readonly WireWriter _writer = new(64 << 10);
+    private WireWriter _writer = new(0);
 
-    public void Start(long number, long previous)
+    public static int BytesOf(in StagedBatch staged) => 1 + Size(staged.Replica.N) + Size(staged.Replica.Partition) + Prefixed(staged.Batch.WireBytes);
+
+    public static int BytesOf(string name, ReadOnlySpan<byte> value) => 1 + Prefixed(Encoding.UTF8.GetByteCount(name)) + Prefixed(value.Length);
+
+    /// <summary>Starts an event. If <paramref name="entryBytes"/> is the size of all its entries, each is copied only once.</summary>
+    public void Start(long number, long previous, int entryBytes = 0)
     {
-        _writer.Clear();
+        _writer = new WireWriter(1 + sizeof(ulong) + Size(number) + Size(previous) + entryBytes + Checksum.ByteCount);
         _writer.WriteByte(Version);
         _writer.WriteUInt64(incarnation);
         _writer.WriteVarint((ulong)number);
@@ -54,6 +59,10 @@ internal sealed class CommitLogEventBuilder(ulong incarnation)
     }
 
     public byte[] Build() => Checksum.Seal(_writer);
+
+    private static int Size(long number) => WireWriter.VarintSize((ulong)number);
+
+    private static int Prefixed(int bytes) => Size(bytes) + bytes;
 }
 
 /// <summary>Reads an event entry by entry, without copying.</summary>

@@ -19,9 +19,6 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
     /// <summary>How long the next event then waits for more requests. This saves a third of the events.</summary>
     internal static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(1);
 
-    // Kind, n_val, partition and length: the most that an entry takes besides its batch.
-    private const int EntryBytesMax = 1 + 1 + 5 + 5;
-
     private readonly CommitLogEventBuilder _builder = new(incarnation);
     private readonly Queue<PendingRequest> _waiting = new();
     private readonly Dictionary<IActorRef, int> _refusals = [];
@@ -60,11 +57,11 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
     {
         if (append.NotDurableSeen < _refusals.GetValueOrDefault(shard)) return;
         var bytes = 0;
-        foreach (var staged in append.Batches) bytes = checked(bytes + EntryBytesMax + staged.Batch.WireBytes);
+        foreach (var staged in append.Batches) bytes = checked(bytes + CommitLogEventBuilder.BytesOf(staged));
         Add(new PendingRequest(shard, append, bytes));
     }
 
-    public void Add(StorageProtocol.PutFact fact, IActorRef sender) => Add(new PendingRequest(sender, fact, EntryBytesMax + (3 * fact.Name.Length) + fact.Value.Length));
+    public void Add(StorageProtocol.PutFact fact, IActorRef sender) => Add(new PendingRequest(sender, fact, CommitLogEventBuilder.BytesOf(fact.Name, fact.Value.Span)));
 
     /// <summary>Takes a restarted shard's request to read its replicas, which waits for everything that was sent before. False if nothing is pending.</summary>
     public bool TryAdd(StorageProtocol.RecoverShard recover, IActorRef shard)
@@ -96,16 +93,16 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
         // An event costs the same whatever its size. If the last one had many batches there is load, and a short wait makes fewer and fuller events.
         if (BatchCount >= GatherBatchesMin && Bytes < options.EventBytesMax) gatherFor = _lastDurableAt + GatherTime - now;
         if (gatherFor > TimeSpan.Zero) return false;
-        _builder.Start(++_number, LastPosition);
         (BatchCount, _attempts) = (0, 0);
         var bytes = 0L;
         while (IsReadBack && _waiting.TryPeek(out var next) && (_underWay.Count == 0 || bytes + next.Bytes <= options.EventBytesMax))
         {
             bytes += next.Bytes;
             _underWay.Add(_waiting.Dequeue());
-            Write(next.Message);
         }
 
+        _builder.Start(++_number, LastPosition, (int)bytes);
+        foreach (var request in _underWay) Write(request.Message);
         Event = _builder.Build();
         return true;
     }

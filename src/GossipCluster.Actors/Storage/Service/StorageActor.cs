@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
+using GossipCluster.Actors.Loop;
 using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Actors.Storage.Service;
@@ -35,6 +36,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     private readonly DiskHealth _health;
     private readonly StorageMetrics _metrics;
     private TimeSpan _connectionSeenAt;
+    private bool _isGathering;
     private IActorRef? _closer;
 
     /// <summary>Use <see cref="CreateProps"/>.</summary>
@@ -56,7 +58,11 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Receive<ICommitLog.Refused>(GiveUp);
         Receive<ICommitLog.Failed>(Reconnect);
         Receive<StorageProtocol.PutFact>(Accept);
-        Receive<GatherTimeOver>(_ => WriteNext());
+        Receive<GatherTimeOver>(_ =>
+        {
+            _isGathering = false;
+            WriteNext();
+        });
         Receive<StorageSession.StepEnded>(EndStep);
         Receive<StorageProtocol.Close>(_ => Close());
         Receive<StorageProtocol.Recover>(_ => RecoverAll());
@@ -191,7 +197,9 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     {
         if (!_session.IsReady || _cutter.IsBusy) return;
         if (_writer.TryStart(Now, out var gatherFor)) Write();
-        else if (gatherFor > TimeSpan.Zero && !Timers.IsTimerActive(GatherTimeOver.Instance)) Timers.StartSingleTimer(GatherTimeOver.Instance, GatherTimeOver.Instance, gatherFor);
+        if (gatherFor <= TimeSpan.Zero || _isGathering) return;
+        _isGathering = true;
+        EventLoop.Remind(Context, GatherTimeOver.Instance, gatherFor);
     }
 
     private void Write()

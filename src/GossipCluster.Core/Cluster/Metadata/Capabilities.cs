@@ -30,13 +30,16 @@ public enum Capability : byte
 
     /// <summary>Accepts connections that carry frames without Akka.Remote.</summary>
     DirectLinks = 7,
+
+    /// <summary>Reads one acknowledgement for several writes.</summary>
+    JoinedAcks = 8,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
 /// <param name="Bits">Bit n is the capability with number n. The bits of newer versions are kept unchanged.</param>
 public readonly record struct Capabilities(ulong Bits)
 {
-    private static readonly string[] Names = ["joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links"];
+    private static readonly string[] Names = ["joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links", "joined-acks"];
 
     /// <summary>All capabilities of this version.</summary>
     public static Capabilities All => new((1UL << Names.Length) - 1);

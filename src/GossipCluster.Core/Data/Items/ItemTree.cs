@@ -56,6 +56,10 @@ internal readonly struct ItemTree
     /// <summary>Enumerates all items, ordered by path.</summary>
     public Enumerator GetEnumerator() => new(_root, [], isPrefix: true);
 
+    /// <summary>Divides the items into trees of at most this size, in order. A single leaf may be larger.</summary>
+    public IEnumerable<ItemTree> Slices(int bytesMax) =>
+        _root is Branch branch && branch.Bytes > bytesMax ? branch.Children.SelectMany(child => new ItemTree(child).Slices(bytesMax)) : [this];
+
     /// <summary>Enumerates the items that have exactly this path.</summary>
     public Enumerator At(ReadOnlySpan<byte> path) => new(_root, path, isPrefix: false);
 

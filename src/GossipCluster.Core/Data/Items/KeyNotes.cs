@@ -69,6 +69,7 @@ internal sealed class KeyNotes
     {
         if (tree.IsEmpty) return null;
         var root = tree.RootByte;
+        if (!ItemPath.CanExpire(root) && !tree.Below([root, ItemPath.Removed]).MoveNext() && !tree.Below([root, ItemPath.Unseen]).MoveNext()) return null;
         var notes = new KeyNotes(tree, root, table, now);
         return notes._hasIds || notes._unseen.Count > 0 || ItemPath.CanExpire(root) ? notes : null;
     }

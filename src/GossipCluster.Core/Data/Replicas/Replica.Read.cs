@@ -61,7 +61,7 @@ public sealed partial class Replica
         internal bool IsInDoubt => KeyNotes.Of(_tree, _replica._table, _replica.Now())?.MayHideMore(Clock) == true;
 
         /// <summary>The digest of the state, see <see cref="DigestOf"/>.</summary>
-        public UInt128 Digest => StateHash.Of(Key, _tree, _replica._table);
+        public UInt128 Digest => Known?.Digest ?? StateHash.Of(Key, _tree, _replica._table);
 
         /// <summary>The state, see <see cref="StateOf"/>.</summary>
         public Record State
@@ -75,9 +75,44 @@ public sealed partial class Replica
         }
 
         /// <summary>The value; null if the key did not exist.</summary>
-        public DataValue? Value => ValueReader.Read(_tree, _replica._table, _replica.Now());
+        public DataValue? Value => Known?.Value ?? ValueReader.Read(_tree, _replica._table, _replica.Now());
 
         /// <summary>When the key expires; null if it does not, or if it does not exist.</summary>
-        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, _replica.Now());
+        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, Known?.At ?? _replica.Now());
+
+        /// <summary>The size of the state in bytes.</summary>
+        internal int ByteCount => _tree.ByteCount;
+
+        private ScanResult? Known { get; init; }
+
+        /// <summary>Computes the digest, and the value if wanted, in steps. Each step returns null; the last one returns this state with the results.</summary>
+        internal IEnumerable<KeySnapshot?> Scan(int stepBytes, bool withValue)
+        {
+            // The notes must be read now, because a later compaction of ids would change their names.
+            var now = _replica.Now();
+            return Scan(stepBytes, withValue, KeyNotes.Of(_tree, _replica._table, now), now);
+        }
+
+        private IEnumerable<KeySnapshot?> Scan(int stepBytes, bool withValue, KeyNotes? notes, long now)
+        {
+            var (digest, bytes, root) = (UInt128.Zero, 0, _tree.RootByte);
+            ValueBuilder? value = null;
+            foreach (var slice in _tree.Slices(stepBytes))
+            {
+                digest = unchecked(digest + StateHash.Of(Key, slice, _replica._table));
+                foreach (ref readonly var item in withValue ? slice : default)
+                {
+                    if (item.Path[0] == root && ItemPath.IsOfValue(item.Path)) ValueReader.Take(item, _replica._table, notes, ref value);
+                }
+
+                if ((bytes += slice.ByteCount) < stepBytes) continue;
+                bytes = 0;
+                yield return null;
+            }
+
+            yield return this with { Known = new ScanResult(digest, ValueReader.ValueOf(value), now) };
+        }
+
+        private sealed record ScanResult(UInt128 Digest, DataValue? Value, long At);
     }
 }

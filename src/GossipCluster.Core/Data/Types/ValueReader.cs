@@ -62,13 +62,19 @@ internal static class ValueReader
 
             // Notes about removes come last and are rare. Only with them is a second pass necessary.
             if (!ItemPath.IsOfValue(item.Path)) return notes is null ? Read(tree, table, now, KeyNotes.Of(tree, table, now)) : ValueOf(value);
-            if (notes is not null && notes.Has(item)) continue;
-            if (item.Payload.IsEmpty && ItemPath.IsNote(item.Path, item.Payload) && !IsOfRegister(item)) continue;
-            value ??= DataTypes.NewValue(ItemPath.TypeOf(root));
-            value.Take(item.Path[1..], item, table);
+            Take(item, table, notes, ref value);
         }
 
         return ValueOf(value);
+    }
+
+    /// <summary>Adds an item to the value, unless it is a note or a note hides it.</summary>
+    public static void Take(in ItemView item, ReplicaTable table, KeyNotes? notes, ref ValueBuilder? value)
+    {
+        if (notes is not null && notes.Has(item)) return;
+        if (item.Payload.IsEmpty && ItemPath.IsNote(item.Path, item.Payload) && !IsOfRegister(item)) return;
+        value ??= DataTypes.NewValue(ItemPath.TypeOf(item.Path[0]));
+        value.Take(item.Path[1..], item, table);
     }
 
     private static bool IsOfRegister(in ItemView item)
@@ -77,5 +83,5 @@ internal static class ValueReader
         return type == DataType.Register;
     }
 
-    private static DataValue? ValueOf(ValueBuilder? value) => value is { HasValue: true } ? value.ToValue() : null;
+    public static DataValue? ValueOf(ValueBuilder? value) => value is { HasValue: true } ? value.ToValue() : null;
 }

@@ -45,6 +45,9 @@ public abstract record PeerMessage
     /// <param name="Stamp">The state of the answering replica.</param>
     public sealed record Replicated(ulong Op, bool Counts, Stamp Stamp) : PeerMessage;
 
+    /// <summary>Acknowledges several writes that became durable together. It stands for one <see cref="Replicated"/> for each.</summary>
+    public sealed record ReplicatedAll(IReadOnlyList<ulong> Ops, Stamp Stamp) : PeerMessage;
+
     /// <summary>
     /// From a primary: its clock, to request what it lacks. Answered by <see cref="SyncPart"/> or <see cref="TransferNeeded"/>.
     /// </summary>

@@ -38,7 +38,8 @@ public static class PeerMessageWire
         (11, Fields(
             Fixed64, Stamp, Fixed128, Long, (number, stamp, items, refused) => new StampReply(number, stamp, items, refused), m => (m.Number, m.Stamp, m.Items, m.RefusedUpTo))),
         (12, Stamp.As(stamp => new Know(stamp), m => m.Stamp)),
-        (13, Record.Form.As(record => new Repair(record), m => m.KeyState))));
+        (13, Record.Form.As(record => new Repair(record), m => m.KeyState)),
+        (14, Fields(ListOf(Varint), Stamp, (ops, stamp) => new ReplicatedAll(ops, stamp), m => (m.Ops, m.Stamp)))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, PeerMessage message) => Message.Write(writer, message);

@@ -15,9 +15,9 @@ public partial class ReplicaProtocol
     /// <param name="effects">Receives the effects.</param>
     public void Repair(ulong op, Record repair, UInt128 expected, List<ReplicaEffect> effects)
     {
-        if (Defers(later => Repair(op, repair, expected, later), out var isDropped))
+        if (MustDefer)
         {
-            if (isDropped) effects.Add(new ReplicaEffect.Repaired(op, RepairResult.Changed));
+            if (!TryDefer(later => Repair(op, repair, expected, later))) effects.Add(new ReplicaEffect.Repaired(op, RepairResult.Changed));
             return;
         }
 

@@ -122,7 +122,7 @@ public partial class ReplicaProtocol
         switch (message)
         {
             case PeerMessage.Replicate replicate:
-                if (!LearnCompactions(replicate.Records, effects) || Defers(e => Receive(from, message, e))) return;
+                if (!LearnCompactions(replicate.Records, effects) || Defers(from, message)) return;
                 var refused = RecordsRefused;
                 StageAll(replicate.Records);
                 WhenDurable(new Waiting(WaitingKind.Replicated, replicate.Op, from, null, replicate.IsWhole && RecordsRefused == refused), effects);
@@ -131,8 +131,12 @@ public partial class ReplicaProtocol
                 NoteStamp(from, replicated.Stamp, effects);
                 effects.Add(new ReplicaEffect.Acknowledged(replicated.Op, from, replicated.Counts, replicated.Stamp));
                 break;
+            case PeerMessage.ReplicatedAll all:
+                NoteStamp(from, all.Stamp, effects);
+                foreach (var op in all.Ops) effects.Add(new ReplicaEffect.Acknowledged(op, from, true, all.Stamp));
+                break;
             case PeerMessage.SyncRequest ask:
-                if (Defers(e => Receive(from, message, e))) return;
+                if (Defers(from, message)) return;
                 NoteStamp(from, ask.Stamp, effects);
                 effects.Add(new ReplicaEffect.Send(from, AnswerTo(from, ask)));
                 break;
@@ -144,7 +148,7 @@ public partial class ReplicaProtocol
 
                 // The peer no longer needs a full transfer to bring this replica up to date.
                 EndTransferFrom(from);
-                if (!LearnCompactions(part.Records, effects) || Defers(e => Receive(from, message, e))) return;
+                if (!LearnCompactions(part.Records, effects) || Defers(from, message)) return;
 
                 // A duplicated part must not trigger a second request: only new data keeps a conversation going.
                 if (StageAll(part.Records) || part.IsComplete)
@@ -177,7 +181,7 @@ public partial class ReplicaProtocol
                 LearnCompactions(update.Records, effects);
                 break;
             case PeerMessage.StampRequest ask:
-                if (Defers(e => Receive(from, message, e))) return;
+                if (Defers(from, message)) return;
                 WhenDurable(new Waiting(WaitingKind.Stamp, ask.Number, from, null, false) { RefusedUpTo = RefusedUpTo() }, effects);
                 break;
             case PeerMessage.StampReply told:
@@ -190,7 +194,7 @@ public partial class ReplicaProtocol
                 break;
             case PeerMessage.Repair repair:
                 // A repair is never applied to a fallback: it would receive data that nobody hands off for it.
-                if (!TakesIn || Defers(e => Receive(from, message, e))) return;
+                if (!TakesIn || Defers(from, message)) return;
                 StageAll([repair.KeyState]);
                 break;
             default:
@@ -319,7 +323,7 @@ public partial class ReplicaProtocol
 
     private void ReceiveTransferPart(NodeName from, PeerMessage.TransferPart part, List<ReplicaEffect> effects)
     {
-        if (!TakesIn || _transferSource != from || Defers(e => Receive(from, part, e))) return;
+        if (!TakesIn || _transferSource != from || Defers(from, part)) return;
         if (Replica.Clock.Dominates(Replica.Resolve(part.Stamp.Clock)))
         {
             // Everything has arrived from other nodes meanwhile. The source no longer keeps the state that it was sending.

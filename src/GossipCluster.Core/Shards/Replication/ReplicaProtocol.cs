@@ -98,6 +98,9 @@ public partial class ReplicaProtocol
     /// </summary>
     public IReadOnlySet<NodeName> PeersWithoutJoins { get; set; } = new HashSet<NodeName>();
 
+    /// <summary>Whether a peer knows <see cref="PeerMessage.ReplicatedAll"/>.</summary>
+    public Func<NodeName, bool> JoinsAcksFor { get; set; } = _ => true;
+
     /// <summary>True if this node is a primary of the partition in the ring that it sees.</summary>
     public bool IsPrimary => Watermarks.IsPrimary;
 
@@ -194,9 +197,9 @@ public partial class ReplicaProtocol
     /// </summary>
     public void Write(ulong op, DataType type, Key key, Operation operation, WriteContext context, List<ReplicaEffect> effects)
     {
-        if (Defers(e => Write(op, type, key, operation, context, e), out var isDropped))
+        if (MustDefer)
         {
-            if (isDropped) effects.Add(new ReplicaEffect.Refused(op, Overloaded(type), null));
+            if (!TryDefer(Later(op, type, key, operation, context))) effects.Add(new ReplicaEffect.Refused(op, Overloaded(type), null));
             return;
         }
 
@@ -246,7 +249,7 @@ public partial class ReplicaProtocol
         if (batch.IsAlone) Watermarks.Resolve(Replica.Resolve);
         _inFlight = null;
         var released = 0;
-        while (released < _waiting.Count && _waiting[released].Batch <= batch.Number) Release(_waiting[released++], effects);
+        while (released < _waiting.Count && _waiting[released].Batch <= batch.Number) released += ReleaseFrom(released, effects);
         _waiting.RemoveRange(0, released);
         Persist(effects);
     }
@@ -284,7 +287,7 @@ public partial class ReplicaProtocol
     private PastLimit? LimitFor(bool isNeeded) => isNeeded ? null : _options.PastMax;
 
     private void SendPast(NodeName peer, ulong op, bool isWhole, List<ReplicaEffect> effects) =>
-        effects.Add(new ReplicaEffect.Send(peer, new PeerMessage.Replicate(op, [.. _past], isWhole)));
+        effects.Add(new ReplicaEffect.Send(peer, new PeerMessage.Replicate(op, _past.ToArray(), isWhole)));
 
     private bool StageIdentity()
     {
@@ -304,17 +307,28 @@ public partial class ReplicaProtocol
         return hasRoom;
     }
 
-    private bool Defers(Action<List<ReplicaEffect>> input) => Defers(input, out _);
+    private bool MustDefer => !_draining && (_alone.Count > 0 || _deferred.Count > 0 || _inFlight is { IsAlone: true });
 
-    private bool Defers(Action<List<ReplicaEffect>> input, out bool isDropped)
+    // In methods of their own, so that inputs that need not wait allocate no closure.
+    private Action<List<ReplicaEffect>> Later(NodeName from, PeerMessage message) => effects => Receive(from, message, effects);
+
+    private Action<List<ReplicaEffect>> Later(ulong op, DataType type, Key key, Operation operation, WriteContext context) => effects => Write(op, type, key, operation, context, effects);
+
+    private bool Defers(NodeName from, PeerMessage message) => MustDefer && Defers(Later(from, message));
+
+    private bool Defers(Action<List<ReplicaEffect>> input)
     {
-        isDropped = false;
-        var free = _alone.Count == 0 && _deferred.Count == 0 && _inFlight is not { IsAlone: true };
-        if (free || _draining) return false;
-        isDropped = _deferred.Count >= _options.DeferredMax;
-        if (isDropped) Overflowed++;
-        else _deferred.Enqueue(input);
-        return true;
+        if (MustDefer) TryDefer(input);
+        return MustDefer;
+    }
+
+    /// <summary>False if the input is dropped, because too many are waiting.</summary>
+    private bool TryDefer(Action<List<ReplicaEffect>> input)
+    {
+        var hasRoom = _deferred.Count < _options.DeferredMax;
+        if (hasRoom) _deferred.Enqueue(input);
+        else Overflowed++;
+        return hasRoom;
     }
 
     /// <summary>Starts the next batch if none is being written. Otherwise writes gather for the next one.</summary>
@@ -349,6 +363,23 @@ public partial class ReplicaProtocol
         var batch = Replica.LastPending;
         if (batch is null) Release(waiting, effects);
         else _waiting.Add(waiting with { Batch = batch.Value });
+    }
+
+    /// <summary>Releases an answer, together with the acknowledgements to the same peer that follow it. Returns how many.</summary>
+    private int ReleaseFrom(int index, List<ReplicaEffect> effects)
+    {
+        var (first, count) = (_waiting[index], 0);
+        while (index + count < _waiting.Count && _waiting[index + count] is { Kind: WaitingKind.Replicated, Flag: true } next && next.Peer == first.Peer && next.Batch == first.Batch) count++;
+        if (count < 2 || !JoinsAcksFor(first.Peer))
+        {
+            Release(first, effects);
+            return 1;
+        }
+
+        var ops = new ulong[count];
+        for (var i = 0; i < count; i++) ops[i] = _waiting[index + i].Op;
+        effects.Add(new ReplicaEffect.Send(first.Peer, new PeerMessage.ReplicatedAll(ops, Stamp)));
+        return count;
     }
 
     private void Release(in Waiting waiting, List<ReplicaEffect> effects)

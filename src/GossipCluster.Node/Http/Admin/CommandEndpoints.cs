@@ -22,7 +22,7 @@ internal sealed partial class CommandEndpoints(HttpOptions options, RequestBodie
     {
         var commands = routes.MapGroup("/commands").WithTags("Commands").RequireAuthorization(AccessRules.AnyToken);
         commands.MapRead(string.Empty, List);
-        commands.MapPost("/{palette}/{command}", RunAsync).Limit(RequestKind.Command).AddEndpointFilter<StreamGuard>().WithExamples(("two levels of actors", """{"arguments":{"--depth":"2"}}"""), ("no arguments", "{}"));
+        commands.MapPost("/{palette}/{command}", RunAsync).WithMetadata(RequestKind.Command).AddEndpointFilter<StreamGuard>().WithExamples(("two levels of actors", """{"arguments":{"--depth":"2"}}"""), ("no arguments", "{}"));
     }
 
     /// <summary>List the commands</summary>

@@ -36,10 +36,10 @@ internal static class NodeEndpoints
     {
         var node = routes.MapGroup(string.Empty).WithTags("Node").Needs(Access.Observe);
         node.MapRead("/", Root).AllowAnonymous();
-        node.MapRead("/ping", Ping).AllowAnonymous().Limit(RequestKind.Health);
+        node.MapRead("/ping", Ping).AllowAnonymous().WithMetadata(RequestKind.Health);
         node.MapRead("/stats", Stats);
-        node.MapRead("/health/live", Live).AllowAnonymous().Limit(RequestKind.Health);
-        node.MapRead("/health/ready", ReadyAsync).AllowAnonymous().Limit(RequestKind.Health);
+        node.MapRead("/health/live", Live).AllowAnonymous().WithMetadata(RequestKind.Health);
+        node.MapRead("/health/ready", ReadyAsync).AllowAnonymous().WithMetadata(RequestKind.Health);
         node.MapRead("/cluster/self", Self);
         var metrics = routes.CreateApplicationBuilder().UseOpenTelemetryPrometheusScrapingEndpoint(static _ => true).Build();
         node.MapRead("/metrics", (HttpContext http) => metrics(http))

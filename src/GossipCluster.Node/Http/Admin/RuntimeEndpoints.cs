@@ -21,7 +21,7 @@ internal static class RuntimeEndpoints
         node.MapRead(string.Empty, Actors);
         var akka = routes.MapGroup("/cluster/akka").WithTags("Cluster").Needs(Access.Observe);
         akka.MapRead(string.Empty, Membership);
-        akka.MapRead("/events", EventsAsync).Limit(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
+        akka.MapRead("/events", EventsAsync).WithMetadata(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
         akka.MapPost("/down", Down);
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using GossipCluster.Actors.Loop;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
@@ -13,6 +14,11 @@ namespace GossipCluster.Node.Http.Data;
 /// <summary>Reads, changes and deletes single data. It only parses requests, calls the store and translates the result.</summary>
 internal sealed class DatatypeEndpoints(StoreGateway gateway)
 {
+    public const string Route = "/types/{type}/buckets/{bucket}/datatypes/{key}";
+
+    /// <summary>Larger bodies and values would hold an event loop for too long.</summary>
+    public const int SmallBytesMax = 4 << 10;
+
     private const string KeyLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private const int MadeKeyLength = 22;
 
@@ -33,9 +39,9 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     public void Map(IEndpointRouteBuilder data)
     {
         const string bucket = "/types/{type}/buckets/{bucket}";
-        data.MapRead(bucket + "/datatypes/{key}", ReadAsync).WithQuery(ReadParameters);
+        data.MapRead(Route, ReadAsync).WithQuery(ReadParameters);
         data.MapRead(bucket + "/keys/{key}", ReadAsync).WithQuery(ReadParameters);
-        data.MapPost(bucket + "/datatypes/{key}", (Delegate)WriteAsync).WithQuery(WriteParameters).WithExamples(Operations);
+        data.MapPost(Route, (Delegate)WriteAsync).WithQuery(WriteParameters).WithExamples(Operations);
         data.MapPost(bucket + "/datatypes", (Delegate)CreateAsync).WithQuery(WriteParameters).WithExamples(Operations);
         data.MapRead(bucket + "/datatypes", () => Results.NotFound()).ExcludeFromDescription();
         data.MapDelete(bucket + "/keys/{key}", (Delegate)DeleteAsync).WithQuery("w", "dw", "pw", "node_confirms", "n_val", "timeout");
@@ -56,7 +62,9 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (parameters.Resolve(place.Type, place.Properties, out ReadQuorum quorum) is { } badQuorum) return badQuorum;
         if (gateway.Decode(key, parameters.Context ?? StoreGateway.TokenHeader(http.Request), out var atLeast) is { } badToken) return badToken;
 
-        var reply = await gateway.Store.ReadAsync(new ReadCommand(key, quorum) { Timeout = parameters.Timeout, AtLeast = atLeast, AwaitRepair = parameters.AwaitRepair });
+        var reply = await new OnLoop<ReadReply>(
+            gateway.Store.ReadAsync(new ReadCommand(key, quorum) { Timeout = parameters.Timeout, AtLeast = atLeast, AwaitRepair = parameters.AwaitRepair }), gateway.Options.AnswersOnLoop);
+        if (reply is ReadReply.Found large && BytesOf(large.Value) > SmallBytesMax) await Task.Yield();
         var token = reply switch
         {
             ReadReply.Found found => gateway.Encode(key, quorum.N, found.Clock),
@@ -116,7 +124,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
         var isTouch = parameters.TimeToLive is not null && http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false && location is null;
-        if (!isTouch && !http.Request.HasJsonContentType()) return Refusal.NotJson;
+        if (!isTouch && http.Request.ContentType != Negotiation.Json && !http.Request.HasJsonContentType()) return Refusal.NotJson;
         if (StoreGateway.KeyOf(path, name, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out WriteQuorum quorum) is { } badQuorum) return badQuorum;
         if (StoreGateway.ReadTimeToLive(place.Type, parameters.TimeToLive, out var timeToLive) is { } badTime) return badTime;
@@ -130,14 +138,15 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (!isTouch && OperationParser.Parse(type, body.Bytes, gateway.Options.Limits, out operation, out context) is { } badOperation) return badOperation;
         if (gateway.Decode(key, context ?? StoreGateway.TokenHeader(http.Request), out var observed) is { } badToken && StoreGateway.LooksAtContext(type)) return badToken;
 
-        var reply = await gateway.Store.WriteAsync(new WriteCommand(key, type, operation, quorum)
+        var command = new WriteCommand(key, type, operation, quorum)
         {
             Timeout = parameters.Timeout,
             Observed = observed,
             Id = id,
             TimeToLive = timeToLive,
             ReturnValue = parameters.ReturnBody,
-        });
+        };
+        var reply = await new OnLoop<WriteReply>(gateway.Store.WriteAsync(command), gateway.Options.AnswersOnLoop && !parameters.ReturnBody);
         if (isTouch && reply is WriteReply.Refused { Error.Problem: OperationProblem.NotPresent }) return Refusal.NotFound(type);
         if (Refusal.Of(reply) is { } refusal) return refusal;
         var written = (WriteReply.Written)reply;
@@ -147,6 +156,15 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (parameters.ReturnBody && written.Value is { } value) return Show(value, parameters, token, location is null ? StatusCodes.Status200OK : StatusCodes.Status201Created);
         return Results.StatusCode(location is null ? StatusCodes.Status204NoContent : StatusCodes.Status201Created);
     }
+
+    /// <summary>About the size of a value, or anything above <see cref="SmallBytesMax"/>.</summary>
+    private static long BytesOf(DataValue value) => sizeof(long) + value switch
+    {
+        DataValue.Elements set => set.Items.Take(SmallBytesMax).Sum(element => element.Length + 1L),
+        DataValue.Register register => register.Versions.Sum(version => (long)version.Value.Length),
+        DataValue.Map map => map.Fields.Take(SmallBytesMax).Sum(field => field.Key.Bytes.Length + BytesOf(field.Value)),
+        _ => 0,
+    };
 
     private static void SetHeaders(HttpContext http, string token, WriteReply.Written written)
     {

@@ -35,6 +35,9 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
             while (true)
             {
                 var read = await request.BodyReader.ReadAsync();
+
+                // A large body must not be copied and parsed on a thread that serves other connections.
+                if (!Thread.CurrentThread.IsThreadPoolThread && body.Bytes.Length + read.Buffer.Length > DatatypeEndpoints.SmallBytesMax) await Task.Yield();
                 var refusal = body.Add(read.Buffer, read.IsCompleted);
                 request.BodyReader.AdvanceTo(read.Buffer.End);
                 if (refusal is not null) return body.Refuse(refusal);

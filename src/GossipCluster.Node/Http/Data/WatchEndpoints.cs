@@ -19,8 +19,8 @@ internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOption
 
     public void Map(IEndpointRouteBuilder data)
     {
-        data.MapRead("/types/{type}/buckets/{bucket}/watch", WatchBucketAsync).WithQuery("prefix", "snapshot").Limit(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
-        data.MapRead("/types/{type}/buckets/{bucket}/keys/{key}/watch", WatchKeyAsync).WithQuery("snapshot").Limit(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
+        data.MapRead("/types/{type}/buckets/{bucket}/watch", WatchBucketAsync).WithQuery("prefix", "snapshot").WithMetadata(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
+        data.MapRead("/types/{type}/buckets/{bucket}/keys/{key}/watch", WatchKeyAsync).WithQuery("snapshot").WithMetadata(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
     }
 
     /// <summary>Watch a bucket</summary>

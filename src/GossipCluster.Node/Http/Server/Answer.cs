@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Microsoft.Extensions.Primitives;
 
 namespace GossipCluster.Node.Http.Server;
 
@@ -67,7 +68,7 @@ internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte
         var (response, rest) = (httpContext.Response, body);
         response.StatusCode = status;
         response.ContentType = contentType;
-        response.Headers.Append("Vary", "Accept-Encoding");
+        response.Headers.Vary = StringValues.Concat(response.Headers.Vary, "Accept-Encoding");
         if (rest.Length >= CompressionBytesMin && Negotiation.AcceptsGzip(httpContext.Request))
         {
             response.Headers.ContentEncoding = "gzip";

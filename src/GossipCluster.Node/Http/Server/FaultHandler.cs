@@ -15,7 +15,7 @@ internal sealed partial class FaultHandler(ILogger<FaultHandler> log) : IExcepti
             return true;
         }
 
-        LogFault(exception, httpContext.Request.Method, httpContext.Features.Get<IExceptionHandlerFeature>()?.Endpoint?.DisplayName ?? "no endpoint");
+        LogFault(exception, httpContext.Request.Method, (httpContext.Features.Get<IExceptionHandlerFeature>()?.Endpoint ?? httpContext.GetEndpoint())?.DisplayName ?? "no endpoint");
         await (exception is OutOfMemoryException ? Refusal.OutOfMemory : Refusal.Fault).ExecuteAsync(httpContext);
         return true;
     }

@@ -26,6 +26,7 @@ internal sealed class OriginMiddleware(RequestDelegate next, HttpOptions options
     private bool IsRebound(HttpContext http)
     {
         if (tokens.AreRequired || http.Connection.LocalIpAddress is not { } local || !IPAddress.IsLoopback(local)) return false;
+        if (http.Request.Headers.Host.ToString().StartsWith("127.0.0.1:", StringComparison.Ordinal)) return false;
         var host = http.Request.Host.Host;
         return host.Length > 0 && !IPAddress.TryParse(host, out _)
             && !host.Equals("localhost", StringComparison.OrdinalIgnoreCase) && !host.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)

@@ -10,6 +10,9 @@ namespace GossipCluster.Node.Http.Server;
 /// </remarks>
 internal sealed class RequestPath
 {
+    /// <summary>The path of one datum, as routing sees it.</summary>
+    public const string Datum = "/types/-/buckets/-/datatypes/-";
+
     private const int SegmentsMax = 7;
     private const string Unknown = "/-";
 
@@ -94,7 +97,7 @@ internal sealed class RequestPath
         (7, "buckets", "keys") when segments[6] == "watch" => "/types/-/buckets/-/keys/-/watch",
         (7, "buckets", "keys") when segments[6] == "replicas" => "/types/-/buckets/-/keys/-/replicas",
         (5, "buckets", "datatypes") => "/types/-/buckets/-/datatypes",
-        (6, "buckets", "datatypes") => "/types/-/buckets/-/datatypes/-",
+        (6, "buckets", "datatypes") => Datum,
         _ => Unknown,
     };
 
@@ -118,7 +121,7 @@ internal sealed class RequestPath
     /// <summary>Decodes a segment. Returns null if an escape is invalid or the result is not UTF-8.</summary>
     private static string? Decode(ReadOnlySpan<char> raw)
     {
-        if (raw.IndexOfAny('%', '+') < 0 && Ascii.IsValid(raw)) return raw.ToString();
+        if (raw.IndexOfAny('%', '+') < 0 && Ascii.IsValid(raw)) return raw switch { "types" => "types", "buckets" => "buckets", "datatypes" => "datatypes", _ => raw.ToString() };
         var bytes = raw.Length <= 512 ? stackalloc byte[512] : new byte[raw.Length];
         var length = 0;
         for (var i = 0; i < raw.Length; i++)

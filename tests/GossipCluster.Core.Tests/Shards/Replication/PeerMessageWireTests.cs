@@ -16,6 +16,7 @@ public sealed class PeerMessageWireTests
         new PeerMessage.Replicate(ulong.MaxValue, Records, true),
         new PeerMessage.Replicate(0, [], false),
         new PeerMessage.Replicated(300, true, Stamp),
+        new PeerMessage.ReplicatedAll([300, 1, ulong.MaxValue], Stamp),
         new PeerMessage.SyncRequest(new RequestNumber(ulong.MaxValue, 17), Stamp),
         new PeerMessage.SyncPart(new RequestNumber(1, 2), Records, true, Stamp with { IsPrimary = false, HasSynced = true }),
         new PeerMessage.TransferNeeded(Stamp),

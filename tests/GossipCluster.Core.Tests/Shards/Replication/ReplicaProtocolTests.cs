@@ -32,6 +32,27 @@ public sealed class ReplicaProtocolTests
         Assert.True(fallback.Stamp.Clock.IsEmpty);
     }
 
+    [Theory(DisplayName = "Writes that become durable together get one acknowledgement, which leaves out those that do not count or are not durable")]
+    [InlineData(true, "1 2+3 not 4 5")]
+    [InlineData(false, "1 2 3 not 4 5")]
+    public void Acknowledgements_are_joined(bool peerCan, string expected)
+    {
+        var (effects, source) = (new List<ReplicaEffect>(), TestReplicas.New(1));
+        var protocol = new ReplicaProtocol(A, TestReplicas.New(0), () => 7) { JoinsAcksFor = _ => peerCan };
+        protocol.ChangeRing(1, [A, B], [A, B]);
+
+        for (var op = 1UL; op <= 6; op++)
+        {
+            var delta = source.Stage(DataType.Set, Tags, Operation.AddToSet($"{op}"), new WriteContext(DateTimeOffset.UnixEpoch)).Delta!;
+            protocol.Receive(B, new PeerMessage.Replicate(op, [delta.ToRecord()], IsWhole: op != 4), effects);
+            if (op >= 5) protocol.Durable(effects.OfType<ReplicaEffect.Persist>().Last().Batch, effects);
+        }
+
+        Assert.Equal(expected, string.Join(' ', effects.OfType<ReplicaEffect.Send>().Select(send => send.Message is PeerMessage.Replicated one
+            ? $"{(one.Counts ? "" : "not ")}{one.Op}"
+            : string.Join('+', ((PeerMessage.ReplicatedAll)send.Message).Ops))));
+    }
+
     [Fact(DisplayName = "A record that is refused is not acknowledged")]
     public void Refused_records_are_not_acknowledged()
     {

@@ -11,6 +11,8 @@ internal abstract class TypeJson(DataType type, string name)
     private static readonly TypeJson[] All =
         [new CounterJson(), new SetJson(), new GrowOnlyJson(DataType.GSet, "gset"), new RegisterJson(), new FlagJson(), new GrowOnlyJson(DataType.Hll, "hll"), new LimitJson(), new MapJson()];
 
+    private static readonly Dictionary<DataType, TypeJson> ByType = All.ToDictionary(json => json.Type);
+
     /// <summary>All names, as part of a sentence.</summary>
     public static readonly string Names = $"{string.Join(", ", All[..^1].Select(json => json.Name))} or {All[^1].Name}";
 
@@ -32,7 +34,7 @@ internal abstract class TypeJson(DataType type, string name)
     public virtual bool CanBeField => true;
 
     /// <summary>Finds the JSON of a data type.</summary>
-    public static TypeJson Of(DataType type) => Array.Find(All, json => json.Type == type) ?? throw new System.Diagnostics.UnreachableException($"No JSON for {type}.");
+    public static TypeJson Of(DataType type) => ByType[type];
 
     /// <summary>Finds a data type by its name; null if there is none.</summary>
     public static TypeJson? Named(ReadOnlySpan<byte> name)

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using static System.FormattableString;
 
-namespace GossipCluster.Benchmarks.Comparison;
+namespace GossipCluster.Benchmarks.Compare;
 
 /// <summary>A kind of load. Each connection sends one request at a time.</summary>
 internal sealed record Workload(string Name, int Connections, int OperationsInRequest, Func<HttpRequestMessage> Request)

@@ -7,13 +7,13 @@ using GossipCluster.Commands.Security;
 using GossipCluster.MultiNode.TestKit;
 using static System.FormattableString;
 
-namespace GossipCluster.Benchmarks.Comparison;
+namespace GossipCluster.Benchmarks.Compare;
 
 /// <summary>A cluster of one version, and its clients. A request that fails ends the comparison.</summary>
 internal sealed partial class Candidate : IAsyncDisposable
 {
-    private const double CompilerShareMax = 0.05;
-    private const int WarmUpRoundsMax = 60;
+    private const int CompiledMethodsMax = 100;
+    private const int WarmUpRoundsMax = 15;
     private const int FillBatch = 200;
     private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(30);
 
@@ -51,7 +51,14 @@ internal sealed partial class Candidate : IAsyncDisposable
         foreach (var workload in workloads.Where(one => one.Connections > 1))
         {
             for (int round = 0, quiet = 0; round < WarmUpRoundsMax && quiet < 2; round++)
-                quiet = (await MeasureAsync(workload, TimeSpan.FromSeconds(1), cancel)).CompilerShare < CompilerShareMax ? quiet + 1 : 0;
+            {
+                var before = (await ReadMetricsAsync(cancel)).Compiled;
+                await RunAsync(workload, TimeSpan.FromSeconds(0.7), cancel);
+
+                // The compiler is much faster without the load.
+                for (double cpu = 0, waits = 0; waits < 50 && CpuSeconds() is var now && now - cpu > 0.1; (cpu, waits) = (now, waits + 1)) await Task.Delay(200, cancel);
+                quiet = (await ReadMetricsAsync(cancel)).Compiled - before < CompiledMethodsMax * _cluster.Count ? quiet + 1 : 0;
+            }
         }
     }
 
@@ -59,17 +66,7 @@ internal sealed partial class Candidate : IAsyncDisposable
     {
         var before = await ReadMetricsAsync(cancel);
         var (cpu, watch) = (CpuSeconds(), Stopwatch.StartNew());
-        var connections = await Task.WhenAll(Enumerable.Range(0, workload.Connections).Select(async connection =>
-        {
-            List<double> latencies = [];
-            while (watch.Elapsed is var start && start < time)
-            {
-                await SendAsync(connection, workload.Request(), cancel);
-                latencies.Add((watch.Elapsed - start).TotalMilliseconds);
-            }
-
-            return latencies;
-        }));
+        var connections = await RunAsync(workload, time, cancel);
         watch.Stop();
         cpu = CpuSeconds() - cpu;
         var after = await ReadMetricsAsync(cancel);
@@ -77,7 +74,7 @@ internal sealed partial class Candidate : IAsyncDisposable
         var operations = all.Length * workload.OperationsInRequest;
         return new Sample(
             cpu * 1e6 / operations, (after.Allocated - before.Allocated) / operations, operations / watch.Elapsed.TotalSeconds,
-            all[all.Length / 2], all[all.Length * 99 / 100], (after.Compiling - before.Compiling) / cpu);
+            all[all.Length / 2], all[all.Length * 99 / 100]);
     }
 
     /// <summary>Adds counters, and reports how much the working sets have grown.</summary>
@@ -106,6 +103,23 @@ internal sealed partial class Candidate : IAsyncDisposable
         await _cluster.DisposeAsync();
     }
 
+    /// <summary>Returns the latencies of each connection.</summary>
+    private Task<List<double>[]> RunAsync(Workload workload, TimeSpan time, CancellationToken cancel)
+    {
+        var watch = Stopwatch.StartNew();
+        return Task.WhenAll(Enumerable.Range(0, workload.Connections).Select(async connection =>
+        {
+            List<double> latencies = [];
+            while (watch.Elapsed is var start && start < time)
+            {
+                await SendAsync(connection, workload.Request(), cancel);
+                latencies.Add((watch.Elapsed - start).TotalMilliseconds);
+            }
+
+            return latencies;
+        }));
+    }
+
     private Task AddKeysAsync(int keys, CancellationToken cancel) => Parallel.ForAsync(
         0, keys / FillBatch, new ParallelOptions { MaxDegreeOfParallelism = 6, CancellationToken = cancel },
         async (batch, token) => await SendAsync(batch, Workload.Increments(Enumerable.Range(batch * FillBatch, FillBatch)), token));
@@ -124,10 +138,10 @@ internal sealed partial class Candidate : IAsyncDisposable
         }
     }
 
-    private async Task<(double Allocated, double Compiling)> ReadMetricsAsync(CancellationToken cancel)
+    private async Task<(double Allocated, double Compiled)> ReadMetricsAsync(CancellationToken cancel)
     {
         var lines = string.Concat(await Task.WhenAll(_clients.Select(client => client.GetStringAsync("/metrics", cancel)))).Split('\n');
-        return (Total("dotnet_gc_heap_total_allocated"), Total("dotnet_jit_compilation_time"));
+        return (Total("dotnet_gc_heap_total_allocated"), Total("dotnet_jit_compiled_methods"));
 
         double Total(string name) => lines.Where(line => line.StartsWith(name, StringComparison.Ordinal)).Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
     }
@@ -135,7 +149,7 @@ internal sealed partial class Candidate : IAsyncDisposable
     /// <summary>The bytes sent so far, for each end of a connection between nodes.</summary>
     private async Task<long[]> ReadSocketsAsync(CancellationToken cancel)
     {
-        using var ss = Process.Start(new ProcessStartInfo("ss", "--tcp --numeric --info --oneline") { RedirectStandardOutput = true })!;
+        using var ss = Process.Start(new ProcessStartInfo("ss", "--tcp --numeric --info --oneline") { RedirectStandardOutput = true, UseShellExecute = false })!;
         var lines = (await ss.StandardOutput.ReadToEndAsync(cancel)).Split('\n').Where(line => _cluster.Any(node => line.Contains(node.Remote[node.Remote.LastIndexOf(':')..] + " ", StringComparison.Ordinal)));
         return [.. lines.Select(line => SocketLine.Match(line)).Where(match => match.Success).Select(match => long.Parse(match.Groups["bytes"].Value, CultureInfo.InvariantCulture))];
     }

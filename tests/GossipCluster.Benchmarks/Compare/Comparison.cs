@@ -1,7 +1,8 @@
 using System.CommandLine;
+using System.Net.Sockets;
 using static System.FormattableString;
 
-namespace GossipCluster.Benchmarks.Comparison;
+namespace GossipCluster.Benchmarks.Compare;
 
 /// <summary>Compares versions of the node on a noisy machine.</summary>
 /// <remarks>
@@ -10,10 +11,16 @@ namespace GossipCluster.Benchmarks.Comparison;
 /// </remarks>
 internal static class Comparison
 {
+    private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(2);
 
     public static Task<int> RunAsync(string[] args)
     {
+        // As in gossip bench. .NET reads the variable once, and the nodes must not inherit it.
+        Environment.SetEnvironmentVariable(InlineCompletions, "1");
+        new Socket(SocketType.Stream, ProtocolType.Tcp).Dispose();
+        Environment.SetEnvironmentVariable(InlineCompletions, null);
+
         var versions = new Argument<string[]>("versions")
         {
             Description = "Folders of published nodes; the first is the base. Each may be followed by ,secret or ,ids or ,nodes=N or ,VARIABLE=VALUE.",
@@ -74,4 +81,4 @@ internal static class Comparison
 }
 
 /// <summary>One round on one cluster. CPU time and allocations are for one operation on all nodes together; latencies are in milliseconds.</summary>
-internal sealed record Sample(double CpuMicroseconds, double AllocatedBytes, double PerSecond, double P50, double P99, double CompilerShare);
+internal sealed record Sample(double CpuMicroseconds, double AllocatedBytes, double PerSecond, double P50, double P99);

@@ -1,0 +1,42 @@
+using GossipCluster.Actors.Links;
+using GossipCluster.Core.Cluster.Dissemination;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Shards.Audit;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Wire;
+using GossipCluster.Node.Network;
+
+namespace GossipCluster.EndToEnd.Tests.Releases;
+
+/// <summary>Reads what one node has sent to another on a direct connection.</summary>
+internal static class RecordedFrame
+{
+    /// <summary>The kinds of the messages in a frame. Fails if one cannot be read.</summary>
+    public static List<string> KindsIn(byte[] frame)
+    {
+        if (FrameTransport.TryReadGreeting(frame, out _)) return ["Greeting"];
+        var reader = new WireReader(frame);
+        FrameHead.Read(ref reader);
+        List<string> kinds = [];
+        while (!reader.Failed && reader.Remaining > 0)
+        {
+            var kind = (MessageKind)reader.ReadByte();
+            kinds.Add($"{kind}.{Read(kind, reader.ReadPrefixed()).GetType().Name}");
+        }
+
+        Assert.False(reader.Failed, reader.Error.ToString());
+        return kinds.Count == 0 ? ["Heartbeat"] : kinds;
+    }
+
+    // In these small clusters, the address of a replica takes two bytes.
+    private static object Read(MessageKind kind, ReadOnlySpan<byte> body) => kind switch
+    {
+        MessageKind.Replica when PeerMessageWire.TryRead(body[2..], out var message, out _) => message,
+        MessageKind.Coordination when CoordinationWire.TryRead(body[2..], out var message, out _) => message,
+        MessageKind.Audit when AuditWire.TryRead(body[2..], out var message, out _) => message,
+        MessageKind.Metadata when MetadataEnvelope.TryRead(body, out var envelope, out _) => envelope.Message,
+        MessageKind.Dissemination when DisseminationWire.TryRead(body, out var envelope, out _) => envelope.Message,
+        _ => throw new InvalidDataException($"This message of the kind {kind} cannot be read: {Convert.ToHexString(body)}"),
+    };
+}
