@@ -95,6 +95,8 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
             errors.Add($"gossip-cluster.testing.log-pages-max is for tests of GossipCluster itself: this node would accept no more writes when its log reaches this size. To use it in tests, set {TestingOptions.Variable}=1.");
         if (settings.Testing.LogPagesMax > 0 && settings.Storage.Provider != StorageProvider.Sqlite)
             errors.Add("gossip-cluster.testing.log-pages-max can be used only with SQLite.");
+        if (HoconOptions.Read<Actors.Links.LinkOptions>(config, []).FrameBytesMax >= config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size"))
+            errors.Add("gossip-cluster.links.frame-bytes-max must be less than akka.remote.dot-netty.tcp.maximum-frame-size. Lower the first, or raise the second on all nodes.");
         foreach (var problem in settings.Storage.Problems().Concat(settings.Http.Validate())) errors.Add(problem);
         return errors.Count == 0 ? settings : null;
     }

@@ -119,6 +119,10 @@ public sealed class NodeSettingsTests : IDisposable
     }
 
     [Fact]
+    public void Frames_must_fit_into_the_messages_of_the_transport() =>
+        Assert.Contains("maximum-frame-size", Assert.Single(ErrorsOf(["--name", "n1"], new Hashtable { ["GOSSIPCLUSTER__LINKS__FRAME_BYTES_MAX"] = "2MiB" })), StringComparison.Ordinal);
+
+    [Fact]
     public void HTTP_settings_from_the_environment_are_applied()
     {
         var settings = Load(["--name", "n1"], new Hashtable { ["GOSSIPCLUSTER__HTTP_SERVER__BODY_BYTES_MAX"] = "4096" });

@@ -38,6 +38,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(50_083)] // The checks expected data on a node that had left the ring and handed it to others.
     [InlineData(98_948_141)] // The checks excused a read only while no new primary had received the write from those that had left the ring, not while one of two had.
     [InlineData(99_161_955)] // The checks compared hash trees while the deletion of a note was on its way.
+    [InlineData(99_359_118)] // A removed element came back, because its add ran for longer than the time for retries, and the id that its node had given it counted as settled.
     public void Seeds_that_once_failed(int seed) => Simulation.Run(SimPlan.Of(seed));
 
     [Fact]

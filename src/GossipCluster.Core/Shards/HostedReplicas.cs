@@ -14,6 +14,9 @@ internal interface IReplicaEvents
     /// <summary>True if a request for repairs has to wait. It is sent later.</summary>
     bool HoldsBack(HostedReplica hosted, ReplicaEffect.Send send);
 
+    /// <inheritdoc cref="ReplicaProtocol.OldestRunningId"/>
+    long OldestRunningId { get; }
+
     void Committed(ReplicaEffect.Committed committed);
 
     void Acknowledged(ReplicaEffect.Acknowledged acknowledged);
@@ -161,6 +164,7 @@ internal sealed class HostedReplicas(ShardContext shard)
         replica.Now = () => shard.WallClock.ToUnixTimeMilliseconds();
         var protocol = shard.Rules.ProtocolFor(shard.Self, replica, shard.Random, shard.Options.Replication);
         protocol.RefusedUpTo = () => shard.RefusedUpTo;
+        protocol.OldestRunningId = () => Events.OldestRunningId;
         protocol.JoinsAcksFor = peer => shard.View.Can(peer, Capability.JoinedAcks);
         protocol.FindDeparted = shard.FindDeparted;
         protocol.IsLongAway = shard.IsLongAway;

@@ -10,33 +10,31 @@ internal sealed class KeyScans(ShardContext shard)
 
     private const int LargeBytesMin = 4 * SliceBytes;
 
-    private readonly List<(IEnumerator<Replica.KeySnapshot?> Steps, TimeSpan EndsAt, Action<Replica.KeySnapshot?> Then)> _waiting = [];
+    // A few seconds of work. In a longer queue, reads would time out before their turn.
+    private const long WaitingBytesMax = 512 << 20;
+
+    private readonly Queue<(IEnumerator<Replica.KeySnapshot?> Steps, int Bytes, TimeSpan EndsAt, Action<Replica.KeySnapshot> Then)> _waiting = new();
+    private long _bytes;
 
     public int Count => _waiting.Count;
 
+    /// <summary>True if new reads of large keys must be refused.</summary>
+    public bool IsFull => _bytes >= WaitingBytesMax;
+
     public static bool IsLarge(in Replica.KeySnapshot snapshot) => snapshot.ByteCount >= LargeBytesMin;
 
-    /// <summary>Starts a scan. <paramref name="then"/> receives the state with its results, or null if the time is over or too many scans are waiting.</summary>
-    public void Add(in Replica.KeySnapshot snapshot, bool withValue, TimeSpan timeout, Action<Replica.KeySnapshot?> then)
+    /// <summary>Starts a scan. <paramref name="then"/> receives the state with its results, unless <paramref name="endsAt"/> passes first.</summary>
+    public void Add(in Replica.KeySnapshot snapshot, bool withValue, TimeSpan endsAt, Action<Replica.KeySnapshot> then)
     {
-        if (Count >= shard.Options.RequestsMax) then(null);
-        else _waiting.Add((snapshot.Scan(SliceBytes, withValue).GetEnumerator(), shard.Now + timeout, then));
+        _waiting.Enqueue((snapshot.Scan(SliceBytes, withValue).GetEnumerator(), snapshot.ByteCount, endsAt, then));
+        _bytes += snapshot.ByteCount;
     }
 
     /// <summary>Reads one slice.</summary>
     public void Step()
     {
-        if (_waiting is not [var first, ..] || (first.Steps.MoveNext() && first.Steps.Current is null)) return;
-        _waiting.RemoveAt(0);
-        first.Then(first.EndsAt > shard.Now ? first.Steps.Current : null);
-    }
-
-    public void Tick()
-    {
-        if (Count == 0) return;
-        var late = _waiting.FindAll(scan => scan.EndsAt <= shard.Now);
-        _waiting.RemoveAll(scan => scan.EndsAt <= shard.Now);
-        foreach (var scan in late) scan.Then(null);
-        Step();
+        if (!_waiting.TryPeek(out var first) || (first.EndsAt > shard.Now && first.Steps.MoveNext() && first.Steps.Current is null)) return;
+        _bytes -= _waiting.Dequeue().Bytes;
+        if (first.Steps.Current is { } scanned) first.Then(scanned);
     }
 }

@@ -20,9 +20,6 @@ namespace GossipCluster.Core.Shards;
 /// </remarks>
 internal sealed class Reads(ShardContext shard, HostedReplicas replicas, ConvergenceWaits waits, RepairPacing pacing, KeyScans scans)
 {
-    // The question for a digest does not say how long its client waits.
-    private static readonly TimeSpan DigestTimeout = TimeSpan.FromSeconds(30);
-
     private readonly Dictionary<ulong, RunningRead> _running = [];
     private readonly Stack<List<ReadEffect>> _spare = new();
     private readonly LatencyEstimate _latency = new();
@@ -36,39 +33,22 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     public void Begin(ulong request, ReadCommand command, ReplicaAddress address, IReadTrace? trace)
     {
         var hosted = replicas[address];
-        var snapshot = hosted.Replica.SnapshotOf(command.Key);
-        if (KeyScans.IsLarge(snapshot)) ScanFirst(request, command, hosted, trace, snapshot);
-        else Coordinate(request, command, hosted, trace);
-    }
-
-    /// <summary>If the coordination began now, this node would count as late, and a peer would have to send the whole key.</summary>
-    private void ScanFirst(ulong request, ReadCommand command, HostedReplica hosted, IReadTrace? trace, in Replica.KeySnapshot snapshot)
-    {
-        var (endsAt, ring) = (shard.Now + command.Timeout, shard.View.Ring.Version);
-        var wasBehind = shard.Rules.IsBehind(hosted.Protocol, ring);
-        scans.Add(snapshot, withValue: true, command.Timeout, scanned =>
+        var isLarge = KeyScans.IsLarge(hosted.Replica.SnapshotOf(command.Key));
+        if (isLarge && scans.IsFull)
         {
-            if (scanned is not null)
-            {
-                Coordinate(request, command with { Timeout = endsAt - shard.Now }, hosted, trace, scanned, wasBehind || ring != shard.View.Ring.Version);
-                return;
-            }
+            trace?.End(new ReadOutcome.Unsatisfied(UnmetQuorum.R, 0, command.Quorum.R));
+            shard.Effects.Reply(request, new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", Writes.RetryAfter));
+            return;
+        }
 
-            trace?.End(new ReadOutcome.TimedOut(0));
-            shard.Effects.Reply(request, new ReadReply.Unsatisfied(ReadOutcome.TimedOut.Sentence));
-        });
-    }
-
-    private void Coordinate(ulong request, ReadCommand command, HostedReplica hosted, IReadTrace? trace, Replica.KeySnapshot? scanned = null, bool wasBehind = false)
-    {
-        var options = shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = _latency.HedgeDelay, RequestTimeout = command.Timeout, HasToken = command.AtLeast is not null || command.Quorum.Pr > 0 });
+        // A large key is slow on every replica. If this node counted as late, a peer would have to send the whole key.
+        var hedgeDelay = isLarge ? command.Timeout / 2 : _latency.HedgeDelay;
+        var options = shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = hedgeDelay, RequestTimeout = command.Timeout, HasToken = command.AtLeast is not null || command.Quorum.Pr > 0 });
         var read = new RunningRead(request, hosted, new ReadCoordination(replicas.CandidatesOf(hosted), command.Quorum, options), command)
         {
             StartedAt = shard.Now,
             RingVersion = shard.View.Ring.Version,
             Trace = trace,
-            Scanned = scanned,
-            WasBehind = wasBehind,
         };
         _running.Add(request, read);
         Feed(read, ReadInput.Start);
@@ -102,7 +82,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     public void Tick()
     {
-        scans.Tick();
+        scans.Step();
         foreach (var read in _running.Values.Where(read => read.Machine.NextDeadline <= shard.Now).ToArray()) Feed(read, ReadInput.Tick);
     }
 
@@ -113,13 +93,13 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         var isLarge = KeyScans.IsLarge(snapshot);
         var answer = new CoordinationMessage.DigestRead(
             question.Call, isLarge ? 0 : shard.Rules.DigestOf(snapshot), snapshot.Exists, shard.Rules.IsBehind(hosted.Protocol, question.RingVersion), snapshot.Clock, hosted.Replica.AllCompactions());
-        if (isLarge) AnswerAfterScan(from, hosted.Address, snapshot, answer);
-        else shard.Effects.Send(from, hosted.Address, answer);
+        if (!isLarge) shard.Effects.Send(from, hosted.Address, answer);
+        else if (scans.IsFull) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.NotTaken(question.Call, RefusalReason.Busy));
+        else AnswerAfterScan(from, hosted.Address, snapshot, answer);
     }
 
-    private void AnswerAfterScan(NodeName to, ReplicaAddress address, in Replica.KeySnapshot snapshot, CoordinationMessage.DigestRead answer) => scans.Add(
-        snapshot, withValue: false, DigestTimeout, scanned => shard.Effects.Send(
-            to, address, scanned is { } known ? answer with { Digest = shard.Rules.DigestOf(known) } : (CoordinationMessage)new CoordinationMessage.NotTaken(answer.Call, RefusalReason.Busy)));
+    private void AnswerAfterScan(NodeName to, ReplicaAddress address, in Replica.KeySnapshot snapshot, CoordinationMessage.DigestRead answer) =>
+        scans.Add(snapshot, withValue: false, TimeSpan.MaxValue, scanned => shard.Effects.Send(to, address, answer with { Digest = shard.Rules.DigestOf(scanned) }));
 
     /// <summary>Another coordinator requests this replica's state of a key.</summary>
     public void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.ReadState question)
@@ -184,10 +164,22 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     private void AnswerOwn(RunningRead read)
     {
-        var snapshot = read.Scanned ?? read.Hosted.Replica.SnapshotOf(read.Key);
+        var (snapshot, isBehind) = (read.Hosted.Replica.SnapshotOf(read.Key), shard.Rules.IsBehind(read.Hosted.Protocol, read.RingVersion));
+        if (KeyScans.IsLarge(snapshot)) AnswerOwnAfterScan(read, snapshot, isBehind);
+        else AnswerOwn(read, snapshot, isBehind);
+    }
+
+    private void AnswerOwnAfterScan(RunningRead read, in Replica.KeySnapshot snapshot, bool isBehind) =>
+        scans.Add(snapshot, withValue: true, read.EndsAt, scanned =>
+        {
+            if (!read.Machine.IsAnswered) AnswerOwn(read, scanned, isBehind);
+        });
+
+    private void AnswerOwn(RunningRead read, in Replica.KeySnapshot snapshot, bool isBehind)
+    {
         var local = new LocalState(snapshot, shard.Rules.DigestOf(snapshot));
         read.Add(shard.Self, local.Digest, snapshot.Clock, []);
-        Feed(read, ReadInput.StateRead(shard.Self, local.Digest, snapshot.Exists, read.WasBehind || shard.Rules.IsBehind(read.Hosted.Protocol, read.RingVersion), local));
+        Feed(read, ReadInput.StateRead(shard.Self, local.Digest, snapshot.Exists, isBehind, local));
     }
 
     private void Answer(RunningRead read, ReadOutcome outcome)

@@ -28,12 +28,6 @@ internal sealed class RunningRead(ulong request, HostedReplica hosted, ReadCoord
 
     public IReadTrace? Trace { get; init; }
 
-    /// <summary>This node's state of a large key, which was read before the coordination began.</summary>
-    public Replica.KeySnapshot? Scanned { get; init; }
-
-    /// <summary>Whether the replica was behind when that state was taken.</summary>
-    public bool WasBehind { get; init; }
-
     /// <summary>What the answer has seen, if several states were joined.</summary>
     public DotSet? Joined { get; set; }
 

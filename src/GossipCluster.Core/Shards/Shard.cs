@@ -591,6 +591,8 @@ public sealed class Shard : IReplicaEvents
         _feedSubscriptions.Consumed(call, number);
     }
 
+    long IReplicaEvents.OldestRunningId => _writes.OldestRunningId;
+
     bool IReplicaEvents.HoldsBack(HostedReplica hosted, ReplicaEffect.Send send) => _pacing.HoldsBack(hosted, send);
 
     void IReplicaEvents.Committed(ReplicaEffect.Committed committed) => _writes.Committed(committed);

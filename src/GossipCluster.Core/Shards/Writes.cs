@@ -35,6 +35,9 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
     public int Count => _running.Count;
 
+    /// <inheritdoc cref="ReplicaProtocol.OldestRunningId"/>
+    public long OldestRunningId => _running.Values.Min(write => write.Id is { IsOfNode: true } id ? id.MadeAt : (long?)null) ?? long.MaxValue;
+
     /// <summary>Starts a write for a client of this node.</summary>
     public void Begin(ulong request, WriteCommand command, ReplicaAddress address, IWriteTrace? trace)
     {

@@ -71,6 +71,7 @@ internal static class GossipClusterHttp
             {
                 endpoint.Use(next => connection => addresses.RunAsync(connection, next));
                 endpoint.Use(next => connection => connections.RunAsync(connection, next));
+                endpoint.Use(next => connection => Network.FairInput.RunAsync(connection, next));
                 if (certificate is null) endpoint.Use(next => connection => Http2Preface.RunAsync(connection, next, options.RequestHeadersTimeout));
                 else endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(certificate.Options) });
             });
@@ -96,7 +97,6 @@ internal static class GossipClusterHttp
     public static void MapGossipClusterHttp(this WebApplication app)
     {
         var (services, options) = (app.Services, app.Services.GetRequiredService<HttpOptions>());
-        app.Use(ShortcutMiddleware.TakeTurns);
         if (!options.CorsOrigins.IsEmpty) app.UseCors();
         app.UseMiddleware<OriginMiddleware>();
         app.UseMiddleware<PathMiddleware>();

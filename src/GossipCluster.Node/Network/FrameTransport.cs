@@ -5,10 +5,10 @@ using GossipCluster.Actors.Links;
 namespace GossipCluster.Node.Network;
 
 /// <summary>Direct connections for frames. They share the port and the TLS of Akka.Remote.</summary>
-/// <remarks>Each side first sends a greeting with its host and port. No message of Akka.Remote starts with a zero byte, so the port can tell the two kinds apart.</remarks>
+/// <remarks>Each side first sends a greeting with its own address and that of the other. No message of Akka.Remote starts with a zero byte, so the port can tell the two kinds apart.</remarks>
 internal sealed partial class FrameTransport(NodePort port, Address self, TransportSetup setup) : IFrameTransport
 {
-    private readonly byte[] _greeting = [.. Greeting, .. Encoding.UTF8.GetBytes($"{self.Host}:{self.Port}")];
+    private readonly string _self = $"{self.Host}:{self.Port}";
     private volatile IActorRef? _links;
 
     public IActorRef? Links
@@ -19,19 +19,24 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
 
     private static ReadOnlySpan<byte> Greeting => "\0frames 1 "u8;
 
-    /// <summary>Reads the address of a node from its greeting. False for any other message.</summary>
-    public static bool TryReadGreeting(ReadOnlySpan<byte> message, out HostPort peer)
+    /// <summary>Reads the sender and the receiver of a greeting. False for any other message.</summary>
+    public static bool TryReadGreeting(ReadOnlySpan<byte> message, out HostPort peer, out string to)
     {
-        peer = default;
-        return message.Length <= FrameHead.AddressBytesMax && message.StartsWith(Greeting) && HostPort.TryParse(Encoding.UTF8.GetString(message[Greeting.Length..]), out peer);
+        (peer, to) = (default, string.Empty);
+        if (message.Length > 2 * FrameHead.AddressBytesMax || !message.StartsWith(Greeting)) return false;
+        if (Encoding.UTF8.GetString(message[Greeting.Length..]).Split(' ') is not [var sender, var receiver, ..]) return false;
+        to = receiver;
+        return HostPort.TryParse(sender, out peer);
     }
 
     public void Connect(string address) => _ = Task.Run(() => ConnectAsync(address));
 
     /// <summary>Runs a connection that another node has opened.</summary>
-    public async Task AcceptAsync(MessagePipe pipe, HostPort peer)
+    public async Task AcceptAsync(MessagePipe pipe, HostPort peer, string to)
     {
-        if (_links is { } links && MayConnect(peer) && pipe.TrySend(_greeting)) await RunAsync(pipe, peer, links);
+        // The old address of another node can lead here. The end of that connection would close the good ones too.
+        if (!to.Equals(_self, StringComparison.OrdinalIgnoreCase)) return;
+        if (_links is { } links && MayConnect(peer) && pipe.TrySend(GreetingTo(peer))) await RunAsync(pipe, peer, links);
     }
 
     private async Task ConnectAsync(string address)
@@ -41,7 +46,7 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
         {
             if (!HostPort.TryParse(address[(address.IndexOf('@', StringComparison.Ordinal) + 1)..], out var peer) || !MayConnect(peer)) return;
             pipe = await port.ConnectAsync(peer);
-            if (pipe.TrySend(_greeting) && TryReadGreeting(await port.ReceiveFirstAsync(pipe), out _) && _links is { } links) await RunAsync(pipe, peer, links);
+            if (pipe.TrySend(GreetingTo(peer)) && TryReadGreeting(await port.ReceiveFirstAsync(pipe), out _, out _) && _links is { } links) await RunAsync(pipe, peer, links);
         }
         catch (Exception failed)
         {
@@ -72,6 +77,8 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
             links.Tell(new IFrameTransport.Closed(shown), ActorRefs.NoSender);
         }
     }
+
+    private byte[] GreetingTo(HostPort peer) => [.. Greeting, .. Encoding.UTF8.GetBytes($"{_self} {peer}")];
 
     private bool MayConnect(HostPort peer) => !IsCutInDev(peer) && setup.Faults?.IsCut(peer) != true;
 

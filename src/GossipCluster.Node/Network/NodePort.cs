@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using GossipCluster.Node.Security;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -39,6 +40,7 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
             bound = port;
             port.Protocols = HttpProtocols.Http1;
             port.Use(next => connection => AdmitAsync(connection, next));
+            port.Use(next => connection => FairInput.RunAsync(connection, next));
             if (identity is not null)
                 port.UseHttps(new TlsHandshakeCallbackOptions { HandshakeTimeout = patience, OnConnection = tls => ValueTask.FromResult(identity.ServerOptions($"{PeerOf(tls.Connection).Address}")) });
             port.Run(connection => ServeAsync(connection, serve));
@@ -101,6 +103,19 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
         return peer.Address.IsIPv4MappedToIPv6 ? new IPEndPoint(peer.Address.MapToIPv4(), peer.Port) : peer;
     }
 
+    /// <summary>An abort by Kestrel would discard the last messages, such as those with which a node leaves.</summary>
+    private static void Shut(Socket socket)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        {
+            // The other side was faster.
+        }
+    }
+
     private async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         using var handshake = new Handshake(_handshakes, PeerOf(connection).Address);
@@ -110,7 +125,8 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
 
     private async Task ServeAsync(ConnectionContext connection, Func<MessagePipe, byte[], IPEndPoint, Task> serve)
     {
-        var pipe = new MessagePipe(connection.Transport.Input, connection.Transport.Output, messageBytesMax, connection.Abort);
+        var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+        var pipe = new MessagePipe(connection.Transport.Input, connection.Transport.Output, messageBytesMax, () => Shut(socket));
         try
         {
             if (await ReceiveFirstAsync(pipe) is not { } first) return;

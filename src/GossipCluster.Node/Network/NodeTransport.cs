@@ -96,9 +96,9 @@ internal sealed class NodeTransport : Transport
     private async Task ServeAsync(MessagePipe pipe, byte[] first, IPEndPoint from)
     {
         var owner = await _owner.Task;
-        if (FrameTransport.TryReadGreeting(first, out var peer))
+        if (FrameTransport.TryReadGreeting(first, out var peer, out var to))
         {
-            await _setup.Frames!.AcceptAsync(pipe, peer);
+            await _setup.Frames!.AcceptAsync(pipe, peer, to);
             return;
         }
 

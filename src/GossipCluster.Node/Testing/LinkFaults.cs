@@ -105,22 +105,28 @@ internal sealed class LinkFaults(NodeSettings settings) : IDisposable
     internal sealed class FaultyConnection(LinkFaults faults, IFrameConnection inner, HostPort peer, IActorRef links) : IFrameConnection, IDisposable
     {
         private volatile bool _isForgotten;
+        private volatile bool _isClosed;
+        private int _bytesDue;
 
         public string Address => inner.Address;
 
         private Fault? Fault => _isForgotten ? new Fault(Direction.Both, 0) : faults._faults.GetValueOrDefault(peer);
 
+        private bool Sends => Fault is not { BytesPerSecond: 0, Direction: not Direction.Receive };
+
         public void Send(params ReadOnlySpan<ReadOnlyMemory<byte>> frame)
         {
-            if (Fault is not { BytesPerSecond: 0, Direction: not Direction.Receive }) inner.Send(frame);
+            if (Sends) inner.Send(frame);
         }
 
         /// <summary>Whether a received frame goes on. Tests throttle both ends of a link, so the receiver can do it for the sender.</summary>
         public async Task<bool> PassesAsync(int bytes)
         {
             const int stepsPerSecond = 100;
-            for (; bytes > 0 && Fault?.BytesPerSecond is > 0 and { } rate; bytes -= Math.Max(1, rate / stepsPerSecond)) await Task.Delay(1000 / stepsPerSecond);
-            return Fault is not { BytesPerSecond: 0, Direction: not Direction.Send };
+            for (_bytesDue += bytes; _bytesDue > 0 && Fault?.BytesPerSecond is > 0 and { } rate; _bytesDue -= Math.Max(1, rate / stepsPerSecond)) await Task.Delay(1000 / stepsPerSecond);
+            _bytesDue = Math.Min(0, _bytesDue);
+            if (_isClosed) Close();
+            return !_isClosed && Fault is not { BytesPerSecond: 0, Direction: not Direction.Send };
         }
 
         /// <summary>Ends the connection for this node, and leaves its socket open.</summary>
@@ -130,9 +136,11 @@ internal sealed class LinkFaults(NodeSettings settings) : IDisposable
             links.Tell(new IFrameTransport.Closed(this), ActorRefs.NoSender);
         }
 
+        /// <summary>During a cut, the peer learns of it only when it sends again afterwards.</summary>
         public void Close()
         {
-            if (!_isForgotten) inner.Close();
+            _isClosed = true;
+            if (Sends) inner.Close();
         }
 
         public void Dispose() => faults._direct.TryRemove(this, out _);

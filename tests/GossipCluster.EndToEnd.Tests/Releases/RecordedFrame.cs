@@ -15,7 +15,7 @@ internal static class RecordedFrame
     /// <summary>The kinds of the messages in a frame. Fails if one cannot be read.</summary>
     public static List<string> KindsIn(byte[] frame)
     {
-        if (FrameTransport.TryReadGreeting(frame, out _)) return ["Greeting"];
+        if (FrameTransport.TryReadGreeting(frame, out _, out _)) return ["Greeting"];
         var reader = new WireReader(frame);
         FrameHead.Read(ref reader);
         List<string> kinds = [];

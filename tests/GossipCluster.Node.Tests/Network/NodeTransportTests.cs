@@ -147,24 +147,29 @@ public sealed class NodeTransportTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_direct_connection_needs_the_secret(bool usesTls)
+    [InlineData(true, true, "127.0.0.1", true)]
+    [InlineData(false, true, "127.0.0.1", false)]
+    [InlineData(true, false, "127.0.0.1", false)]
+    [InlineData(true, true, "another-node", false)]
+    public async Task A_direct_connection_needs_the_secret_and_the_right_address(bool usesTls, bool knowsSecret, string host, bool isGreeted)
     {
         var node = Start(Secret);
         using var links = LinksOf(node);
         using var socket = new TcpClient();
         await socket.ConnectAsync("127.0.0.1", AddressOf(node).Port!.Value, Cancel);
         await using Stream stream = usesTls ? new System.Net.Security.SslStream(socket.GetStream()) : socket.GetStream();
-        var options = new LinkIdentity(ClusterSecret.TryParse(ClusterSecret.Create())!, NullLogger.Instance).ClientOptions("node");
+        var options = new LinkIdentity(ClusterSecret.TryParse(knowsSecret ? Secret : ClusterSecret.Create())!, NullLogger.Instance).ClientOptions("node");
         options.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
 
-        await Assert.ThrowsAnyAsync<IOException>(async () =>
+        var greeting = System.Text.Encoding.UTF8.GetBytes($"\0frames 1 a:1 {host}:{AddressOf(node).Port}");
+        var error = await Record.ExceptionAsync(async () =>
         {
             if (stream is System.Net.Security.SslStream tls) await tls.AuthenticateAsClientAsync(options, Cancel);
-            await stream.WriteAsync("\r\0\0\0\0frames 1 a:1"u8.ToArray(), Cancel);
+            await stream.WriteAsync((byte[])[.. BitConverter.GetBytes(greeting.Length), .. greeting], Cancel);
             await stream.ReadExactlyAsync(new byte[14], Cancel);
         });
+
+        Assert.True(isGreeted ? error is null : error is IOException, error?.ToString());
     }
 
     private static FrameTransport FramesOf(ActorSystem system) => system.Settings.Setup.Get<TransportSetup>().Value.Frames!;

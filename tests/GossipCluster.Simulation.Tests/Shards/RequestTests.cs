@@ -44,7 +44,7 @@ public sealed class RequestTests
     }
 
     [Fact]
-    public void A_large_key_is_read_in_slices_on_every_node_and_a_slow_read_times_out()
+    public void A_large_key_is_read_in_slices_and_reads_that_are_too_slow_or_too_many_fail()
     {
         var world = new Scenario(nodes: 4);
         world.WriteBy(world[0], Set, Operation.AddToSet([.. Enumerable.Range(0, 40).Select(number => $"{number}".PadRight(10_000))]), w: 3);
@@ -55,6 +55,11 @@ public sealed class RequestTests
             shard.Read(request, new ReadCommand(Set, new(3, 1, 0)) { Timeout = TimeSpan.FromMilliseconds(1) }, new ReplicaAddress(3, 0), null, now);
             shard.Scan(now);
             Assert.True(shard.IsScanning);
+        }));
+        Assert.IsType<ReadReply.Unavailable>(world.Ask<ReadReply>(world[0], (shard, request, now) =>
+        {
+            for (var call = 1UL; call < 2_000; call++) shard.Receive(world[1].Name, new ReplicaAddress(3, 0), new Core.Shards.Coordination.CoordinationMessage.ReadDigest(call, Set, 1), TimeSpan.Zero, null, now);
+            shard.Read(request, new ReadCommand(Set, new(3, 1, 0)), new ReplicaAddress(3, 0), null, now);
         }));
     }
 

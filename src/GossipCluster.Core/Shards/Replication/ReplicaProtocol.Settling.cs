@@ -25,6 +25,12 @@ public partial class ReplicaProtocol
     /// </summary>
     public Func<long> RefusedUpTo { get; set; } = () => 0;
 
+    /// <summary>When the oldest id was made that a node has given to a write which still runs on this one. Such ids do not expire.</summary>
+    public Func<long> OldestRunningId { get; set; } = () => long.MaxValue;
+
+    /// <summary>This node starts no more attempts of writes with ids up to then.</summary>
+    private long FinishedUpTo => Math.Min(RefusedUpTo(), Math.Max(0, OldestRunningId() - 1));
+
     /// <summary>Returns the nodes that were removed from the ring, and from which data may still arrive.</summary>
     public Func<IEnumerable<NodeName>> FindDeparted { get; set; } = () => [];
 
@@ -40,7 +46,7 @@ public partial class ReplicaProtocol
         Settle();
         DeleteNotes(effects);
         if (!Replica.HasUnsettled && !Replica.HasNotes) return;
-        (_settlingNumber, _settlingUpTo, _settlingClock, _settlingSince) = (_random(), RefusedUpTo(), DotSet.Empty, Replica.Clock);
+        (_settlingNumber, _settlingUpTo, _settlingClock, _settlingSince) = (_random(), FinishedUpTo, DotSet.Empty, Replica.Clock);
         _settlingOpen.Clear();
         _settlingOpen.UnionWith(_otherMembers);
         _settlingOpen.UnionWith(FindDeparted());

@@ -182,7 +182,7 @@ public partial class ReplicaProtocol
                 break;
             case PeerMessage.StampRequest ask:
                 if (Defers(from, message)) return;
-                WhenDurable(new Waiting(WaitingKind.Stamp, ask.Number, from, null, false) { RefusedUpTo = RefusedUpTo() }, effects);
+                WhenDurable(new Waiting(WaitingKind.Stamp, ask.Number, from, null, false) { RefusedUpTo = FinishedUpTo }, effects);
                 break;
             case PeerMessage.StampReply told:
                 NoteStamp(from, told.Stamp, effects);

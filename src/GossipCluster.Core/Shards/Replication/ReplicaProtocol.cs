@@ -436,7 +436,7 @@ public partial class ReplicaProtocol
         /// <summary>For a part of a sync: the request that it answers.</summary>
         public RequestNumber Ask { get; init; }
 
-        /// <summary>For a stamp: <see cref="ReplicaProtocol.RefusedUpTo"/> when it was requested.</summary>
+        /// <summary>For a stamp: <see cref="FinishedUpTo"/> when it was requested.</summary>
         public long RefusedUpTo { get; init; }
     }
 }

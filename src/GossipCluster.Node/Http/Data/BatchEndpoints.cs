@@ -61,6 +61,9 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
             // If the client has disconnected, operations that have started continue.
             if ((await http.Response.BodyWriter.WriteAsync(json.Written)).IsCompleted) return Results.Empty;
             json.Clear();
+
+            // After a wait for a slow client, this is a thread that serves other connections.
+            if (!Thread.CurrentThread.IsThreadPoolThread) await Task.Yield();
         }
 
         if (!isLines) json.Raw("]}"u8);

@@ -13,15 +13,6 @@ internal sealed class ShortcutMiddleware(
     // It only gives metrics and traces the name of the route.
     private static readonly RouteEndpoint Endpoint = new(_ => Task.CompletedTask, Microsoft.AspNetCore.Routing.Patterns.RoutePatternFactory.Parse(DatatypeEndpoints.Route), 0, new(new RouteName()), DatatypeEndpoints.Route);
 
-    /// <summary>Leaves a shared thread after a request that waited for nothing. A client could otherwise hold the thread with an endless stream of invalid requests.</summary>
-    public static Task TakeTurns(HttpContext http, RequestDelegate next)
-    {
-        var answered = next(http);
-        return answered.IsCompleted && !Thread.CurrentThread.IsThreadPoolThread ? YieldAsync(answered) : answered;
-
-        static async Task YieldAsync(Task answered) => await answered.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-    }
-
     public Task InvokeAsync(HttpContext http)
     {
         var request = http.Request;

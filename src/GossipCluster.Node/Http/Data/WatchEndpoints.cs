@@ -109,6 +109,8 @@ internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOption
         var bytes = 0;
         foreach (var change in batch.Events)
         {
+            // After a wait for a slow client, this is a thread that serves other connections.
+            if (!Thread.CurrentThread.IsThreadPoolThread) await Task.Yield();
             var text = change.FormOf(form);
             body.Write(text);
             bytes += text.Length;
