@@ -31,7 +31,7 @@ internal sealed class EventLoop : MessageDispatcher
         : base(configurator)
     {
         (Id, Throughput, ShutdownTimeout, _wakeUp) = (id, MessagesInTurn, SleepMax, wakeUp);
-        _metrics = blocks ? null : new LoopMetrics(Logging.GetLogger(system, id), Now);
+        _metrics = blocks ? null : new LoopMetrics(Logging.GetLogger(system.EventStream, id, system.Settings.LogFormatter), Now);
         _ = system.WhenTerminated.ContinueWith(_ => Stop(), TaskScheduler.Default);
         new Thread(Run) { Name = id, IsBackground = true }.UnsafeStart();
     }

@@ -23,6 +23,6 @@ internal sealed class LoopMetrics(ILoggingAdapter log, TimeSpan started)
         _warnedAt = to;
         log.Warning(
             "The event loop was held for {Milliseconds} ms, and requests had to wait. Common causes are a busy machine, garbage collection and very large keys. The metric gossipcluster.loop.held shows how often it happens",
-            (int)(to - from).TotalMilliseconds);
+            (int)Math.Ceiling((to - from).TotalMilliseconds));
     }
 }

@@ -158,8 +158,18 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     /// <summary>The states must cover the client's context. A strict read must also know whether what it returns was removed (docs/decisions/0035).</summary>
     private bool AreEnough(RunningRead read, ImmutableArray<object> states)
     {
-        if (read.Command.AtLeast is { } token && !shard.Rules.Covers(read.ClockOf(states), read.Hosted.Replica.Resolve(token))) return false;
+        if (read.Command.AtLeast is { } token && !Covers(read, read.ClockOf(states), token)) return false;
         return read.Command.Quorum.Pr == 0 || states is [LocalState { Snapshot.IsInDoubt: false }] || !TryJoin(read, states, out var reader, out _) || !reader.IsInDoubt;
+    }
+
+    /// <summary>The token may use names that were compacted since. A node without a replica learns the new names only from the answers.</summary>
+    private bool Covers(RunningRead read, DotSet clock, DotSet token) => shard.Rules.Covers(clock, read.Hosted.Replica.Resolve(token)) || ReaderOf(read).Covers(clock, token);
+
+    private static KeyReader ReaderOf(RunningRead read)
+    {
+        var reader = new KeyReader { Now = read.Hosted.Replica.Now() };
+        foreach (var compaction in read.IdCompactions.Concat(read.Hosted.Replica.AllCompactions())) reader.TryLearn(compaction, out _);
+        return reader;
     }
 
     private void AnswerOwn(RunningRead read)
@@ -238,8 +248,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private static bool TryJoin(RunningRead read, ImmutableArray<object> states, out KeyReader reader, out WireError error)
     {
         error = default;
-        reader = new KeyReader { Now = read.Hosted.Replica.Now() };
-        foreach (var compaction in read.IdCompactions.Concat(read.Hosted.Replica.AllCompactions())) reader.TryLearn(compaction, out _);
+        reader = ReaderOf(read);
         foreach (var state in states)
         {
             var (record, seen) = state is CoordinationMessage.StateRead answer

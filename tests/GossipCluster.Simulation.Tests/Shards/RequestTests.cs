@@ -64,6 +64,20 @@ public sealed class RequestTests
     }
 
     [Fact]
+    public void A_token_from_before_a_restart_works_on_every_node_after_the_ids_were_compacted()
+    {
+        var world = new Scenario(nodes: 4);
+        var token = Assert.IsType<WriteReply.Written>(world.WriteBy(world[0], Counter, new Operation.Increment(1), w: 3)).Clock;
+        world.Crash(world[0]);
+        world.Start(world[0]);
+        world.Pass(300);
+        Assert.False(world[0].ClockOf(0).Dominates(token));
+
+        Assert.All(world.Nodes, node => Assert.IsType<ReadReply.Found>(world.Ask<ReadReply>(
+            node, (shard, request, now) => shard.Read(request, new ReadCommand(Counter, new(3, 2, 0)) { AtLeast = token }, new ReplicaAddress(3, 0), null, now))));
+    }
+
+    [Fact]
     public void A_refusal_by_another_coordinator_reaches_the_client()
     {
         var world = new Scenario(nodes: 4);
