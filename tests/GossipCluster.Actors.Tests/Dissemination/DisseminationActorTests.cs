@@ -86,7 +86,7 @@ public sealed class DisseminationActorTests : TestKit
     [Fact]
     public void Node_facts_of_earlier_and_later_versions_can_be_read()
     {
-        var facts = new PeerFacts(7, new Address("akka.tcp", "gossip", "127.0.0.1", 4053), "http://n1", "1") { Uid = -2, Start = Start, Capabilities = Capabilities.All };
+        var facts = new PeerFacts(7, new Address("akka.tcp", "gossip", "127.0.0.1", 4053), "http://n1", "1") { Uid = -2, Start = Start, Capabilities = new Capabilities(0x7F) };
         var bytes = PeerFactsValue.Of(facts);
         Assert.Equal(facts, PeerFactsValue.Read(bytes));
 
