@@ -46,7 +46,7 @@ COPY --from=build --chown=1654:1654 /data /data
 USER 1654:1654
 
 # The node listens on all addresses of the container; the command gossip asks this node.
-# 32 MiB between garbage collections save CPU time (docs/benchmarks.md).
+# Garbage is collected after every 32 MiB.
 ENV PATH=/app:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     ASPNETCORE_HTTP_PORTS= \
     DOTNET_GCgen0size=0x2000000 \
