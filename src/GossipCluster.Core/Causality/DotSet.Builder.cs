@@ -87,6 +87,12 @@ public sealed partial class DotSet
         /// <summary>Adds every dot of a set.</summary>
         public void Add(DotSet dots)
         {
+            if (IsEmpty)
+            {
+                (_runs, _count, _lent, _owned) = (dots._runs, dots._count, true, 0);
+                return;
+            }
+
             foreach (ref readonly var run in dots.Runs)
             {
                 foreach (var range in run.Span) Add(run.Replica, range.First, range.Last);

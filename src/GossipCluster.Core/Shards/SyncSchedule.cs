@@ -19,6 +19,9 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     private const int ExpiredPerStepMin = 20;
     private const int ExpiredPerStepMax = 500;
 
+    // A compaction visits all keys and ids of a replica, once for each retired id. After this many visits, other replicas wait for the next check.
+    private const long CompactionVisitsPerCheck = 50_000;
+
     private readonly RepairOptions _options = shard.Options.Repair;
     private readonly PriorityQueue<(HostedReplica Hosted, NodeName Peer), (SyncRank Rank, TimeSpan Since)> _due = new();
 
@@ -46,6 +49,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     public void FindDue()
     {
         var isInWindow = _options.IsInWindow(shard.WallClock);
+        var visits = 0L;
         _due.Clear();
         foreach (var hosted in replicas.All)
         {
@@ -53,7 +57,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
             EndSilent(hosted);
             if (!hosted.Protocol.IsPrimary) continue;
             hosted.Protocol.TrimLog();
-            TryCompactIds(hosted);
+            if (visits < CompactionVisitsPerCheck) visits += TryCompactIds(hosted);
             TrySettle(hosted);
             FindDue(hosted, isInWindow);
         }
@@ -171,12 +175,15 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
         replicas.Carry(hosted, effects);
     }
 
-    private void TryCompactIds(HostedReplica hosted)
+    /// <summary>Returns the number of visits that the compaction takes; 0 if none begins.</summary>
+    private long TryCompactIds(HostedReplica hosted)
     {
-        if (shard.Now - hosted.CompactionTriedAt < _options.SyncInterval || !replicas.HasIdentity || hosted.Replica.RetiredIds.Count == 0) return;
+        if (shard.Now - hosted.CompactionTriedAt < _options.SyncInterval || !replicas.HasIdentity || hosted.Replica.RetiredIds.Count == 0) return 0;
         hosted.CompactionTriedAt = shard.Now;
         var effects = replicas.Rent();
-        hosted.Protocol.TryCompactIds(shard.Now, shard.Options.MessageLifetimeMax, effects);
+        var visits = (long)hosted.Replica.RetiredIds.Count * (hosted.Replica.KeyCount + hosted.Replica.Clock.ReplicaCount);
+        var begins = hosted.Protocol.TryCompactIds(shard.Now, shard.Options.MessageLifetimeMax, effects);
         replicas.Carry(hosted, effects);
+        return begins ? visits : 0;
     }
 }

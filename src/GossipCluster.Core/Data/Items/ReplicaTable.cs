@@ -117,23 +117,22 @@ internal sealed class ReplicaTable
     /// <summary>Translates a set of dots to their current names.</summary>
     public DotSet Resolve(DotSet dots)
     {
-        if (_renamings.Count == 0 || !dots.Replicas.Any(replica => Find(replica) is >= 0 and var slot && _renamings.ContainsKey(slot))) return dots;
-        var resolved = new DotSet.Builder();
-        var parts = new List<SlotRange>();
-        foreach (var range in dots)
-        {
-            var slot = Find(range.Replica);
-            if (slot < 0)
-            {
-                resolved.Add(range.Replica, range.First, range.Last);
-                continue;
-            }
+        if (_renamings.Count == 0) return dots;
 
-            parts.Clear();
-            Resolve(new SlotRange(slot, range.First, range.Last), parts);
-            foreach (var part in parts) resolved.Add(_ids[part.Slot], part.First, part.Last);
+        // After many restarts a clock has hundreds of ids. Only those with renamings are touched.
+        var kept = dots;
+        List<SlotRange>? parts = null;
+        foreach (var replica in dots.Replicas)
+        {
+            var slot = Find(replica);
+            if (!_renamings.ContainsKey(slot)) continue;
+            kept = kept.Without(replica);
+            foreach (var range in dots.RangesOf(replica)) Resolve(new SlotRange(slot, range.First, range.Last), parts ??= []);
         }
 
+        if (parts is null) return dots;
+        var resolved = kept.ToBuilder();
+        foreach (var part in parts) resolved.Add(_ids[part.Slot], part.First, part.Last);
         return resolved.ToSet();
     }
 

@@ -28,13 +28,14 @@ public partial class ReplicaProtocol
     /// <param name="now">Monotonic time.</param>
     /// <param name="messageLifetimeMax">The time after which a message either was delivered or never will be.</param>
     /// <param name="effects">Receives the effects.</param>
-    public void TryCompactIds(TimeSpan now, TimeSpan messageLifetimeMax, List<ReplicaEffect> effects)
+    /// <returns>True if the compaction begins now.</returns>
+    public bool TryCompactIds(TimeSpan now, TimeSpan messageLifetimeMax, List<ReplicaEffect> effects)
     {
         var old = OldDots(Replica.Clock);
         if (!IsPrimary || !HasSynced || old.IsEmpty || _identity is { } wanted && wanted != Replica.Self)
         {
             _compactionAfter = null;
-            return;
+            return false;
         }
 
         if (_compactionAfter is null || !old.Equals(_toCompaction))
@@ -42,20 +43,21 @@ public partial class ReplicaProtocol
             // Twice the lifetime: an answer that arrives after that was also sent after all messages of the first check were delivered or
             // lost.
             (_compactionAfter, _toCompaction, _compactionAsked) = (now + (2 * messageLifetimeMax), old, false);
-            return;
+            return false;
         }
 
-        if (now < _compactionAfter) return;
+        if (now < _compactionAfter) return false;
         if (!_compactionAsked) _heardForCompaction.Clear();
         _compactionAsked = true;
         if (AllAgreeToCompaction())
         {
             (_compactionAfter, _compactionAsked) = (null, false);
             StageAlone(_ => OldDots(Replica.Clock).Equals(old) && Replica.TryStageCompaction(), effects);
-            return;
+            return true;
         }
 
         foreach (var member in _otherMembers) effects.Add(new ReplicaEffect.Send(member, new PeerMessage.StampRequest(0)));
+        return false;
     }
 
     /// <summary>True if every other ring member has reported the same changes of the retired ids, or, as a fallback, none.</summary>
