@@ -42,10 +42,14 @@ public sealed class ClientLimitsTests
         await using var node = new MemoryNode(MemoryNode.Options with { ConnectionsMax = 40, ConnectionsPerAddressMax = 40 });
         await node.InitializeAsync();
         var taken = new List<Socket>();
-        for (var number = 0; number < 40; number++) taken.Add(await ConnectAsync(node, IPAddress.Loopback));
+        while (taken.Count < 40)
+        {
+            // Only an answer shows that the node has counted a connection. Without it, a later one could take its place.
+            taken.Add(await ConnectAsync(node, IPAddress.Loopback));
+            Assert.StartsWith("HTTP/1.1 200", await AskAsync(taken[^1]), StringComparison.Ordinal);
+        }
 
-        // The client gets no further answer, and another one does. The node may count a connection later than the client has it.
-        await Eventually.EqualAsync(string.Empty, _ => AskAsync(node, IPAddress.Loopback), TimeSpan.FromSeconds(30), Cancel);
+        Assert.Equal(string.Empty, await AskAsync(node, IPAddress.Loopback));
         Assert.StartsWith("HTTP/1.1 200", await AskAsync(node, IPAddress.Parse("127.0.0.2")), StringComparison.Ordinal);
         foreach (var socket in taken) socket.Dispose();
     }
@@ -60,17 +64,22 @@ public sealed class ClientLimitsTests
 
     private static async Task<string> AskAsync(MemoryNode node, IPAddress from)
     {
-        var answer = new byte[1000];
         try
         {
             using var socket = await ConnectAsync(node, from);
-            await socket.SendAsync("GET /health/live HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"u8.ToArray(), Cancel);
-            return Encoding.ASCII.GetString(answer, 0, await socket.ReceiveAsync(answer, Cancel));
+            return await AskAsync(socket);
         }
         catch (SocketException)
         {
             return string.Empty;
         }
+    }
+
+    private static async Task<string> AskAsync(Socket socket)
+    {
+        var answer = new byte[1000];
+        await socket.SendAsync("GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n"u8.ToArray(), Cancel);
+        return Encoding.ASCII.GetString(answer, 0, await socket.ReceiveAsync(answer, Cancel));
     }
 
     private static async Task<Socket> ConnectAsync(MemoryNode node, IPAddress from)
