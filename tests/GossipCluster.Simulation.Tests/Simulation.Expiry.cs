@@ -28,7 +28,9 @@ internal sealed partial class Simulation
     private bool MayExist(Key key, Oracle.LiveItem item, long now)
     {
         if (!Expires(key)) return true;
-        var until = item.Lifespan.Until;
+
+        // A node whose clock is behind can give an item an end that is before its start.
+        var until = Math.Max(item.Lifespan.From, item.Lifespan.Until);
         foreach (var span in LifespansOf(key).OrderBy(span => span.From))
         {
             if (span.From <= until && span.Until > item.Lifespan.From) until = Math.Max(until, span.Until);

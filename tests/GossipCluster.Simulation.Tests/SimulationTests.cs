@@ -39,6 +39,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(98_948_141)] // The checks excused a read only while no new primary had received the write from those that had left the ring, not while one of two had.
     [InlineData(99_161_955)] // The checks compared hash trees while the deletion of a note was on its way.
     [InlineData(99_359_118)] // A removed element came back, because its add ran for longer than the time for retries, and the id that its node had given it counted as settled.
+    [InlineData(100_084_049)] // The checks did not know that an item belongs to a renewed key even if its own end is before its start.
+    [InlineData(100_094_273)] // A watcher kept an expired key, because the expiry was reported before the shorter time to live was durable.
     public void Seeds_that_once_failed(int seed) => Simulation.Run(SimPlan.Of(seed));
 
     [Fact]

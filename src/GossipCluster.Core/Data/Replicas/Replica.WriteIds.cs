@@ -84,7 +84,8 @@ public sealed partial class Replica
             if (tree.IsEmpty) continue;
             NoteKey(key);
             if (ValueReader.EndOf(tree, _table, now) is > 0 and var end) _expiry.Add(key, end);
-            else ReportExpired(key);
+            else if (tree.IsSameAs(_trees.GetValueOrDefault(key))) ReportExpired(key);
+            else _expiry.Add(key, now + 1); // Readers get the durable state, in which the key may not have expired.
         }
     }
 

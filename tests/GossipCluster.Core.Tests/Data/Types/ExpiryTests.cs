@@ -446,6 +446,21 @@ public sealed class ExpiryTests
         Assert.Equal([Datum], _a.ChangedSince(position));
     }
 
+    [Fact]
+    public void A_reader_is_told_about_a_shorter_time_to_live_once_that_is_durable()
+    {
+        Write(_a, DataType.Set, Operation.AddToSet("x"), 30 * Minute);
+        var value = "nothing reported";
+        _a.Watch(_ => value = Text(_a), 100);
+        _a.Stage(DataType.Set, Datum, Operation.Touch.Instance, Context(Minute));
+        _now += Minute;
+
+        _a.FindExpired(10);
+        _a.CommitAll();
+
+        Assert.Equal("nothing", value);
+    }
+
     private WriteContext Context(TimeSpan? renewed) => new(_now, TimeToLive: new TimeToLive(TimeToLive.Never, renewed));
 
     private void Write(Replica replica, DataType type, Operation operation, TimeSpan? timeToLive = null, WriteId? id = null, DotSet? observed = null)
