@@ -32,7 +32,9 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         foreach (var type in chain[0].Types.EnumerateArray())
         {
             var props = type.GetProperty("props");
-            await PutAsync($"/types/{Escape(type, "name")}", new JsonObject { ["datatype"] = props.GetProperty("datatype").GetString(), ["n_val"] = props.GetProperty("n_val").GetInt32() }, cancel);
+            var atCreation = new JsonObject { ["datatype"] = props.GetProperty("datatype").GetString(), ["n_val"] = props.GetProperty("n_val").GetInt32() };
+            if (props.TryGetProperty("ttl", out var timeToLive)) atCreation["ttl"] = timeToLive.GetInt32();
+            await PutAsync($"/types/{Escape(type, "name")}", atCreation, cancel);
         }
 
         using var cluster = await WholeClusterAsync(cancel);
