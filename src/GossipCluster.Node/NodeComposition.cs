@@ -58,6 +58,7 @@ internal static class NodeComposition
             Health = services.GetRequiredService<PartHealth>(),
         };
         cluster.Attach(system);
+        services.GetService<Redis.Channels>()?.Attach(system);
         services.GetRequiredService<Actors.Runtime.NodeRuntimeView>().Attach(system);
         system.ActorOf(Props.Create<UndeliveredActor>(), "gossip-undelivered");
         var root = system.ActorOf(NodeActor.CreateProps(parts), "gossip");

@@ -95,7 +95,7 @@ internal static partial class NodeHost
         ConfigureLogging(builder.Logging, options.LogFormat);
         if (embedder is null) builder.Services.AddNodeExport(options.Name);
         else embedder.Configure(builder);
-        builder.WebHost.UseUrls(http.GetLeftPart(UriPartial.Authority));
+        builder.WebHost.UseUrls([http.GetLeftPart(UriPartial.Authority), .. Redis.RedisListener.UrlsOf(options)]);
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.AddServerHeader = false);
         builder.WebHost.UseSockets(sockets => (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (embedder is null, false));
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeoutOf(settings));
@@ -121,6 +121,7 @@ internal static partial class NodeHost
 
         builder.Services.AddSingleton(new AccessTokens(() => directory.Table, settings.NeedsTokens ? settings.Secret : null, TimeProvider.System));
         builder.Services.AddGossipClusterHttp(settings.Http with { AnswersOnLoop = embedder is null });
+        if (options.Redis.Length > 0) builder.Services.AddSingleton<Redis.RedisListener>().AddSingleton<Redis.Keyspace>().AddSingleton<Redis.Channels>();
         if (settings.Testing.LinkFaults) builder.Services.AddSingleton<LinkFaults>();
         if (Environment.GetEnvironmentVariable(Commands.Nodes.DevFile.Variable) is { Length: > 0 } devFile)
             builder.Services.AddSingleton(new DevFileWatcher(devFile)).AddHostedService(services => services.GetRequiredService<DevFileWatcher>());

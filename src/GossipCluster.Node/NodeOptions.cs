@@ -26,6 +26,10 @@ internal sealed record NodeOptions
     /// <summary>The private key of <see cref="HttpCertificate"/>: a PEM file.</summary>
     public string HttpKey { get; init; } = string.Empty;
 
+    /// <summary>The address at which the node serves Redis clients. It uses TLS if <see cref="Http"/> does.</summary>
+    /// <value>IP:PORT. Default: none.</value>
+    public string Redis { get; init; } = string.Empty;
+
     /// <summary>The address at which other nodes reach this node.</summary>
     /// <value>HOST:PORT; port 0 selects a free port. Default: loopback.</value>
     public string Remote { get; init; } = "127.0.0.1:4053";

@@ -15,6 +15,7 @@ internal static class NodeOptionsRules
         else if (!NodeName.TryParse(options.Name, out _)) yield return $"--name '{options.Name}' is not a valid node name: {NodeName.Rule}";
 
         if (HttpErrorOf(options) is { } httpError) yield return httpError;
+        if (options.Redis.Length > 0 && RedisErrorOf(options) is { } redisError) yield return redisError;
         foreach (var error in RemoteErrorsOf(options)) yield return error;
 
         foreach (var seed in options.Seeds)
@@ -41,6 +42,11 @@ internal static class NodeOptionsRules
         ? $"Other machines can reach {options.Http}, where tokens and data are not encrypted. Set --http https://HOST:PORT with --http-certificate and --http-key. If a proxy encrypts the connections: GOSSIPCLUSTER__HTTP_PLAIN=on."
         : null;
 
+    private static string? RedisErrorOf(NodeOptions options) =>
+        !IPEndPoint.TryParse(options.Redis, out var address) || address.Port == 0 ? $"--redis '{options.Redis}' is not a valid address. Write IP:PORT, such as 127.0.0.1:6379."
+        : IPAddress.IsLoopback(address.Address) || options.HttpCertificate.Length > 0 || options.HttpPlain || options.Open ? null
+        : $"Other machines can reach --redis {options.Redis}, where tokens and data are not encrypted. Turn on HTTPS: its certificate also serves Redis clients. If a proxy encrypts the connections: GOSSIPCLUSTER__HTTP_PLAIN=on.";
+
     private static string? SecretErrorOf(NodeOptions options)
     {
         if (options.ClusterSecret.Length > 0)
@@ -61,6 +67,7 @@ internal static class NodeOptionsRules
         var listens = options.RemoteBind.Length == 0 ? options.Remote : options.RemoteBind;
         var host = HostPort.TryParse(listens, out var address) ? address.Host : listens;
         if (!IsLoopback(host)) return listens;
+        if (IPEndPoint.TryParse(options.Redis, out var redis) && !IPAddress.IsLoopback(redis.Address)) return options.Redis;
         return Uri.TryCreate(options.Http, UriKind.Absolute, out var http) && !IsLoopback(http.DnsSafeHost) ? options.Http : null;
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -53,6 +54,7 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
     {
         (_services, _http) = (services, http);
         NodeTelemetry.Begin();
+        RuntimeHelpers.RunClassConstructor(typeof(Redis.RedisLimits).TypeHandle);
         _settings = services.GetRequiredService<NodeSettings>();
         _process = services.GetRequiredService<IHostApplicationLifetime>();
         _log = services.GetRequiredService<ILogger<NodeRuntime>>();

@@ -36,6 +36,7 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
         ("http", "The address at which this node serves HTTP. Default: http://127.0.0.1:8098."),
         ("http-certificate", "A PEM file with the certificate for HTTPS. The node reads it again once a minute."),
         ("http-key", "A PEM file with the private key of that certificate."),
+        ("redis", "IP:PORT at which this node serves Redis clients, such as 127.0.0.1:6379. It uses TLS if HTTP does. Default: off."),
         ("remote", "HOST:PORT at which other nodes reach this node. Default: 127.0.0.1:4053."),
         ("seeds", "HOST:PORT,... of nodes through which this node joins the cluster, in the same order on every node. The first one creates the cluster."),
         ("data", "The data directory. Default: data."),

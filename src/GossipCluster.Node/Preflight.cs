@@ -14,6 +14,7 @@ internal static class Preflight
         if (options.RemoteBind.Length == 0 && ListenError(remote) is { } remoteError) yield return $"--remote: this node cannot listen on {remote}: {remoteError}";
         var http = new Uri(options.Http);
         if (ListenError(new HostPort(ServedHost(http), http.Port)) is { } httpError) yield return $"--http: this node cannot listen on {options.Http}: {httpError}";
+        if (HostPort.TryParse(options.Redis, out var redis) && ListenError(redis) is { } redisError) yield return $"--redis: this node cannot listen on {redis}: {redisError}";
         if (CertificateError(options) is { } certificateError) yield return $"--http-certificate '{options.HttpCertificate}' cannot be used: {certificateError}";
         if (DirectoryError(options.Data) is { } dataError) yield return $"--data '{options.Data}' cannot be used: {dataError}";
     }

@@ -11,9 +11,16 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- idle                      CPU of an idle node
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- compare --help            versions of the node side by side
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- redis-load 6379 16        SET and WAIT 1: port, commands in a pipeline
 if (args is ["compare", .. var versions])
 {
     Environment.ExitCode = await GossipCluster.Benchmarks.Compare.Comparison.RunAsync(versions);
+    return;
+}
+
+if (args is ["redis-load", var port, var pipeline])
+{
+    Console.WriteLine(Math.Round(await RedisLoad.RunAsync(int.Parse(port, CultureInfo.InvariantCulture), int.Parse(pipeline, CultureInfo.InvariantCulture))));
     return;
 }
 

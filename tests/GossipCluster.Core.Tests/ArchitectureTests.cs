@@ -53,6 +53,7 @@ public sealed class ArchitectureTests
             "Cluster.Dissemination",
             "Data.Items",
             "Data.Types",
+            "Data.Redis",
             "Data.Replicas",
             "Shards.Replication",
             "Shards.Coordination",

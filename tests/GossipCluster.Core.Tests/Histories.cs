@@ -62,7 +62,7 @@ internal static class Histories
 {
     private static readonly string[] Elements = ["", "a", "b", "ab", "\0", "é", "𝄞", new string('z', 60)];
     private static readonly string[] FieldNames = ["", "f", "f_g", "é"];
-    private static readonly DataType[] LeafTypes = [DataType.Counter, DataType.Set, DataType.Register, DataType.Flag, DataType.GSet, DataType.Hll];
+    private static readonly DataType[] LeafTypes = [DataType.Counter, DataType.Set, DataType.Register, DataType.Flag, DataType.GSet, DataType.Hll, DataType.List, DataType.SortedSet];
 
     public static Gen<IReadOnlyList<ReadOnlyMemory<byte>>> ElementLists { get; } =
         Gen.OneOf(Elements).Array[0, 3].Select(texts => Operation.Utf8(texts));
@@ -79,6 +79,12 @@ internal static class Histories
         DataType.Hll => Gen.Int[0, 200].Array[0, 3].Select(numbers => (Operation)new Operation.AddToHll(Operation.Utf8([.. numbers.Select(n => $"e{n}")]))),
         DataType.Register => Gen.OneOf(Elements).Select(text => (Operation)Operation.AssignText(text)),
         DataType.Flag => Gen.Bool.Select(enabled => (Operation)new Operation.SetFlag(enabled)),
+        DataType.List => Gen.Select(ElementLists, ElementLists, ElementLists, (prepend, append, remove) => (Operation)new Operation.UpdateList(prepend, append) { Remove = remove }),
+        DataType.SortedSet => Gen.Select(
+            Gen.Select(Gen.OneOf(Elements), Gen.Int[-8, 8], (name, halves) => new ScoredMember(Show.Utf8(name), halves / 2.0)).Array[0, 3],
+            Gen.Frequency((2, Gen.Const(Operation.Utf8())), (1, ElementLists)),
+            Gen.Bool,
+            (add, remove, isIncrement) => (Operation)new Operation.UpdateSortedSet(add, remove) { IsIncrement = isIncrement }),
         _ => Gen.Select(
             FieldUpdates(depth).Array[0, 3],
             Fields(depth).Array[0, 2],

@@ -76,6 +76,12 @@ internal static class Oracle
                 return string.Join('|', values
                     .OrderByDescending(fact => ((Written)fact.Payload!).At).ThenByDescending(fact => fact.Deed.Writer).ThenByDescending(fact => fact.Deed.Number)
                     .Select(fact => $"{((Written)fact.Payload!).Text}@{((Written)fact.Payload!).At}"));
+            case DataType.List:
+                return "[" + string.Join(',', here.Where(fact => fact.Kind == 'E').GroupBy(fact => (Position)fact.Payload!, fact => fact.Element)
+                    .OrderBy(same => (same.Key.Order, same.Key.Writer, same.Key.Index)).Select(same => same.Max(StringComparer.Ordinal))) + "]";
+            case DataType.SortedSet:
+                return "[" + string.Join(',', here.Where(fact => fact.Kind == 'E').GroupBy(fact => fact.Element, fact => (Score)fact.Payload!, (name, parts) => (Name: name, Score: Sum(parts)))
+                    .OrderBy(member => member.Score).ThenBy(member => member.Name, StringComparer.Ordinal).Select(member => $"{member.Name}={member.Score}")) + "]";
             case DataType.Flag:
                 return values.Count > 0 ? "true" : "false";
             case DataType.Hll:
@@ -92,7 +98,16 @@ internal static class Oracle
 
     private static DataType TypeOf(string field) => Enum.Parse<DataType>(field[(field.LastIndexOf('_') + 1)..], ignoreCase: true);
 
+    /// <summary>The last score plus all increments.</summary>
+    private static double Sum(IEnumerable<Score> parts) =>
+        (parts.Where(part => part.At is not null).MaxBy(part => (part.At, part.Number))?.Number ?? 0) + parts.Where(part => part.At is null).Sum(part => part.Number);
+
     private sealed record Written(long At, string Text);
+
+    private sealed record Position(long Order, int Writer, int Index);
+
+    /// <summary>A score with its time, or one writer's increments without one.</summary>
+    private sealed record Score(double Number, long? At);
 
     private sealed class Doing(Deed deed, List<Fact> live, IReadOnlySet<Deed>? observed, long timestamp)
     {
@@ -105,6 +120,8 @@ internal static class Oracle
             Operation.Assign assign => Replace(node, new Written(timestamp, Show.Hex(assign.Value))),
             Operation.SetFlag flag => SetFlag(node, flag.Enabled),
             Operation.UpdateMap map => UpdateMap(node, map),
+            Operation.UpdateList list => UpdateList(node, list),
+            Operation.UpdateSortedSet sorted => RemoveMembers(node, sorted) ?? AddMembers(node, sorted),
             Operation.Delete => Delete(),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
@@ -141,6 +158,35 @@ internal static class Oracle
             {
                 Supersede(At(node, 'E').Where(fact => fact.Element == element));
                 Add(node, 'E', element, null);
+            }
+
+            return null;
+        }
+
+        private OperationProblem? UpdateList(string node, Operation.UpdateList list)
+        {
+            var elements = At(node, 'E');
+            var named = elements.Where(fact => list.Remove.Any(value => Show.Hex(value) == fact.Element)).Select(fact => fact.Payload).ToHashSet();
+            Supersede(elements.Where(fact => named.Contains(fact.Payload) && IsObserved(fact)));
+            MakePresent(node);
+            var orders = elements.Select(fact => ((Position)fact.Payload!).Order).DefaultIfEmpty().ToList();
+            foreach (var (index, value) in list.Prepend.Index()) Add(node, 'E', Show.Hex(value), new Position(Math.Min(-timestamp, orders.Min() - 1), deed.Writer, index));
+            foreach (var (index, value) in list.Append.Index()) Add(node, 'E', Show.Hex(value), new Position(Math.Max(timestamp, orders.Max() + 1), deed.Writer, index));
+            return null;
+        }
+
+        private OperationProblem? RemoveMembers(string node, Operation.UpdateSortedSet sorted) =>
+            RemoveElements(node, new Operation.UpdateSet([], [.. sorted.Remove.Where(name => sorted.Add.All(member => !member.Name.Span.SequenceEqual(name.Span)))]));
+
+        private OperationProblem? AddMembers(string node, Operation.UpdateSortedSet sorted)
+        {
+            MakePresent(node);
+            foreach (var member in sorted.Add.GroupBy(member => Show.Hex(member.Name)))
+            {
+                var replaced = At(node, 'E').FindAll(fact => fact.Element == member.Key && (!sorted.IsIncrement || (fact.Deed.Writer == deed.Writer && fact.Payload is Score { At: null })));
+                var (parts, number) = (replaced.ConvertAll(fact => (Score)fact.Payload!), member.Last().Score);
+                Supersede(replaced);
+                Add(node, 'E', member.Key, sorted.IsIncrement ? new Score(number + Sum(parts), null) : new Score(number, Math.Max(timestamp, parts.Max(part => part.At + 1) ?? 0)));
             }
 
             return null;

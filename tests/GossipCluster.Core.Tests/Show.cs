@@ -12,6 +12,7 @@ internal static class Show
         DataValue.Counter counter => $"{counter.Sum}",
         DataValue.Elements elements => "[" + string.Join(',', elements.Items.Select(item => Hex(item))) + "]",
         DataValue.Register register => string.Join('|', register.Versions.Select(version => Version(version.Timestamp, version.Value))),
+        DataValue.Scores scores => Scores(scores.Members),
         DataValue.Flag flag => flag.Enabled ? "true" : "false",
         DataValue.Hll hll => $"~{hll.Estimate}",
         DataValue.Map map => "{" + string.Join(' ', map.Fields.Select(field => $"{field.Key}={Of(field.Value)}")) + "}",
@@ -28,6 +29,8 @@ internal static class Show
         Operation.SetFlag flag => flag.Enabled ? "enable" : "disable",
         Operation.UpdateMap map => "update {" + string.Join("; ", map.Update.Select(update => $"{update.Field}: {Of(update.Operation)}"))
             + "} remove {" + string.Join(' ', map.Remove) + "}",
+        Operation.UpdateList list => $"prepend {List(list.Prepend)} append {List(list.Append)} remove {List(list.Remove)}",
+        Operation.UpdateSortedSet sorted => $"{(sorted.IsIncrement ? "increment" : "add")} {Scores(sorted.Add)} remove {List(sorted.Remove)}",
         Operation.Delete => "delete",
         _ => throw new System.Diagnostics.UnreachableException(operation.GetType().Name),
     };
@@ -38,6 +41,8 @@ internal static class Show
     public static string Hex(ReadOnlyMemory<byte> bytes) => Convert.ToHexStringLower(bytes.Span);
 
     public static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
+
+    private static string Scores(IEnumerable<ScoredMember> members) => "[" + string.Join(',', members.Select(member => $"{Hex(member.Name)}={member.Score}")) + "]";
 
     private static string List(IReadOnlyList<ReadOnlyMemory<byte>> elements) => "[" + string.Join(',', elements.Select(element => Hex(element))) + "]";
 }

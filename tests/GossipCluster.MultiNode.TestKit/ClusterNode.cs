@@ -14,6 +14,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private NodeSettings _settings;
     private PortLease _http;
     private PortLease _remote;
+    private PortLease? _redis;
     private NodeProcess? _process;
     private GossipClusterClient _client;
 
@@ -37,6 +38,9 @@ public sealed class ClusterNode : IAsyncDisposable
 
     /// <summary>The address for other nodes: host:port.</summary>
     public string Remote => _settings.Remote;
+
+    /// <summary>The port for Redis clients. It stays the same after a restart.</summary>
+    public int RedisPort => _redis?.Port ?? throw new InvalidOperationException($"Set {nameof(ClusterPlan.Redis)} in the plan.");
 
     /// <summary>The data directory.</summary>
     public string DataFolder => _settings.DataFolder;
@@ -153,6 +157,7 @@ public sealed class ClusterNode : IAsyncDisposable
         if (_process is not null) await _process.DisposeAsync();
         _http.Dispose();
         _remote.Dispose();
+        _redis?.Dispose();
     }
 
     /// <summary>The complete log since the first start.</summary>
@@ -172,8 +177,11 @@ public sealed class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>Sets the arguments of all starts.</summary>
-    internal void Prepare(IReadOnlyList<string> seeds, IReadOnlyList<string> extra, IReadOnlyList<string> launcher) =>
-        _settings = _settings with { Seeds = seeds, Extra = extra, Launcher = [.. _settings.Launcher, .. launcher] };
+    internal void Prepare(IReadOnlyList<string> seeds, IReadOnlyList<string> extra, IReadOnlyList<string> launcher, bool servesRedis)
+    {
+        _redis = servesRedis ? PortLease.Take() : null;
+        _settings = _settings with { Seeds = seeds, Extra = extra, Launcher = [.. _settings.Launcher, .. launcher], RedisPort = _redis?.Port };
+    }
 
     internal void Start()
     {

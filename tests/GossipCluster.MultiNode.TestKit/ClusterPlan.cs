@@ -6,6 +6,9 @@ public sealed record ClusterPlan
     /// <summary>Whether tests can cut <see cref="ProcessCluster.Links"/>. If not, nodes run as in production.</summary>
     public bool LinkFaults { get; init; }
 
+    /// <summary>Whether the nodes serve Redis clients, at <see cref="ClusterNode.RedisPort"/>.</summary>
+    public bool Redis { get; init; }
+
     /// <summary>A network in which each node is a host and tests can cut links. Null: all nodes use loopback.</summary>
     public NamespaceNetwork? Network { get; init; }
 

@@ -74,7 +74,7 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     private void Start(ClusterNode node, IReadOnlyList<string> seeds)
     {
         node.EnvironmentAtStart = () => EnvironmentOf(node);
-        node.Prepare(seeds, [.. _plan.Extra, .. _plan.ExtraOf?.Invoke(node.Name) ?? []], _plan.Disk?.LauncherOf(node) ?? []);
+        node.Prepare(seeds, [.. _plan.Extra, .. _plan.ExtraOf?.Invoke(node.Name) ?? []], _plan.Disk?.LauncherOf(node) ?? [], _plan.Redis);
         if (!_plan.Later.Contains(node.Name)) node.Start();
     }
 

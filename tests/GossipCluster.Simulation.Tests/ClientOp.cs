@@ -63,9 +63,12 @@ internal sealed class ClientOp(ulong number, int partition, DataType type, Key k
         var answer = Attempts[0].Ending;
         (Outcome, Problem) = (answer as WriteOutcome, (answer as WriteReply.Refused)?.Error.Problem);
         Check.That(
-            Outcome is not WriteOutcome.Written || IsAcknowledged,
+            Outcome is not WriteOutcome.Written || IsAcknowledged || OnlyReads,
             $"the client of op {Number} received {Outcome}, but no coordinator reported it");
     }
+
+    /// <summary>True for Redis commands that take the path of a write, but change nothing.</summary>
+    public bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
 
     public bool IsAcknowledged => Attempts.Exists(attempt => attempt.IsAcknowledged);
 

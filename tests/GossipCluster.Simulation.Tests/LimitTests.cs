@@ -1,4 +1,3 @@
-using System.Globalization;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
@@ -13,17 +12,11 @@ public sealed class LimitTests
     private static readonly Key Stock = Key.Of("limits", "b", "k");
 
     [Fact]
-    public void Random_runs_sell_nothing_twice_and_everything_in_the_end()
+    public void Random_runs_sell_nothing_twice_and_everything_in_the_end() => Seeds.Run(countDefault: 100, (seed, trace) =>
     {
-        var first = Setting("GOSSIPCLUSTER_FIRST_SEED") ?? 0;
-        Parallel.For(first, first + (Setting("GOSSIPCLUSTER_SEEDS") ?? 100), LowPriority.OneThreadPerCore, seed =>
-        {
-            if (Xunit.Record.Exception(new LimitRun(seed).Run) is not { } broken) return;
-            var again = new LimitRun(seed, trace: true);
-            Xunit.Record.Exception(again.Run);
-            Assert.Fail($"{again.TraceText}\nseed {seed}: {broken}");
-        });
-    }
+        var run = new LimitRun(seed, trace: trace);
+        return (Xunit.Record.Exception(run.Run), run.TraceText);
+    });
 
     [Theory]
     [InlineData(Mutant.NoCensus)]
@@ -210,6 +203,4 @@ public sealed class LimitTests
         WriteReply.Refused refused => refused.Error.Sentence,
         var other => other!.ToString(),
     };
-
-    private static int? Setting(string name) => int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : null;
 }

@@ -194,4 +194,7 @@ public enum Mutant
 
     /// <summary>Limits: a node that sees another ring acknowledges a decrement.</summary>
     SoldInAnyRing,
+
+    /// <summary>Redis: commands run on a replica that lacks acknowledged writes.</summary>
+    NoBarrier,
 }

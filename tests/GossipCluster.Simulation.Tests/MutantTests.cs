@@ -16,7 +16,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         Mutant.FeedGapsIgnored, Mutant.NodesGiveNoIds, Mutant.SettledUnasked, Mutant.ExpiredAccepted,
     ];
 
-    public static TheoryData<Mutant> Often => [.. Enum.GetValues<Mutant>().Except([Mutant.None, .. Seldom, .. LimitTests.Mutants])];
+    public static TheoryData<Mutant> Often => [.. Enum.GetValues<Mutant>().Except([Mutant.None, Mutant.NoBarrier, .. Seldom, .. LimitTests.Mutants])];
 
     public static TheoryData<Mutant> Chains => [.. DirectedChains.All.Keys];
 

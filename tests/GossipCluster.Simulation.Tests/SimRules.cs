@@ -49,6 +49,8 @@ internal sealed class SimRules(Simulation world) : ShardRules
         _ => base.IsBehind(protocol, requestRingVersion),
     };
 
+    public override DotSet ClockBeforeCommands(DotSet ofQuorum) => world.Mutant == Mutant.NoBarrier ? DotSet.Empty : base.ClockBeforeCommands(ofQuorum);
+
     public override UInt128 DigestOf(in Replica.KeySnapshot snapshot) => world.Mutant == Mutant.DigestsAlike ? snapshot.Key.Hash : base.DigestOf(snapshot);
 
     public override bool Covers(DotSet read, DotSet token) => world.Mutant == Mutant.TokenIgnored || base.Covers(read, token);

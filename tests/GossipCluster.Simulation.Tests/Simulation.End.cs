@@ -306,6 +306,7 @@ internal sealed partial class Simulation
         DataValue.Counter counter => counter.Sum.ToString(System.Globalization.CultureInfo.InvariantCulture),
         DataValue.Elements set => "{" + string.Join(' ', set.Texts) + "}",
         DataValue.Register register => string.Join('|', register.Versions.Select(v => System.Text.Encoding.UTF8.GetString(v.Value.Span))),
+        DataValue.Scores scores => "{" + string.Join(' ', scores.Members.Select(member => $"{System.Text.Encoding.UTF8.GetString(member.Name.Span)}={member.Score}")) + "}",
         DataValue.Flag flag => flag.Enabled.ToString(),
         DataValue.Limit limit => $"{limit.Remaining}",
         DataValue.Hll hll => $"~{hll.Estimate}",

@@ -104,7 +104,7 @@ internal sealed class WriteAttempt : IWriteTrace
     /// <summary>The shard passes the write to its replica.</summary>
     public void Staging(RunningWrite write)
     {
-        if (Origin is { } origin && !IsStaged)
+        if (Origin is { } origin && !IsStaged && !Op.OnlyReads)
         {
             Check.That(Asked > origin.LastBegun, $"{At.Name} starts op {Op.Number}, although another node was asked later and has started it");
             origin.LastBegun = Asked;
@@ -157,7 +157,7 @@ internal sealed class WriteAttempt : IWriteTrace
         Ending = outcome;
         _world.Trace($"{At.Name} ends op {Op.Number}: {outcome}");
         _world.Count($"write ends: {EndingOf(outcome)}");
-        if (outcome is WriteOutcome.Written written && !ReferenceEquals(written, _relayed)) _world.CheckWritten(this, written);
+        if (outcome is WriteOutcome.Written written && !Op.OnlyReads && !ReferenceEquals(written, _relayed)) _world.CheckWritten(this, written);
         if (_isChosen) Op.Answered();
     }
 

@@ -42,7 +42,8 @@ internal static class SchemaValue
 
     /// <summary>What every node must support before such a type may exist. Nodes that do not would lose the type.</summary>
     public static Capability? NeedOf(BucketType type) =>
-        type.DataType == DataType.Limit ? Capability.Limits
+        type.IsRedis || type.DataType is DataType.List or DataType.SortedSet ? Capability.Redis
+        : type.DataType == DataType.Limit ? Capability.Limits
         : type.Properties.TimeToLive is not null ? Capability.Expiry
         : type.Properties.RetryWindow != BucketProperties.RetryWindowDefault ? Capability.RetryWindows
         : type.Properties.Retired ? Capability.RetiredTypes

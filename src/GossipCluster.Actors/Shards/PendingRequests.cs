@@ -56,7 +56,7 @@ internal sealed class PendingWrite(WriteCommand command, ReplicaAddress address)
     /// <summary>The client's trace; default if there is none.</summary>
     public ActivityContext Trace { get; } = Spans.Here;
 
-    protected override void Completed(WriteReply reply) => StoreMetrics.Ended(reply, Stopwatch.GetElapsedTime(_since));
+    protected override void Completed(WriteReply reply) => StoreMetrics.Ended(reply, Stopwatch.GetElapsedTime(_since), Command.Operation is Operation.RunCommands { OnlyReads: true });
 }
 
 /// <summary>A client's read.</summary>
@@ -77,7 +77,7 @@ internal sealed class PendingRead(ReadCommand command, ReplicaAddress address) :
 }
 
 /// <summary>A client's listing of keys or buckets. A null among the parts means that no primary of a partition answered.</summary>
-internal sealed record PendingListing(int N, string Type, string? Bucket, ChannelWriter<IReadOnlyList<string>?> Parts) : IPendingRequest
+internal sealed record PendingListing(int N, string Type, string? Bucket, ChannelWriter<IReadOnlyList<string>?> Parts, int? Partition = null) : IPendingRequest
 {
     public void Complete(object? reply) => Parts.TryComplete();
 

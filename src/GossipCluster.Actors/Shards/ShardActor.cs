@@ -159,7 +159,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         OnRequest<PendingWrite>((request, write, now) =>
             _shard.Write(request, write.Command, write.Address, write.Trace == default ? null : WriteTrace.Begin(write.Trace, write.Address, _outbox, _joins), now));
         OnRequest<PendingRead>((request, read, now) => _shard.Read(request, read.Command, read.Address, read.Trace == default ? null : ReadTrace.Begin(read.Trace), now));
-        OnRequest<PendingListing>((request, list, now) => _shard.List(request, list.N, list.Type, list.Bucket, now));
+        OnRequest<PendingListing>((request, list, now) => _shard.List(request, list.N, list.Type, list.Bucket, now, list.Partition));
         OnRequest<PendingExport>((request, export, now) => _shard.Export(request, export.Address, export.Known, now));
         OnRequest<PendingExportPart>((request, part, now) => _shard.ContinueExport(request, part.Before.Export, part.Before.Next, now));
         OnRequest<PendingConvergence>((request, wait, now) => _shard.AwaitConvergence(request, wait.Address, wait.Clock, wait.Wait, now));

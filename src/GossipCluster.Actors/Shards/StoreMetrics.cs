@@ -24,8 +24,9 @@ internal static class StoreMetrics
     private static readonly KeyValuePair<string, object?> Unsatisfied = Outcome("unsatisfied");
     private static readonly KeyValuePair<string, object?> Unavailable = Outcome("unavailable");
 
-    public static void Ended(WriteReply reply, TimeSpan took) => Writes.Record(took.TotalSeconds, reply switch
+    public static void Ended(WriteReply reply, TimeSpan took, bool onlyReads = false) => (onlyReads ? Reads : Writes).Record(took.TotalSeconds, reply switch
     {
+        WriteReply.Written when onlyReads => Found,
         WriteReply.Written { IsShort: true } => Short,
         WriteReply.Written => Written,
         WriteReply.Refused => Refused,

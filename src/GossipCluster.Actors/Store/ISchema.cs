@@ -43,7 +43,7 @@ public readonly record struct SchemaReply(string? Refusal, int Nodes);
 /// <param name="Properties">The properties that can change and that a bucket can override.</param>
 public sealed record BucketType(string Name, DataType DataType, int N, BucketProperties Properties)
 {
-    /// <summary>The types that exist in every cluster: one for each data type, and <c>caches</c> for registers that can expire.</summary>
+    /// <summary>The types that exist in every cluster: one for each data type of version 0.1, and <c>caches</c> for registers that can expire.</summary>
     public static ImmutableArray<BucketType> BuiltIn { get; } =
     [
         new("caches", DataType.Register, 3, BucketProperties.Standard with { TimeToLive = TimeToLive.Never }),
@@ -57,11 +57,17 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
         new("sets", DataType.Set, 3, BucketProperties.Standard),
     ];
 
+    /// <summary>The type for Redis clients, as their first command creates it. A database is a bucket.</summary>
+    public static BucketType Redis { get; } = new("redis", DataType.Map, 3, BucketProperties.Standard with { TimeToLive = TimeToLive.Never });
+
+    /// <summary>True if Redis clients use this type. Only its maps can have fields that version 0.1 cannot read.</summary>
+    public bool IsRedis => Name == Redis.Name && DataType == Redis.DataType && Properties.TimeToLive is not null;
+
     /// <summary>
     /// Why the type refuses an operation; null if it accepts it. Only the node that the client writes to asks, so that operations in
     /// progress can finish.
     /// </summary>
-    public OperationError? Refuse(Operation operation) => Properties.Retired && operation is not Operation.Delete
+    public OperationError? Refuse(Operation operation) => Properties.Retired && operation is not (Operation.Delete or Operation.RunCommands { OnlyReads: true })
         ? new OperationError(OperationProblem.Retired, $"The bucket type '{Name}' is retired: its keys can be read and deleted. To write to it again, set its property \"retired\" to false.", DataType)
         : null;
 }

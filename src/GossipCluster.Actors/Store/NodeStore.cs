@@ -87,14 +87,17 @@ public sealed partial class NodeStore : IStore, IRepairs
     public async IAsyncEnumerable<IReadOnlyList<string>?> KeysAsync(
         string type, string bucket, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
     {
-        await foreach (var part in List(type, bucket, cancel)) yield return part;
+        await foreach (var part in List(type, bucket, null, cancel)) yield return part;
     }
+
+    /// <summary>The keys of a bucket in one partition. Otherwise like <see cref="KeysAsync"/>.</summary>
+    public IAsyncEnumerable<IReadOnlyList<string>?> KeysInAsync(string type, string bucket, int partition, CancellationToken cancel) => List(type, bucket, partition, cancel);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<string>?> BucketsAsync(string type, CancellationToken cancel)
     {
         var buckets = new SortedSet<string>(StringComparer.Ordinal);
-        await foreach (var part in List(type, null, cancel))
+        await foreach (var part in List(type, null, null, cancel))
         {
             if (part is null) return null;
             buckets.UnionWith(part);
@@ -196,16 +199,16 @@ public sealed partial class NodeStore : IStore, IRepairs
     }
 
     private async IAsyncEnumerable<IReadOnlyList<string>?> List(
-        string type, string? bucket, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
+        string type, string? bucket, int? partition, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
     {
         var state = _state;
         if (Schema.Find(type) is not { } bucketType) yield break;
         if (!state.TakesRequests) yield return null;
-        foreach (var shard in state.Shards)
+        foreach (var shard in partition is { } only && state.TakesRequests ? [state.ShardOf(only)] : state.Shards)
         {
             // Unbounded, because the names of one bucket limit it. If the client is slow, the names wait here; each node sends 48 KiB at a time.
             var parts = Channel.CreateUnbounded<IReadOnlyList<string>?>(new UnboundedChannelOptions { SingleReader = true });
-            shard.Tell(new PendingListing(bucketType.N, type, bucket, parts.Writer), ActorRefs.NoSender);
+            shard.Tell(new PendingListing(bucketType.N, type, bucket, parts.Writer, partition), ActorRefs.NoSender);
             if (HasLeft(state)) parts.Writer.TryComplete();
             await foreach (var part in parts.Reader.ReadAllAsync(cancel)) yield return part;
         }

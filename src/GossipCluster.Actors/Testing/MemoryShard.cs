@@ -55,7 +55,7 @@ internal sealed class MemoryShard : MinimalActorRef, IOutboxSink
         {
             case PendingWrite write: _shard.Write(request, write.Command, write.Address, null, now); break;
             case PendingRead read: _shard.Read(request, read.Command, read.Address, null, now); break;
-            case PendingListing list: _shard.List(request, list.N, list.Type, list.Bucket, now); break;
+            case PendingListing list: _shard.List(request, list.N, list.Type, list.Bucket, now, list.Partition); break;
             case StagedBatch staged: _shard.Durable(staged.Replica, staged.Batch, 0, now); break;
             case ShardView view: _shard.See(view, now); break;
             case FeedProtocol.Open open: _shard.OpenFeed(open.Hub, now); break;

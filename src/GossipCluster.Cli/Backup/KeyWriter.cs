@@ -15,6 +15,9 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
     private const int LengthMax = 4 << 20;
     private const int RoundsMax = 10;
 
+    // Ten years, the most that HTTP accepts. Redis clients can set more.
+    private const int TimeToLiveSecondsMax = 315_360_000;
+
     // A node gives a write up after 5 s. After this time, the write was either applied or never will be.
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(8);
     private static readonly JsonSerializerOptions Relaxed = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 128 };
@@ -33,11 +36,11 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
         foreach (var operation in Rebuild.OperationsOf(key, withCounters))
         {
             var entry = new JsonObject { ["type"] = key.Type, ["bucket"] = key.Bucket, ["key"] = key.Key, ["op"] = operation };
-            if (timeToLive is { } seconds) entry["ttl"] = (int)Math.Ceiling(seconds);
+            if (timeToLive is { } seconds) entry["ttl"] = (int)Math.Min(Math.Ceiling(seconds), TimeToLiveSecondsMax);
             var json = entry.ToJsonString(Relaxed);
 
-            // A count of more than 64 bits takes several steps. Only if nothing else waits can the value tell which of them is missing.
-            if (operation is JsonValue && Rebuild.CountsTwice(operation) && ++counts > 1) await FlushAsync(cancel);
+            // A long list, or a count of more than 64 bits, takes several steps. Only if nothing else waits can the value tell which of them is missing.
+            if (Rebuild.IsStep(operation) && ++counts > 1) await FlushAsync(cancel);
             _waiting.Add(new Write(new DataKey(key.Type, key.Bucket, key.Key), operation, json, IsStep: counts > 1));
             _length += json.Length;
             if (_waiting.Count >= OperationsMax || _length >= LengthMax) await FlushAsync(cancel);
@@ -74,7 +77,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
         var missing = new List<Write>();
         foreach (var write in _waiting)
         {
-            if (write.IsStep) throw new CommandException($"The counter {NameOf(write.Key)} was interrupted while it was written. Restore again, into empty data directories.");
+            if (write.IsStep) throw new CommandException($"The key {NameOf(write.Key)} was interrupted while it was written. Restore again, into empty data directories.");
             if (!Rebuild.CountsTwice(write.Operation) || !Rebuild.IsCounted(write.Operation, (await cluster.ReadJsonAsync(write.Key, new ReadOptions { R = Quorum.All }, cancel)).Value)) missing.Add(write);
         }
 
@@ -104,6 +107,6 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
     /// <param name="Key">The key.</param>
     /// <param name="Operation">What to write.</param>
     /// <param name="Json">The entry of the batch.</param>
-    /// <param name="IsStep">Whether the operation continues a count.</param>
+    /// <param name="IsStep">Whether the operation continues a count or a list.</param>
     private sealed record Write(DataKey Key, JsonNode Operation, string Json, bool IsStep);
 }

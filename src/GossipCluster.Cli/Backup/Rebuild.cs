@@ -13,7 +13,7 @@ internal static class Rebuild
 
     /// <summary>The operations that make the value of a key, as for <c>op</c> of a batch. Together they add what is missing, and keep what is there.</summary>
     /// <param name="key">The key in a backup.</param>
-    /// <param name="withCounters">False to leave out counters and limits, where adding would change a count that exists.</param>
+    /// <param name="withCounters">False to leave out counters, limits and lists, where adding would repeat what exists.</param>
     public static IEnumerable<JsonNode> OperationsOf(BackupKey key, bool withCounters) =>
         key.Registers is { } registers ? [new JsonObject { ["merge"] = registers }]
         : key.Initial is { } initial ? withCounters ? [new JsonObject { ["initial"] = initial, ["increment"] = key.Value.GetInt64() - initial }] : []
@@ -30,8 +30,14 @@ internal static class Rebuild
                 }
 
                 break;
-            case "set" or "gset":
+            case "set" or "gset" or "sortedset":
                 foreach (var part in PartsOf(value)) yield return new JsonObject { ["add_all"] = part };
+                break;
+            case "list":
+                foreach (var part in withCounters ? PartsOf(value) : []) yield return new JsonObject { ["append"] = part };
+                break;
+            case "hll":
+                yield return new JsonObject { ["merge"] = value.GetProperty("registers").GetString() };
                 break;
             case "register":
                 yield return value.ValueKind == JsonValueKind.Object ? JsonObject.Create(value.Clone())! : new JsonObject { ["assign"] = value.GetString() };
@@ -51,10 +57,14 @@ internal static class Rebuild
     public static bool CountsTwice(JsonNode operation) => operation switch
     {
         JsonValue value => value.GetValueKind() == JsonValueKind.Number,
-        JsonObject limit when limit.ContainsKey("initial") => true,
+        JsonObject change when change.ContainsKey("initial") || change.ContainsKey("append") => true,
         JsonObject update => update["update"] is JsonObject fields && fields.Any(field => CountsTwice(field.Value!)),
         _ => false,
     };
+
+    /// <summary>Whether an operation may be one of several that build a large count or a long list.</summary>
+    public static bool IsStep(JsonNode operation) => operation is JsonValue ? CountsTwice(operation)
+        : operation["append"] is not null || (operation["update"] is JsonObject fields && fields.Any(field => field.Value is JsonObject below && IsStep(below)));
 
     /// <summary>Whether a value has the counters of an operation already. An operation applies as a whole or not at all, so it is enough to check one counter.</summary>
     /// <param name="operation">An operation for which <see cref="CountsTwice"/> is true.</param>
@@ -62,7 +72,7 @@ internal static class Rebuild
     public static bool IsCounted(JsonNode operation, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Undefined) return false;
-        if (operation is not JsonObject update) return true;
+        if (operation is not JsonObject update || update.ContainsKey("append")) return true;
         if (update["initial"] is { } initial) return value.GetInt64() == (long)initial + (long)update["increment"]!;
         var (name, below) = update["update"]!.AsObject().First(field => CountsTwice(field.Value!));
         return value.TryGetProperty(name, out var field) && IsCounted(below!, field);
@@ -95,7 +105,7 @@ internal static class Rebuild
     private static IEnumerable<JsonArray> PartsOf(JsonElement elements)
     {
         var (part, length) = (new JsonArray(), 0);
-        foreach (var element in elements.EnumerateArray().Select(element => element.GetString()!))
+        foreach (var element in elements.EnumerateArray().Select(element => element.GetRawText()))
         {
             if (part.Count >= ItemsMax || length > LengthMax)
             {
@@ -103,7 +113,7 @@ internal static class Rebuild
                 (part, length) = ([], 0);
             }
 
-            part.Add(JsonValue.Create(element));
+            part.Add(JsonNode.Parse(element));
             length += element.Length;
         }
 

@@ -47,11 +47,12 @@ internal sealed class DevCluster : IAsyncDisposable
             File.Delete(settings.DevFilePath);
             var environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = settings.DevFilePath };
             var plan = settings.NodeNames.Select((name, index) => new NodeSettings(
-                name, settings.HttpPort + index, settings.RemotePort + index, Seeds(settings), folder.Of(name)) { IsOnLocalhost = true, Environment = environment }).ToList();
+                name, settings.HttpPort + index, settings.RemotePort + index, Seeds(settings), folder.Of(name)) { IsOnLocalhost = true, Environment = environment, RedisPort = settings.RedisPort + index }).ToList();
             foreach (var node in plan)
             {
                 RequireFree(node.HttpPort, "--port");
                 RequireFree(node.RemotePort, "--remote-port");
+                if (node.RedisPort is { } redisPort) RequireFree(redisPort, "--redis-port");
             }
 
             nodes.AddRange(plan.Select(node => new DevNode(NodeProcess.Start(binary, node, folder.LogOf(node.Name)))));

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace GossipCluster.Cli.Dev;
 
 /// <summary>The options of <c>gossip dev</c>.</summary>
-internal sealed record DevSettings(int NodeCount, int HttpPort, int RemotePort, string DataFolder, bool Fresh, TimeSpan ReadyTimeout, OutputFormat Output)
+internal sealed record DevSettings(int NodeCount, int HttpPort, int RemotePort, string DataFolder, bool Fresh, TimeSpan ReadyTimeout, OutputFormat Output, int? RedisPort = null)
 {
     public const int NodeCountMax = 9;
 
@@ -33,6 +33,7 @@ internal sealed record DevSettings(int NodeCount, int HttpPort, int RemotePort, 
         if (NodeCount is < 1 or > NodeCountMax) yield break;
         if (HttpPort < 1 || HttpPort + NodeCount - 1 > 65_535) yield return $"--port {HttpPort} is out of range: {NodeCount} consecutive ports between 1 and 65535 are needed.";
         if (RemotePort < 1 || RemotePort + NodeCount - 1 > 65_535) yield return $"--remote-port {RemotePort} is out of range: {NodeCount} consecutive ports between 1 and 65535 are needed.";
+        if (RedisPort < 1 || RedisPort + NodeCount - 1 > 65_535) yield return $"--redis-port {RedisPort} is out of range: {NodeCount} consecutive ports between 1 and 65535 are needed.";
         if (HttpPort < RemotePort + NodeCount && RemotePort < HttpPort + NodeCount) yield return "The port ranges of --port and --remote-port overlap. Each range has one port for each node.";
     }
 

@@ -25,6 +25,9 @@ internal sealed record NodeSettings(string Name, int HttpPort, int RemotePort, I
     /// <summary>Whether the node serves HTTP on both loopback addresses, 127.0.0.1 and ::1, as far as the machine has them.</summary>
     public bool IsOnLocalhost { get; init; }
 
+    /// <summary>The port for Redis clients; null for none.</summary>
+    public int? RedisPort { get; init; }
+
     public string Http => $"http://{Host}:{HttpPort.ToString(CultureInfo.InvariantCulture)}";
 
     public string Remote => $"{Host}:{RemotePort.ToString(CultureInfo.InvariantCulture)}";
@@ -39,6 +42,7 @@ internal sealed record NodeSettings(string Name, int HttpPort, int RemotePort, I
         "--data", DataFolder,
         "--parent", System.Environment.ProcessId.ToString(CultureInfo.InvariantCulture),
         "--profile", "local",
+        .. RedisPort is { } port ? ["--redis", $"{Host}:{port.ToString(CultureInfo.InvariantCulture)}"] : Array.Empty<string>(),
         .. Extra,
     ];
 }

@@ -139,7 +139,7 @@ public static class DataPalette
 
     private static void RequireAny(JsonElement set, IReadOnlyCollection<string> elements, string name)
     {
-        if (elements.Count == 0 || set.EnumerateArray().Any(element => elements.Contains(element.GetString(), StringComparer.Ordinal))) return;
+        if (elements.Count == 0 || set.EnumerateArray().Any(element => elements.Contains(element.ToString(), StringComparer.Ordinal))) return;
         throw new CommandException($"'{name}' does not contain {string.Join(" or ", elements.Select(element => $"'{element}'"))}. Nothing was removed.", ExitCode.NotFound);
     }
 

@@ -10,7 +10,7 @@ internal static class DataTypes
     private static readonly CommandArgument Fields = new("FIELD", "For maps: the fields, such as visits, or address/street for a field of the inner map address.") { IsRepeated = true };
 
     /// <summary>The names of all data types.</summary>
-    public static ImmutableArray<string> Names { get; } = ["counter", "set", "gset", "hll", "limit", "map", "register", "flag"];
+    public static ImmutableArray<string> Names { get; } = ["counter", "set", "gset", "hll", "limit", "map", "register", "flag", "list", "sortedset"];
 
     /// <summary>The commands that change data.</summary>
     public static ImmutableArray<ChangeVerb> Verbs { get; } =

@@ -15,10 +15,10 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas)
 
     public int Count => _running.Count;
 
-    /// <summary>A client of this node lists the keys of a bucket, or the buckets of a type.</summary>
-    public void Begin(ulong request, int n, string type, string? bucket)
+    /// <summary>A client of this node lists the keys of a bucket, or the buckets of a type, in all partitions or in one.</summary>
+    public void Begin(ulong request, int n, string type, string? bucket, int? partition)
     {
-        var list = new RunningList(request, n, type, bucket) { Partition = shard.Index - shard.Count };
+        var list = new RunningList(request, n, type, bucket) { Partition = (partition ?? shard.Index) - shard.Count, LastPartition = partition };
         _running.Add(list);
         Continue(list);
     }
@@ -55,7 +55,7 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas)
         {
             if (list.Call != 0 && !list.HasPrimary) shard.Effects.ReplyPart(list.Request, null);
             list.Partition += shard.Count;
-            if (list.Partition >= shard.View.Ring.PartitionCount)
+            if (list.Partition >= shard.View.Ring.PartitionCount || list.Partition > list.LastPartition)
             {
                 _running.Remove(list);
                 shard.Effects.Reply(list.Request, null);
@@ -113,6 +113,8 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas)
         public string? Bucket { get; } = bucket;
 
         public int Partition { get; set; }
+
+        public int? LastPartition { get; init; }
 
         public ReplicaAddress Address => new(n, Partition);
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 
@@ -73,6 +74,15 @@ internal sealed class RunningWrite(ulong number, HostedReplica hosted, WriteCoor
 
     /// <summary>The stock that this node can get, once it is known to be less than the decrement.</summary>
     public long? WithinReach { get; set; }
+
+    /// <summary>True for commands that change nothing. They take the path of a write, but only as far as the coordinator's replica.</summary>
+    public bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
+
+    /// <summary>Set while commands wait for the clocks of other primaries.</summary>
+    public ReadBarrier? Barrier { get; set; }
+
+    /// <summary>The replies to commands, once they have run.</summary>
+    public IReadOnlyList<RedisReply>? Replies { get; set; }
 
     public IWriteTrace? Trace { get; init; }
 }

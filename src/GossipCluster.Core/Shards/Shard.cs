@@ -219,10 +219,11 @@ public sealed class Shard : IReplicaEvents
     /// <param name="type">The bucket type.</param>
     /// <param name="bucket">The bucket whose keys are listed; null for the buckets of the type.</param>
     /// <param name="now">The time.</param>
-    public void List(ulong request, int n, string type, string? bucket, TimeSpan now)
+    /// <param name="partition">The only partition to list; null for all of this shard.</param>
+    public void List(ulong request, int n, string type, string? bucket, TimeSpan now, int? partition = null)
     {
         _shard.Now = now;
-        _lists.Begin(request, n, type, bucket);
+        _lists.Begin(request, n, type, bucket, partition);
     }
 
     /// <summary>
@@ -369,6 +370,15 @@ public sealed class Shard : IReplicaEvents
                 break;
             case CoordinationMessage.Relayed relayed:
                 _writes.Relayed(from, relayed);
+                break;
+            case CoordinationMessage.RelayedReplies relayed:
+                _writes.Relayed(from, new CoordinationMessage.Relayed(relayed.Call, relayed.Outcome, relayed.Clock, null), relayed.Replies);
+                break;
+            case CoordinationMessage.BarrierRequest question:
+                _writes.Barriers.Answer(from, _replicas[replica], question);
+                break;
+            case CoordinationMessage.BarrierReply answer:
+                _writes.Received(from, answer);
                 break;
             case CoordinationMessage.RelayedRefusal refusal:
                 _writes.RelayedRefusal(refusal);

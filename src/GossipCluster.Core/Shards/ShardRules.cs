@@ -45,6 +45,9 @@ internal class ShardRules
     public virtual bool IsBehind(ReplicaProtocol protocol, long requestRingVersion) =>
         !(protocol.IsPrimary && protocol.IsUpToDate && protocol.Watermarks.RingVersion == requestRingVersion);
 
+    /// <summary>Redis commands run only on a replica that has everything that a read quorum has.</summary>
+    public virtual DotSet ClockBeforeCommands(DotSet ofQuorum) => ofQuorum;
+
     /// <summary>Replicas with equal digests have equal states of a key.</summary>
     public virtual UInt128 DigestOf(in Replica.KeySnapshot snapshot) => snapshot.Digest;
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 
@@ -46,6 +47,9 @@ public abstract record WriteReply
     {
         /// <summary>There are fewer copies than the quorum asked for, because no more nodes were reachable.</summary>
         public bool IsShort { get; init; }
+
+        /// <summary>The replies to <see cref="Operation.RunCommands"/>, in order; null for other operations.</summary>
+        public IReadOnlyList<RedisReply>? Replies { get; init; }
     }
 
     /// <summary>The operation was refused and changed nothing: 4xx, see <see cref="OperationError.Problem"/>.</summary>

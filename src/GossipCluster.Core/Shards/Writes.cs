@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -14,6 +15,7 @@ namespace GossipCluster.Core.Shards;
 ///   Write -> stage on the own replica -> durable -> replicate to peers -> enough acknowledgements -> Reply
 ///        `-> forward to a primary, if this node is none -> Relayed -> Reply
 /// </code>
+/// Redis commands pass a <see cref="ReadBarrier"/> before they are staged.
 /// </remarks>
 internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints hints, RepairPacing pacing, Census census, Escrow escrow)
 {
@@ -34,6 +36,8 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     private int _forwardedCount;
 
     public int Count => _running.Count;
+
+    public ReadBarriers Barriers => field ??= new ReadBarriers(shard, Stage);
 
     /// <inheritdoc cref="ReplicaProtocol.OldestRunningId"/>
     public long OldestRunningId => _running.Values.Min(write => write.Id is { IsOfNode: true } id ? id.MadeAt : (long?)null) ?? long.MaxValue;
@@ -102,7 +106,13 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
             return;
         }
 
-        write.Delta = committed.Delta;
+        (write.Delta, write.Replies) = (committed.Delta, committed.Replies);
+        if (write.OnlyReads)
+        {
+            Answer(write, new WriteOutcome.Written(0, 0, 0, false));
+            return;
+        }
+
         if (write.Delta is null) write.Found = write.Hosted.Replica.Clock;
         var protocol = write.Hosted.Protocol;
         var isContested = shard.Rules.IsContested(protocol.IsRingConfirmed, protocol.Watermarks.RingVersion, write.RingVersion);
@@ -168,16 +178,23 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     {
         if (!_running.TryGetValue(refusal.Call, out var write)) return false;
         write.Trace?.Refused(from, refusal.Reason);
-        Feed(write, WriteInput.Refused(from, refusal.Reason));
+        if (write.Barrier is null) Feed(write, WriteInput.Refused(from, refusal.Reason));
+        else Barriers.Receive(write, from, null);
         return true;
     }
 
+    public void Received(NodeName from, CoordinationMessage.BarrierReply reply)
+    {
+        if (_running.TryGetValue(reply.Call, out var write)) Barriers.Receive(write, from, reply);
+    }
+
     /// <summary>The node that coordinates in place of this one reports the outcome.</summary>
-    public void Relayed(NodeName from, CoordinationMessage.Relayed relayed)
+    public void Relayed(NodeName from, CoordinationMessage.Relayed relayed, IReadOnlyList<RedisReply>? replies = null)
     {
         if (!_running.TryGetValue(relayed.Call, out var write)) return;
         write.Trace?.Relayed(from, relayed.Outcome);
         write.Relayed = relayed;
+        write.Replies = replies ?? write.Replies;
         Feed(write, WriteInput.Relayed(from, relayed.Outcome));
 
         // A late report of a node that did not coordinate the write in the end must not contribute its clock to a later answer.
@@ -192,7 +209,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     /// <summary>A replica's disk refused everything that was pending, for certain. None of it was applied.</summary>
     public void Lost(HostedReplica hosted)
     {
-        foreach (var write in _running.Values.Where(write => write.Hosted == hosted && write.Delta is null && write.Pull is null && !write.WaitsForRights).ToArray())
+        foreach (var write in _running.Values.Where(write => write.Hosted == hosted && write.Delta is null && write.Pull is null && write.Barrier is null && !write.WaitsForRights).ToArray())
         {
             Feed(write, WriteInput.Refused(shard.Self, RefusalReason.StorageUnavailable));
         }
@@ -200,7 +217,11 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
     public void SeeReachability(NodeName node, bool isReachable)
     {
-        foreach (var write in _running.Values.ToArray()) Feed(write, WriteInput.ReachabilityChanged(node, isReachable));
+        foreach (var write in _running.Values.ToArray())
+        {
+            Feed(write, WriteInput.ReachabilityChanged(node, isReachable));
+            if (!isReachable) Barriers.Receive(write, node, null);
+        }
     }
 
     /// <summary>A peer has sent everything that a replica lacked. A write may have waited for it.</summary>
@@ -216,13 +237,14 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
     public void Tick()
     {
-        foreach (var write in _running.Values.Where(write => write.Machine.NextDeadline <= shard.Now || write.Pull?.EndsAt <= shard.Now).ToArray())
+        foreach (var write in _running.Values.Where(write => write.Machine.NextDeadline <= shard.Now || write.Pull?.EndsAt <= shard.Now || write.Barrier?.NextDeadline <= shard.Now).ToArray())
         {
             if (write.Pull?.EndsAt <= shard.Now)
             {
                 write.Pull!.Open.Clear();
                 TryPulled(write);
             }
+            else if (write.Barrier?.NextDeadline <= shard.Now) Barriers.Continue(write);
             else Feed(write, WriteInput.Tick);
         }
     }
@@ -267,6 +289,9 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         {
             switch (effect.Kind)
             {
+                case WriteEffectKind.StageLocally when write.Operation is Operation.RunCommands commands && ReasonNotToStage(write) is null:
+                    Barriers.Begin(write, commands.R, _latency.HedgeDelay);
+                    break;
                 case WriteEffectKind.StageLocally:
                     Stage(write);
                     break;
@@ -318,6 +343,8 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
     private RefusalReason? ReasonNotToStage(RunningWrite write) =>
         !replicas.HasIdentity ? RefusalReason.Busy
+        : write.Operation is Operation.RunCommands && Barriers.HasBetterCoordinator(write.Hosted) ? RefusalReason.NotSynced
+        : write.OnlyReads ? null
         : !shard.DiskTakesWrites ? RefusalReason.StorageUnavailable
         : shard.View.HasLeft ? RefusalReason.NotAPrimary
         : !shard.Rules.MayBegin(shard.Now, write.BeginBy) ? RefusalReason.Late
@@ -333,7 +360,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         write.Trace?.Call("forward", to);
 
         // If the node is late, another one is asked. The id makes one write of both (docs/decisions/0023).
-        if (write.Operation.IsRepeatable && shard.Rules.GivesIds) write.Id ??= WriteId.OfNode(shard.WallClock.ToUnixTimeMilliseconds(), shard.Random());
+        if (write.Operation.IsRepeatable && !write.OnlyReads && shard.Rules.GivesIds) write.Id ??= WriteId.OfNode(shard.WallClock.ToUnixTimeMilliseconds(), shard.Random());
         shard.Effects.Send(to, write.Hosted.Address, new CoordinationMessage.Forward(
             write.Number, write.Key, write.Type, write.Operation, write.Quorum, left, beginBy, write.Observed, write.ReturnsState, write.Id, write.TimeToLive));
     }
@@ -366,13 +393,14 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         }
 
         var replica = write.Hosted.Replica;
-        shard.Effects.Send(origin.Node, write.Hosted.Address, new CoordinationMessage.Relayed(
-            origin.Call, outcome, replica.Clock, write.ReturnsState ? replica.ValueStateOf(write.Key) : null));
+        shard.Effects.Send(origin.Node, write.Hosted.Address, write.Replies is { } replies
+            ? new CoordinationMessage.RelayedReplies(origin.Call, outcome, replica.Clock, replies)
+            : new CoordinationMessage.Relayed(origin.Call, outcome, replica.Clock, write.ReturnsState ? replica.ValueStateOf(write.Key) : null));
     }
 
     private WriteReply ReplyFor(RunningWrite write, WriteOutcome outcome) => outcome switch
     {
-        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), ValueAfter(write)) { IsShort = written.Short },
+        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), ValueAfter(write)) { IsShort = written.Short, Replies = write.Replies },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
@@ -380,7 +408,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
             "Nothing was taken: after a start or a change of the ring, a node must reach every member once. Try again, or start or remove the missing members.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
-            "No reachable primary has the whole key yet. Send the remove with a context, or try again later.", RetryAfter),
+            $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
         _ => throw new UnreachableException(outcome.GetType().Name),
     };
@@ -420,14 +448,15 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     private void Forget(RunningWrite write, object outcome)
     {
         write.Trace?.End(outcome);
+        write.Barrier = null;
         if (_running.Remove(write.Number) && write.Origin is not null) _forwardedCount--;
     }
 
-    /// <summary>The replica requests from every member the changes that the client's context covers and the replica lacks.</summary>
+    /// <summary>The replica requests the changes that it lacks: those of a client's context from every member, those of a barrier from the primaries.</summary>
     private void PullContext(RunningWrite write)
     {
-        NodeName[] others = [.. shard.View.Ring.Members.Select(member => member.Name).Where(shard.Reachable.Contains)];
-        write.Pull = new ContextPull([.. others], write.Hosted.Protocol.AsksSoFar, shard.Now + PullTimeout);
+        IEnumerable<NodeName> holders = write.Operation is Operation.RunCommands ? write.Hosted.Protocol.Watermarks.OtherPrimaries : shard.View.Ring.Members.Select(member => member.Name);
+        write.Pull = new ContextPull([.. holders.Where(shard.Reachable.Contains)], write.Hosted.Protocol.AsksSoFar, shard.Now + PullTimeout);
         pacing.IsUrgent = true;
 
         // A fallback takes nothing in that it did not ask for as a primary.
@@ -454,7 +483,10 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         if (!isSeen && pull.Open.Count > 0) return;
         write.Pull = null;
         write.AcceptsUnseen = !isSeen;
-        if (isSeen || shard.Rules.AcceptsUnseen) Stage(write);
+
+        // Commands go to another primary instead. That one runs them on what it has, so that they are not refused everywhere after a long split.
+        var forwards = write is { Operation: Operation.RunCommands, Origin: null } && write.Hosted.Protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains);
+        if (isSeen || (shard.Rules.AcceptsUnseen && !forwards)) Stage(write);
         else Feed(write, WriteInput.Refused(shard.Self, RefusalReason.NotSynced));
     }
 }

@@ -18,6 +18,9 @@ public static partial class Forms
     /// <summary>Eight bytes, for random numbers and hashes.</summary>
     public static readonly Form<ulong> Fixed64 = new((ref reader) => reader.ReadUInt64(), (writer, value) => writer.WriteUInt64(value));
 
+    /// <summary>A floating-point number in 8 bytes.</summary>
+    public static readonly Form<double> Real = Fixed64.As(BitConverter.UInt64BitsToDouble, BitConverter.DoubleToUInt64Bits);
+
     /// <summary>Sixteen bytes, for hashes.</summary>
     public static readonly Form<UInt128> Fixed128 = Fields(Fixed64, Fixed64, (low, high) => new UInt128(high, low), value => ((ulong)value, (ulong)(value >> 64)));
 

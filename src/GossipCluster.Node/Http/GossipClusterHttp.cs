@@ -72,6 +72,7 @@ internal static class GossipClusterHttp
                 endpoint.Use(next => connection => addresses.RunAsync(connection, next));
                 endpoint.Use(next => connection => connections.RunAsync(connection, next));
                 endpoint.Use(next => connection => Network.FairInput.RunAsync(connection, next));
+                if (provider.GetService<Redis.RedisListener>()?.TryServe(endpoint, certificate) == true) return;
                 if (certificate is null) endpoint.Use(next => connection => Http2Preface.RunAsync(connection, next, options.RequestHeadersTimeout));
                 else endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(certificate.Options) });
             });

@@ -17,20 +17,23 @@ internal sealed partial class AuditLog(ILoggerFactory loggers, TimeProvider cloc
     /// <summary>Adds a change that was requested, and its outcome.</summary>
     public void Add(HttpContext http, string change, string outcome)
     {
-        var name = NameOf(http);
+        var name = NameOf(http.User as Caller);
         LogChange(name, http.Connection.RemoteIpAddress, change, outcome);
     }
 
     /// <summary>Adds a refusal: at most one each second for each address, so that a client cannot fill the log.</summary>
-    public void Refused(HttpContext http, string reason)
+    public void Refused(HttpContext http, string reason) => Refused(http.Connection.RemoteIpAddress, http.User as Caller, http.Request.Method, PathOf(http), reason);
+
+    /// <inheritdoc cref="Refused(HttpContext, string)"/>
+    public void Refused(IPAddress? address, Caller? caller, string method, string path, string reason)
     {
-        var address = http.Connection.RemoteIpAddress ?? IPAddress.None;
+        address ??= IPAddress.None;
         var now = clock.GetTimestamp();
         if (_refusals.TryGetValue(address, out var before) && clock.GetElapsedTime(before, now) < RefusalInterval) return;
         if (_refusals.Count >= AddressesMax) _refusals.Clear();
         _refusals[address] = now;
-        var (name, path) = (NameOf(http), PathOf(http));
-        LogRefusal(name, address, http.Request.Method, path, reason);
+        var name = NameOf(caller);
+        LogRefusal(name, address, method, path, reason);
     }
 
     /// <summary>The path as the client sent it, without parameters.</summary>
@@ -40,7 +43,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers, TimeProvider cloc
         return target[..Math.Min(PathLengthMax, target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var end ? end : target.Length)];
     }
 
-    private static string NameOf(HttpContext http) => http.User is Caller { Name.Length: > 0 } caller ? $"'{caller.Name}'" : "somebody";
+    private static string NameOf(Caller? caller) => caller is { Name.Length: > 0 } ? $"'{caller.Name}'" : "somebody";
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Caller} at {Address} requested {Change}: {Outcome}")]
     private partial void LogChange(string caller, IPAddress? address, string change, string outcome);

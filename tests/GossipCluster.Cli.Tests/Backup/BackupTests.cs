@@ -68,6 +68,25 @@ public sealed class BackupTests : ClusterTest
     }
 
     [Fact]
+    public async Task The_data_of_Redis_clients_is_restored()
+    {
+        const string Reads = "GET text; GET \u00ff; GET real; HGETALL hash; LRANGE list 0 -1; SMEMBERS set; ZRANGE scores 0 -1 WITHSCORES; PFCOUNT hll; PERSIST text; PERSIST list";
+        var old = await StartCompleteAsync(1, new ClusterPlan { Redis = true });
+        using var before = await RedisClient.ConnectAsync(old[0].RedisPort);
+        await Eventually.EqualAsync("+OK", _ => before.RunAsync("SET text \u00fe EX 9000000000"), before.Patience, Cancel);
+        await before.RunAsync("SET \u00ff 5; INCR \u00ff; INCRBYFLOAT real 1.5; HSET hash \u00ff v; HINCRBY hash n 2; RPUSH list b a b; SADD set \u00ff a; ZADD scores -inf a 2 b; PFADD hll a b c");
+        await JsonAsync(old, "create", _folder);
+
+        var restored = await StartCompleteAsync(1, new ClusterPlan { Redis = true });
+        await RunAsync(restored, ExitCode.Done, "backup", "restore", _folder);
+
+        using var after = await RedisClient.ConnectAsync(restored[0].RedisPort);
+        var expected = await before.RunAsync(Reads);
+        Assert.EndsWith(":3; :1; :0", expected, StringComparison.Ordinal);
+        Assert.Equal(expected, await after.RunAsync(Reads));
+    }
+
+    [Fact]
     public async Task Damaged_and_missing_files_are_found_before_anything_is_restored()
     {
         var cluster = await StartCompleteAsync(1);

@@ -17,6 +17,7 @@ public sealed class NemesisTests : ClusterTest
     private static readonly ClusterPlan Plan = new()
     {
         LinkFaults = true,
+        Redis = true,
         Environment = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             // Nodes that restart during a network split form an Akka.Cluster of their own. These settings let the split clusters merge within the run.

@@ -13,7 +13,7 @@ public sealed class UpgradeSpec : MultiNodeSpec
     public async Task An_upgrade_node_by_node()
     {
         TakesLong();
-        var older = "joined-deltas,change-feed,type-priorities,retired-types,retry-windows,expiry,limits,direct-links,joined-acks";
+        var older = "joined-deltas,change-feed,type-priorities,retired-types,retry-windows,expiry,limits,direct-links,joined-acks,redis";
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
             EnvironmentOf = name => name == "n3" && older.Length > 0

@@ -29,6 +29,12 @@ public enum DataType : byte
 
     /// <summary>A number that never goes below zero: a bounded counter. It cannot be a field of a map.</summary>
     Limit = 8,
+
+    /// <summary>Byte strings in order. Elements are added at either end, and all concurrent adds stay.</summary>
+    List = 9,
+
+    /// <summary>Byte strings with a score each. The last score wins, all increments count, and an add wins over a concurrent remove.</summary>
+    SortedSet = 10,
 }
 
 /// <summary>Which items a key or field of a type can have.</summary>
@@ -46,7 +52,9 @@ internal static class DataTypeItems
         (DataType.Hll, ItemPath.Value) => HllRegisters.IsValid(payload),
         (DataType.Flag, ItemPath.Value) => payload.Length is 0 or WriteId.ByteCount,
         (DataType.Set or DataType.GSet, ItemPath.Element) => payload.Length is 0 or WriteId.ByteCount,
-        (DataType.Set or DataType.GSet or DataType.Flag or DataType.Map, ItemPath.Presence) => payload.Length is 0 or WriteId.ByteCount,
+        (DataType.Set or DataType.GSet or DataType.Flag or DataType.Map or DataType.List or DataType.SortedSet, ItemPath.Presence) => payload.Length is 0 or WriteId.ByteCount,
+        (DataType.List, ItemPath.Element) => WriteId.Skip(payload) is [1, ..],
+        (DataType.SortedSet, ItemPath.Element) => WriteId.Skip(payload) is ([1, ..] and { Length: 17 }) or ([2, ..] and { Length: 9 }),
         (DataType.Limit, ItemPath.Value) => AreNumbers(payload, 2),
         (DataType.Limit, ItemPath.Element) => AreNumbers(payload, 6),
         (DataType.Limit, ItemPath.Write) => payload.IsEmpty || (SignedSize(payload) is > 0 and var size && AreNumbers(payload[size..], 1)),

@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Items;
 /// path     := type node                       80 is added to the type if the key can expire
 /// node     := 00                              presence: the key or field exists, though it may be empty
 ///           | 01                              value: a counter's share, a register's value, an enabled flag, an HLL's registers
-///           | 02 bytes                        an element of a set, or an account of a limit
+///           | 02 bytes                        an element of a set or sorted set, a position in a list, or an account of a limit
 ///           | 03 type varint(length) name node   a map's field and what is below it
 ///           | 04 id                           a write with an id: what it added to a counter; empty if there is only a note that it was done
 ///           | 05 place                        only below the type of the key: ids of writes whose effect at this place was removed
@@ -28,6 +28,9 @@ internal static class ItemPath
     public const byte Removed = 5;
     public const byte Unseen = 6;
     public const byte Life = 7;
+
+    /// <summary>The size of a position in a list.</summary>
+    public const int PositionBytes = 20;
 
     private const byte CanExpireBit = 0x80;
 
@@ -54,7 +57,7 @@ internal static class ItemPath
         {
             var node = reader.ReadByte();
             if (reader.Failed) return false;
-            if (node != Field) return HasEnd(node, reader.Remaining, depth) && type.CanHave(node, payload);
+            if (node != Field) return HasEnd(type, node, reader.Remaining, depth) && type.CanHave(node, payload);
             var below = reader.ReadByte();
             reader.ReadPrefixed(OperationLimits.FieldNameBytesMax);
             if (reader.Failed || type != DataType.Map || !IsType(below) || below == (byte)DataType.Limit) return false;
@@ -105,9 +108,9 @@ internal static class ItemPath
     /// <summary>True for an item that only notes that a write was done.</summary>
     public static bool IsNote(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload) => payload.IsEmpty && path[LastNodeOf(path, out _)] == Write;
 
-    private static bool HasEnd(byte node, int remaining, int depth) => node switch
+    private static bool HasEnd(DataType type, byte node, int remaining, int depth) => node switch
     {
-        Element => true,
+        Element => type != DataType.List || remaining == PositionBytes,
         Write => remaining == WriteId.ByteCount,
         Removed or Unseen => depth == 0,
         Life => depth == 0 && remaining == 0,

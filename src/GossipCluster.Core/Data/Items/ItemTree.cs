@@ -69,6 +69,28 @@ internal readonly struct ItemTree
     /// <summary>True if an item has exactly this path.</summary>
     public bool AnyAt(ReadOnlySpan<byte> path) => At(path).MoveNext();
 
+    /// <summary>The greatest path that is less than this one; empty if there is none. O(log n).</summary>
+    public ReadOnlySpan<byte> PathBefore(scoped ReadOnlySpan<byte> path)
+    {
+        ReadOnlyMemory<byte> last = default;
+        if (_root is not Branch branch)
+        {
+            foreach (ref readonly var item in this)
+            {
+                if (item.Path.SequenceCompareTo(path) < 0) last = item.PathMemory;
+            }
+
+            return last.Span;
+        }
+
+        for (var child = branch.FirstFor(path); child >= 0; child--)
+        {
+            if (new ItemTree(branch.Children[child]).PathBefore(path) is { IsEmpty: false } found) return found;
+        }
+
+        return default;
+    }
+
     /// <summary>True if both are the same tree in memory, and therefore have the same items. If false, the items may still be the same.</summary>
     public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root);
 

@@ -81,9 +81,14 @@ internal sealed class KeyNotes
     {
         var own = item.Lifespan;
         if (own.From < _deletedAt) return _deletedAt;
-        foreach (var life in _lives)
+
+        // A key with a short time to live has hundreds of records. They are in order and do not overlap.
+        for (int low = 0, high = _lives.Count; low < high;)
         {
-            if (life.From <= own.From && own.From < life.Until) return life.Until;
+            var middle = (low + high) / 2;
+            if (own.From < _lives[middle].From) high = middle;
+            else if (own.From >= _lives[middle].Until) low = middle + 1;
+            else return _lives[middle].Until;
         }
 
         return own.Until;

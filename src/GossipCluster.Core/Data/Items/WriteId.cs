@@ -55,6 +55,9 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
     /// <summary>The form that items contain, as a number.</summary>
     internal static UInt128 NumberOf(ReadOnlySpan<byte> id) => new(BinaryPrimitives.ReadUInt32BigEndian(id), BinaryPrimitives.ReadUInt64BigEndian(id[4..]));
 
+    /// <summary>The rest of a payload that may begin with 0 and an id.</summary>
+    internal static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> payload) => payload.Length > ByteCount && payload[0] == 0 ? payload[(1 + ByteCount)..] : payload;
+
     /// <summary>Returns the id of the write that made an item, in the form that items contain; empty if the write had none.</summary>
     internal static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)
     {
@@ -62,7 +65,7 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
         return (path[node], type) switch
         {
             (ItemPath.Write, _) => path[(node + 1)..],
-            (ItemPath.Value, DataType.Register) => payload[0] == 0 ? payload.Slice(1, ByteCount) : default,
+            (ItemPath.Value, DataType.Register) or (ItemPath.Element, DataType.List or DataType.SortedSet) => payload[0] == 0 ? payload.Slice(1, ByteCount) : default,
             (ItemPath.Value, not DataType.Flag) or (_, DataType.Limit) or (ItemPath.Removed or ItemPath.Unseen or ItemPath.Life, _) => default,
             _ => payload,
         };

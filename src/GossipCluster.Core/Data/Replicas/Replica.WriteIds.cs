@@ -78,6 +78,7 @@ public sealed partial class Replica
     public void FindExpired(int keysMax)
     {
         var now = Now();
+        _indexes.DropIdle(now);
         for (; keysMax > 0 && _expiry.TryTake(now, out var key); keysMax--)
         {
             var tree = Staged(key);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 
@@ -45,6 +46,8 @@ public sealed partial class Replica
     private readonly DeltaJoiner _joiner;
     private readonly SettledItems _settled;
     private readonly OperationStager _stager;
+    private readonly OperationSequence _sequence;
+    private readonly MemberIndexes _indexes = new();
     private readonly List<ItemEdit> _edits = [];
     private readonly List<SlotRange> _newRanges = [];
     private readonly List<SlotRange> _present = [];
@@ -66,6 +69,7 @@ public sealed partial class Replica
         _joiner = new DeltaJoiner(_table);
         _settled = new SettledItems(_table, _deltaBuilder);
         _stager = new OperationStager(_table, _deltaBuilder, _editor, _settled) { IsKnownToAll = (slot, counter) => _stable.Contains(_table[slot], counter) };
+        _sequence = new OperationSequence(_table, _deltaBuilder, _editor, _stager, _options.Limits);
         _intern = Intern;
         _self = _table.SlotOf(self);
     }
@@ -129,8 +133,8 @@ public sealed partial class Replica
         var tree = Staged(key);
         if (Contradiction(tree, type, operation) is { } contradiction) return new StageResult(null, contradiction, null);
 
-        // The context matters only for removes. Adds, increments and assignments ignore it.
-        var observed = context.Observed is null || !operation.Removes ? null : _table.Resolve(context.Observed);
+        // The context matters only for removes and commands. Adds, increments and assignments ignore it.
+        var observed = context.Observed is null || !(operation.Removes || operation is Operation.RunCommands) ? null : _table.Resolve(context.Observed);
         var missing = observed is null ? DotSet.Empty : MissingOf(observed);
         if (!missing.IsEmpty && !context.AcceptsUnseen)
         {
@@ -143,8 +147,21 @@ public sealed partial class Replica
             return new StageResult(null, new OperationError(OperationProblem.TooLarge, "This node has used up its counters. Restart the node to give it a new id.", type), null);
         }
 
+        if (operation is Operation.RunCommands commands)
+        {
+            _sequence.Start(key, tree, _self, _counterFloor, _next);
+            var replies = KeyCommand.Run(new KeyDraft(key, _sequence, _indexes, context, commands.Seed), commands);
+            _sequence.End();
+            return StageDelta(key, tree) with { Replies = replies };
+        }
+
         _deltaBuilder.Start(_self);
         if (_stager.Stage(tree, type, operation, context with { Observed = observed }, _self, _counterFloor, missing) is { } refused) return new StageResult(null, refused, null);
+        return StageDelta(key, tree);
+    }
+
+    private StageResult StageDelta(Key key, ItemTree tree)
+    {
         if (_deltaBuilder.IsEmpty) return default;
         _deltaBuilder.SupersedeVoid(_void);
         var delta = _deltaBuilder.Build(key, _next);
@@ -263,6 +280,7 @@ public sealed partial class Replica
         if (tree.IsEmpty)
         {
             if (_trees.Remove(key, out var last)) _treeBytes -= BytesOf(key, last);
+            _indexes.Drop(key);
             return;
         }
 
@@ -280,9 +298,8 @@ public sealed partial class Replica
 
         // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
         if (tree.ByteCount <= _options.Limits.KeyBytesMax || operation is Operation.Delete or Operation.UpdateSet { Add.Count: 0 } or Operation.UpdateMap { Update.Count: 0 }) return null;
-        if (operation is Operation.ChangeRights or Operation.ChangeLimit { By: <= 0 }) return null;
-        return new OperationError(
-            OperationProblem.TooLarge, $"The state of the key has {tree.ByteCount} bytes. Beyond {_options.Limits.KeyBytesMax} bytes, only removes are allowed.", type);
+        if (operation is Operation.ChangeRights or Operation.ChangeLimit { By: <= 0 } or Operation.RunCommands or { OnlyRemoves: true }) return null;
+        return OperationError.KeyTooLarge(tree.ByteCount, _options.Limits, type);
     }
 
     /// <summary>The items of a key, including everything that is staged.</summary>

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -12,4 +13,7 @@ public readonly record struct StageResult(Delta? Delta, OperationError? Error, D
 {
     /// <summary>True if the operation was valid and had nothing to change. The client gets the same answer as for a successful write.</summary>
     public bool IsUnchanged => Delta is null && Error is null;
+
+    /// <summary>The replies to <see cref="Operation.RunCommands"/>; null for other operations.</summary>
+    public IReadOnlyList<RedisReply>? Replies { get; init; }
 }

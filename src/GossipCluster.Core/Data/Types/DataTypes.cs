@@ -17,6 +17,8 @@ internal static class DataTypes
         DataType.Hll => new HllBuilder(),
         DataType.Map => new MapBuilder(),
         DataType.Limit => new LimitLedger(),
+        DataType.List => new ListBuilder(),
+        DataType.SortedSet => new SortedSetBuilder(),
         _ => throw new UnreachableException($"No value of type {type}."),
     };
 
@@ -31,6 +33,8 @@ internal static class DataTypes
         DataType.Hll => new Operation.AddToHll(ElementList.Read(ref reader)) { Merge = reader.ReadPrefixed().ToArray() },
         DataType.Map => Operation.UpdateMap.Read(ref reader, depth),
         DataType.Limit => new Operation.ChangeLimit(reader.ReadSigned(), reader.ReadLong()),
+        DataType.List => new Operation.UpdateList(ElementList.Read(ref reader), ElementList.Read(ref reader)) { Remove = ElementList.Read(ref reader), RemoveAt = ElementList.Read(ref reader) },
+        DataType.SortedSet => Operation.UpdateSortedSet.Read(ref reader),
         _ => throw new UnreachableException($"No operation for type {type}."),
     };
 }

@@ -83,6 +83,15 @@ public abstract partial record DataValue
             return writer.ToArray();
         }
 
+        /// <summary>Counts the elements of several HyperLogLogs together.</summary>
+        /// <param name="parts">Results of <see cref="ToRegisters"/>.</param>
+        public static Hll Union(IEnumerable<ReadOnlyMemory<byte>> parts)
+        {
+            var registers = new HllRegisters();
+            foreach (var part in parts) registers.Join(part.Span);
+            return new Hll(registers.Estimate()) { Registers = registers };
+        }
+
         /// <summary>Compares the estimates.</summary>
         public bool Equals(Hll? other) => other?.Estimate == Estimate;
 

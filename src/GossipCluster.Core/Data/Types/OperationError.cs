@@ -50,5 +50,8 @@ public sealed record OperationError(OperationProblem Problem, string Sentence, D
 {
     internal static OperationError TooLarge(string sentence, DataType type) => new(OperationProblem.TooLarge, sentence, type);
 
+    internal static OperationError KeyTooLarge(int bytes, OperationLimits limits, DataType type) =>
+        TooLarge($"The state of the key has {bytes} bytes. Beyond {limits.KeyBytesMax} bytes, only removes are allowed.", type);
+
     internal static OperationError BadField(string sentence) => new(OperationProblem.BadField, sentence, DataType.Map);
 }

@@ -72,6 +72,13 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     /// <summary>This node.</summary>
     public NodeName Node => table[_self].Node;
 
+    /// <summary>The random part of this replica's id.</summary>
+    public ulong Generation => table[_self].Generation;
+
+    /// <summary>The greatest element of the set or list at this place, also if it does not count; empty if there is none.</summary>
+    public ReadOnlySpan<byte> LastElement =>
+        _tree.PathBefore([.. _path.Bytes, ItemPath.Element + 1]) is var last && last.StartsWith([.. _path.Bytes, ItemPath.Element]) ? last[(_path.Length + 1)..] : default;
+
     /// <inheritdoc cref="WriteContext.RightsRing"/>
     public long? RightsRing => _context.RightsRing;
 
@@ -268,7 +275,8 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     /// An item with an id stays until the write is settled. If its write is applied again elsewhere, and one of the two is removed, the other one must
     /// not have taken the place of an add that nobody removed.
     /// </remarks>
-    public void AddMember()
+    /// <param name="content">What a list or sorted set stores in the item. It must not begin with 0.</param>
+    public void AddMember(ReadOnlySpan<byte> content = default)
     {
         if (IsDone) return;
         var unsettled = 0;
@@ -286,7 +294,9 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
             SupersedeAll();
         }
 
-        if (Id is not null) Payload.WriteBytes(_id);
+        if (!content.IsEmpty) AddId();
+        else if (Id is not null) Payload.WriteBytes(_id);
+        Payload.WriteBytes(content);
         Add();
         if (replaces) NoteRemovedIds(isBelow: false);
     }
@@ -327,6 +337,8 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     /// <summary>Makes the key or field exist, even if the update leaves it empty.</summary>
     public void EnsurePresence()
     {
+        if (_context.OmitsPresence) return;
+
         // The retry of a remove does not create a key again that was deleted meanwhile.
         if (_onlyRemoves && Id is not null && _context.Observed is not null) return;
         using var presence = Enter(ItemPath.Presence);

@@ -5,18 +5,19 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>The binary form of an <see cref="Operation"/>, for a node that forwards it to the coordinator: the data type, then what <see
-/// cref="Operation.Write"/> writes. The data type of a delete is 0, and that of a touch 255.</summary>
+/// cref="Operation.Write"/> writes. The data type of a delete is 0, that of commands 254, and that of a touch 255.</summary>
 /// <remarks>
 /// Reading checks only the form, and that maps are nested no deeper than <see cref="OperationLimits.DepthMax"/>. <see cref="OperationValidator"/> checks the content.
 /// </remarks>
 public static class OperationWire
 {
+    private const byte CommandsType = 254;
     private const byte TouchType = 255;
 
     /// <summary>Appends the bytes of an operation.</summary>
     public static void Write(WireWriter writer, Operation operation)
     {
-        writer.WriteByte(operation.Type is { } type ? (byte)type : operation is Operation.Touch ? TouchType : (byte)0);
+        writer.WriteByte(operation is Operation.RunCommands ? CommandsType : operation.Type is { } type ? (byte)type : operation is Operation.Touch ? TouchType : (byte)0);
         operation.Write(writer);
     }
 
@@ -40,6 +41,7 @@ public static class OperationWire
         if (reader.Failed) return null;
         if (type == 0) return Operation.Delete.Instance;
         if (type == TouchType) return Operation.Touch.Instance;
+        if (type == CommandsType) return Operation.RunCommands.Form.Read(ref reader);
         if (!ItemPath.IsType(type) || depth > OperationLimits.DepthMax + 1)
         {
             reader.Fail("an operation, not nested too deeply");

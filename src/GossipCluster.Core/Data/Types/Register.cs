@@ -83,13 +83,13 @@ internal sealed class RegisterBuilder : ValueBuilder
         var id = idBytes > 0 ? item.PayloadMemory[1..idBytes] : default;
         var reader = new WireReader(item.Payload[idBytes..]);
         var timestamp = reader.ReadSigned();
-        _versions.Add((new RegisterVersion(timestamp, new Dot(table[item.Slot], item.Counter), reader.ReadBytes(reader.Remaining).ToArray()), id));
+        _versions.Add((new RegisterVersion(timestamp, new Dot(table[item.Slot], item.Counter), item.PayloadMemory[^reader.Remaining..]), id));
     }
 
     private static int IdBytesOf(ReadOnlySpan<byte> payload) => payload[0] == 0 ? 1 + WriteId.ByteCount : 0;
 
     /// <summary>A version whose write was also applied elsewhere, and replaced there, comes after the others.</summary>
-    public override DataValue ToValue() => new DataValue.Register(
+    public override DataValue ToValue() => new DataValue.Register(_versions is [var only] ? [only.Version] :
     [
         .. _versions.OrderBy(v => _replaced.Contains(v.Id)).ThenByDescending(v => v.Version.Timestamp).ThenByDescending(v => v.Version.Dot).Select(v => v.Version),
     ]);

@@ -63,7 +63,7 @@ public abstract partial record Operation
 
 public abstract partial record DataValue
 {
-    /// <summary>The elements of a set or gset, each once, ordered by their bytes.</summary>
+    /// <summary>The elements of a set or gset, each once and ordered by their bytes; or those of a list, in order.</summary>
     public sealed record Elements(DataType Kind, IReadOnlyList<ReadOnlyMemory<byte>> Items) : DataValue
     {
         /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 
@@ -40,6 +41,15 @@ public abstract record CoordinationMessage(ulong Call)
     /// <param name="Clock">The coordinator's durable clock after the write, for the context token.</param>
     /// <param name="State">The key's state, if it was requested.</param>
     public sealed record Relayed(ulong Call, WriteOutcome Outcome, DotSet Clock, Record? State) : CoordinationMessage(Call);
+
+    /// <summary>The result of forwarded commands that have run.</summary>
+    public sealed record RelayedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, IReadOnlyList<RedisReply> Replies) : CoordinationMessage(Call);
+
+    /// <summary>Requests a primary's clock before commands run. Answered by <see cref="BarrierReply"/> or <see cref="NotTaken"/>.</summary>
+    public sealed record BarrierRequest(ulong Call, long RingVersion) : CoordinationMessage(Call);
+
+    /// <summary>A replica's durable clock. For the parameters see <see cref="StateRead"/>.</summary>
+    public sealed record BarrierReply(ulong Call, bool Behind, DotSet Clock) : CoordinationMessage(Call);
 
     /// <summary>The operation was refused and changed nothing.</summary>
     public sealed record RelayedRefusal(ulong Call, OperationError Error) : CoordinationMessage(Call);

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
@@ -101,7 +102,11 @@ public static class CoordinationWire
             (call, number, isReset, isLast, states, clock, isComplete) => new FeedPart(call, number, isReset, isLast, states, clock, isComplete),
             m => (m.Call, m.Number, m.IsReset, m.IsLast, m.States, m.Clock, m.IsComplete))),
         (18, Fields(Varint, Key.Form, Flag, (call, key, recalls) => new RightsRequest(call, key, recalls), m => (m.Call, m.Key, m.Recalls))),
-        (19, Fields(Varint, OptionalValue(Long), DotSet.Form, (call, ring, clock) => new RightsReply(call, ring, clock), m => (m.Call, m.Ring, m.Clock)))));
+        (19, Fields(Varint, OptionalValue(Long), DotSet.Form, (call, ring, clock) => new RightsReply(call, ring, clock), m => (m.Call, m.Ring, m.Clock))),
+        (20, Fields(
+            Varint, Outcome, DotSet.Form, ListOf(RedisReply.Form), (call, outcome, clock, replies) => new RelayedReplies(call, outcome, clock, replies), m => (m.Call, m.Outcome, m.Clock, m.Replies))),
+        (21, Fields(Varint, Long, (call, ring) => new BarrierRequest(call, ring), m => (m.Call, m.RingVersion))),
+        (22, Fields(Varint, Flag, DotSet.Form, (call, behind, clock) => new BarrierReply(call, behind, clock), m => (m.Call, m.Behind, m.Clock)))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

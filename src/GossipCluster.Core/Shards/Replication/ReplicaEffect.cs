@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 
@@ -28,7 +29,8 @@ public abstract record ReplicaEffect
     /// <param name="Op">The write.</param>
     /// <param name="Delta">The delta to replicate; null if the requested state already existed. That state is then replicated instead: see
     /// <see cref="ReplicaProtocol.ReplicateTo(NodeName, ulong, Core.Data.Items.Key, bool, List{ReplicaEffect})"/>.</param>
-    public sealed record Committed(ulong Op, Delta? Delta) : ReplicaEffect;
+    /// <param name="Replies">See <see cref="StageResult.Replies"/>.</param>
+    public sealed record Committed(ulong Op, Delta? Delta, IReadOnlyList<RedisReply>? Replies = null) : ReplicaEffect;
 
     /// <summary>The write is durable on a peer.</summary>
     /// <param name="Op">The write.</param>

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 
@@ -211,7 +212,7 @@ public partial class ReplicaProtocol
 
         var result = Replica.Stage(type, key, operation, context with { MayRemove = context.MayRemove && MayRemove });
         if (result.Error is { } error) effects.Add(new ReplicaEffect.Refused(op, error, result.Missing));
-        else WhenDurable(new Waiting(WaitingKind.Committed, op, default, result.Delta, false), effects);
+        else WhenDurable(new Waiting(WaitingKind.Committed, op, default, result.Delta, false) { Replies = result.Replies }, effects);
         Persist(effects);
     }
 
@@ -387,7 +388,7 @@ public partial class ReplicaProtocol
         switch (waiting.Kind)
         {
             case WaitingKind.Committed:
-                effects.Add(new ReplicaEffect.Committed(waiting.Op, waiting.Delta));
+                effects.Add(new ReplicaEffect.Committed(waiting.Op, waiting.Delta, waiting.Replies));
                 break;
             case WaitingKind.Replicated:
                 effects.Add(new ReplicaEffect.Send(waiting.Peer, new PeerMessage.Replicated(waiting.Op, waiting.Flag, Stamp)));
@@ -429,6 +430,8 @@ public partial class ReplicaProtocol
     private readonly record struct Waiting(WaitingKind Kind, ulong Op, NodeName Peer, Delta? Delta, bool Flag)
     {
         public long Batch { get; init; }
+
+        public IReadOnlyList<RedisReply>? Replies { get; init; }
 
         /// <summary>For a part of a sync: the sender's state.</summary>
         public Stamp? Stamp { get; init; }

@@ -18,11 +18,13 @@ const operations = {
   set: { Add: string('add'), Remove: string('remove') },
   gset: { Add: string('add') },
   hll: { Add: string('add') },
+  list: { Append: text => JSON.stringify({ append: [text] }), Remove: text => JSON.stringify({ remove_all: [text] }) },
+  sortedset: { 'Set a score': text => `{"add_all":[${text}]}`, Remove: text => JSON.stringify({ remove_all: [text] }) },
   register: { Assign: string('assign') },
   flag: { Enable: () => '"enable"', Disable: () => '"disable"' },
   map: { 'Update fields': text => `{"update":${text}}`, 'Remove a field': string('remove') },
 };
-const examples = { 'Increment': '1', 'Decrement': '1', 'Update fields': '{"name_register":"Ann"}' };
+const examples = { 'Increment': '1', 'Decrement': '1', 'Set a score': '["ann",1.5]', 'Update fields': '{"name_register":"Ann"}' };
 
 const form = byId('edit');
 const { operation, value } = form.elements;

@@ -95,7 +95,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
 
         var context = given.Context;
         Operation operation = Operation.Delete.Instance;
-        if (given.Op is { } op && OperationParser.Parse(target.Type, JsonMarshal.GetRawUtf8Value(op).ToArray(), gateway.Options.Limits, out operation, out var inner) is var badOperation)
+        if (given.Op is { } op && OperationParser.Parse(target.Type, JsonMarshal.GetRawUtf8Value(op).ToArray(), gateway.Options.Limits, out operation, out var inner, target.BucketType?.IsRedis == true) is var badOperation)
         {
             if (badOperation is not null) return new BatchEntry(badOperation);
             context = inner ?? context;

@@ -30,6 +30,8 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         ("limit: take stock", """{"decrement":3}"""),
         ("set: add and remove", """{"add_all":["a","b"],"remove":"c"}"""),
         ("gset or hll: add", """{"add":"a"}"""),
+        ("list: add at the ends", """{"prepend":["a"],"append":["b","c"]}"""),
+        ("sortedset: set scores", """{"add_all":[["ann",1.5],["bob",2]]}"""),
         ("map: update", """{"update":{"visits_counter":{"increment":1},"tags_set":{"add":"new"},"name_register":"Ann","paid_flag":"enable","address_map":{"update":{"zip_register":"123"}}}}"""),
         ("map: remove a field", """{"remove":"name_register"}"""),
         ("register: assign", """{"assign":"Ann"}"""),
@@ -135,7 +137,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         var type = place.Type.DataType;
         Operation operation = Operation.Touch.Instance;
         string? context = null;
-        if (!isTouch && OperationParser.Parse(type, body.Bytes, gateway.Options.Limits, out operation, out context) is { } badOperation) return badOperation;
+        if (!isTouch && OperationParser.Parse(type, body.Bytes, gateway.Options.Limits, out operation, out context, place.Type.IsRedis) is { } badOperation) return badOperation;
         if (gateway.Decode(key, context ?? StoreGateway.TokenHeader(http.Request), out var observed) is { } badToken && StoreGateway.LooksAtContext(type)) return badToken;
 
         var command = new WriteCommand(key, type, operation, quorum)

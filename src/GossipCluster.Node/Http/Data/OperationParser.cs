@@ -25,6 +25,7 @@ internal ref struct OperationParser
     private Refusal? _refusal;
     private string? _context;
     private int _items;
+    private bool _isRedis;
 
     private OperationParser(ReadOnlyMemory<byte> body, OperationLimits limits)
     {
@@ -48,13 +49,14 @@ internal ref struct OperationParser
     /// <param name="limits">The limits on its size.</param>
     /// <param name="operation">The operation; valid only if the result is null.</param>
     /// <param name="context">The context in the JSON; null if there is none.</param>
+    /// <param name="isRedis">True if maps may also have the fields that Redis commands write.</param>
     /// <returns>Null, or the error.</returns>
-    public static Refusal? Parse(DataType type, ReadOnlyMemory<byte> body, OperationLimits limits, out Operation operation, out string? context)
+    public static Refusal? Parse(DataType type, ReadOnlyMemory<byte> body, OperationLimits limits, out Operation operation, out string? context, bool isRedis = false)
     {
         (operation, context) = (Operation.Delete.Instance, null);
         if (body.IsEmpty) return Refusal.EmptyBody;
         if (!Utf8.IsValid(body.Span)) return Refusal.NotUtf8;
-        var parser = new OperationParser(body, limits);
+        var parser = new OperationParser(body, limits) { _isRedis = isRedis };
         try
         {
             parser.Next();
@@ -125,7 +127,7 @@ internal ref struct OperationParser
         Count();
         var name = Text();
         var separator = name.Span.LastIndexOf((byte)'_');
-        if (separator >= 0 && TypeJson.Named(name.Span[(separator + 1)..]) is { CanBeField: true } type) return new FieldName(type.Type, name[..separator]);
+        if (separator >= 0 && TypeJson.Named(name.Span[(separator + 1)..]) is { } type && (type.CanBeField || _isRedis)) return new FieldName(type.Type, name[..separator]);
         Fail(Refusal.BadField(Encoding.UTF8.GetString(name.Span)));
         return default;
     }
@@ -133,10 +135,22 @@ internal ref struct OperationParser
     /// <summary>Reads one element of a set. <paramref name="start"/> is where its operation starts, for the error.</summary>
     public void Element(DataType type, long start, List<ReadOnlyMemory<byte>> elements)
     {
-        if (Token != JsonTokenType.String) Invalid(type, start);
-        else elements.Add(Text());
+        elements.Add(Bytes(type, start));
         Count();
     }
+
+    /// <summary>Reads a string, or <c>{"base64":"/w=="}</c>. Ordinary sets take only strings, because their clients expect nothing else.</summary>
+    private ReadOnlyMemory<byte> Bytes(DataType type, long start)
+    {
+        if (Token == JsonTokenType.String) return Text();
+        var takesBytes = _isRedis || type is DataType.List or DataType.SortedSet;
+        if (takesBytes && Token == JsonTokenType.StartObject && NextMember(out var name) && name.SequenceEqual("base64"u8) && TryBase64(out var bytes) && !NextMember(out _)) return bytes;
+        Invalid(type, start);
+        return default;
+    }
+
+    /// <summary>Reads a number, also from a string such as <c>"-inf"</c>; null if the token is something else.</summary>
+    public readonly double? Real() => Token is JsonTokenType.Number or JsonTokenType.String ? Core.Data.Redis.RedisText.RealOf(_reader.ValueSpan) : null;
 
     /// <summary>Reads an array of elements of a set.</summary>
     public void Elements(DataType type, long start, List<ReadOnlyMemory<byte>> elements)

@@ -79,6 +79,9 @@ internal sealed class JsonBuffer : IDisposable
         return Raw((byte)'"');
     }
 
+    /// <summary>Appends a string, or <c>{"base64":"/w=="}</c> if the bytes are not UTF-8.</summary>
+    public JsonBuffer Bytes(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) ? String(bytes) : Raw("{\"base64\":"u8).String(Convert.ToBase64String(bytes)).Raw((byte)'}');
+
     /// <summary>Appends the name of a member and a colon, with a comma before it if it is not the first member.</summary>
     public JsonBuffer Name(ReadOnlySpan<byte> name)
     {

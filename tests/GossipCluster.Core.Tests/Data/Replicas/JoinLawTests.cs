@@ -10,7 +10,7 @@ public sealed class JoinLawTests
     // Writes to limits need rights, so only the simulator runs them.
     private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Except([DataType.Limit])];
 
-    private static readonly Gen<(int Replica, int Type, Operation Operation, bool Sync)[]> Writes = Gen.Int[0, 6].SelectMany(type => Gen.Select(
+    private static readonly Gen<(int Replica, int Type, Operation Operation, bool Sync)[]> Writes = Gen.Int[0, Types.Length - 1].SelectMany(type => Gen.Select(
         Gen.Int[0, 2],
         Gen.Const(type),
         Gen.Frequency((9, Histories.OperationsOf(Types[type])), (1, Gen.Const((Operation)Operation.Delete.Instance))),

@@ -148,11 +148,13 @@ public sealed class ConcurrencyTests
                 new(FieldName.Of(DataType.Hll, "f"), new Operation.AddToHll([])),
                 new(FieldName.Of(DataType.Map, "f"), new Operation.UpdateMap([], [])),
                 new(FieldName.Of(DataType.Register, "f"), Operation.AssignText("")),
+                new(FieldName.Of(DataType.List, "f"), new Operation.UpdateList([], [])),
+                new(FieldName.Of(DataType.SortedSet, "f"), new Operation.UpdateSortedSet([], [])),
             ],
             []));
         replica.Write(DataType.Map, Key, Operation.UpdateField(DataType.Set, "f", Operation.RemoveFromSet("x")));
 
-        Assert.Equal("{f_counter=0 f_flag=false f_gset=[] f_hll=~0 f_map={} f_register=@1000 f_set=[]}", replica.Value(Key));
+        Assert.Equal("{f_counter=0 f_flag=false f_gset=[] f_hll=~0 f_list=[] f_map={} f_register=@1000 f_set=[] f_sortedset=[]}", replica.Value(Key));
 
         foreach (var type in Enum.GetValues<DataType>().Except([DataType.Limit])) replica.Write(DataType.Map, Key, Operation.RemoveField(type, "f"));
         Assert.Equal("{}", replica.Value(Key));

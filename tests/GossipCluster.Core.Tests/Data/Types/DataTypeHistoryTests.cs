@@ -11,6 +11,8 @@ public sealed class DataTypeHistoryTests
     [InlineData(DataType.Register)]
     [InlineData(DataType.Flag)]
     [InlineData(DataType.Hll)]
+    [InlineData(DataType.List)]
+    [InlineData(DataType.SortedSet)]
     [InlineData(DataType.Map)]
     public void Every_history_agrees_with_the_model(DataType type) =>
         Property.ForAll(Histories.Of(type), steps => World.Run(type, steps), times: 150, print: steps => string.Join('\n', steps.Select(step => step.ToString())));

@@ -24,6 +24,9 @@ public sealed class OperationWireTests
                 new FieldUpdate(FieldName.Of(DataType.Flag, "f"), new Operation.SetFlag(true)),
             ],
             [FieldName.Of(DataType.Register, "gone")]),
+        new Operation.UpdateList(Operation.Utf8("first"), Operation.Utf8("a", "b")) { Remove = Operation.Utf8("c") },
+        new Operation.UpdateSortedSet([new ScoredMember("m"u8.ToArray(), double.NegativeInfinity)], Operation.Utf8("n")) { IsIncrement = true },
+        new Operation.RunCommands([Operation.Utf8("INCRBY", "2"), Operation.Utf8("GET")], OnlyReads: false, R: 2, Seed: 7),
         Operation.Delete.Instance,
         Operation.Touch.Instance,
     ];

@@ -26,6 +26,8 @@ public sealed class WriteIdTests
         ["deleted set"] = (DataType.Set, Operation.AddToSet("x"), "{x}", Operation.Delete.Instance, "nothing"),
         ["register"] = (DataType.Register, Operation.AssignText("v"), "v", Operation.Delete.Instance, "nothing"),
         ["flag"] = (DataType.Flag, new Operation.SetFlag(true), "true", new Operation.SetFlag(false), "false"),
+        ["list"] = (DataType.List, new Operation.UpdateList(Operation.Utf8("x"), Operation.Utf8("y")), "{x y}", new Operation.UpdateList([], []) { Remove = Operation.Utf8("x", "y") }, "{}"),
+        ["sorted set"] = (DataType.SortedSet, new Operation.UpdateSortedSet([new ScoredMember("x"u8.ToArray(), 2)], []), "[78=2]", new Operation.UpdateSortedSet([], Operation.Utf8("x")), "[]"),
         ["counter in a map"] = (DataType.Map, Operation.UpdateField(DataType.Counter, "n", new Operation.Increment(3)), "(n_counter=3)", Operation.RemoveField(DataType.Counter, "n"), "()"),
         ["register in a map"] = (DataType.Map, Operation.UpdateField(DataType.Register, "r", Operation.AssignText("v")), "(r_register=v)", Operation.RemoveField(DataType.Register, "r"), "()"),
         ["set in a map"] = (DataType.Map, Operation.UpdateField(DataType.Set, "s", Operation.AddToSet("x")), "(s_set={x})", Operation.RemoveField(DataType.Set, "s"), "()"),

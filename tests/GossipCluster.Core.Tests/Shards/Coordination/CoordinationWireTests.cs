@@ -1,6 +1,7 @@
 using CsCheck;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -24,6 +25,10 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.Relayed(2, new WriteOutcome.NoCoordinator(NoCoordinatorReason.Refused, RefusalReason.Late), DotSet.Empty, null),
         new CoordinationMessage.Relayed(2, new WriteOutcome.NoCoordinator(NoCoordinatorReason.NoPrimaryReachable, null), DotSet.Empty, null),
         new CoordinationMessage.RelayedRefusal(3, new OperationError(OperationProblem.NotPresent, "Not there.", DataType.Set)),
+        new CoordinationMessage.RelayedReplies(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [
+            RedisReply.Ok, RedisReply.Nil, new RedisReply.Failure("ERR no"), RedisReply.Many([RedisReply.Of(-1), RedisReply.Many([RedisReply.Of("a"), new RedisReply.Real(1.5)], ReplyShape.Pairs)])]),
+        new CoordinationMessage.BarrierRequest(3, 17),
+        new CoordinationMessage.BarrierReply(3, Behind: true, Clock),
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
         new CoordinationMessage.ReadState(5, Key, 17),
         new CoordinationMessage.ReadDigest(6, Key, long.MaxValue),

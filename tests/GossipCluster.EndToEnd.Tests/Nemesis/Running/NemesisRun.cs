@@ -29,12 +29,13 @@ internal sealed class NemesisRun(ProcessCluster cluster, NemesisPlan plan) : IDi
         using var faults = new FaultRunner(cluster, history, gate);
         await using var watchers = new Watchers(cluster.Client, cancel);
         var buyers = new Buyers(() => faults.Nodes);
+        var redis = new RedisClients(gate, () => faults.Nodes);
         using (var clients = new MixedLoad(plan.Seed, history, gate, () => faults.Nodes, cancel))
         {
             if (plan.Faults.Count > 0)
             {
                 var running = faults.RunAsync(plan, cancel);
-                await Task.WhenAll(running, buyers.RunAsync(running, plan.Duration, cancel));
+                await Task.WhenAll(running, buyers.RunAsync(running, plan.Duration, cancel), redis.RunAsync(running, cancel));
             }
 
             await Task.Delay(plan.Faults.Count > 0 ? After : load, cancel);
@@ -51,6 +52,8 @@ internal sealed class NemesisRun(ProcessCluster cluster, NemesisPlan plan) : IDi
         {
             var sales = await buyers.CheckAsync(faults.Members[0], FinalReadsWithin, cancel);
             TestContext.Current.TestOutputHelper?.WriteLine(sales);
+            var commands = await redis.CheckAsync(faults.Members, FinalReadsWithin, cancel);
+            TestContext.Current.TestOutputHelper?.WriteLine(commands);
         }
 
         return Verdict.Of(History);

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace GossipCluster.Node.Tests.Http.Data;
 
 /// <summary>Reads and changes single values of each type.</summary>
@@ -170,6 +172,7 @@ public abstract class DatatypeContract(IHttpNode node)
     [InlineData("gsets", "gset", """{"remove":"a"}""")]
     [InlineData("hlls", "hll", """{"remove":"a"}""")]
     [InlineData("hlls", "hll", """{"add":5}""")]
+    [InlineData("sets", "set", """{"add":{"base64":"/w=="}}""")]
     [InlineData("registers", "register", "5")]
     [InlineData("registers", "register", """{"assign":5}""")]
     [InlineData("registers", "register", """{"assign":"a","assign":"b"}""")]
@@ -206,6 +209,21 @@ public abstract class DatatypeContract(IHttpNode node)
         var reply = await Node.PostAsync(Node.PathOf("maps"), operation);
 
         Assert.Equal((400, body), (reply.Status, reply.Body));
+    }
+
+    [Theory]
+    [InlineData("list", """{"prepend":["b"],"append":["c","a"]}""", """{"append":[{"base64":"/w=="}],"remove_all":["c"]}""", """["b","a",{"base64":"/w=="}]""", """{"append":[1]}""")]
+    [InlineData("sortedset", """{"add_all":[["a",2],["b",1]]}""", """{"add_all":[["c","-inf"],["a",0.5]],"remove_all":["b"]}""", """[["c","-inf"],["a",0.5]]""", """{"add_all":[["a"]]}""")]
+    public async Task Lists_and_sorted_sets_keep_their_order(string type, string first, string second, string value, string invalid)
+    {
+        await Node.SendAsync("PUT", $"/types/{type}s", Encoding.UTF8.GetBytes($$$"""{"props":{"datatype":"{{{type}}}"}}"""), "application/json");
+        var path = Node.PathOf(type + "s");
+
+        Assert.Equal(204, (await Node.PostAsync(path, first)).Status);
+        Assert.Equal(204, (await Node.PostAsync(path, second)).Status);
+        Assert.Equal(400, (await Node.PostAsync(path, invalid)).Status);
+
+        Assert.Equal($$"""{"type":"{{type}}","value":{{value}}}""", (await Node.GetAsync(path + "?include_context=false")).Body);
     }
 
     [Fact]

@@ -36,7 +36,10 @@ internal sealed class MapJson() : TypeJson(DataType.Map, "map")
         {
             json.Comma().Raw((byte)'"').Escape(field.Bytes.Span);
             json.Raw((byte)'_').Raw(Of(field.Type).Utf8).Raw("\":"u8);
-            WriteValue(json, content, allVersions);
+
+            // A backup could not restore the estimate alone.
+            if (content is DataValue.Hll hll) json.Raw((byte)'{').Name("estimate"u8).Number(hll.Estimate).Name("registers"u8).String(Convert.ToBase64String(hll.ToRegisters())).Raw((byte)'}');
+            else WriteValue(json, content, allVersions);
         }
 
         json.Raw((byte)'}');

@@ -30,18 +30,12 @@ internal sealed class RegisterJson() : TypeJson(DataType.Register, "register")
         var register = (DataValue.Register)value;
         if (!allVersions)
         {
-            Write(json, register.Value.Span);
+            json.Bytes(register.Value.Span);
             return;
         }
 
         json.Raw((byte)'[');
-        foreach (var version in register.Versions) Write(json.Comma(), version.Value.Span);
+        foreach (var version in register.Versions) json.Comma().Bytes(version.Value.Span);
         json.Raw((byte)']');
-    }
-
-    private static void Write(JsonBuffer json, ReadOnlySpan<byte> value)
-    {
-        if (System.Text.Unicode.Utf8.IsValid(value)) json.String(value);
-        else json.Raw("{\"base64\":"u8).String(Convert.ToBase64String(value)).Raw((byte)'}');
     }
 }

@@ -30,7 +30,7 @@ internal sealed class SetJson() : TypeJson(DataType.Set, "set")
     public static void WriteElements(JsonBuffer json, IReadOnlyList<ReadOnlyMemory<byte>> items)
     {
         json.Raw((byte)'[');
-        for (var i = 0; i < items.Count; i++) json.Comma().String(items[i].Span);
+        for (var i = 0; i < items.Count; i++) json.Comma().Bytes(items[i].Span);
         json.Raw((byte)']');
     }
 }

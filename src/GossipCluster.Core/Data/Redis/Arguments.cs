@@ -1,0 +1,81 @@
+using System.Text;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>Reads the arguments of a command from left to right. Invalid ones throw <see cref="RedisCommandException"/>.</summary>
+/// <param name="words">The name of the command, then its arguments.</param>
+public sealed class Arguments(IReadOnlyList<ReadOnlyMemory<byte>> words)
+{
+    internal const string NotInteger = "ERR value is not an integer or out of range";
+    internal const string NotFloat = "ERR value is not a valid float";
+
+    // Longer than any name or option. Errors repeat such words.
+    private const int WordBytesMax = 64;
+
+    private int _next = 1;
+
+    /// <summary>The name of the command, as the client wrote it.</summary>
+    public string Name => words.Count == 0 ? string.Empty : WordOf(words[0].Span);
+
+    /// <summary>How many arguments were not read yet.</summary>
+    public int Left => words.Count - _next;
+
+    /// <summary>Reads any bytes.</summary>
+    public ReadOnlyMemory<byte> Next() => Left > 0 ? words[_next++] : throw RedisCommandException.Syntax;
+
+    /// <summary>Reads an option or a subcommand, in capitals.</summary>
+    public string NextWord() => WordOf(Next().Span).ToUpperInvariant();
+
+    /// <summary>Reads an integer of 64 bits.</summary>
+    public long NextInteger() => RedisText.IntegerOf(Next().Span) ?? throw new RedisCommandException(NotInteger);
+
+    /// <summary>Reads an option if it comes next.</summary>
+    public bool Take(string option)
+    {
+        var isNext = Left > 0 && Ascii.EqualsIgnoreCase(words[_next].Span, option);
+        if (isNext) _next++;
+        return isNext;
+    }
+
+    /// <summary>Reads all remaining arguments.</summary>
+    public ReadOnlyMemory<byte>[] Rest()
+    {
+        var rest = new ReadOnlyMemory<byte>[Left];
+        for (var i = 0; i < rest.Length; i++) rest[i] = Next();
+        return rest;
+    }
+
+    /// <summary>Reads all remaining arguments in twos.</summary>
+    public IEnumerable<(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Value)> Pairs() =>
+        Left % 2 == 0 ? Rest().Chunk(2).Select(pair => (pair[0], pair[1])) : throw RedisCommandException.Arity(Name);
+
+    /// <summary>Throws if an argument is left.</summary>
+    public void End()
+    {
+        if (Left > 0) throw RedisCommandException.Syntax;
+    }
+
+    /// <summary>Throws unless the command has so many words, including its name. A negative number means at least so many.</summary>
+    public void CheckArity(int arity)
+    {
+        if (arity < 0 ? words.Count < -arity : words.Count != arity) throw RedisCommandException.Arity(Name);
+    }
+
+    internal double NextReal() => RedisText.RealOf(Next().Span) ?? throw new RedisCommandException(NotFloat);
+
+    /// <summary>Reads the optional last argument of a command that pops.</summary>
+    internal int? LastCount() => Left == 0 ? null
+        : Left > 1 ? throw RedisCommandException.Arity(Name)
+        : RedisText.IntegerOf(Next().Span) is >= 0 and var count ? int.CreateSaturating(count)
+        : throw new RedisCommandException("ERR value is out of range, must be positive");
+
+    /// <summary>Reads the first and the last index of a range. Negative ones count from the end. The result excludes <c>To</c>.</summary>
+    internal (int From, int To) NextRange(int length)
+    {
+        var (first, last) = (NextInteger(), NextInteger());
+        var from = (int)Math.Clamp(first < 0 ? first + length : first, 0, length);
+        return (from, (int)Math.Clamp(last < 0 ? last + length : last, from - 1, length - 1) + 1);
+    }
+
+    private static string WordOf(ReadOnlySpan<byte> bytes) => Encoding.ASCII.GetString(bytes[..Math.Min(bytes.Length, WordBytesMax)]);
+}

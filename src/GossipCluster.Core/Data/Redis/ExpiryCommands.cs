@@ -1,0 +1,88 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Redis.KeyUse;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>Whether a key of any type exists, and for how long.</summary>
+internal static class ExpiryCommands
+{
+    private const int Second = 1000;
+
+    // Times are limited to about 1,000 years, which the kernel can store.
+    private const long MillisecondsMax = 1L << 45;
+
+    public static KeyCommand[] All =>
+    [
+        new("EXISTS", 2, Read, (key, _) => Of(key.Exists)),
+        new("TYPE", 2, Read, (key, _) => new Status(NameOf(key.View.Type))),
+        new("DEL", 2, Edit, (key, _) => Of(key.Delete())),
+        new("EXPIRE", -3, Write, (key, args) => Expire(key, args, Second, key.Now)),
+        new("PEXPIRE", -3, Write, (key, args) => Expire(key, args, 1, key.Now)),
+        new("EXPIREAT", -3, Write, (key, args) => Expire(key, args, Second, 0)),
+        new("PEXPIREAT", -3, Write, (key, args) => Expire(key, args, 1, 0)),
+        new("PERSIST", 2, Edit, (key, _) => Of(key.View.End is not null && Renew(key, TimeToLive.Never))),
+        new("TTL", 2, Read, (key, _) => EndOf(key, Second, key.Now)),
+        new("PTTL", 2, Read, (key, _) => EndOf(key, 1, key.Now)),
+        new("EXPIRETIME", 2, Read, (key, _) => EndOf(key, Second, 0)),
+        new("PEXPIRETIME", 2, Read, (key, _) => EndOf(key, 1, 0)),
+    ];
+
+    /// <summary>Reads the number after EX, PX, EXAT or PXAT, as the time from now.</summary>
+    public static TimeSpan ReadOption(KeyDraft key, Arguments args, string option) => option is "EX" or "PX" or "EXAT" or "PXAT"
+        ? ReadTime(key, args, option[0] == 'E' ? Second : 1, option.Length == 2 ? key.Now : 0, least: 1)
+        : throw RedisCommandException.Syntax;
+
+    /// <summary>Returns false if the key does not exist.</summary>
+    public static bool Renew(KeyDraft key, TimeSpan timeToLive)
+    {
+        if (!key.Exists) return false;
+        key.Apply(timeToLive > TimeSpan.Zero ? Operation.Touch.Instance : Operation.Delete.Instance, timeToLive);
+        return true;
+    }
+
+    private static string NameOf(DataType? type) => type switch
+    {
+        null => "none",
+        DataType.Map => "hash",
+        DataType.List => "list",
+        DataType.Set => "set",
+        DataType.SortedSet => "zset",
+        _ => "string",
+    };
+
+    private static RedisReply EndOf(KeyDraft key, int unit, long origin) => Of(!key.Exists ? -2 : key.View.End is { } end ? (end - origin + (unit / 2)) / unit : -1);
+
+    private static TimeSpan ReadTime(KeyDraft key, Arguments args, int unit, long origin, long least)
+    {
+        var number = args.NextInteger();
+        if (number < least || number > (long.MaxValue - origin) / unit) throw new RedisCommandException($"ERR invalid expire time in '{args.Name.ToLowerInvariant()}' command");
+        return TimeSpan.FromMilliseconds(Math.Clamp(origin + (number * unit), key.Now, MillisecondsMax) - key.Now);
+    }
+
+    private static RedisReply Expire(KeyDraft key, Arguments args, int unit, long origin)
+    {
+        var time = ReadTime(key, args, unit, origin, long.MinValue / unit);
+        var before = key.View.End is { } end ? TimeSpan.FromMilliseconds(end - key.Now) : TimeToLive.Never;
+        var (conditions, holds) = (new HashSet<string>(StringComparer.Ordinal), true);
+        while (args.Left > 0)
+        {
+            var condition = args.NextWord();
+            conditions.Add(condition);
+            holds &= condition switch
+            {
+                "NX" => before == TimeToLive.Never,
+                "XX" => before != TimeToLive.Never,
+                "GT" => time > before,
+                "LT" => time < before,
+                _ => throw new RedisCommandException($"ERR Unsupported option {condition}"),
+            };
+        }
+
+        if (conditions.Contains("NX") && conditions.Count > 1) throw new RedisCommandException("ERR NX and XX, GT or LT options at the same time are not compatible");
+        if (conditions.Contains("GT") && conditions.Contains("LT")) throw new RedisCommandException("ERR GT and LT options at the same time are not compatible");
+        if (!key.Exists || time == TimeSpan.Zero) key.RequireWholeKey();
+        return Of(holds && Renew(key, time));
+    }
+}

@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using System.IO.Hashing;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>A key while commands run on it. A command reads what it needs, and then applies one operation of the kernel, so an error leaves nothing half done.</summary>
+internal sealed class KeyDraft(Key key, OperationSequence steps, MemberIndexes indexes, WriteContext context, ulong seed)
+{
+    private KeyView? _view;
+    private MemberIndex? _index;
+    private ulong _random = seed;
+
+    /// <summary>In milliseconds since 1970 UTC.</summary>
+    public long Now { get; } = context.Now.ToUnixTimeMilliseconds();
+
+    public KeyView View => _view ??= new KeyView(steps.Tree, steps.Table, Now);
+
+    public bool Exists => View.Type is not null;
+
+    /// <summary>The time to live of new keys of the bucket type.</summary>
+    public TimeSpan DefaultTimeToLive => context.TimeToLive?.Default ?? TimeToLive.Never;
+
+    /// <summary>The key, which must have this type if it exists.</summary>
+    public KeyView As(DataType type) => (View.Type ?? type) == type ? View : throw new RedisCommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    public ScoredMember? Find(DataType type, ReadOnlyMemory<byte> name) => As(type).Find(type, name);
+
+    public ImmutableSortedSet<ScoredMember> Members(DataType type) => (_index ??= indexes.Of(key, As(type).Tree)).Of(type, As(type));
+
+    /// <summary>Throws on a fallback, which has only the writes that it got while no primary was reachable.</summary>
+    public void RequireWholeKey()
+    {
+        if (!context.MayRemove) throw new RedisCommandException("TRYAGAIN No node that has this key is reachable. Nothing was changed.");
+    }
+
+    /// <summary>A random number from 0 to <paramref name="count"/> - 1.</summary>
+    public int Random(int count) => (int)((_random = XxHash3.HashToUInt64([], unchecked((long)_random))) % (ulong)count);
+
+    /// <summary>Applies an operation to the whole key. Without a time to live, an existing key keeps its own.</summary>
+    public void Apply(Operation operation, TimeSpan? timeToLive = null)
+    {
+        var step = new WriteContext(context.Now, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive)) { OmitsPresence = true };
+        if (steps.Add(operation, step) is { } error) throw new RedisCommandException($"ERR {error.Sentence}");
+        _view = null;
+    }
+
+    /// <summary>Applies an operation to the collection in the key.</summary>
+    public void Update(Operation operation)
+    {
+        // A map that was written over HTTP, or restored from a backup, would still exist when it is empty.
+        var staysEmpty = As(operation.Type!.Value).Tree.AnyAt([KeyView.Root, ItemPath.Presence]);
+        Apply(new Operation.UpdateMap([new FieldUpdate(new FieldName(operation.Type.Value, KeyView.Value), operation)], []));
+        if (staysEmpty && !Exists) Delete();
+    }
+
+    /// <summary>Deletes the key. Returns false if it did not exist.</summary>
+    public bool Delete()
+    {
+        var existed = Exists;
+        if (existed || ValueReader.Exists(View.Tree, steps.Table, Now)) Apply(Operation.Delete.Instance);
+        return existed;
+    }
+}

@@ -1,0 +1,109 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>Reads parts of a map as a Redis key, without building its whole value.</summary>
+/// <remarks>The content is in fields named <c>value</c>. A string is a register, a counter and a fraction. A hash is a map of such strings.</remarks>
+internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
+{
+    public static readonly ReadOnlyMemory<byte> Value = "value"u8.ToArray();
+
+    /// <summary>The fields of a string. Fractional increments go to a sorted set with one member, which is the kernel's counter for such numbers.</summary>
+    public static readonly FieldName[] StringFields = [new(DataType.Register, Value), new(DataType.Counter, Value), FieldName.Of(DataType.SortedSet, "fraction")];
+
+    /// <summary>If concurrent writes gave a key several types, the first of these is visible.</summary>
+    public static readonly FieldName[] Fields =
+        [.. StringFields, new(DataType.Hll, Value), new(DataType.Map, Value), new(DataType.List, Value), new(DataType.Set, Value), new(DataType.SortedSet, Value)];
+
+    public static readonly byte Root = ItemPath.RootOf(DataType.Map, canExpire: true);
+
+    private static readonly byte[][] Paths = [.. Fields.Select(field => PathOf([Root], field))];
+
+    private int? _first;
+
+    public ItemTree Tree => tree;
+
+    /// <summary>In milliseconds since 1970 UTC.</summary>
+    public long Now => now;
+
+    public KeyNotes? Notes { get; } = KeyNotes.Of(tree, table, now);
+
+    /// <summary>The type of the key, where a register stands for a string; null if the key does not exist.</summary>
+    public DataType? Type => (_first ??= Array.FindIndex(Paths, HasContent)) is var first && first < 0 ? null : first < StringFields.Length ? DataType.Register : Fields[first].Type;
+
+    /// <summary>When an existing key expires, in milliseconds since 1970 UTC; null if it does not.</summary>
+    public long? End => (Notes?.Life?.Until ?? ValueReader.EndOf(tree, table, now)) is > 0 and < Lifespan.Never and var end ? end : null;
+
+    /// <summary>The fields that have content.</summary>
+    public IEnumerable<FieldName> UsedFields => Fields.Where((_, index) => HasContent(Paths[index]));
+
+    /// <summary>The path of the field <c>value</c> with this type.</summary>
+    public static byte[] PathOf(DataType type)
+    {
+        var index = Fields.Length - 1;
+        while (Fields[index].Type != type) index--;
+        return Paths[index];
+    }
+
+    public static byte[] PathOf(ReadOnlySpan<byte> map, FieldName field)
+    {
+        var path = new ItemPath.Builder();
+        path.Append(map);
+        path.EnterField(field);
+        return path.Bytes.ToArray();
+    }
+
+    /// <summary>The member of a collection to which an item belongs: an element, a position in a list, or a field of a hash. Null for other items.</summary>
+    public static ReadOnlyMemory<byte>? MemberOf(DataType type, in ItemView item)
+    {
+        var collection = PathOf(type);
+        if (!item.Path.StartsWith(collection) || !IsContent(item)) return null;
+        var rest = item.PathMemory[(collection.Length + 1)..];
+        if (type != DataType.Map) return rest;
+        if ((DataType)rest.Span[0] is not (DataType.Register or DataType.Counter or DataType.SortedSet)) return null;
+        var reader = new WireReader(rest.Span[1..]);
+        var length = reader.ReadPrefixed().Length;
+        return rest.Slice(1 + reader.Position - length, length);
+    }
+
+    public bool Counts(in ItemView item) => Notes?.Has(item) != true;
+
+    public bool HasContent(byte[] field)
+    {
+        foreach (ref readonly var item in tree.Below(field))
+        {
+            if (Counts(item) && IsContent(item)) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>The value of the field at a path; null if there is none.</summary>
+    public DataValue? Read(DataType type, ReadOnlySpan<byte> field) => Build(type, tree.Below(field), field.Length);
+
+    /// <summary>The value that a set, sorted set or list would have with only this member; null if it is no member.</summary>
+    public DataValue? ReadMember(DataType type, ReadOnlyMemory<byte> name) => Build(type, tree.At([.. PathOf(type), ItemPath.Element, .. name.Span]), PathOf(type).Length);
+
+    /// <summary>Finds a member of a collection in O(log n). Only members of sorted sets have a score other than 0.</summary>
+    public ScoredMember? Find(DataType type, ReadOnlyMemory<byte> name) => type switch
+    {
+        DataType.SortedSet => ReadMember(type, name) is DataValue.Scores scores ? scores.Members[0] with { Name = name } : null,
+        DataType.Map => StringPlace.InHash(name).UsedFields(this).Any() ? new ScoredMember(name, 0) : null,
+        _ => ReadMember(type, name) is null ? null : new ScoredMember(name, 0),
+    };
+
+    private static bool IsContent(in ItemView item) => item.Path[ItemPath.LastNodeOf(item.Path, out _)] != ItemPath.Presence && !ItemPath.IsNote(item.Path, item.Payload);
+
+    private DataValue? Build(DataType type, ItemTree.Enumerator items, int fieldLength)
+    {
+        ValueBuilder? value = null;
+        foreach (ref readonly var item in items)
+        {
+            if (Counts(item) && (type == DataType.Register || IsContent(item))) (value ??= DataTypes.NewValue(type)).Take(item.Path[fieldLength..], item, table);
+        }
+
+        return ValueReader.ValueOf(value);
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>What the items of a reply are. RESP2 sends all of these as a flat array. The numbers are on the wire.</summary>
+public enum ReplyShape
+{
+    /// <summary>Items in order.</summary>
+    List = 0,
+
+    /// <summary>Distinct items.</summary>
+    Set = 1,
+
+    /// <summary>Names and values in turn.</summary>
+    Map = 2,
+
+    /// <summary>Names and values in turn, which RESP3 sends as arrays of two.</summary>
+    Pairs = 3,
+
+    /// <summary>A message for a subscriber.</summary>
+    Push = 4,
+}
+
+/// <summary>The reply to a Redis command, for any version of the protocol.</summary>
+public abstract record RedisReply
+{
+    /// <summary>Success without a value.</summary>
+    public static readonly RedisReply Ok = new Status("OK");
+
+    /// <summary>No string.</summary>
+    public static readonly RedisReply Nil = new Absent(IsArray: false);
+
+    /// <summary>Replies to commands on one key are nested at most twice.</summary>
+    internal static readonly Form<RedisReply> Form = FormAround(FormAround(FormAround(null)));
+
+    private const int OverheadBytes = 32;
+    private const int TextBytesMax = 4096;
+
+    private RedisReply()
+    {
+    }
+
+    /// <summary>The approximate size in bytes.</summary>
+    public virtual long Size => OverheadBytes;
+
+    /// <summary>An integer.</summary>
+    public static RedisReply Of(long number) => new Whole(number);
+
+    /// <summary>1 or 0.</summary>
+    public static RedisReply Of(bool isSo) => new Whole(isSo ? 1 : 0);
+
+    /// <summary>A string, or <see cref="Nil"/>.</summary>
+    public static RedisReply Of(ReadOnlyMemory<byte>? bytes) => bytes is { } value ? new Bulk(value) : Nil;
+
+    /// <summary>A string in UTF-8.</summary>
+    public static RedisReply Of(string text) => new Bulk(Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Several replies.</summary>
+    public static RedisReply Many(IEnumerable<RedisReply> items, ReplyShape shape = ReplyShape.List) => new Aggregate([.. items], shape);
+
+    private static Form<RedisReply> FormAround(Form<RedisReply>? inner) => Forms.Union<RedisReply>(
+        "the reply to a command",
+        (1, Forms.Text(TextBytesMax).As(text => new Status(text), reply => reply.Text)),
+        (2, Forms.Text(TextBytesMax).As(text => new Failure(text), reply => reply.Text)),
+        (3, Forms.Varint.As(number => new Whole(unchecked((long)number)), reply => unchecked((ulong)reply.Value))),
+        (4, Forms.Real.As(number => new Real(number), reply => reply.Value)),
+        (5, Forms.Bytes(int.MaxValue).As(bytes => new Bulk(bytes), reply => reply.Bytes)),
+        (6, Forms.Flag.As(isArray => new Absent(isArray), reply => reply.IsArray)),
+        (7, Forms.Fields(
+            Forms.ListOf(inner ?? Forms.Always(Nil), inner is null ? 0 : int.MaxValue), Forms.Number(0, (int)ReplyShape.Pairs, "the shape of a reply"),
+            (items, shape) => new Aggregate(items, (ReplyShape)shape), reply => (reply.Items, (int)reply.Shape))));
+
+    /// <summary>A short text.</summary>
+    public sealed record Status(string Text) : RedisReply;
+
+    /// <summary>An error. The first word is its code.</summary>
+    public sealed record Failure(string Text) : RedisReply;
+
+    /// <summary>An integer.</summary>
+    public sealed record Whole(long Value) : RedisReply;
+
+    /// <summary>A floating-point number.</summary>
+    public sealed record Real(double Value) : RedisReply;
+
+    /// <summary>No value. RESP2 has one form for strings and another for arrays.</summary>
+    public sealed record Absent(bool IsArray) : RedisReply;
+
+    /// <summary>A string of any bytes.</summary>
+    public sealed record Bulk(ReadOnlyMemory<byte> Bytes) : RedisReply
+    {
+        /// <inheritdoc/>
+        public override long Size => OverheadBytes + Bytes.Length;
+    }
+
+    /// <summary>Several replies.</summary>
+    public sealed record Aggregate(IReadOnlyList<RedisReply> Items, ReplyShape Shape) : RedisReply
+    {
+        /// <inheritdoc/>
+        public override long Size => field > 0 ? field : field = OverheadBytes + Items.Sum(item => item.Size);
+    }
+}
+
+/// <summary>Ends a command with an error for the client.</summary>
+/// <param name="message">The error, beginning with its code. Where Redis has the same error, it has the same text, because clients compare it.</param>
+public sealed class RedisCommandException(string message) : Exception(message)
+{
+    /// <summary>The arguments do not fit together.</summary>
+    public static RedisCommandException Syntax => new("ERR syntax error");
+
+    /// <summary>A command has too few or too many arguments.</summary>
+    public static RedisCommandException Arity(string name) => new($"ERR wrong number of arguments for '{name.ToLowerInvariant()}' command");
+}

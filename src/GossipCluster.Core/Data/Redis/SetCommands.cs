@@ -1,0 +1,61 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Redis.KeyUse;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>Sets and HyperLogLogs.</summary>
+internal static class SetCommands
+{
+    private const DataType Set = DataType.Set;
+
+    public static KeyCommand[] All =>
+    [
+        new("SADD", -3, Write, Add),
+        new("SREM", -3, Edit, (key, args) => Collections.Remove(key, Set, Collections.Named(key, Set, args))),
+        new("SPOP", -2, Edit, Pop, Collections.TakenTwice),
+        new("SISMEMBER", 3, Read, (key, args) => Of(key.Find(Set, args.Next()) is not null)),
+        new("SMISMEMBER", -3, Read, (key, args) => Many(args.Rest().Select(name => Of(key.Find(Set, name) is not null)))),
+        new("SCARD", 2, Read, (key, _) => Of(key.Members(Set).Count)),
+        new("SMEMBERS", 2, Read, (key, _) => Collections.Names(Set, key.Members(Set), ReplyShape.Set)),
+        new("SRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Set, args, null)),
+        new("SSCAN", -3, Read, (key, args) => Collections.Scan(key, Set, args), Collections.WholeScan),
+        new("S.STORE", -2, Edit, (key, args) => Store(key, args.Rest())),
+        new("PFADD", -2, Write, (key, args) => Count(key, new Operation.AddToHll(args.Rest())), "String commands cannot read or write a HyperLogLog."),
+        new("PF.MERGE", 3, Write, (key, args) => Count(key, new Operation.AddToHll([]) { Merge = args.Next() })),
+        new("PF.GET", 2, Read, (key, _) => new Bulk((key.As(DataType.Hll).Read(DataType.Hll, KeyView.PathOf(DataType.Hll)) as DataValue.Hll ?? DataValue.Hll.Union([])).ToRegisters())),
+    ];
+
+    private static RedisReply Add(KeyDraft key, Arguments args)
+    {
+        var names = args.Rest();
+        var added = ElementList.Distinct(names).Count(name => key.Find(Set, name) is null);
+
+        // Existing members are added again, so that they survive a concurrent remove.
+        key.Update(new Operation.UpdateSet(names, []));
+        return Of(added);
+    }
+
+    private static RedisReply Pop(KeyDraft key, Arguments args)
+    {
+        var count = args.LastCount();
+        var members = Collections.Sample(key, Set, count ?? 1);
+        Collections.Remove(key, Set, members);
+        return count is null ? Of(members.FirstOrDefault()?.Name) : Collections.Names(Set, members, ReplyShape.Set);
+    }
+
+    private static RedisReply Store(KeyDraft key, ReadOnlyMemory<byte>[] names)
+    {
+        if (names.Length == 0) key.Delete();
+        else key.Apply(new Operation.UpdateMap([new FieldUpdate(new FieldName(Set, KeyView.Value), new Operation.UpdateSet(names, []))], [.. key.View.UsedFields]), key.DefaultTimeToLive);
+        return Of(names.Length);
+    }
+
+    private static RedisReply Count(KeyDraft key, Operation.AddToHll operation)
+    {
+        var before = key.View.Tree;
+        key.Update(operation);
+        return Of(!key.View.Tree.IsSameAs(before));
+    }
+}

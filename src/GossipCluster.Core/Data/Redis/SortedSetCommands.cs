@@ -1,0 +1,177 @@
+using System.Collections.Immutable;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Redis.KeyUse;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>Sorted sets.</summary>
+internal static class SortedSetCommands
+{
+    private const DataType Sorted = DataType.SortedSet;
+
+    private static readonly string[] AddOptions = ["NX", "XX", "GT", "LT", "CH", "INCR"];
+
+    private enum By
+    {
+        Rank,
+        Score,
+        Name,
+    }
+
+    public static KeyCommand[] All =>
+    [
+        new("ZADD", -4, Write, Add, "`NX`, `XX`, `GT` and `LT` do not see concurrent writes on other nodes. Of those, the last one wins."),
+        new("ZINCRBY", 4, Write, (key, args) => Increment(key, ReadMember(args), []), StringCommands.NotUnique),
+        new("ZREM", -3, Edit, (key, args) => Collections.Remove(key, Sorted, Collections.Named(key, Sorted, args))),
+        new("ZREMRANGEBYRANK", 4, Edit, (key, args) => RemoveRange(key, args, By.Rank)),
+        new("ZREMRANGEBYSCORE", 4, Edit, (key, args) => RemoveRange(key, args, By.Score)),
+        new("ZREMRANGEBYLEX", 4, Edit, (key, args) => RemoveRange(key, args, By.Name)),
+        new("ZPOPMIN", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice),
+        new("ZPOPMAX", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice),
+        new("ZSCORE", 3, Read, (key, args) => ScoreOf(key, args.Next())),
+        new("ZMSCORE", -3, Read, (key, args) => Many(args.Rest().Select(name => ScoreOf(key, name)))),
+        new("ZCARD", 2, Read, (key, _) => Of(key.Members(Sorted).Count)),
+        new("ZCOUNT", 4, Read, (key, args) => Count(key, args, By.Score)),
+        new("ZLEXCOUNT", 4, Read, (key, args) => Count(key, args, By.Name)),
+        new("ZRANK", 3, Read, (key, args) => RankOf(key, args, fromEnd: false)),
+        new("ZREVRANK", 3, Read, (key, args) => RankOf(key, args, fromEnd: true)),
+        new("ZRANGE", -4, Read, (key, args) => Range(key, args, null, null)),
+        new("ZREVRANGE", -4, Read, (key, args) => Range(key, args, By.Rank, fromEnd: true)),
+        new("ZRANGEBYSCORE", -4, Read, (key, args) => Range(key, args, By.Score, fromEnd: false)),
+        new("ZREVRANGEBYSCORE", -4, Read, (key, args) => Range(key, args, By.Score, fromEnd: true)),
+        new("ZRANGEBYLEX", -4, Read, (key, args) => Range(key, args, By.Name, fromEnd: false)),
+        new("ZREVRANGEBYLEX", -4, Read, (key, args) => Range(key, args, By.Name, fromEnd: true)),
+        new("ZRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Sorted, args, "WITHSCORES")),
+        new("ZSCAN", -3, Read, (key, args) => Collections.Scan(key, Sorted, args), Collections.WholeScan),
+    ];
+
+    private static ScoredMember ReadMember(Arguments args) => new(Score: args.NextReal(), Name: args.Next());
+
+    private static RedisReply ScoreOf(KeyDraft key, ReadOnlyMemory<byte> name) => Collections.ValueOf(key, Sorted, key.Find(Sorted, name));
+
+    private static RedisReply Add(KeyDraft key, Arguments args)
+    {
+        var options = ReadAddOptions(args);
+        if (options.Any(option => option is not ("CH" or "INCR"))) key.RequireWholeKey();
+        if (options.Contains("INCR")) return Increment(key, ReadMember(args), options);
+        var (members, count) = (new Dictionary<ReadOnlyMemory<byte>, ScoredMember>(ElementList.ByContent), 0);
+        while (args.Left > 0)
+        {
+            var member = ReadMember(args);
+            var before = (members.GetValueOrDefault(member.Name) ?? key.Find(Sorted, member.Name))?.Score;
+            if (!Allows(options, before, member.Score)) continue;
+            members[member.Name] = member;
+            if (before is null || (options.Contains("CH") && before != member.Score)) count++;
+        }
+
+        if (members.Count > 0) key.Update(new Operation.UpdateSortedSet([.. members.Values], []));
+        return Of(count);
+    }
+
+    private static HashSet<string> ReadAddOptions(Arguments args)
+    {
+        var options = new HashSet<string>(StringComparer.Ordinal);
+        while (Array.Find(AddOptions, args.Take) is { } option) options.Add(option);
+        if (args.Left == 0 || args.Left % 2 != 0) throw RedisCommandException.Syntax;
+        if (options.Contains("NX") && options.Contains("XX")) throw new RedisCommandException("ERR XX and NX options at the same time are not compatible");
+        if (options.Count(option => option is "NX" or "GT" or "LT") > 1) throw new RedisCommandException("ERR GT, LT, and/or NX options at the same time are not compatible");
+        if (options.Contains("INCR") && args.Left > 2) throw new RedisCommandException("ERR INCR option supports a single increment-element pair");
+        return options;
+    }
+
+    private static bool Allows(HashSet<string> options, double? before, double after) => before is null ? !options.Contains("XX")
+        : !options.Contains("NX") && !(options.Contains("GT") && after <= before) && !(options.Contains("LT") && after >= before);
+
+    private static RedisReply Increment(KeyDraft key, ScoredMember by, HashSet<string> options)
+    {
+        var before = key.Find(Sorted, by.Name)?.Score;
+        var after = (before ?? 0) + by.Score;
+        if (!Allows(options, before, after)) return Nil;
+        if (double.IsNaN(after)) throw new RedisCommandException("ERR resulting score is not a number (NaN)");
+        key.Update(new Operation.UpdateSortedSet([by], []) { IsIncrement = true });
+        return ScoreOf(key, by.Name);
+    }
+
+    private static RedisReply Pop(KeyDraft key, Arguments args, bool fromEnd)
+    {
+        var count = args.LastCount();
+        var taken = key.Members(Sorted).Slice((0, count ?? 1), fromEnd);
+        Collections.Remove(key, Sorted, taken);
+        return Collections.Pairs(key, Sorted, taken, count is null ? ReplyShape.List : ReplyShape.Pairs);
+    }
+
+    private static RedisReply RankOf(KeyDraft key, Arguments args, bool fromEnd)
+    {
+        if (key.Find(Sorted, args.Next()) is not { } member) return Nil;
+        var members = key.Members(Sorted);
+        return Of(fromEnd ? members.Count - 1 - members.IndexOf(member) : members.IndexOf(member));
+    }
+
+    private static RedisReply Count(KeyDraft key, Arguments args, By by)
+    {
+        var (from, to) = RanksOf(key.Members(Sorted), args, by, fromEnd: false);
+        return Of(to - from);
+    }
+
+    private static RedisReply RemoveRange(KeyDraft key, Arguments args, By by) =>
+        Collections.Remove(key, Sorted, key.Members(Sorted).Slice(RanksOf(key.Members(Sorted), args, by, fromEnd: false)));
+
+    /// <summary>What the name of the command does not say is null, and may come from an option.</summary>
+    private static RedisReply Range(KeyDraft key, Arguments args, By? by, bool? fromEnd)
+    {
+        var bounds = new Arguments([default, args.Next(), args.Next()]);
+        var (withScores, offset, count) = (false, 0L, -1L);
+        while (args.Left > 0)
+        {
+            if (args.Take("WITHSCORES")) withScores = true;
+            else if (args.Take("LIMIT")) (offset, count) = (args.NextInteger(), args.NextInteger());
+            else if (fromEnd is null && args.Take("REV")) fromEnd = true;
+            else if (by is null && args.Take("BYSCORE")) by = By.Score;
+            else if (by is null && args.Take("BYLEX")) by = By.Name;
+            else throw RedisCommandException.Syntax;
+        }
+
+        by ??= By.Rank;
+        if ((by == By.Rank && count != -1) || (by == By.Name && withScores)) throw RedisCommandException.Syntax;
+        var members = key.Members(Sorted);
+        var (from, to) = RanksOf(members, bounds, by.Value, fromEnd == true);
+        if (by != By.Rank) from = offset < 0 || offset > to - from ? to : from + (int)offset;
+        var found = members.Slice((from, count < 0 || count > to - from ? to : from + (int)count), fromEnd == true);
+        return withScores ? Collections.Pairs(key, Sorted, found, ReplyShape.Pairs) : Collections.Names(Sorted, found);
+    }
+
+    /// <summary>Reads two bounds, and returns the ranks between them.</summary>
+    private static (int From, int To) RanksOf(ImmutableSortedSet<ScoredMember> members, Arguments bounds, By by, bool fromEnd)
+    {
+        if (by == By.Rank) return bounds.NextRange(members.Count);
+        var (from, to) = (CountBefore(members, bounds.Next(), by, isUpper: fromEnd), CountBefore(members, bounds.Next(), by, isUpper: !fromEnd));
+        if (fromEnd) (from, to) = (members.Count - from, members.Count - to);
+        return (from, Math.Max(from, to));
+    }
+
+    private static int CountBefore(ImmutableSortedSet<ScoredMember> members, ReadOnlyMemory<byte> bound, By by, bool isUpper)
+    {
+        var isOpen = bound.Span.StartsWith((byte)'(');
+        Func<ScoredMember, int> compare = bound.Span switch
+        {
+            _ when by == By.Score => RedisText.RealOf(bound.Span[(isOpen ? 1 : 0)..]) is { } score ? member => member.Score.CompareTo(score) : throw new RedisCommandException("ERR min or max is not a float"),
+            [(byte)'-'] => _ => 1,
+            [(byte)'+'] => _ => -1,
+            [(byte)'(' or (byte)'[', ..] => member => member.Name.Span.SequenceCompareTo(bound.Span[1..]),
+            _ => throw new RedisCommandException("ERR min or max not valid string range item"),
+        };
+
+        var (low, high) = (0, members.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            var order = compare(members[middle]);
+            if (order < 0 || (order == 0 && isOpen != isUpper)) low = middle + 1;
+            else high = middle;
+        }
+
+        return low;
+    }
+}

@@ -1,0 +1,110 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Redis.KeyUse;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>Strings and numbers.</summary>
+internal static class StringCommands
+{
+    public const string NotUnique = "All increments count, but clients of different nodes can get the same result.";
+    public const string Rounded = "Results have 15 significant digits.";
+    private const string Rewrites = "Writes the whole string. Of concurrent writes on different nodes, the last one wins.";
+
+    public static KeyCommand[] All =>
+    [
+        new("GET", 2, Read, (key, _) => Of(Get(key))),
+        new("STRLEN", 2, Read, (key, _) => Of(Get(key)?.Length ?? 0)),
+        new("GETRANGE", 4, Read, GetRange),
+        new("SET", -3, Write, Set, "`NX` is refused, like `SETNX`."),
+        new("SETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "EX"), args.Next())),
+        new("PSETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "PX"), args.Next())),
+        new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice),
+        new("GETDEL", 2, Edit, (key, _) => GetThen(key, () => key.Delete()), Collections.TakenTwice),
+        new("GETEX", -2, Edit, GetAndExpire),
+        new("APPEND", 3, Edit, (key, args) => Overwrite(key, Get(key)?.Length ?? 0, args.Next()), Rewrites),
+        new("SETRANGE", 4, Edit, SetRange, Rewrites),
+        new("INCR", 2, Write, (key, _) => StringPlace.OfKey.Increment(key, 1), NotUnique),
+        new("DECR", 2, Write, (key, _) => StringPlace.OfKey.Increment(key, -1), NotUnique),
+        new("INCRBY", 3, Write, (key, args) => StringPlace.OfKey.Increment(key, args.NextInteger()), NotUnique),
+        new("DECRBY", 3, Write, (key, args) => StringPlace.OfKey.Increment(key, Negate(args.NextInteger())), NotUnique),
+        new("INCRBYFLOAT", 3, Write, (key, args) => StringPlace.OfKey.Increment(key, args.NextReal()), Rounded),
+    ];
+
+    private static ReadOnlyMemory<byte>? Get(KeyDraft key) => StringPlace.OfKey.Read(key.As(DataType.Register));
+
+    private static long Negate(long number) => number > long.MinValue ? -number : throw new RedisCommandException("ERR decrement would overflow");
+
+    private static RedisReply GetThen(KeyDraft key, Action change)
+    {
+        var before = Get(key);
+        change();
+        return Of(before);
+    }
+
+    private static Bulk GetRange(KeyDraft key, Arguments args)
+    {
+        var text = Get(key) ?? default;
+        var (first, last) = (args.NextInteger(), args.NextInteger());
+
+        // Unlike in lists, an end before the start of the string means its first byte.
+        var (from, to) = (Math.Max(0, first < 0 ? first + text.Length : first), Math.Min(text.Length - 1, Math.Max(0, last < 0 ? last + text.Length : last)));
+        return new Bulk(from > to || (last < first && first < 0) ? default : text[(int)from..((int)to + 1)]);
+    }
+
+    private static RedisReply Set(KeyDraft key, Arguments args)
+    {
+        var (value, mustExist, returnsOld, hasTime) = (args.Next(), false, false, false);
+        TimeSpan? timeToLive = key.DefaultTimeToLive;
+        while (args.Left > 0)
+        {
+            if (args.Take("NX")) throw new RedisCommandException("ERR SET NX is refused: two nodes could both say yes. For locks and unique names, use PostgreSQL or etcd.");
+            if (args.Take("XX")) mustExist = true;
+            else if (args.Take("GET")) returnsOld = true;
+            else if (hasTime) throw RedisCommandException.Syntax;
+            else (timeToLive, hasTime) = (args.Take("KEEPTTL") ? null : ExpiryCommands.ReadOption(key, args, args.NextWord()), true);
+        }
+
+        if (mustExist || returnsOld || timeToLive is null) key.RequireWholeKey();
+        var old = returnsOld ? Of(Get(key)) : null;
+        if (mustExist && !key.Exists) return Nil;
+        Replace(key, timeToLive, value);
+        return old ?? Ok;
+    }
+
+    /// <summary>Replaces whatever the key contains. Without a time to live, it keeps its own.</summary>
+    private static RedisReply Replace(KeyDraft key, TimeSpan? timeToLive, ReadOnlyMemory<byte> value)
+    {
+        if (timeToLive == TimeToLive.Never && key.View.End is null && key.DefaultTimeToLive == TimeToLive.Never) timeToLive = null;
+        if (timeToLive <= TimeSpan.Zero) key.Delete();
+        else key.Apply(new Operation.UpdateMap([StringPlace.OfKey.Assign(value)], [.. key.View.UsedFields.Where(field => field.Type != DataType.Register)]), timeToLive);
+        return Ok;
+    }
+
+    private static RedisReply GetAndExpire(KeyDraft key, Arguments args)
+    {
+        if (args.Left == 0) return Of(Get(key));
+        var timeToLive = args.Take("PERSIST") ? TimeToLive.Never : ExpiryCommands.ReadOption(key, args, args.NextWord());
+        args.End();
+        return GetThen(key, () => ExpiryCommands.Renew(key, timeToLive));
+    }
+
+    private static RedisReply SetRange(KeyDraft key, Arguments args)
+    {
+        var (offset, part) = (args.NextInteger(), args.Next());
+        if (offset < 0) throw new RedisCommandException("ERR offset is out of range");
+        return part.IsEmpty ? Of(Get(key)?.Length ?? 0) : Overwrite(key, offset, part);
+    }
+
+    private static RedisReply Overwrite(KeyDraft key, long offset, ReadOnlyMemory<byte> part)
+    {
+        var (before, bytesMax) = (Get(key) ?? default, OperationLimits.Default.RegisterBytesMax);
+        if (offset > bytesMax - part.Length) throw new RedisCommandException($"ERR string exceeds maximum allowed size ({bytesMax} bytes)");
+        var after = new byte[Math.Max(before.Length, offset + part.Length)];
+        before.CopyTo(after);
+        part.CopyTo(after.AsMemory((int)offset));
+        Replace(key, null, after);
+        return Of(after.Length);
+    }
+}

@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>A string key, or one field of a hash. Its value is the text that was set last. If that is a number, all increments are added to it.</summary>
+internal sealed class StringPlace
+{
+    public static readonly StringPlace OfKey = new([KeyView.Root], KeyView.StringFields);
+
+    private readonly FieldName[] _fields;
+    private readonly byte[][] _paths;
+
+    private StringPlace(byte[] map, FieldName[] fields) => (_fields, _paths) = (fields, Array.ConvertAll(fields, field => KeyView.PathOf(map, field)));
+
+    public static StringPlace InHash(ReadOnlyMemory<byte> storedName) => new(KeyView.PathOf(DataType.Map), Array.ConvertAll(KeyView.StringFields, field => field with { Bytes = storedName }));
+
+    public IEnumerable<FieldName> UsedFields(KeyView view) => _fields.Where((_, index) => view.HasContent(_paths[index]));
+
+    public ReadOnlyMemory<byte>? Read(KeyView view)
+    {
+        var text = (view.Read(DataType.Register, _paths[0]) as DataValue.Register)?.Value;
+        var count = (view.Read(DataType.Counter, _paths[1]) as DataValue.Counter)?.Sum;
+        var fraction = (view.Read(DataType.SortedSet, _paths[2]) as DataValue.Scores)?.Members[0].Score;
+        if (count is null && fraction is null) return text;
+        var start = text is { } given ? given.Span : "0"u8;
+        if (RedisText.IntegerOf(start) is { } whole && fraction is null) return Encoding.ASCII.GetBytes((whole + count!.Value).ToString(CultureInfo.InvariantCulture));
+        if (RedisText.RealOf(start) is not { } real) return text;
+
+        // The conversion rounds to 15 digits, so that 0.1 + 0.2 is 0.3 as in Redis, which adds with more bits.
+        var sum = real + (double)(count ?? 0) + (fraction ?? 0);
+        return Encoding.ASCII.GetBytes(Math.Abs(sum) < 1e15 ? ((decimal)sum).ToString("0.#################", CultureInfo.InvariantCulture) : RedisText.Format(sum));
+    }
+
+    public FieldUpdate Assign(ReadOnlyMemory<byte> value) => new(_fields[0], new Operation.Assign(value));
+
+    public RedisReply Increment(KeyDraft key, long by)
+    {
+        var before = Read(ViewOf(key)) is { } text ? RedisText.IntegerOf(text.Span) : 0;
+        if (before is null) throw new RedisCommandException(this == OfKey ? Arguments.NotInteger : "ERR hash value is not an integer");
+        if (!Operation.Increment.TryAdd(before.Value, by, out var after)) throw new RedisCommandException("ERR increment or decrement would overflow");
+        Apply(key, _fields[1], new Operation.Increment(by));
+        return RedisReply.Of(after);
+    }
+
+    public RedisReply Increment(KeyDraft key, double by)
+    {
+        var before = Read(ViewOf(key)) is { } text ? RedisText.RealOf(text.Span) : 0;
+        if (before is null) throw new RedisCommandException(this == OfKey ? Arguments.NotFloat : "ERR hash value is not a float");
+        if (this != OfKey && !double.IsFinite(by)) throw new RedisCommandException("ERR value is NaN or Infinity");
+        if (!double.IsFinite(before.Value + by)) throw new RedisCommandException("ERR increment would produce NaN or Infinity");
+        Apply(key, _fields[2], new Operation.UpdateSortedSet([new ScoredMember(default, by)], []) { IsIncrement = true });
+        return RedisReply.Of(Read(key.View));
+    }
+
+    private KeyView ViewOf(KeyDraft key) => key.As(this == OfKey ? DataType.Register : DataType.Map);
+
+    private void Apply(KeyDraft key, FieldName field, Operation operation)
+    {
+        var update = new Operation.UpdateMap([new FieldUpdate(field, operation)], []);
+        if (this == OfKey) key.Apply(update);
+        else key.Update(update);
+    }
+}

@@ -1,0 +1,128 @@
+using System.Buffers.Binary;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+public abstract partial record Operation
+{
+    /// <summary>Removes elements from a list, then adds others at its ends.</summary>
+    /// <remarks>
+    /// Each element has a position that never changes (docs/decisions/0042). The elements of one write stay together.
+    /// <code>
+    /// position := order(8) writer(8) index(4)     the order is the time of an append, or minus the time of a prepend
+    /// payload  := [00 id] 01 value
+    /// </code>
+    /// </remarks>
+    /// <param name="Prepend">The new first elements, in their order in the list.</param>
+    /// <param name="Append">The new last elements.</param>
+    public sealed record UpdateList(IReadOnlyList<ReadOnlyMemory<byte>> Prepend, IReadOnlyList<ReadOnlyMemory<byte>> Append) : Operation
+    {
+        /// <summary>Values whose elements are all removed. O(n). A value that is not in the list is no error.</summary>
+        public IReadOnlyList<ReadOnlyMemory<byte>> Remove { get; init; } = [];
+
+        /// <summary>Positions whose elements are removed.</summary>
+        internal IReadOnlyList<ReadOnlyMemory<byte>> RemoveAt { get; init; } = [];
+
+        /// <inheritdoc/>
+        public override DataType? Type => DataType.List;
+
+        /// <inheritdoc/>
+        public override bool Removes => Remove.Count + RemoveAt.Count > 0;
+
+        /// <inheritdoc/>
+        public override bool IsRepeatable => false;
+
+        internal override bool OnlyRemoves => Removes && Prepend.Count + Append.Count == 0;
+
+        internal override OperationError? Check(int depth, ref OperationBudget budget)
+        {
+            foreach (var value in Prepend.Concat(Append).Concat(Remove))
+            {
+                budget.Spend(value.Length);
+                if (value.Length <= budget.Limits.RegisterBytesMax) continue;
+                return OperationError.TooLarge($"An element has {value.Length} bytes; at most {budget.Limits.RegisterBytesMax} are allowed.", DataType.List);
+            }
+
+            return ElementList.Check(RemoveAt, DataType.List, ref budget);
+        }
+
+        internal override void Write(WireWriter writer)
+        {
+            foreach (var list in new[] { Prepend, Append, Remove, RemoveAt }) ElementList.Write(writer, list);
+        }
+
+        internal override OperationError? Stage(OperationStager stager)
+        {
+            if (Removes && stager.RefuseRemoves(DataType.List) is { } refused) return refused;
+            foreach (var position in ElementList.Distinct(Remove.Count == 0 ? RemoveAt : [.. RemoveAt, .. PositionsOfValues(stager)]))
+            {
+                using var place = stager.Enter(ItemPath.Element, position.Span);
+                stager.SupersedeObserved(isBelow: false);
+            }
+
+            stager.EnsurePresence();
+
+            // A write with an id must get the same positions on every node. Other writes go to the end even if this node's clock is behind.
+            var time = stager.Id is { } id ? DateTimeOffset.UnixEpoch.Ticks + (id.MadeAt * TimeSpan.TicksPerMillisecond) : stager.Now.UtcTicks;
+            if (Prepend.Count > 0) Add(stager, Prepend, stager.Id is null ? Math.Min(-time, FirstOrder(stager) - 1) : -time);
+            if (Append.Count > 0) Add(stager, Append, stager.Id is null ? Math.Max(time, OrderOf(stager.LastElement) + 1) : time);
+            return null;
+        }
+
+        private List<ReadOnlyMemory<byte>> PositionsOfValues(OperationStager stager)
+        {
+            var (values, positions) = (Remove.ToHashSet(ElementList.ByContent), new List<ReadOnlyMemory<byte>>());
+            using var elements = stager.Enter(ItemPath.Element);
+            foreach (ref readonly var item in stager.ItemsBelow)
+            {
+                if (values.Contains(ListBuilder.ValueOf(item))) positions.Add(item.PathMemory[^ItemPath.PositionBytes..]);
+            }
+
+            return positions;
+        }
+
+        private static long FirstOrder(OperationStager stager)
+        {
+            using var elements = stager.Enter(ItemPath.Element);
+            var items = stager.ItemsBelow;
+            return items.MoveNext() ? OrderOf(items.Current.Path[^ItemPath.PositionBytes..]) : 0;
+        }
+
+        private static long OrderOf(ReadOnlySpan<byte> position) => position.IsEmpty ? 0 : BinaryPrimitives.ReadInt64BigEndian(position) ^ long.MinValue;
+
+        private static void Add(OperationStager stager, IReadOnlyList<ReadOnlyMemory<byte>> values, long order)
+        {
+            var position = new byte[ItemPath.PositionBytes].AsSpan();
+            BinaryPrimitives.WriteInt64BigEndian(position, order ^ long.MinValue);
+            BinaryPrimitives.WriteUInt64BigEndian(position[8..], stager.Id?.Number ?? stager.Generation);
+            for (var i = 0; i < values.Count; i++)
+            {
+                BinaryPrimitives.WriteInt32BigEndian(position[16..], i);
+                using var place = stager.Enter(ItemPath.Element, position);
+                stager.AddMember([1, .. values[i].Span]);
+            }
+        }
+    }
+}
+
+internal sealed class ListBuilder : ValueBuilder
+{
+    private readonly List<ReadOnlyMemory<byte>> _values = [];
+    private ReadOnlyMemory<byte> _last;
+
+    public static ReadOnlyMemory<byte> ValueOf(in ItemView item) => item.PayloadMemory[^(WriteId.Skip(item.Payload).Length - 1)..];
+
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
+    {
+        if (path[0] != ItemPath.Element) return;
+
+        // Items at one position are the same write, applied on several nodes. Their values differ only if a client used an id twice.
+        var value = ValueOf(item);
+        if (!item.Path.SequenceEqual(_last.Span)) _values.Add(value);
+        else if (value.Span.SequenceCompareTo(_values[^1].Span) > 0) _values[^1] = value;
+        _last = item.PathMemory;
+    }
+
+    public override DataValue ToValue() => new DataValue.Elements(DataType.List, _values);
+}

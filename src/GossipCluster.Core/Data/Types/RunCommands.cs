@@ -1,0 +1,32 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+public abstract partial record Operation
+{
+    /// <summary>Runs Redis commands on one map, in order. Together they make at most one delta, so every replica has all their effects or none (docs/decisions/0043).</summary>
+    /// <param name="Commands">Each is its name and its arguments, without the key.</param>
+    /// <param name="OnlyReads">True if no command changes the key. Nothing is replicated then.</param>
+    /// <param name="R">The coordinator first catches up with so many replicas, including its own. 1 to 255.</param>
+    /// <param name="Seed">A random number, for commands that choose members.</param>
+    public sealed record RunCommands(IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte>>> Commands, bool OnlyReads, int R, ulong Seed) : Operation
+    {
+        internal static readonly Form<RunCommands> Form = Forms.Fields(
+            Forms.ListOf(Forms.ListOf(Forms.Bytes(int.MaxValue))), Forms.Flag, Forms.Number(1, byte.MaxValue, "a number of nodes"), Forms.Fixed64,
+            (commands, onlyReads, r, seed) => new RunCommands(commands, onlyReads, r, seed), run => (run.Commands, run.OnlyReads, run.R, run.Seed));
+
+        /// <inheritdoc/>
+        public override DataType? Type => DataType.Map;
+
+        /// <inheritdoc/>
+        public override bool IsRepeatable => OnlyReads;
+
+        internal override OperationError? Check(int depth, ref OperationBudget budget) =>
+            depth == 0 ? null : new OperationError(OperationProblem.WrongType, "Commands apply to a whole datum.", DataType.Map);
+
+        internal override void Write(WireWriter writer) => Form.Write(writer, this);
+
+        internal override OperationError? Stage(OperationStager stager) => throw new InvalidOperationException("The replica turns commands into other operations.");
+    }
+}

@@ -1,0 +1,162 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Cluster.Tools.PublishSubscribe;
+using GossipCluster.Actors.Links;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>A channel or a pattern. The name has one character for each byte.</summary>
+internal readonly record struct Topic(string Name, bool IsPattern)
+{
+    public ReadOnlyMemory<byte> Bytes => Encoding.Latin1.GetBytes(Name);
+}
+
+/// <summary>The subscriptions of one connection.</summary>
+internal sealed class Subscriber(ReplyBuffer output)
+{
+    public ReplyBuffer Output => output;
+
+    public HashSet<Topic> Topics { get; } = [];
+
+    public int Count => Topics.Count;
+
+    public void Confirm(string verb, bool isPattern, RedisReply name) => output.Add(RedisReply.Many([RedisReply.Of(isPattern ? "p" + verb : verb), name, RedisReply.Of(Count)], ReplyShape.Push));
+}
+
+/// <summary>Delivers published messages to the subscribers of this node, and to other nodes through Akka's DistributedPubSub. Thread-safe.</summary>
+/// <remarks>All channels share one topic of Akka, so a new subscription works at once and does not wait for gossip.</remarks>
+internal sealed class Channels
+{
+    private const string AkkaTopic = "redis";
+
+    // Beyond this, publishers wait for the mediator, whose mailbox has no limit. Each message counts with 1 KiB more.
+    private const int UnconfirmedBytesMax = 1 << 20;
+    private const int MessageOverhead = 1024;
+    private static readonly TimeSpan MediatorPatience = TimeSpan.FromSeconds(2);
+
+    private static readonly Form<(ReadOnlyMemory<byte> Channel, ReadOnlyMemory<byte> Message)> Form =
+        Forms.Fields(Forms.Bytes(RedisLimits.NameBytesMax), Forms.Bytes(RedisLimits.MessageBytesMax), (channel, message) => (channel, message), both => both);
+
+    // Confirmations and messages are added to a connection's output under this lock, so no message follows the end of its subscription.
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Topic, HashSet<Subscriber>> _subscribers = [];
+    private readonly Dictionary<Topic, Glob> _patterns = [];
+    private volatile IActorRef? _mediator;
+    private long _unconfirmed;
+
+    /// <summary>Call it for each new ActorSystem of the node.</summary>
+    public void Attach(ActorSystem system)
+    {
+        var receiver = system.ActorOf(Props.Create(() => new Receiver(this)), "gossip-channels");
+        _mediator = DistributedPubSub.Get(system).Mediator;
+        _mediator.Tell(new Subscribe(AkkaTopic, receiver), receiver);
+    }
+
+    public void Subscribe(Subscriber subscriber, Topic[] topics)
+    {
+        lock (_gate)
+        {
+            RedisLimits.Check(subscriber.Count + topics.Length, RedisLimits.ChannelsMax, "subscriptions");
+            RedisLimits.Check(_patterns.Count + topics.Count(topic => topic.IsPattern && !_patterns.ContainsKey(topic)), RedisLimits.PatternsMax, "patterns on this node");
+            foreach (var topic in topics)
+            {
+                if (_subscribers.TryAdd(topic, []) && topic.IsPattern) _patterns.Add(topic, new Glob(topic.Bytes));
+                _subscribers[topic].Add(subscriber);
+                subscriber.Topics.Add(topic);
+                subscriber.Confirm("subscribe", topic.IsPattern, RedisReply.Of(topic.Bytes));
+            }
+        }
+    }
+
+    public void Unsubscribe(Subscriber subscriber, Topic topic)
+    {
+        Remove(subscriber, topic);
+        subscriber.Confirm("unsubscribe", topic.IsPattern, RedisReply.Of(topic.Bytes));
+    }
+
+    public void Forget(Subscriber subscriber)
+    {
+        foreach (var topic in subscriber.Topics.ToArray()) Remove(subscriber, topic);
+    }
+
+    public Dictionary<Topic, int> Counts()
+    {
+        lock (_gate) return _subscribers.ToDictionary(entry => entry.Key, entry => entry.Value.Count);
+    }
+
+    /// <summary>Returns the number of subscribers on this node.</summary>
+    public async ValueTask<int> PublishAsync(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
+    {
+        if (_mediator is not { } mediator) return Deliver(channel, message);
+        var writer = new WireWriter();
+        Form.Write(writer, (channel, message));
+        mediator.Tell(new Publish(AkkaTopic, new ChannelBroadcast(writer.ToArray(), IsOwn: true)), ActorRefs.NoSender);
+        if (Interlocked.Add(ref _unconfirmed, writer.Length + MessageOverhead) > UnconfirmedBytesMax)
+        {
+            await ((Task)mediator.Ask(GetTopics.Instance, MediatorPatience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Volatile.Write(ref _unconfirmed, 0);
+        }
+
+        return Deliver(channel, message);
+    }
+
+    private void Remove(Subscriber subscriber, Topic topic)
+    {
+        lock (_gate)
+        {
+            if (!subscriber.Topics.Remove(topic)) return;
+            _subscribers[topic].Remove(subscriber);
+            if (_subscribers[topic].Count > 0) return;
+            _subscribers.Remove(topic);
+            _patterns.Remove(topic);
+        }
+    }
+
+    private int Deliver(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
+    {
+        List<ReplyBuffer> reached = [], slow = [];
+        lock (_gate)
+        {
+            Add(new Topic(Encoding.Latin1.GetString(channel.Span), IsPattern: false), RedisReply.Of("message"));
+            foreach (var (topic, pattern) in _patterns)
+            {
+                if (pattern.Matches(channel.Span)) Add(topic, RedisReply.Of("pmessage"), RedisReply.Of(topic.Bytes));
+            }
+        }
+
+        foreach (var output in reached) output.Flush();
+        foreach (var output in slow)
+        {
+            RedisLimits.Count("bytes for a slow subscriber");
+            output.Abort();
+        }
+
+        return reached.Count;
+
+        void Add(Topic topic, params ReadOnlySpan<RedisReply> head)
+        {
+            if (!_subscribers.TryGetValue(topic, out var subscribers)) return;
+            var push = RedisReply.Many([.. head, RedisReply.Of(channel), RedisReply.Of(message)], ReplyShape.Push);
+            foreach (var output in subscribers.Select(subscriber => subscriber.Output))
+            {
+                var isFull = output.IsFull;
+                if (!isFull) output.Add(push);
+                (isFull ? slow : reached).Add(output);
+            }
+        }
+    }
+
+    private sealed class Receiver : ReceiveActor
+    {
+        public Receiver(Channels channels)
+        {
+            Receive<SubscribeAck>(_ => { });
+            Receive<ChannelBroadcast>(broadcast =>
+            {
+                if (!broadcast.IsOwn && Form.TryRead(broadcast.Bytes, out var published, out _)) channels.Deliver(published.Channel, published.Message);
+            });
+        }
+    }
+}

@@ -1,0 +1,153 @@
+using System.Globalization;
+using System.Text;
+using GossipCluster.Core.Data.Redis;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>The commands with which clients set up a connection and learn about the server.</summary>
+internal static class ConnectionCommands
+{
+    // Clients choose commands by this version.
+    private const string RedisVersion = "7.0.0";
+
+    private static readonly (string Name, string Value)[] Settings =
+        [("databases", $"{RedisLimits.Databases}"), ("appendonly", "yes"), ("appendfsync", "always"), ("save", string.Empty), ("maxmemory-policy", "noeviction"), ("timeout", "0")];
+
+    public static RedisCommand[] All =>
+    [
+        RedisCommand.Local("AUTH", -2, Auth, ClientState.Anonymous, "The password is an access token. The user name is ignored."),
+        RedisCommand.Local("HELLO", -1, Hello, ClientState.Anonymous),
+        RedisCommand.Local("QUIT", -1, Quit, ClientState.Anonymous | ClientState.Subscribed | ClientState.InTransaction),
+        RedisCommand.Local("PING", -1, Ping, ClientState.Subscribed) with { Plan = args => CommandPlan.Of(Pong(args)) },
+        new("ECHO", 2) { Plan = args => CommandPlan.Of(Of(args.Next())) },
+        RedisCommand.Local("SELECT", 2, Select),
+        RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())),
+        RedisCommand.Local("CLIENT", -2, Client, difference: "Only `ID`, `INFO`, `SETNAME`, `GETNAME` and `SETINFO`."),
+        RedisCommand.Local("CONFIG", -2, (_, args) => Config(args), difference: "Only `GET`, for the few settings that clients read."),
+        RedisCommand.Local("COMMAND", -1, (_, args) => Command(args), difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty."),
+        RedisCommand.Local("INFO", -1, Info, difference: "Only what clients need to connect. Statistics are at `/metrics`."),
+        RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master."),
+        RedisCommand.Local("WAIT", 3, Wait, difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`."),
+    ];
+
+    public static RedisCommandException Unknown(Arguments args, string subcommand) =>
+        new($"ERR unknown subcommand '{subcommand}'. {args.Name.ToUpperInvariant()}: {RedisCommand.Find(args.Name).Difference}");
+
+    private static RedisReply Auth(RedisConnection client, Arguments args) => args.Left > 2 ? throw RedisCommandException.Syntax : SignIn(client, args.Rest()[^1]);
+
+    private static RedisReply SignIn(RedisConnection client, ReadOnlyMemory<byte> password)
+    {
+        var tokens = client.Server.Tokens;
+        if (!tokens.AreRequired) return Ok;
+        if (tokens.Find(Encoding.UTF8.GetString(password.Span)) is not { } caller)
+        {
+            if (!tokens.AreKnown) throw new RedisCommandException("LOADING This node is starting and does not know the access tokens yet.");
+            client.Server.Audit.Refused(client.Address, null, "Redis", "AUTH", "token-refused");
+            throw new RedisCommandException("WRONGPASS The access token is wrong, expired or revoked. To create a new one: gossip token create");
+        }
+
+        // Otherwise the subscriptions would outlast the token that allowed them.
+        if (client.Subscriber.Count > 0) client.Require(Core.Cluster.Metadata.Access.Read, ChannelCommands.Bucket, caller);
+        client.Caller = caller;
+        return Ok;
+    }
+
+    private static RedisReply Hello(RedisConnection client, Arguments args)
+    {
+        var version = args.Left > 0 ? args.NextInteger() : client.Output.IsResp3 ? 3 : 2;
+        if (version is not (2 or 3)) throw new RedisCommandException("NOPROTO unsupported protocol version");
+        while (args.Left > 0)
+        {
+            var (option, name) = (args.NextWord(), args.Next());
+            _ = option switch { "AUTH" => SignIn(client, args.Next()), "SETNAME" => SetName(client, name), _ => throw RedisCommandException.Syntax };
+        }
+
+        if (client.Caller is null) throw new RedisCommandException("NOAUTH Authentication required. Send HELLO 3 AUTH default TOKEN.");
+        client.Output.IsResp3 = version == 3;
+        return Many(
+            [Of("server"), Of("redis"), Of("version"), Of(RedisVersion), Of("proto"), Of(version), Of("id"), Of(client.Id), Of("mode"), Of("standalone"), Of("role"), Of("master"), Of("modules"), Many([])],
+            ReplyShape.Map);
+    }
+
+    private static RedisReply Quit(RedisConnection client, Arguments args)
+    {
+        client.HasQuit = true;
+        return Ok;
+    }
+
+    private static RedisReply Ping(RedisConnection client, Arguments args) => client.OnlyListens && args.Left <= 1 ? Many([Of("pong"), Of(args.Rest().FirstOrDefault())]) : Pong(args);
+
+    private static RedisReply Pong(Arguments args) => args.Left > 1 ? throw RedisCommandException.Arity(args.Name) : args.Left == 1 ? Of(args.Next()) : new Status("PONG");
+
+    private static RedisReply Select(RedisConnection client, Arguments args)
+    {
+        client.Bucket = args.NextInteger() is >= 0 and < RedisLimits.Databases and var number ? Text(number) : throw new RedisCommandException("ERR DB index is out of range");
+        return Ok;
+    }
+
+    private static RedisReply Time(DateTimeOffset now) => Many([Of(Text(now.ToUnixTimeSeconds())), Of(Text(now.Ticks % TimeSpan.TicksPerSecond / TimeSpan.TicksPerMicrosecond))]);
+
+    private static RedisReply Wait(RedisConnection client, Arguments args)
+    {
+        var others = Math.Max(0, client.FewestCopies - 1 ?? 0);
+        client.FewestCopies = null;
+        return Of(others);
+    }
+
+    private static RedisReply Client(RedisConnection client, Arguments args) => args.NextWord() switch
+    {
+        "ID" => Of(client.Id),
+        "INFO" => Of($"id={client.Id} name={Encoding.ASCII.GetString(client.Name.GetValueOrDefault().Span)} db={client.Bucket} resp={(client.Output.IsResp3 ? 3 : 2)}\n"),
+        "GETNAME" => Of(client.Name),
+        "SETNAME" => SetName(client, args.Next()),
+        "SETINFO" => Ok,
+        var other => throw Unknown(args, other),
+    };
+
+    private static RedisReply SetName(RedisConnection client, ReadOnlyMemory<byte> name)
+    {
+        RedisLimits.Check(name.Length, RedisLimits.NameBytesMax, "bytes in a name");
+        if (name.Span.ContainsAnyExceptInRange((byte)'!', (byte)'~')) throw new RedisCommandException("ERR Client names cannot contain spaces, newlines or special characters.");
+        client.Name = name;
+        return Ok;
+    }
+
+    private static RedisReply Config(Arguments args)
+    {
+        if (args.NextWord() is not "GET" and var other) throw Unknown(args, other);
+        var patterns = Array.ConvertAll(args.Rest(), pattern => new Glob(pattern));
+        var found = Settings.Where(setting => patterns.Any(pattern => pattern.Matches(Encoding.ASCII.GetBytes(setting.Name))));
+        return Many(found.SelectMany(setting => new[] { Of(setting.Name), Of(setting.Value) }), ReplyShape.Map);
+    }
+
+    private static RedisReply Command(Arguments args) => (args.Left == 0 ? "INFO" : args.NextWord()) switch
+    {
+        "COUNT" => Of(RedisCommand.All.Count),
+        "LIST" => Many(RedisCommand.All.Keys.Select(name => Of(name.ToLowerInvariant()))),
+        "DOCS" => Many([], ReplyShape.Map),
+        "INFO" when args.Left == 0 => Many(RedisCommand.All.Values.Select(Describe)),
+        "INFO" => Many(args.Rest().Select(name => RedisCommand.All.TryGetValue(Encoding.ASCII.GetString(name.Span), out var command) ? Describe(command) : Nil)),
+        var other => throw Unknown(args, other),
+    };
+
+    private static RedisReply Describe(RedisCommand command) =>
+        Many([Of(command.Name.ToLowerInvariant()), Of(command.Arity), Many([]), Of(command.Keys.First), Of(command.Keys.Last), Of(command.Keys.Step), Many([]), Many([]), Many([]), Many([])]);
+
+    private static RedisReply Info(RedisConnection client, Arguments args)
+    {
+        var status = client.Server.Keyspace.Status;
+        (string Name, string[] Lines)[] sections =
+        [
+            ("Server", [$"redis_version:{RedisVersion}", "redis_mode:standalone", "server_name:gossipcluster", $"node_name:{status.Name}", "arch_bits:64"]),
+            ("Persistence", [$"loading:{(status.IsReady ? 0 : 1)}", "aof_enabled:1"]),
+            ("Replication", ["role:master", "connected_slaves:0"]),
+            ("Cluster", ["cluster_enabled:0"]),
+        ];
+        var wanted = args.Rest().Select(name => Encoding.ASCII.GetString(name.Span)).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var isAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
+        return Of(string.Join("\r\n", sections.Where(section => isAll || wanted.Contains(section.Name)).Select(section => $"# {section.Name}\r\n{string.Join("\r\n", section.Lines)}\r\n")));
+    }
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,68 @@
+using System.Globalization;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Redis;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>Commands on all keys. They go through the partitions in order. The number of the next one is the cursor, which works on every node.</summary>
+internal static class DatabaseCommands
+{
+    private const string OneByOne = "Deletes the keys one by one, also with `ASYNC`.";
+
+    public static RedisCommand[] All =>
+    [
+        new("SCAN", -2, "Returns whole partitions: by default at least 1/64 of all keys.") { Run = ScanAsync },
+        new("KEYS", 2) { Run = async (client, args) => (await ListAsync(client, new ScanOptions(0, new Glob(args.Next()), long.MaxValue))).Keys },
+        new("DBSIZE", 1, "As slow as `KEYS`.") { Run = async (client, _) => Of(await CountAsync(client, client.Bucket, "EXISTS")) },
+        new("FLUSHDB", -1, OneByOne) { Run = (client, args) => FlushAsync(client, args, isAll: false) },
+        new("FLUSHALL", -1, OneByOne) { Run = (client, args) => FlushAsync(client, args, isAll: true) },
+    ];
+
+    private static async ValueTask<RedisReply?> ScanAsync(RedisConnection client, Arguments args)
+    {
+        var (keys, cursor) = await ListAsync(client, ScanOptions.Read(args));
+        return Many([Of(cursor.ToString(CultureInfo.InvariantCulture)), keys]);
+    }
+
+    private static async Task<(RedisReply Keys, long Cursor)> ListAsync(RedisConnection client, ScanOptions scan)
+    {
+        client.Require(Access.Read, client.Bucket);
+        var (keyspace, found, partition) = (client.Server.Keyspace, new List<RedisReply>(), scan.Cursor);
+        for (long seen = 0, bytes = 0; seen < scan.Count && partition < keyspace.PartitionCount; partition++)
+        {
+            var keys = await keyspace.ListAsync(client.Bucket, (int)partition, client.Server.Stopping);
+            seen += keys.Count;
+            keys.RemoveAll(key => scan.Match?.Matches(key.Span) == false);
+            var existing = (Aggregate)await client.RunAsync(CommandPlan.Of<Status>(MultiKeyCommands.Each("TYPE", keys), types =>
+                Many(keys.Zip(types, (name, type) => (Name: name, Type: type.Text)).Where(key => key.Type != "none" && key.Type == (scan.Type ?? key.Type)).Select(key => Of(key.Name)))));
+            RedisLimits.Check(bytes += existing.Size, RedisLimits.ReplyBytesMax, "bytes in a reply");
+            found.AddRange(existing.Items);
+        }
+
+        return (Many(found), partition < keyspace.PartitionCount ? partition : 0);
+    }
+
+    private static async ValueTask<RedisReply?> FlushAsync(RedisConnection client, Arguments args, bool isAll)
+    {
+        _ = args.Take("ASYNC") || args.Take("SYNC");
+        args.End();
+        client.Require(Access.Write, isAll ? string.Empty : client.Bucket);
+        foreach (var bucket in isAll ? await client.Server.Keyspace.DatabasesAsync(client.Server.Stopping) : [client.Bucket]) await CountAsync(client, bucket, "DEL");
+        return Ok;
+    }
+
+    /// <summary>Runs a command on every key, and adds up the replies.</summary>
+    private static async Task<long> CountAsync(RedisConnection client, string bucket, string command)
+    {
+        client.Require(Access.Read, bucket);
+        var count = 0L;
+        for (var partition = 0; partition < client.Server.Keyspace.PartitionCount; partition++)
+        {
+            var keys = await client.Server.Keyspace.ListAsync(bucket, partition, client.Server.Stopping);
+            count += ((Whole)await client.RunAsync(MultiKeyCommands.Count(command, keys), bucket)).Value;
+        }
+
+        return count;
+    }
+}

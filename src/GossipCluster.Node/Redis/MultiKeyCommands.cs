@@ -1,0 +1,79 @@
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>Commands on several keys. They are made of commands on each key.</summary>
+internal static class MultiKeyCommands
+{
+    private const string NotAtomic = "Not atomic across keys.";
+
+    private static readonly IEqualityComparer<Bulk> ByContent = EqualityComparer<Bulk>.Create((x, y) => x!.Bytes.Span.SequenceEqual(y!.Bytes.Span), bulk =>
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(bulk.Bytes.Span);
+        return hash.ToHashCode();
+    });
+
+    public static RedisCommand[] All =>
+    [
+        OnKeys("DEL", keys => Count("DEL", keys)),
+        OnKeys("UNLINK", keys => Count("DEL", keys)),
+        OnKeys("EXISTS", keys => Count("EXISTS", keys)),
+        OnKeys("TOUCH", keys => Count("EXISTS", keys)),
+        OnKeys("MGET", keys => new CommandPlan([.. Each("GET", keys)], Strings)),
+        new("MSET", -3, NotAtomic) { Plan = args => CommandPlan.Of<Status>(args.Pairs().Select(pair => new KeyCall("SET", pair.Name, pair.Value)), _ => Ok), Keys = (1, -1, 2) },
+        .. OnSets("SUNION", (result, other) => result.UnionWith(other)),
+        .. OnSets("SINTER", (result, other) => result.IntersectWith(other)),
+        .. OnSets("SDIFF", (result, other) => result.ExceptWith(other)),
+        OnKeys("PFCOUNT", keys => Union(keys, hll => Of(hll.Estimate))) with { Difference = "The precision is the same, but not each estimate." },
+        new("PFMERGE", -2, NotAtomic) { Run = MergeAsync, Keys = (1, -1, 1) },
+    ];
+
+    public static IEnumerable<KeyCall> Each(string command, IEnumerable<ReadOnlyMemory<byte>> keys) => keys.Select(key => new KeyCall(command, key));
+
+    public static CommandPlan Count(string command, IEnumerable<ReadOnlyMemory<byte>> keys) => CommandPlan.Of<Whole>(Each(command, keys), counts => Of(counts.Sum(count => count.Value)));
+
+    private static RedisCommand OnKeys(string name, Func<ReadOnlyMemory<byte>[], CommandPlan> plan) => new(name, -2, NotAtomic) { Plan = args => plan(args.Rest()), Keys = (1, -1, 1) };
+
+    /// <summary>A key of another type counts as missing. A key that cannot be read does not.</summary>
+    private static RedisReply Strings(KeyCall[] calls)
+    {
+        var values = Array.ConvertAll(calls, call => call.Reply is Failure failure && failure.Text.StartsWith("WRONGTYPE", StringComparison.Ordinal) ? Nil : call.Reply);
+        return Array.Find(values, value => value is Failure) ?? Many(values);
+    }
+
+    private static RedisCommand[] OnSets(string name, Action<HashSet<Bulk>, IEnumerable<Bulk>> combine)
+    {
+        return [OnKeys(name, Read), new(name + "STORE", -3, NotAtomic) { Run = StoreAsync, Keys = (1, -1, 1) }];
+
+        CommandPlan Read(ReadOnlyMemory<byte>[] keys) => CommandPlan.Of<Aggregate>(Each("SMEMBERS", keys), sets =>
+        {
+            HashSet<Bulk>? result = null;
+            foreach (var members in sets.Select(set => set.Items.Cast<Bulk>()))
+            {
+                if (result is null) result = members.ToHashSet(ByContent);
+                else combine(result, members);
+            }
+
+            return Many(result!, ReplyShape.Set);
+        });
+
+        async ValueTask<RedisReply?> StoreAsync(RedisConnection client, Arguments args)
+        {
+            var (target, members) = (args.Next(), (Aggregate)await client.RunAsync(Read(args.Rest())));
+            return await client.RunAsync(CommandPlan.Of(new KeyCall("S.STORE", target, [.. members.Items.Select(member => ((Bulk)member).Bytes)])));
+        }
+    }
+
+    private static CommandPlan Union(ReadOnlyMemory<byte>[] keys, Func<DataValue.Hll, RedisReply> reply) =>
+        CommandPlan.Of<Bulk>(Each("PF.GET", keys), parts => reply(DataValue.Hll.Union(parts.Select(part => part.Bytes))));
+
+    private static async ValueTask<RedisReply?> MergeAsync(RedisConnection client, Arguments args)
+    {
+        var (target, registers) = (args.Next(), (Bulk)await client.RunAsync(Union(args.Rest(), hll => new Bulk(hll.ToRegisters()))));
+        await client.RunAsync(CommandPlan.Of(new KeyCall("PF.MERGE", target, registers.Bytes)));
+        return Ok;
+    }
+}

@@ -1,0 +1,47 @@
+using System.Collections.Frozen;
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>States of a connection in which most commands are refused.</summary>
+[Flags]
+internal enum ClientState
+{
+    None = 0,
+    Anonymous = 1,
+    Subscribed = 2,
+    InTransaction = 4,
+}
+
+/// <summary>A command that clients can send. It has a <see cref="Plan"/> or a <see cref="Run"/>. If it has both, the plan is for transactions.</summary>
+/// <param name="Name">In capitals.</param>
+/// <param name="Arity">See <see cref="KeyCommand.Arity"/>.</param>
+/// <param name="Difference">See <see cref="KeyCommand.Difference"/>.</param>
+internal sealed record RedisCommand(string Name, int Arity, string? Difference = null)
+{
+    public static FrozenDictionary<string, RedisCommand> All { get; } =
+        new[] { MultiKeyCommands.All, DatabaseCommands.All, ConnectionCommands.All, Transaction.Commands, ChannelCommands.All }.SelectMany(group => group)
+            .UnionBy(KeyCommand.All.Values.Where(command => !command.Name.Contains('.', StringComparison.Ordinal)).Select(OnOneKey), command => command.Name, StringComparer.Ordinal)
+            .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>For a command that can run in a batch with others.</summary>
+    public Func<Arguments, CommandPlan>? Plan { get; init; }
+
+    /// <summary>For a command that runs alone, after all earlier ones. The result is null if it has written its own replies.</summary>
+    public Func<RedisConnection, Arguments, ValueTask<RedisReply?>>? Run { get; init; }
+
+    public ClientState AlsoRuns { get; init; }
+
+    /// <summary>Which words are keys, for COMMAND. -1 is the last word.</summary>
+    public (int First, int Last, int Step) Keys { get; init; }
+
+    /// <summary>A command that needs no other node.</summary>
+    public static RedisCommand Local(string name, int arity, Func<RedisConnection, Arguments, RedisReply?> run, ClientState alsoRuns = ClientState.None, string? difference = null) =>
+        new(name, arity, difference) { Run = (client, args) => ValueTask.FromResult(run(client, args)), AlsoRuns = alsoRuns };
+
+    public static RedisCommand Find(string name) => All.GetValueOrDefault(name) ?? throw new RedisCommandException(
+        RefusedCommands.Reasons.TryGetValue(name, out var reason) ? $"ERR {name.ToUpperInvariant()} is refused. {reason}" : $"ERR unknown command '{name}'");
+
+    private static RedisCommand OnOneKey(KeyCommand command) =>
+        new(command.Name, command.Arity, command.Difference) { Plan = args => CommandPlan.Of(new KeyCall(command, args.Next(), args.Rest())), Keys = (1, 1, 1) };
+}

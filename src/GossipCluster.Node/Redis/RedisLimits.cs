@@ -1,0 +1,55 @@
+using System.Diagnostics.Metrics;
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>What one connection may use. Sizes are in bytes. The number of connections is limited together with those of HTTP.</summary>
+internal static class RedisLimits
+{
+    /// <summary>A command or a transaction. Each argument counts with <see cref="ArgumentOverhead"/> more.</summary>
+    public const int CommandBytesMax = 8 << 20;
+
+    /// <summary>An inline command, or any command before authentication.</summary>
+    public const int SmallCommandBytesMax = 16 << 10;
+
+    public const int ArgumentOverhead = 32;
+
+    /// <summary>How many commands of a pipeline run together, and on how many keys at once.</summary>
+    public const int BatchCommandsMax = 256;
+
+    public const int BatchBytesMax = 1 << 20;
+
+    public const int TransactionCommandsMax = 1000;
+
+    /// <summary>Replies that the client has not read. Then its commands wait, and a message for a subscriber closes the connection.</summary>
+    public const int OutputBytesMax = 32 << 20;
+
+    public const int ReplyBytesMax = 64 << 20;
+
+    /// <summary>Half of a frame of Akka.Remote.</summary>
+    public const int MessageBytesMax = 512 << 10;
+
+    public const int NameBytesMax = 1024;
+
+    /// <summary>SignalR subscribes once for each of its clients, users and groups.</summary>
+    public const int ChannelsMax = 100_000;
+
+    /// <summary>For all connections of a node together, because each message is compared with every pattern.</summary>
+    public const int PatternsMax = 1000;
+
+    public const int Databases = 16;
+
+    private static readonly Counter<long> Reached = new Meter("GossipCluster.Redis").CreateCounter<long>(
+        "gossipcluster.redis.limits", "{refusal}", "Commands and connections of Redis clients that were refused, by limit.");
+
+    /// <summary>Counts a refusal.</summary>
+    public static void Count(string limit) => Reached.Add(1, new KeyValuePair<string, object?>("limit", limit));
+
+    /// <summary>Throws if an amount is above its limit.</summary>
+    public static void Check(long amount, int max, string limit)
+    {
+        if (amount <= max) return;
+        Count(limit);
+        throw new RedisCommandException($"ERR Too many {limit}: at most {max} are allowed.");
+    }
+}

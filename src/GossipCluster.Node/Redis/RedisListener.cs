@@ -1,0 +1,83 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using GossipCluster.Node.Http;
+using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Security;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>The port for Redis clients. It shares the server, the certificate and the limits on connections with HTTP.</summary>
+internal sealed class RedisListener(
+    NodeOptions options, HttpOptions http, Keyspace keyspace, Channels channels, AccessTokens tokens, AuditLog audit, MemoryRoom memory, TimeProvider clock, IHostApplicationLifetime lifetime)
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    private long _ids;
+
+    public Keyspace Keyspace => keyspace;
+
+    public Channels Channels => channels;
+
+    public AccessTokens Tokens => tokens;
+
+    public AuditLog Audit => audit;
+
+    public MemoryRoom Memory => memory;
+
+    public TimeProvider Clock => clock;
+
+    public CancellationToken Stopping => lifetime.ApplicationStopping;
+
+    /// <summary>Kestrel takes either URLs or endpoints, so this address is a URL too.</summary>
+    public static string[] UrlsOf(NodeOptions options) => options.Redis.Length == 0 ? [] : [$"http://{IPEndPoint.Parse(options.Redis)}"];
+
+    /// <summary>Returns false if the endpoint is that of HTTP.</summary>
+    public bool TryServe(ListenOptions endpoint, HttpCertificate? certificate)
+    {
+        if (!IPEndPoint.Parse(options.Redis).Equals(endpoint.IPEndPoint)) return false;
+        endpoint.Protocols = HttpProtocols.Http1;
+        if (certificate is not null)
+        {
+            endpoint.UseHttps(new TlsHandshakeCallbackOptions
+            {
+                OnConnection = _ => ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificateContext = certificate.Options.ServerCertificateContext, ApplicationProtocols = [] }),
+            });
+        }
+
+        endpoint.Run(ServeAsync);
+        return true;
+    }
+
+    private async Task ServeAsync(ConnectionContext connection)
+    {
+        // Idle connections stay open, so only TCP can notice that the machine of a client is gone.
+        connection.Features.Get<IConnectionSocketFeature>()?.Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        var client = new RedisConnection(this, connection, Interlocked.Increment(ref _ids));
+        var openedAt = clock.GetTimestamp();
+        await using var guard = tokens.AreRequired ? clock.CreateTimer(CheckToken, null, CheckInterval, CheckInterval) : null;
+        try
+        {
+            await client.RunAsync();
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            // The client is gone, or the node is stopping.
+        }
+        finally
+        {
+            channels.Forget(client.Subscriber);
+            await client.Output.DrainAsync();
+        }
+
+        // A subscriber sends no commands that could be refused.
+        void CheckToken(object? state)
+        {
+            if (client.Caller is { } caller ? !tokens.IsValid(caller) : clock.GetElapsedTime(openedAt) > http.RequestHeadersTimeout) client.Output.Abort();
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Buffers;
+using System.Text;
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>Reads commands: arrays of bulk strings, or lines of words. It takes memory only for bytes that have arrived.</summary>
+internal sealed class RespReader
+{
+    private readonly List<ReadOnlyMemory<byte>> _words = [];
+    private long _missing;
+
+    /// <summary>The size of the last command, or of the part that was read so far.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Removes what it reads from the input. Returns null if the command is incomplete.</summary>
+    /// <exception cref="RedisCommandException">The bytes are no command, or it is too large. The connection cannot continue.</exception>
+    public ReadOnlyMemory<byte>[]? Read(ref ReadOnlySequence<byte> input, int bytesMax)
+    {
+        var reader = new SequenceReader<byte>(input);
+        while (TryReadLine(ref reader, out var line))
+        {
+            if (_missing == 0) Begin(line, bytesMax);
+            else if (!TryReadArgument(ref reader, line, bytesMax)) break;
+            input = reader.UnreadSequence;
+            if (_missing > 0 || _words.Count == 0) continue;
+            ReadOnlyMemory<byte>[] words = [.. _words];
+            _words.Clear();
+            return words;
+        }
+
+        return null;
+    }
+
+    private static RedisCommandException Malformed(string what) => new($"ERR Protocol error: {what}");
+
+    private static bool TryReadLine(scoped ref SequenceReader<byte> reader, out ReadOnlySpan<byte> line)
+    {
+        var isWhole = reader.TryReadTo(out line, (byte)'\n');
+        if ((isWhole ? line.Length : reader.Remaining) > RedisLimits.SmallCommandBytesMax) throw Malformed("too big inline request");
+        line = line.TrimEnd((byte)'\r');
+        return isWhole;
+    }
+
+    private void Begin(ReadOnlySpan<byte> line, int bytesMax)
+    {
+        Bytes = line.Length;
+        if (line is [(byte)'*', .. var count])
+        {
+            _missing = RedisText.IntegerOf(count) is <= int.MaxValue and var number ? Math.Max(0, number) : throw Malformed("invalid multibulk length");
+            RedisLimits.Check(Bytes += _missing * RedisLimits.ArgumentOverhead, bytesMax, "bytes in a command");
+            return;
+        }
+
+        if (line.ContainsAny("\"'"u8)) throw Malformed("inline commands cannot have quotes. Use redis-cli.");
+        foreach (var word in line.SplitAny(" \t"u8))
+        {
+            if (!line[word].IsEmpty) _words.Add(line[word].ToArray());
+        }
+
+        // A web page can make a browser send an HTTP request to this port, with commands in its body.
+        if (_words is [var name, ..] && (Ascii.EqualsIgnoreCase(name.Span, "POST") || Ascii.EqualsIgnoreCase(name.Span, "Host:"))) throw Malformed("this port is for Redis clients, not for HTTP");
+    }
+
+    private bool TryReadArgument(scoped ref SequenceReader<byte> reader, ReadOnlySpan<byte> line, int bytesMax)
+    {
+        if (line is not [(byte)'$', .. var digits]) throw Malformed("expected '$'");
+        var length = RedisText.IntegerOf(digits) is >= 0 and <= int.MaxValue and var number ? (int)number : throw Malformed("invalid bulk length");
+        RedisLimits.Check(Bytes + length, bytesMax, "bytes in a command");
+        if (reader.Remaining < length + 2) return false;
+        var word = new byte[length];
+        reader.TryCopyTo(word);
+        reader.Advance(length);
+        if (!reader.IsNext("\r\n"u8, advancePast: true)) throw Malformed("a bulk string is longer than announced");
+        _words.Add(word);
+        (_missing, Bytes) = (_missing - 1, Bytes + length);
+        return true;
+    }
+}

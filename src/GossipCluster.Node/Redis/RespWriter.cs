@@ -1,0 +1,53 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Text;
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>Writes replies in RESP2 or RESP3.</summary>
+internal readonly struct RespWriter(IBufferWriter<byte> output, bool isResp3)
+{
+    public void Write(RedisReply reply)
+    {
+        switch (reply)
+        {
+            case RedisReply.Status status: Line('+', status.Text); break;
+            case RedisReply.Failure failure: Line('-', failure.Text); break;
+            case RedisReply.Whole whole: Line(':', whole.Value); break;
+            case RedisReply.Real real when isResp3: Line(',', RedisText.Format(real.Value)); break;
+            case RedisReply.Real real: Write(RedisReply.Of(RedisText.Format(real.Value))); break;
+            case RedisReply.Absent when isResp3: Line('_', string.Empty); break;
+            case RedisReply.Absent absent: Line(absent.IsArray ? '*' : '$', -1); break;
+            case RedisReply.Aggregate many: Write(many.Items, isResp3 ? many.Shape : ReplyShape.List); break;
+            case RedisReply.Bulk bulk:
+                Line('$', bulk.Bytes.Length);
+                output.Write(bulk.Bytes.Span);
+                output.Write("\r\n"u8);
+                break;
+        }
+    }
+
+    private void Write(IReadOnlyList<RedisReply> items, ReplyShape shape)
+    {
+        var kind = shape switch { ReplyShape.Set => '~', ReplyShape.Map => '%', ReplyShape.Push => '>', _ => '*' };
+        Line(kind, shape is ReplyShape.Map or ReplyShape.Pairs ? items.Count / 2 : items.Count);
+        for (var i = 0; i < items.Count; i++)
+        {
+            if (shape == ReplyShape.Pairs && i % 2 == 0) Line('*', 2);
+            Write(items[i]);
+        }
+    }
+
+    // An error can repeat what the client sent. A line break in it would look like the next reply.
+    private void Line(char kind, string text) => Encoding.UTF8.GetBytes($"{kind}{text.ReplaceLineEndings(" ")}\r\n", output);
+
+    private void Line(char kind, long number)
+    {
+        var line = output.GetSpan(24);
+        line[0] = (byte)kind;
+        _ = Utf8Formatter.TryFormat(number, line[1..], out var length);
+        "\r\n"u8.CopyTo(line[(1 + length)..]);
+        output.Advance(length + 3);
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+
+namespace GossipCluster.Core.Tests.Data.Redis;
+
+/// <summary>Runs Redis commands on one key of a replica. Commands are written without their key, and separated by semicolons.</summary>
+internal static class RedisKey
+{
+    public static readonly Key Key = Key.Of("redis", "0", "k");
+
+    /// <summary>Runs commands as one write, and returns their replies.</summary>
+    /// <param name="replica">The replica.</param>
+    /// <param name="commands">Such as <c>SET 1; INCR</c>.</param>
+    /// <param name="at">The time, in milliseconds after the start of the test.</param>
+    /// <param name="isPrimary">False for a replica that may lack parts of the key.</param>
+    public static string Run(this Replica replica, string commands, long at = 0, bool isPrimary = true)
+    {
+        var operation = new Operation.RunCommands([.. commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')))], OnlyReads: false, R: 1, Seed: 1);
+        var context = new WriteContext(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000 + at), MayRemove: isPrimary, TimeToLive: new TimeToLive(TimeToLive.Never));
+        var result = replica.Stage(DataType.Map, Key, operation, context);
+        Assert.Null(result.Error);
+        replica.CommitAll();
+        return string.Join("; ", result.Replies!.Select(Text));
+    }
+
+    /// <summary>An error is shown as its code.</summary>
+    private static string Text(RedisReply reply) => reply switch
+    {
+        RedisReply.Status status => status.Text,
+        RedisReply.Failure failure => failure.Text.Split(' ')[0],
+        RedisReply.Whole whole => $"{whole.Value}",
+        RedisReply.Real real => RedisText.Format(real.Value),
+        RedisReply.Bulk bulk => Encoding.UTF8.GetString(bulk.Bytes.Span),
+        RedisReply.Aggregate many => $"[{string.Join(' ', many.Items.Select(Text))}]",
+        _ => "nil",
+    };
+}

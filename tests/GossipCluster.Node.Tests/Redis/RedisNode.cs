@@ -1,0 +1,44 @@
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Node.Tests.Redis;
+
+/// <summary>One node process that serves Redis clients. The tests that share it run one after another.</summary>
+public sealed class RedisNode : IAsyncLifetime
+{
+    private ProcessCluster? _cluster;
+
+    public ClusterNode Node => _cluster![0];
+
+    public int Port => Node.RedisPort;
+
+    /// <summary>Connects to an empty database.</summary>
+    public async Task<RedisClient> EmptyAsync()
+    {
+        var client = await RedisClient.ConnectAsync(Port);
+        await Eventually.EqualAsync("+OK", _ => client.RunAsync("FLUSHALL"), client.Patience);
+        return client;
+    }
+
+    public async ValueTask InitializeAsync()
+    {
+        // On a busy machine, a large write can take longer than the default timeout.
+        _cluster = ProcessCluster.Start(1, new ClusterPlan
+        {
+            Redis = true,
+            Extra = ["--partitions", "8"],
+            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT"] = "60s" },
+        });
+        await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), TestContext.Current.CancellationToken);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_cluster is not null) await _cluster.DisposeAsync();
+    }
+}
+
+[CollectionDefinition(Name)]
+public sealed class RedisNodeTests : ICollectionFixture<RedisNode>
+{
+    public const string Name = "node for Redis clients";
+}

@@ -1,0 +1,78 @@
+using System.Diagnostics;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Node.Tests.Redis;
+
+/// <summary>Sends the same random commands to Redis and to a node, and compares the replies.</summary>
+[Collection(RedisNodeTests.Name)]
+public sealed class RedisOracleTests(RedisNode node)
+{
+    // Words in lower case stand for random arguments. Replies after a tilde have no defined order.
+    private static readonly string[] Commands =
+    [
+        "SET key text", "SET key int", "SET key text XX", "SET key int GET", "SET key int KEEPTTL", "SET key text EXAT time", "GET key", "GETSET key int", "GETDEL key", "GETEX key PERSIST", "GETEX key EXAT time",
+        "APPEND key text", "STRLEN key", "GETRANGE key int int", "SETRANGE key int text", "INCR key", "DECRBY key int", "INCRBYFLOAT key real", "MGET key key", "MSET key int key text",
+        "DEL key key", "EXISTS key key", "TYPE key", "EXPIREAT key time", "EXPIREAT key time GT", "EXPIREAT key time NX", "EXPIREAT key 1", "PERSIST key", "PEXPIRETIME key", "~KEYS *",
+        "HSET key text int", "HSET key text text text int", "HGET key text", "HMGET key text text", "HDEL key text text", "HINCRBY key text int", "HINCRBYFLOAT key text real", "HLEN key", "HSTRLEN key text", "~HGETALL key",
+        "SADD key text text", "SREM key text text", "SISMEMBER key text", "SMISMEMBER key text text", "SCARD key", "~SMEMBERS key", "~SUNION key key", "~SDIFF key key", "SUNIONSTORE key key key",
+        "LPUSH key text text", "RPUSH key text text text", "RPUSHX key text", "LPOP key", "RPOP key int", "LRANGE key int int", "LINDEX key int", "LLEN key", "LTRIM key int int", "LREM key int text",
+        "ZADD key real text real text", "ZADD key NX real text", "ZADD key GT CH real text", "ZADD key XX INCR real text", "ZINCRBY key real text", "ZREM key text", "ZSCORE key text", "ZMSCORE key text text", "ZCARD key",
+        "ZRANK key text", "ZREVRANK key text", "ZCOUNT key bound bound", "ZRANGE key int int WITHSCORES", "ZREVRANGE key int int", "ZRANGE key bound bound BYSCORE REV LIMIT int int",
+        "ZRANGEBYSCORE key bound bound WITHSCORES", "ZPOPMIN key", "ZPOPMAX key 2", "ZREMRANGEBYRANK key int int", "ZREMRANGEBYSCORE key bound bound",
+    ];
+
+    private static readonly Dictionary<string, string[]> Values = new(StringComparer.Ordinal)
+    {
+        ["key"] = ["k1", "k2", "k3"],
+        ["text"] = ["a", "b", "c", "7"],
+        ["int"] = ["0", "1", "2", "5", "-1", "-2", "-9"],
+        ["real"] = ["1", "2.5", "-0.25", "3"],
+        ["bound"] = ["-inf", "+inf", "1", "(1", "(3", "2.5"],
+        ["time"] = ["5000000000", "6000000000"],
+    };
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Random_commands_get_the_replies_of_Redis(int protocol)
+    {
+        using var ports = PortRange.Take();
+        using var server = Process.Start(new ProcessStartInfo(Tools.Require("redis-server"), ["--bind", "127.0.0.1", "--port", $"{ports.First}", "--save", "", "--logfile", "/dev/null"]))!;
+        try
+        {
+            await Eventually.EqualAsync("PONG", async _ => (await Tools.RunAsync("redis-cli", "-p", $"{ports.First}", "PING")).Trim(), TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+            using var redis = await RedisClient.ConnectAsync(ports.First);
+            using var ours = await node.EmptyAsync();
+            await Task.WhenAll(redis.RunAsync($"HELLO {protocol}"), ours.RunAsync($"HELLO {protocol}"));
+            await CompareAsync(redis, ours, new Random(protocol));
+        }
+        finally
+        {
+            server.Kill();
+        }
+    }
+
+    private static async Task CompareAsync(RedisClient redis, RedisClient ours, Random random)
+    {
+        var history = new List<string>();
+        for (var round = 0; round < 600; round++)
+        {
+            // Neighbours in the list are mostly about the same type.
+            var near = random.Next(Commands.Length);
+            var patterns = Enumerable.Range(0, 25).Select(_ => Commands[(near + random.Next(16)) % Commands.Length]).Prepend("DEL key key").ToArray();
+            var commands = Array.ConvertAll(patterns, pattern => string.Join(' ', pattern.TrimStart('~').Split(' ').Select(word => random.GetItems(Values.GetValueOrDefault(word, [word]), 1)[0])));
+            var (expected, actual) = ((await redis.RunAsync(string.Join("; ", commands))).Split("; "), (await ours.RunAsync(string.Join("; ", commands))).Split("; "));
+            for (var i = 0; i < commands.Length; i++)
+            {
+                history.Add($"{commands[i]} -> {expected[i]}");
+                Assert.True(Plain(patterns[i], expected[i]) == Plain(patterns[i], actual[i]), $"{string.Join('\n', history.TakeLast(40))}\nbut the node replies {actual[i]}");
+            }
+        }
+    }
+
+    /// <summary>If several errors apply, either may be reported.</summary>
+    private static string Plain(string pattern, string reply) =>
+        reply.StartsWith("-ERR", StringComparison.Ordinal) || reply.StartsWith("-WRONGTYPE", StringComparison.Ordinal) ? "an error"
+        : pattern[0] == '~' ? string.Join(' ', reply.Split('[', ']', ' ').Order(StringComparer.Ordinal))
+        : reply;
+}

@@ -1,0 +1,40 @@
+using GossipCluster.Node.Redis;
+
+namespace GossipCluster.Node.Tests.Reference;
+
+public sealed class RedisCommandsPageTests
+{
+    [Fact]
+    public void The_page_lists_every_command() => ReferencePages.AssertIs("redis-commands.md", $"""
+        # Redis commands
+
+        Every command is served as in Redis 7.0, differs, or is refused. For concurrent writes and limits, see [moving from Redis](../moving-from-redis.md).
+        A test generates this page from the code.
+
+        ## Served
+
+        {Names(RedisCommand.All.Values.Where(command => command.Difference is null).Select(command => command.Name))}
+
+        ## Differs
+
+        | commands | difference |
+        | --- | --- |
+        {Rows(RedisCommand.All.Values.Where(command => command.Difference is not null).GroupBy(command => command.Difference!, command => command.Name, StringComparer.Ordinal))}
+
+        ## Refused
+
+        The reply is an error with this text.
+
+        | commands | reason and alternative |
+        | --- | --- |
+        {Rows(RefusedCommands.Reasons.GroupBy(refused => refused.Value, refused => refused.Key, StringComparer.Ordinal))}
+
+        """);
+
+    [Fact]
+    public void No_command_is_both_served_and_refused() => Assert.Empty(RedisCommand.All.Keys.Intersect(RefusedCommands.Reasons.Keys, StringComparer.Ordinal));
+
+    private static string Names(IEnumerable<string> names) => string.Join(", ", names.Order(StringComparer.Ordinal).Select(name => $"`{name}`"));
+
+    private static string Rows(IEnumerable<IGrouping<string, string>> groups) => string.Join('\n', groups.Select(group => $"| {Names(group)} | {group.Key} |").Order(StringComparer.Ordinal));
+}

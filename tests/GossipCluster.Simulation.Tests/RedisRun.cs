@@ -1,0 +1,162 @@
+using System.Globalization;
+using System.Text;
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards;
+
+namespace GossipCluster.Simulation.Tests;
+
+/// <summary>
+/// Clients send Redis commands through all nodes. Acknowledged commands take effect exactly once, refused ones never, and a transaction as a whole.
+/// In one run of three, messages are only slow: every read must then show all commands that were acknowledged before it.
+/// </summary>
+internal sealed class RedisRun
+{
+    private const int Steps = 120;
+
+    /// <summary>For each key: how to add the member or the increment with a number, and how to read.</summary>
+    private static readonly (string Name, string Write, string Read)[] Kinds =
+    [
+        ("number", "INCR", "GET"),
+        ("hash", "HINCRBY a 1; HINCRBY b 1", "HMGET a b"),
+        ("score", "ZINCRBY 1 m", "ZSCORE m"),
+        ("list", "RPUSH #", "LRANGE 0 -1"),
+        ("set", "SADD #", "SMEMBERS"),
+    ];
+
+    private readonly Random _random;
+    private readonly Simulation _world;
+    private readonly bool _hasFaults;
+    private readonly List<(int Kind, int Number, ClientOp Op)> _writes = [];
+    private readonly Dictionary<int, ClientOp> _removes = [];
+    private readonly List<(int Kind, int[] Before, int[] Removed, ClientOp Op)> _reads = [];
+
+    public RedisRun(int seed, Mutant mutant = Mutant.None, bool trace = false)
+    {
+        (_random, _hasFaults) = (new Random(seed), seed % 3 != 0);
+        var plan = SimPlan.Of(seed, mutant) with
+        {
+            Nodes = 5,
+            Partitions = 1,
+            IsAutomatic = true,
+            IsEncoded = seed % 2 == 0,
+            IsUpgrade = false,
+            Expires = false,
+            DelayMax = Pick([3, 10, 60]),
+            RetryWindow = TimeSpan.FromSeconds(2),
+            EventsMax = 300_000,
+        };
+        _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new(), Replication = new() }, trace);
+    }
+
+    public string TraceText => _world.TraceText;
+
+    public void Run()
+    {
+        foreach (var node in _world.Nodes) node.Start();
+        _world.Advance(TimeSpan.FromSeconds(2));
+        for (var step = 0; step < Steps; step++)
+        {
+            if (_hasFaults && _random.Next(6) == 0) Fault(Pick(_world.Nodes));
+            else Request(step);
+            _world.Advance(_world.Delay(30));
+        }
+
+        _world.Quiesce();
+        foreach (var node in _world.Nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
+        foreach (var read in _reads.Where(read => IsAnswered(read.Op))) CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op);
+        for (var kind = 0; kind < Kinds.Length; kind++)
+        {
+            var last = Send(kind, Kinds[kind].Read, onlyReads: true);
+            _world.AdvanceUntil(() => last.Reply is not null);
+            Check.That(IsAnswered(last), $"there are no faults, but a read ends with {last.Reply}");
+            CheckRead(kind, Acknowledged(kind), Removed(), last);
+        }
+    }
+
+    private void Request(int step)
+    {
+        var kind = _random.Next(Kinds.Length);
+        if (_random.Next(3) == 0) _reads.Add((kind, Acknowledged(kind), Removed(), Send(kind, Kinds[kind].Read, onlyReads: true)));
+        else if (Kinds[kind].Name == "set" && _random.Next(2) == 0 && Acknowledged(kind) is [.., var last] && !_removes.ContainsKey(last)) _removes[last] = Send(kind, $"SREM {last}", onlyReads: false);
+        else _writes.Add((kind, step, Send(kind, Kinds[kind].Write.Replace("#", $"{step}", StringComparison.Ordinal), onlyReads: false)));
+    }
+
+    private ClientOp Send(int kind, string commands, bool onlyReads) => _world.Write(
+        Pick(_world.Nodes),
+        Key.Of("redis", "0", Kinds[kind].Name),
+        DataType.Map,
+        new Operation.RunCommands([.. commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')))], onlyReads, _world.Plan.N - _world.Plan.W + 1, Seed: 1),
+        timeout: TimeSpan.FromSeconds(2),
+        timeToLive: new TimeToLive(TimeToLive.Never));
+
+    private void Fault(SimNode node)
+    {
+        var ring = _world.Rings[^1];
+        switch (_random.Next(8))
+        {
+            case 0:
+                node.Crash("is killed");
+                break;
+            case 1:
+                _world.Net.Cut(node.Name, Pick(_world.Nodes).Name);
+                break;
+            case 2:
+                foreach (var other in _world.Nodes.Where(other => other != node))
+                {
+                    _world.Net.Cut(node.Name, other.Name);
+                    _world.Net.Cut(other.Name, node.Name);
+                }
+
+                break;
+            case 3:
+                _world.AddRing(ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(new RingMember(node.Name)));
+                foreach (var each in _world.Nodes) _world.After(_world.Delay(100), () => each.See(_world.Rings.Count - 1));
+                break;
+            case > 4:
+                _world.Net.HealAll();
+                foreach (var each in _world.Nodes) each.Start();
+                break;
+        }
+    }
+
+    /// <summary>Checks that a read shows these writes and removes, and nothing that was refused or done twice.</summary>
+    private void CheckRead(int kind, int[] writes, int[] removes, ClientOp read)
+    {
+        var (values, text) = (NumbersOf(((WriteReply.Written)read.Reply!).Replies![0]).ToList(), $"op {read.Number} reads the {Kinds[kind].Name}");
+        var possible = _writes.Where(write => write.Kind == kind && MayBeApplied(write.Op)).Select(write => write.Number).ToList();
+        if (!Kinds[kind].Write.Contains('#', StringComparison.Ordinal))
+        {
+            Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
+            Check.That(values[0] >= writes.Length, $"{text} without an acknowledged write");
+            Check.That(values[0] <= possible.Count, $"{text} with too many increments");
+            return;
+        }
+
+        Check.That(!writes.Except(_removes.Keys).Except(values).Any(), $"{text} without an acknowledged write");
+        Check.That(!values.Intersect(removes).Any(), $"{text} with a removed member");
+        Check.That(values.Count == values.Intersect(possible).Count(), $"{text} with a member that was refused or added twice");
+    }
+
+    private int[] Acknowledged(int kind) => [.. _writes.Where(write => write.Kind == kind && IsAnswered(write.Op)).Select(write => write.Number)];
+
+    /// <summary>In a split, a remove may not find its member. It then replies 0.</summary>
+    private int[] Removed() => [.. _removes.Where(remove => _hasFaults ? remove.Value.Reply is WriteReply.Written { Replies: [RedisReply.Whole { Value: 1 }] } : IsAnswered(remove.Value)).Select(remove => remove.Key)];
+
+    private static bool IsAnswered(ClientOp op) => op.Reply is WriteReply.Written { Replies: [not RedisReply.Failure, ..] };
+
+    /// <summary>The node sends a command again if no node has taken it.</summary>
+    private static bool MayBeApplied(ClientOp op) => op.Reply is not (WriteReply.Unavailable or WriteReply.Refused or WriteReply.Written { Replies: [RedisReply.Failure, ..] });
+
+    private static IEnumerable<int> NumbersOf(RedisReply reply) => reply switch
+    {
+        RedisReply.Aggregate many => many.Items.SelectMany(NumbersOf),
+        RedisReply.Bulk text => [int.Parse(Encoding.ASCII.GetString(text.Bytes.Span), CultureInfo.InvariantCulture)],
+        RedisReply.Real score => [(int)score.Value],
+        _ => [0],
+    };
+
+    private T Pick<T>(IReadOnlyList<T> from) => from[_random.Next(from.Count)];
+}
