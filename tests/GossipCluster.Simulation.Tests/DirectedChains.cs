@@ -42,7 +42,24 @@ internal static partial class DirectedChains
         [Mutant.SettledUnasked] = new(RemoveOfAnAddThatAnotherNodeRepeated, "was removed, but"),
         [Mutant.ExpiredAccepted] = new(AddThatIsRepeatedTooLate, "was removed, but"),
         [Mutant.FeedGapsIgnored] = new(ChangeThatAWatcherMissed, "but the watcher received"),
+        [Mutant.FullQueueIsUnsynced] = new(WriteAtAFullQueue, "as if it had not"),
     };
+
+    /// <summary>The disk of the primary hangs before a record that needs a batch of its own, so new writes fill its queue. The fallback must not take over.</summary>
+    private static void WriteAtAFullQueue(Mutant mutant)
+    {
+        var world = new Scenario(mutant, nodes: 2, n: 1, deferredMax: 1);
+        var (primary, fallback) = (world[0], world[1]);
+        primary.DiskFault = DiskFault.Hangs;
+        world.Increment(primary);
+        primary.Run(0, (protocol, effects) => protocol.AssumeIdentity(protocol.Replica.Self, effects));
+        world.Increment(primary);
+
+        var refused = world.IncrementBy(fallback);
+        world.Settle();
+
+        Assert.Equal(RefusalReason.Busy, Assert.IsType<WriteOutcome.NoCoordinator>(refused.Outcome).LastRefusal);
+    }
 
     /// <summary>The first coordinator of an add hangs with the add on its disk. The second one does it too, and a client removes the element.</summary>
     private static void AddWhoseFirstCoordinatorHangs(Mutant mutant)

@@ -153,6 +153,12 @@ public enum Mutant
     /// <summary>Change feed: a lost part is not detected.</summary>
     FeedGapsIgnored,
 
+    /// <summary>Change feed: a feed that resumes starts at the present, and not at the position of its reader.</summary>
+    FeedResumesAtPresent,
+
+    /// <summary>A full queue: the primary says that it has not synced, so a fallback may coordinate the write.</summary>
+    FullQueueIsUnsynced,
+
     /// <summary>Pacing: a sync that has to wait is forgotten.</summary>
     PaceForgets,
 

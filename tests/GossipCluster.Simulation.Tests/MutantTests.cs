@@ -13,7 +13,7 @@ public sealed class MutantTests(ITestOutputHelper output)
     [
         Mutant.AnyView, Mutant.RepairBasis, Mutant.StreamStart, Mutant.PastUnsure, Mutant.GateForever, Mutant.NothingToSend, Mutant.CompactedUnasked,
         Mutant.UnsyncedRemoves, Mutant.FallbackRemoves, Mutant.NoHedge, Mutant.BehindIsEvidence, Mutant.SecondHandUpToDate, Mutant.AnyCopyIsAPrimarys, Mutant.AnyRingIsUpToDate,
-        Mutant.FeedGapsIgnored, Mutant.NodesGiveNoIds, Mutant.SettledUnasked, Mutant.ExpiredAccepted,
+        Mutant.FeedGapsIgnored, Mutant.FullQueueIsUnsynced, Mutant.NodesGiveNoIds, Mutant.SettledUnasked, Mutant.ExpiredAccepted,
     ];
 
     public static TheoryData<Mutant> Often => [.. Enum.GetValues<Mutant>().Except([Mutant.None, Mutant.NoBarrier, .. Seldom, .. LimitTests.Mutants])];

@@ -16,13 +16,13 @@ internal sealed partial class Scenario
     private readonly Simulation _world;
 
     /// <summary>Creates a cluster of one partition in which all nodes are up and every primary has synced.</summary>
-    public Scenario(Mutant mutant, int nodes, int n, int logEntriesMax = 1000, int logDeltaBytesMax = 1 << 20, int partBytesMax = 64 << 10, bool isWatched = false, bool expires = false)
+    public Scenario(Mutant mutant, int nodes, int n, int logEntriesMax = 1000, int logDeltaBytesMax = 1 << 20, int partBytesMax = 64 << 10, bool isWatched = false, bool expires = false, int deferredMax = 1000)
     {
         _world = new Simulation(PlanOf(nodes, n) with
         {
             Mutant = mutant,
             Replica = new ReplicaOptions { LogEntriesMax = logEntriesMax, LogDeltaBytesMax = logDeltaBytesMax },
-            Replication = new ReplicationOptions { PartBytesMax = partBytesMax },
+            Replication = new ReplicationOptions { PartBytesMax = partBytesMax, DeferredMax = deferredMax },
             IsWatched = isWatched,
             Expires = expires,
         });

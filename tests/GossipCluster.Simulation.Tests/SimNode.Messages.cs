@@ -102,6 +102,7 @@ internal sealed partial class SimNode : IShardEffects
 
     private void Receive(int partition, NodeName from, CoordinationMessage message, WriteAttempt? origin, int asked)
     {
+        if (Mutant == Mutant.FeedResumesAtPresent && message is CoordinationMessage.FeedRequest { Known: not null } resume) message = resume with { Known = ClockOf(partition) };
         var attempt = origin is null ? null : new WriteAttempt(world, origin.Op, this, origin, isChosen: false) { Asked = asked };
         Do(shard => shard.Receive(from, AddressOf(partition), message, TimeSpan.Zero, attempt, world.Now));
         if (Mutant == Mutant.FallbackIsEvidence) PretendEvidence(partition, from, message);

@@ -26,6 +26,8 @@ internal sealed class SimRules(Simulation world) : ShardRules
 
     public override bool MayBegin(TimeSpan now, TimeSpan beginBy) => base.MayBegin(now, beginBy) || world.Mutant == Mutant.BeginsLate;
 
+    public override RefusalReason WhenQueueIsFull => world.Mutant == Mutant.FullQueueIsUnsynced ? RefusalReason.NotSynced : base.WhenQueueIsFull;
+
     public override bool GivesIds => world.Mutant != Mutant.NodesGiveNoIds;
 
     public override DotSet? ContextOf(RunningWrite write)

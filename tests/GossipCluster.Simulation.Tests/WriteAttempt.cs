@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 
@@ -158,6 +159,11 @@ internal sealed class WriteAttempt : IWriteTrace
         _world.Trace($"{At.Name} ends op {Op.Number}: {outcome}");
         _world.Count($"write ends: {EndingOf(outcome)}");
         if (outcome is WriteOutcome.Written written && !Op.OnlyReads && !ReferenceEquals(written, _relayed)) _world.CheckWritten(this, written);
+        if (outcome is WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } && Origin is not null && Op is { Observed: null, Type: not DataType.Limit, Operation: not Operation.RunCommands })
+        {
+            Check.That(At.Protocols[Op.Partition] is not { IsPrimary: true, HasSynced: true }, $"{At.Name} has synced, but refuses op {Op.Number} as if it had not");
+        }
+
         if (_isChosen) Op.Answered();
     }
 

@@ -24,6 +24,9 @@ internal class ShardRules
     /// <summary>A forwarded write starts in time or not at all. Later, the sender may have asked another node.</summary>
     public virtual bool MayBegin(TimeSpan now, TimeSpan beginBy) => now < beginBy;
 
+    /// <summary>A synced primary whose queue is full is only busy. Any other reason would let a fallback coordinate the write instead.</summary>
+    public virtual RefusalReason WhenQueueIsFull => RefusalReason.Busy;
+
     /// <summary>A write that several nodes may coordinate has an id, so that it takes effect once.</summary>
     public virtual bool GivesIds => true;
 

@@ -158,7 +158,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
                 break;
             case OperationProblem.NeedsState:
                 var protocol = write.Hosted.Protocol;
-                Feed(write, WriteInput.Refused(shard.Self, !protocol.IsPrimary ? RefusalReason.NotAPrimary : protocol.HasSynced ? RefusalReason.Busy : RefusalReason.NotSynced));
+                Feed(write, WriteInput.Refused(shard.Self, !protocol.IsPrimary ? RefusalReason.NotAPrimary : protocol.HasSynced ? shard.Rules.WhenQueueIsFull : RefusalReason.NotSynced));
                 break;
             default:
                 Refuse(write, new WriteReply.Refused(refused.Error));
