@@ -20,7 +20,7 @@ internal sealed class RedisRun
     private static readonly (string Name, string Write, string Read)[] Kinds =
     [
         ("number", "INCR", "GET"),
-        ("hash", "HINCRBY a 1; HINCRBY b 1", "HMGET a b"),
+        ("hash", "HINCRBY a 1; HDEL c; HINCRBY b 1", "HMGET a b"),
         ("score", "ZINCRBY 1 m", "ZSCORE m"),
         ("list", "RPUSH #", "LRANGE 0 -1"),
         ("set", "SADD #", "SMEMBERS"),
@@ -66,7 +66,7 @@ internal sealed class RedisRun
 
         _world.Quiesce();
         foreach (var node in _world.Nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
-        foreach (var read in _reads.Where(read => IsAnswered(read.Op))) CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op);
+        foreach (var read in _reads.Where(read => IsAnswered(read.Op))) CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op, _hasFaults);
         for (var kind = 0; kind < Kinds.Length; kind++)
         {
             var last = Send(kind, Kinds[kind].Read, onlyReads: true);
@@ -88,7 +88,7 @@ internal sealed class RedisRun
         Pick(_world.Nodes),
         Key.Of("redis", "0", Kinds[kind].Name),
         DataType.Map,
-        new Operation.RunCommands([.. commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')))], onlyReads, _world.Plan.N - _world.Plan.W + 1, Seed: 1),
+        new Operation.RunCommands([.. commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')))], onlyReads, _world.Plan.N - _world.Plan.W + 1, Seed: 1, IsAtomic: commands.Contains(';', StringComparison.Ordinal)),
         timeout: TimeSpan.FromSeconds(2),
         timeToLive: new TimeToLive(TimeToLive.Never));
 
@@ -123,7 +123,7 @@ internal sealed class RedisRun
     }
 
     /// <summary>Checks that a read shows these writes and removes, and nothing that was refused or done twice.</summary>
-    private void CheckRead(int kind, int[] writes, int[] removes, ClientOp read)
+    private void CheckRead(int kind, int[] writes, int[] removes, ClientOp read, bool mayHaveGaps = false)
     {
         var (values, text) = (NumbersOf(((WriteReply.Written)read.Reply!).Replies![0]).ToList(), $"op {read.Number} reads the {Kinds[kind].Name}");
         var possible = _writes.Where(write => write.Kind == kind && MayBeApplied(write.Op)).Select(write => write.Number).ToList();
@@ -131,7 +131,10 @@ internal sealed class RedisRun
         {
             Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
             Check.That(values[0] >= writes.Length, $"{text} without an acknowledged write");
-            Check.That(values[0] <= possible.Count, $"{text} with too many increments");
+
+            // A replica that has missed a sum of a node shows the one before it and the one after it (docs/decisions/0028).
+            var hasGap = mayHaveGaps && read.Attempts.Exists(attempt => attempt.Before.Any(range => range.First > 1));
+            Check.That(values[0] <= possible.Count || hasGap, $"{text} with too many increments");
             return;
         }
 

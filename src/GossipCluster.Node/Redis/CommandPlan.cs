@@ -17,6 +17,10 @@ internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, para
 
     public KeyUse Use { get; } = command.Use;
 
+    public bool Grows { get; } = command.Grows;
+
+    public bool IsInTransaction { get; set; }
+
     /// <summary>The stored name of the key.</summary>
     public string Key { get; } = Encoding.UTF8.GetString(RedisText.ToStored(key).Span);
 

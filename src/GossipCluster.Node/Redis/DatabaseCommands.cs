@@ -48,8 +48,15 @@ internal static class DatabaseCommands
         _ = args.Take("ASYNC") || args.Take("SYNC");
         args.End();
         client.Require(Access.Write, isAll ? string.Empty : client.Bucket);
-        foreach (var bucket in isAll ? await client.Server.Keyspace.DatabasesAsync(client.Server.Stopping) : [client.Bucket]) await CountAsync(client, bucket, "DEL");
-        return Ok;
+        try
+        {
+            foreach (var bucket in isAll ? await client.Server.Keyspace.DatabasesAsync(client.Server.Stopping) : [client.Bucket]) await CountAsync(client, bucket, "DEL");
+            return Ok;
+        }
+        catch (RedisCommandException error)
+        {
+            return new Failure($"ERR Only some of the keys may have been deleted: {error.Message}");
+        }
     }
 
     /// <summary>Runs a command on every key, and adds up the replies.</summary>

@@ -42,7 +42,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         var byKey = new Dictionary<string, List<KeyCall>>(plans.Count, StringComparer.Ordinal);
         foreach (var call in plans.SelectMany(plan => plan.Calls)) (CollectionsMarshal.GetValueRefOrAddDefault(byKey, call.Key, out _) ??= []).Add(call);
         var copies = new List<int?>(byKey.Count);
-        foreach (var keys in byKey.Values.Chunk(RedisLimits.BatchCommandsMax)) copies.AddRange(await Task.WhenAll(Array.ConvertAll(keys, calls => RunKeyAsync(bucket, calls))));
+        foreach (var keys in byKey.Values.Chunk(RedisLimits.BatchCommandsMax)) copies.AddRange(await Task.WhenAll(Array.ConvertAll(keys, calls => RunKeyAsync(bucket, calls, holdsReplies: copies.Count > 0))));
         return copies.Min();
     }
 
@@ -69,21 +69,26 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         _ => throw new UnreachableException(reply.GetType().Name),
     };
 
-    private async Task<int?> RunKeyAsync(string bucket, List<KeyCall> calls)
+    /// <summary>Runs the calls of one key. If the client <paramref name="holdsReplies"/> of earlier requests, reads need free memory too.</summary>
+    private async Task<int?> RunKeyAsync(string bucket, List<KeyCall> calls, bool holdsReplies = false)
     {
         var (onlyReads, startedAt) = (calls.TrueForAll(call => call.Use == KeyUse.Read), clock.GetTimestamp());
+        int? copies = null;
         try
         {
-            if (!memory.Has(0) && calls.Exists(call => call.Use == KeyUse.Write)) throw OutOfMemory();
             while (true)
             {
+                if (!memory.Has(0) && calls.Exists(call => call.Grows || (holdsReplies && onlyReads))) throw OutOfMemory();
                 var type = directory.Find(BucketType.Redis.Name) ?? await CreateTypeAsync();
                 var reply = type is null ? new WriteReply.Unavailable("This node is starting.", RetryPause)
                     : await new OnLoop<WriteReply>(store.WriteAsync(CommandOf(type, bucket, calls, onlyReads)), options.AnswersOnLoop);
-                if (reply is WriteReply.Written written)
+                if (reply is WriteReply.Written { Replies: { } replies } written)
                 {
-                    for (var i = 0; i < calls.Count; i++) (calls[i].Reply, calls[i].HasRun) = (written.Replies![i], true);
-                    return onlyReads ? null : written.Copies;
+                    for (var i = 0; i < replies.Count; i++) (calls[i].Reply, calls[i].HasRun) = (replies[i], true);
+                    if (!onlyReads) copies = Math.Min(copies ?? written.Copies, written.Copies);
+                    if (replies.Count == calls.Count) return copies;
+                    (calls, holdsReplies, startedAt) = (calls[replies.Count..], true, clock.GetTimestamp());
+                    continue;
                 }
 
                 // Redis clients do not retry. After this reply nothing was applied, so the node does it for them.
@@ -105,7 +110,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         var (quorums, errors) = (directory.PropertiesOf(type, bucket).Quorums, new List<QuorumError>());
         if (!ReadQuorum.TryResolve(type.N, QuorumParameters.None, quorums, errors, out var read) || !WriteQuorum.TryResolve(type.N, QuorumParameters.None, quorums, errors, out var write))
             throw new RedisCommandException($"ERR {errors[0].Sentence}");
-        var operation = new Operation.RunCommands(calls.ConvertAll(call => call.Words), onlyReads, read.R, (ulong)Random.Shared.NextInt64());
+        var operation = new Operation.RunCommands(calls.ConvertAll(call => call.Words), onlyReads, read.R, (ulong)Random.Shared.NextInt64(), calls[0].IsInTransaction);
         return new WriteCommand(key, DataType.Map, operation, onlyReads ? write with { Pw = 0, NodeConfirms = 0 } : write)
         {
             Timeout = options.TimeoutDefault,

@@ -26,7 +26,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     public IPAddress? Address => (connection.RemoteEndPoint as IPEndPoint)?.Address;
 
-    public ReplyBuffer Output { get; } = new(connection, server.Memory);
+    public ReplyBuffer Output { get; } = new(connection, server.Memory, server.Clock);
 
     public Subscriber Subscriber => field ??= new Subscriber(Output);
 
@@ -91,7 +91,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     {
         try
         {
-            if (HasQuit || server.Stopping.IsCancellationRequested) return null;
+            if (HasQuit || Output.IsClosed || server.Stopping.IsCancellationRequested) return null;
             var words = _reader.Read(ref input, Caller is null ? RedisLimits.SmallCommandBytesMax : RedisLimits.CommandBytesMax);
             if (words is null && _reader.Bytes + input.Length > RedisLimits.BatchBytesMax && !server.Memory.Has(0)) throw Keyspace.OutOfMemory();
             return words;

@@ -39,6 +39,9 @@ internal static class RedisLimits
 
     public const int Databases = 16;
 
+    /// <summary>How long a client may leave full output unread. A client that sends its whole pipeline before it reads would otherwise wait forever.</summary>
+    public static readonly TimeSpan UnreadTimeMax = TimeSpan.FromMinutes(1);
+
     private static readonly Counter<long> Reached = new Meter("GossipCluster.Redis").CreateCounter<long>(
         "gossipcluster.redis.limits", "{refusal}", "Commands and connections of Redis clients that were refused, by limit.");
 

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Connections;
 namespace GossipCluster.Node.Redis;
 
 /// <summary>The replies and messages that a client has not read yet. Thread-safe.</summary>
-/// <remarks>Many clients send a whole pipeline before they read anything. If the node waited for them to read, both would wait for ever.</remarks>
-internal sealed class ReplyBuffer(ConnectionContext connection, MemoryRoom memory)
+/// <remarks>Many clients send a whole pipeline before they read anything. If the node waited for them to read, both would wait forever.</remarks>
+internal sealed class ReplyBuffer(ConnectionContext connection, MemoryRoom memory, TimeProvider clock)
 {
     private const int SmallBytes = 64 << 10;
 
@@ -19,6 +19,8 @@ internal sealed class ReplyBuffer(ConnectionContext connection, MemoryRoom memor
     private bool _isClosed;
 
     public bool IsResp3 { get; set; }
+
+    public bool IsClosed => _isClosed;
 
     public bool IsFull => _waiting.WrittenCount + _sending.WrittenCount is > SmallBytes and var bytes && (bytes > RedisLimits.OutputBytesMax || !memory.Has(0));
 
@@ -42,11 +44,16 @@ internal sealed class ReplyBuffer(ConnectionContext connection, MemoryRoom memor
         _ = SendAsync();
     }
 
-    /// <summary>Sends everything, and waits for it.</summary>
-    public Task DrainAsync()
+    /// <summary>Sends everything, and waits for it. Ends the connection if the client does not read it in time.</summary>
+    public async Task DrainAsync()
     {
         Flush();
-        lock (_gate) return _isSending ? (_drained ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task : Task.CompletedTask;
+        Task drained;
+        lock (_gate) drained = _isSending ? (_drained ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task : Task.CompletedTask;
+        await drained.WaitAsync(RedisLimits.UnreadTimeMax, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (drained.IsCompleted) return;
+        RedisLimits.Count("time for unread replies");
+        Abort();
     }
 
     /// <summary>Ends the connection without sending the rest.</summary>

@@ -26,6 +26,7 @@ internal sealed class Transaction
         _key ??= plan.Calls.FirstOrDefault()?.Key;
         if (Array.Exists(plan.Calls, call => call.Key != _key))
             throw new RedisCommandException("CROSSSLOT A transaction on several keys would not be atomic. Put the values into one hash, or send a pipeline without MULTI.");
+        foreach (var call in plan.Calls) call.IsInTransaction = true;
         _plans.Add(plan);
     }
 

@@ -82,6 +82,17 @@ public sealed class ProtocolTests(RedisNode node)
     }
 
     [Fact]
+    public async Task A_pipeline_can_read_more_of_a_key_than_fits_into_one_message()
+    {
+        using var client = await node.EmptyAsync();
+        await client.RunAsync("SETRANGE k 199999 x");
+
+        var replies = await client.RunAsync(string.Join("; ", Enumerable.Repeat("GET k", 200)));
+
+        Assert.All(replies.Split("; "), reply => Assert.Equal(200_000, reply.Length));
+    }
+
+    [Fact]
     public async Task A_scan_returns_every_key_once()
     {
         using var client = await node.EmptyAsync();

@@ -62,7 +62,7 @@ internal static class Collections
     public static RedisReply Scan(KeyDraft key, DataType type, Arguments args)
     {
         var match = ScanOptions.Read(args).Match;
-        var members = key.Members(type).Where(member => match?.Matches(NameOf(type, member).Bytes.Span) != false);
+        var members = key.Search(type).Where(member => match?.Matches(NameOf(type, member).Bytes.Span) != false);
         return RedisReply.Many([RedisReply.Of("0"), type switch
         {
             DataType.Set => Names(type, members),

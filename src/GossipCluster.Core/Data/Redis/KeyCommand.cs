@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Redis;
@@ -22,10 +23,13 @@ public sealed class KeyCommand
     // The replies may have to travel to another node in one message.
     private const long ReplyBytesMax = 32 << 20;
 
+    // Other keys wait while commands run. See KeyDraft.Work.
+    private const long PipelineWorkMax = 1 << 20;
+
     private readonly Func<KeyDraft, Arguments, RedisReply> _run;
 
     internal KeyCommand(string name, int arity, KeyUse use, Func<KeyDraft, Arguments, RedisReply> run, string? difference = null) =>
-        (Name, Arity, Use, _run, Difference) = (name, arity, use, run, difference);
+        (Name, Arity, Use, _run, Difference, Grows) = (name, arity, use, run, difference, use == KeyUse.Write);
 
     /// <summary>All commands by name, in any case. Names with a dot are parts of commands on several keys, and not for clients.</summary>
     public static FrozenDictionary<string, KeyCommand> All { get; } =
@@ -44,25 +48,33 @@ public sealed class KeyCommand
     /// <summary>How it differs from Redis, for the reference; null if it does not.</summary>
     public string? Difference { get; }
 
+    /// <summary>True if it can add data. Such commands are refused while memory is short.</summary>
+    public bool Grows { get; internal init; }
+
     /// <summary>Runs commands in order. One that fails does not stop the others, as in Redis.</summary>
-    internal static RedisReply[] Run(KeyDraft key, Operation.RunCommands run)
+    /// <param name="key">The key.</param>
+    /// <param name="run">The commands.</param>
+    /// <param name="replies">The replies. If a pipeline is much work, only its first commands run, and the caller sends the others again.</param>
+    /// <returns>Null, or why a transaction cannot run as a whole. The draft must then be discarded.</returns>
+    internal static OperationError? Run(KeyDraft key, Operation.RunCommands run, out List<RedisReply> replies)
     {
-        var (replies, size) = (new RedisReply[run.Commands.Count], 0L);
-        for (var i = 0; i < replies.Length; i++)
+        replies = new List<RedisReply>(run.Commands.Count);
+        while (replies.Count < run.Commands.Count && key.Work <= (run.IsAtomic ? ReplyBytesMax : PipelineWorkMax))
         {
             try
             {
-                if (size > ReplyBytesMax) throw new RedisCommandException($"ERR The command did not run: earlier replies for this key exceed {ReplyBytesMax} bytes. Send a shorter pipeline.");
-                replies[i] = Run(key, new Arguments(run.Commands[i]), run.OnlyReads);
-                size += replies[i].Size;
+                replies.Add(Run(key, new Arguments(run.Commands[replies.Count]), run.OnlyReads));
             }
             catch (RedisCommandException error)
             {
-                replies[i] = new RedisReply.Failure(error.Message);
+                replies.Add(new RedisReply.Failure(error.Message));
             }
         }
 
-        return replies;
+        return !run.IsAtomic ? null
+            : key.IsIncomplete ? new OperationError(OperationProblem.NeedsState, KeyDraft.Unreachable, DataType.Map)
+            : replies.Count < run.Commands.Count ? OperationError.TooLarge($"The transaction reads or writes more than {ReplyBytesMax} bytes. Nothing was changed.", DataType.Map)
+            : null;
     }
 
     private static RedisReply Run(KeyDraft key, Arguments args, bool onlyReads)
@@ -72,6 +84,7 @@ public sealed class KeyCommand
         args.CheckArity(command.Arity - Math.Sign(command.Arity));
         if (command.Use == KeyUse.Edit || (command.Use == KeyUse.Read && !key.Exists)) key.RequireWholeKey();
         var reply = command._run(key, args);
+        key.Work += reply.Size;
         return command.Use != KeyUse.Read || reply.Size <= ReplyBytesMax ? reply : throw new RedisCommandException($"ERR The reply exceeds {ReplyBytesMax} bytes. Read a part of the key.");
     }
 }

@@ -8,6 +8,8 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>A key while commands run on it. A command reads what it needs, and then applies one operation of the kernel, so an error leaves nothing half done.</summary>
 internal sealed class KeyDraft(Key key, OperationSequence steps, MemberIndexes indexes, WriteContext context, ulong seed)
 {
+    public const string Unreachable = "No node that has this key is reachable. Nothing was changed.";
+
     private KeyView? _view;
     private MemberIndex? _index;
     private ulong _random = seed;
@@ -19,6 +21,12 @@ internal sealed class KeyDraft(Key key, OperationSequence steps, MemberIndexes i
 
     public bool Exists => View.Type is not null;
 
+    /// <summary>The bytes that commands have replied, rewritten or searched so far.</summary>
+    public long Work { get; set; }
+
+    /// <summary>True if a command has failed because this replica may have only a part of the key.</summary>
+    public bool IsIncomplete { get; private set; }
+
     /// <summary>The time to live of new keys of the bucket type.</summary>
     public TimeSpan DefaultTimeToLive => context.TimeToLive?.Default ?? TimeToLive.Never;
 
@@ -29,10 +37,18 @@ internal sealed class KeyDraft(Key key, OperationSequence steps, MemberIndexes i
 
     public ImmutableSortedSet<ScoredMember> Members(DataType type) => (_index ??= indexes.Of(key, As(type).Tree)).Of(type, As(type));
 
+    /// <summary>The members, for a command that visits all of them.</summary>
+    public ImmutableSortedSet<ScoredMember> Search(DataType type)
+    {
+        Work += View.Tree.ByteCount;
+        return Members(type);
+    }
+
     /// <summary>Throws on a fallback, which has only the writes that it got while no primary was reachable.</summary>
     public void RequireWholeKey()
     {
-        if (!context.MayRemove) throw new RedisCommandException("TRYAGAIN No node that has this key is reachable. Nothing was changed.");
+        IsIncomplete = !context.MayRemove;
+        if (IsIncomplete) throw new RedisCommandException($"TRYAGAIN {Unreachable}");
     }
 
     /// <summary>A random number from 0 to <paramref name="count"/> - 1.</summary>

@@ -14,8 +14,8 @@ internal static class ListCommands
     [
         new("LPUSH", -3, Write, (key, args) => Push(key, args, atEnd: false)),
         new("RPUSH", -3, Write, (key, args) => Push(key, args, atEnd: true)),
-        new("LPUSHX", -3, Edit, (key, args) => key.Exists ? Push(key, args, atEnd: false) : Of(0)),
-        new("RPUSHX", -3, Edit, (key, args) => key.Exists ? Push(key, args, atEnd: true) : Of(0)),
+        new("LPUSHX", -3, Edit, (key, args) => key.Exists ? Push(key, args, atEnd: false) : Of(0)) { Grows = true },
+        new("RPUSHX", -3, Edit, (key, args) => key.Exists ? Push(key, args, atEnd: true) : Of(0)) { Grows = true },
         new("LPOP", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice),
         new("RPOP", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice),
         new("LTRIM", 4, Edit, Trim),
@@ -52,7 +52,7 @@ internal static class ListCommands
 
     private static RedisReply Remove(KeyDraft key, Arguments args)
     {
-        var (count, value, members) = (args.NextInteger(), args.Next(), key.Members(List));
+        var (count, value, members) = (args.NextInteger(), args.Next(), key.Search(List));
         var equal = (count < 0 ? members.Reverse() : members).Where(member => Collections.ValueOf(key, List, member) is Bulk element && element.Bytes.Span.SequenceEqual(value.Span));
         return Collections.Remove(key, List, [.. count == 0 ? equal : equal.Take(int.CreateSaturating(Int128.Abs(count)))]);
     }

@@ -21,7 +21,7 @@ internal static class SetCommands
         new("SMEMBERS", 2, Read, (key, _) => Collections.Names(Set, key.Members(Set), ReplyShape.Set)),
         new("SRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Set, args, null)),
         new("SSCAN", -3, Read, (key, args) => Collections.Scan(key, Set, args), Collections.WholeScan),
-        new("S.STORE", -2, Edit, (key, args) => Store(key, args.Rest())),
+        new("S.STORE", -2, Edit, (key, args) => Store(key, args.Rest())) { Grows = true },
         new("PFADD", -2, Write, (key, args) => Count(key, new Operation.AddToHll(args.Rest())), "String commands cannot read or write a HyperLogLog."),
         new("PF.MERGE", 3, Write, (key, args) => Count(key, new Operation.AddToHll([]) { Merge = args.Next() })),
         new("PF.GET", 2, Read, (key, _) => new Bulk((key.As(DataType.Hll).Read(DataType.Hll, KeyView.PathOf(DataType.Hll)) as DataValue.Hll ?? DataValue.Hll.Union([])).ToRegisters())),

@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Redis;
 internal static class StringCommands
 {
     public const string NotUnique = "All increments count, but clients of different nodes can get the same result.";
-    public const string Rounded = "Results have 15 significant digits.";
+    public const string Rounded = "Results have at most 15 significant digits and 15 decimal places.";
     private const string Rewrites = "Writes the whole string. Of concurrent writes on different nodes, the last one wins.";
 
     public static KeyCommand[] All =>
@@ -20,11 +20,11 @@ internal static class StringCommands
         new("SET", -3, Write, Set, "`NX` is refused, like `SETNX`."),
         new("SETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "EX"), args.Next())),
         new("PSETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "PX"), args.Next())),
-        new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice),
+        new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice) { Grows = true },
         new("GETDEL", 2, Edit, (key, _) => GetThen(key, () => key.Delete()), Collections.TakenTwice),
         new("GETEX", -2, Edit, GetAndExpire),
-        new("APPEND", 3, Edit, (key, args) => Overwrite(key, Get(key)?.Length ?? 0, args.Next()), Rewrites),
-        new("SETRANGE", 4, Edit, SetRange, Rewrites),
+        new("APPEND", 3, Edit, (key, args) => Overwrite(key, Get(key)?.Length ?? 0, args.Next()), Rewrites) { Grows = true },
+        new("SETRANGE", 4, Edit, SetRange, Rewrites) { Grows = true },
         new("INCR", 2, Write, (key, _) => StringPlace.OfKey.Increment(key, 1), NotUnique),
         new("DECR", 2, Write, (key, _) => StringPlace.OfKey.Increment(key, -1), NotUnique),
         new("INCRBY", 3, Write, (key, args) => StringPlace.OfKey.Increment(key, args.NextInteger()), NotUnique),
@@ -102,6 +102,7 @@ internal static class StringCommands
         var (before, bytesMax) = (Get(key) ?? default, OperationLimits.Default.RegisterBytesMax);
         if (offset > bytesMax - part.Length) throw new RedisCommandException($"ERR string exceeds maximum allowed size ({bytesMax} bytes)");
         var after = new byte[Math.Max(before.Length, offset + part.Length)];
+        key.Work += after.Length;
         before.CopyTo(after);
         part.CopyTo(after.AsMemory((int)offset));
         Replace(key, null, after);

@@ -31,7 +31,7 @@ internal sealed class StringPlace
 
         // The conversion rounds to 15 digits, so that 0.1 + 0.2 is 0.3 as in Redis, which adds with more bits.
         var sum = real + (double)(count ?? 0) + (fraction ?? 0);
-        return Encoding.ASCII.GetBytes(Math.Abs(sum) < 1e15 ? ((decimal)sum).ToString("0.#################", CultureInfo.InvariantCulture) : RedisText.Format(sum));
+        return Encoding.ASCII.GetBytes(Math.Abs(sum) < 1e15 ? decimal.Round((decimal)sum, 15).ToString("0.###############", CultureInfo.InvariantCulture) : RedisText.Format(sum));
     }
 
     public FieldUpdate Assign(ReadOnlyMemory<byte> value) => new(_fields[0], new Operation.Assign(value));

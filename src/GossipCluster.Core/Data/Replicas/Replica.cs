@@ -150,7 +150,7 @@ public sealed partial class Replica
         if (operation is Operation.RunCommands commands)
         {
             _sequence.Start(key, tree, _self, _counterFloor, _next);
-            var replies = KeyCommand.Run(new KeyDraft(key, _sequence, _indexes, context, commands.Seed), commands);
+            if (KeyCommand.Run(new KeyDraft(key, _sequence, _indexes, context, commands.Seed), commands, out var replies) is { } discarded) return new StageResult(null, discarded, null);
             _sequence.End();
             return StageDelta(key, tree) with { Replies = replies };
         }

@@ -33,6 +33,7 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
     public void Start(Key key, ItemTree tree, int self, long ownSince, long next)
     {
         (_key, _tree, _self, _ownSince, _next, _hasSteps) = (key, tree, self, ownSince, next, false);
+        Clear();
         delta.Start(self);
     }
 
@@ -61,6 +62,11 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
         }
 
         foreach (var item in _added.Values) delta.Add(item.Path.Span, item.Payload.Span);
+        Clear();
+    }
+
+    private void Clear()
+    {
         _added.Clear();
         _dropped.Clear();
     }

@@ -10,11 +10,12 @@ public abstract partial record Operation
     /// <param name="OnlyReads">True if no command changes the key. Nothing is replicated then.</param>
     /// <param name="R">The coordinator first catches up with so many replicas, including its own. 1 to 255.</param>
     /// <param name="Seed">A random number, for commands that choose members.</param>
-    public sealed record RunCommands(IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte>>> Commands, bool OnlyReads, int R, ulong Seed) : Operation
+    /// <param name="IsAtomic">True for a transaction: all commands run, or the operation is refused. Otherwise there may be replies only for the first ones.</param>
+    public sealed record RunCommands(IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte>>> Commands, bool OnlyReads, int R, ulong Seed, bool IsAtomic = false) : Operation
     {
         internal static readonly Form<RunCommands> Form = Forms.Fields(
-            Forms.ListOf(Forms.ListOf(Forms.Bytes(int.MaxValue))), Forms.Flag, Forms.Number(1, byte.MaxValue, "a number of nodes"), Forms.Fixed64,
-            (commands, onlyReads, r, seed) => new RunCommands(commands, onlyReads, r, seed), run => (run.Commands, run.OnlyReads, run.R, run.Seed));
+            Forms.ListOf(Forms.ListOf(Forms.Bytes(int.MaxValue))), Forms.Flag, Forms.Number(1, byte.MaxValue, "a number of nodes"), Forms.Fixed64, Forms.Flag,
+            (commands, onlyReads, r, seed, isAtomic) => new RunCommands(commands, onlyReads, r, seed, isAtomic), run => (run.Commands, run.OnlyReads, run.R, run.Seed, run.IsAtomic));
 
         /// <inheritdoc/>
         public override DataType? Type => DataType.Map;

@@ -27,6 +27,7 @@ public sealed class KeyCommandTests
     [InlineData("HSET f 1; HINCRBY f 2; HDEL f; EXISTS; RPUSH a b; LPOP; LPOP; TYPE", "1; 3; 1; 0; 2; a; b; none")]
     [InlineData("ZADD 2 a 1 b; ZINCRBY 2 b; ZRANGE 0 -1 WITHSCORES; ZREVRANK a; ZPOPMIN", "2; 3; [a 2 b 3]; 1; [a 2]")]
     [InlineData("SET v EX 10; TTL; SET w KEEPTTL; TTL; SET x; TTL; EXPIRE 0; EXISTS", "OK; 10; OK; 10; OK; -1; 1; 0")]
+    [InlineData("INCRBYFLOAT -0.1; INCRBYFLOAT -0.2; INCRBYFLOAT 0.3", "-0.1; -0.3; 0")]
     public void Commands_do_what_Redis_does(string commands, string replies) => Assert.Equal(replies, New(0).Run(commands));
 
     [Fact]
@@ -42,6 +43,29 @@ public sealed class KeyCommandTests
     [Fact]
     public void A_fallback_takes_blind_writes_but_neither_removes_nor_reports_a_missing_key() =>
         Assert.Equal("TRYAGAIN; 1; TRYAGAIN; TRYAGAIN", New(0).Run("SCARD; SADD a; SREM a; DEL", isPrimary: false));
+
+    [Fact]
+    public void A_transaction_that_cannot_run_as_a_whole_changes_nothing()
+    {
+        var replica = New(0);
+
+        Assert.Equal("NeedsState", replica.Run("MULTI; RPUSH a; RPUSH b; DEL; RPUSH c", isPrimary: false));
+        Assert.Equal("TooLarge", replica.Run("MULTI" + string.Concat(Enumerable.Repeat("; SETRANGE 4000000 x", 10))));
+
+        Assert.Equal("1; 2", replica.Run("MULTI; INCR; INCR"));
+        Assert.Equal("{value_counter=2}", replica.Value(RedisKey.Key));
+    }
+
+    [Theory]
+    [InlineData("SET v", "SETRANGE 2000000 x", "2000001")]
+    [InlineData("HSET f {0}", "HRANDFIELD -100000 WITHVALUES", "ERR")]
+    public void A_pipeline_ends_after_a_command_that_was_much_work(string before, string command, string reply)
+    {
+        var replica = New(0);
+        replica.Run(before.Replace("{0}", new string('x', 1000), StringComparison.Ordinal));
+
+        Assert.Equal(reply, replica.Run($"{command}; {command}"));
+    }
 
     [Fact(DisplayName = "Any commands have the same effect and replies together as one by one, on every replica, and none throws")]
     public void A_pipeline_equals_its_commands() => Property.ForAll(

@@ -13,15 +13,16 @@ internal static class RedisKey
 
     /// <summary>Runs commands as one write, and returns their replies.</summary>
     /// <param name="replica">The replica.</param>
-    /// <param name="commands">Such as <c>SET 1; INCR</c>.</param>
+    /// <param name="commands">Such as <c>SET 1; INCR</c>. A transaction begins with <c>MULTI</c>.</param>
     /// <param name="at">The time, in milliseconds after the start of the test.</param>
     /// <param name="isPrimary">False for a replica that may lack parts of the key.</param>
     public static string Run(this Replica replica, string commands, long at = 0, bool isPrimary = true)
     {
-        var operation = new Operation.RunCommands([.. commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')))], OnlyReads: false, R: 1, Seed: 1);
+        var isAtomic = commands.StartsWith("MULTI", StringComparison.Ordinal);
+        var operation = new Operation.RunCommands([.. commands.Split("; ").Skip(isAtomic ? 1 : 0).Select(command => Operation.Utf8(command.Split(' ')))], OnlyReads: false, R: 1, Seed: 1, isAtomic);
         var context = new WriteContext(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000 + at), MayRemove: isPrimary, TimeToLive: new TimeToLive(TimeToLive.Never));
         var result = replica.Stage(DataType.Map, Key, operation, context);
-        Assert.Null(result.Error);
+        if (result.Error is { } error) return $"{error.Problem}";
         replica.CommitAll();
         return string.Join("; ", result.Replies!.Select(Text));
     }
