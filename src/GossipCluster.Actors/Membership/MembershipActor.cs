@@ -13,7 +13,7 @@ namespace GossipCluster.Actors.Membership;
 /// <summary>Keeps the node in Akka.Cluster. Ring, data and readiness do not depend on it.</summary>
 /// <remarks>
 /// Akka.Cluster does not recover from three states by itself:
-/// (a) A member whose node now runs in another ActorSystem stays unreachable for ever and blocks convergence. This actor downs that member, and only on proof: the node's
+/// (a) A member whose node now runs in another ActorSystem stays unreachable forever and blocks convergence. This actor downs that member, and only on proof: the node's
 /// newer facts name another ActorSystem, and that one answers. Where a node came back on its old address while a third node is dead, Akka.Cluster lets it in only when
 /// the third one is back; only PubSub misses it.
 /// (b) All nodes restart while the first seed is down. Among the nodes that reach each other, the one whose name comes first joins itself, and the others join it.

@@ -137,7 +137,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         return true;
     }
 
-    /// <summary>This node cannot take part in the cluster. To go on could only do harm.</summary>
+    /// <summary>This node cannot take part in the cluster. Continuing could damage data.</summary>
     public StartEffect Refuse(string sentence)
     {
         (IsRefused, WaitingFor) = (true, sentence);

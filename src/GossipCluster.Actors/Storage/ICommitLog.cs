@@ -48,7 +48,7 @@ internal interface ICommitLog : IDisposable
     /// <summary>To the storage: the row is not on disk and never will be, for example because it is too large.</summary>
     sealed record Refused(string Reason) : INoSerializationVerificationNeeded;
 
-    /// <summary>To the storage: the connection is of no use any more. A row that was being written may be on disk.</summary>
+    /// <summary>To the storage: the connection has failed. A row that was being written may be on disk.</summary>
     sealed record Failed(string Reason) : INoSerializationVerificationNeeded;
 }
 

@@ -3,7 +3,7 @@ using GossipCluster.Client;
 
 namespace GossipCluster.Commands.Data;
 
-/// <summary>The data types, and the commands that change them. This is the only place that a new data type needs here.</summary>
+/// <summary>The data types, and the commands that change them.</summary>
 internal static class DataTypes
 {
     private static readonly CommandArgument By = new("--by", "The amount; may be negative. [default: 1]", ArgumentKind.Number);

@@ -118,9 +118,6 @@ public sealed class Shard : IReplicaEvents
     /// <summary>True while readers on any node follow changes. Then <see cref="TickFeeds"/> must be called periodically.</summary>
     public bool HasFeeds => _feedSources.HasAny || _feedSubscriptions.Count > 0;
 
-    /// <summary>How many pairs of reader and partition this shard follows.</summary>
-    public int SubscriptionCount => _feedSubscriptions.Count;
-
     /// <summary>How many streams of changes this shard's replicas send.</summary>
     public int FeedStreamCount => _feedSources.StreamCount;
 

@@ -6,7 +6,7 @@ using GossipCluster.Actors.Storage.Sqlite;
 
 namespace GossipCluster.Actors.Storage.Service;
 
-/// <summary>Chooses the storage engine by <see cref="StorageOptions.Provider"/>. A new engine has its one entry here.</summary>
+/// <summary>Chooses the storage engine by <see cref="StorageOptions.Provider"/>.</summary>
 /// <param name="Log">The commit log.</param>
 /// <param name="Snapshots">The snapshots.</param>
 internal sealed record StorageEngine(ICommitLog Log, ISnapshotStore Snapshots)

@@ -3,7 +3,7 @@ namespace GossipCluster.Core.Cluster.Dissemination;
 /// <summary>The messages that a node has seen recently: ids, so that no message is delivered twice, and payloads, so that other nodes can get what they lack.</summary>
 /// <remarks>
 /// A message carries the time for which nodes have held it. It therefore expires everywhere at about the same moment, without synchronized clocks,
-/// and cannot circulate for ever. Ids are kept for twice as long, so that a late copy is recognized. Both are limited in number or bytes; the first
+/// and cannot circulate forever. Ids are kept for twice as long, so that a late copy is recognized. Both are limited in number or bytes; the first
 /// to arrive are removed first.
 /// </remarks>
 internal sealed class RecentMessages(DisseminationCounters counters)

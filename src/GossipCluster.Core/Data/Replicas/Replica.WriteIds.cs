@@ -50,7 +50,7 @@ public sealed partial class Replica
 
     /// <summary>Deletes the notes about settled writes, with the items that they hide, and what has expired.</summary>
     /// <param name="keysMax">The most keys to look at. The others are looked at by later calls.</param>
-    /// <param name="deletes">False if another replica deletes the notes, and this one only looks whether it has.</param>
+    /// <param name="deletes">False if another replica deletes the notes, and this one only checks that they are gone.</param>
     public void StageSettled(int keysMax, bool deletes = true)
     {
         RequireNothingAlone();

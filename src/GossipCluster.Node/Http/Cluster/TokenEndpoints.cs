@@ -87,6 +87,6 @@ internal static class TokenEndpoints
 /// <summary>The body of a request for a new token.</summary>
 /// <param name="Name">Who uses it.</param>
 /// <param name="Permissions">What it allows.</param>
-/// <param name="Days">Its life in days; null for the default.</param>
+/// <param name="Days">Its lifetime in days; null for the default.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record NewToken(string Name, string[] Permissions, int? Days = null);

@@ -268,7 +268,7 @@ public sealed class AuditorTests
         Assert.True(comparison.TryReceive(new AuditProtocol.Hashes([.. Enumerable.Repeat((UInt128)1, 32)])));
         Assert.True(comparison.TryReceive(new AuditProtocol.Hashes([.. Enumerable.Repeat((UInt128)1, 1_024)])));
 
-        // Without progress, the same keys would be requested for ever.
+        // Without progress, the same keys would be requested forever.
         Assert.False(comparison.TryReceive(new AuditProtocol.Keys(false, [])));
         Assert.True(comparison.TryReceive(new AuditProtocol.Keys(false, [a, b])));
         Assert.False(comparison.TryReceive(new AuditProtocol.Keys(false, [a])));
