@@ -19,12 +19,12 @@ trap 'kill -CONT $replica "${followers[@]}"; kill $primary $replica; wait; rm -r
 timeout 30 bash -c "until [ \"\$(redis-cli -p $redis SET started yes 2>&1)\" = OK ]; do sleep 0.2; done"
 
 rate() { # PORT TEST PIPELINE
-  if [ "$2" = set+wait ]; then dotnet "$load" redis-load "$1" "$3"
+  if [ "$2" = set+wait ]; then DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1 dotnet "$load" redis-load "$1" "$3"
   else redis-benchmark -p "$1" -t "$2" -P "$3" -c 64 -r 10000 -n $(($3 > 1 ? 200000 : 40000)) --csv | tail -n 1 | cut -d '"' -f 4
   fi
 }
 
-for test in set incr get set; do rate $ours $test 16 >/dev/null; done # Warms up the compiler.
+for test in set incr get set+wait; do for pipeline in 16 1; do rate $ours $test $pipeline >/dev/null; done; done # Warms up the compiler.
 for test in set+wait set incr get; do
   for pipeline in 1 16; do
     for _ in 1 2 3; do echo "$(rate $redis $test $pipeline) $(rate $ours $test $pipeline)"; done |

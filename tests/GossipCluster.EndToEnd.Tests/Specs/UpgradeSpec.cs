@@ -16,6 +16,7 @@ public sealed class UpgradeSpec : MultiNodeSpec
         var older = "joined-deltas,change-feed,type-priorities,retired-types,retry-windows,expiry,limits,direct-links,joined-acks,redis";
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
+            Redis = true,
             EnvironmentOf = name => name == "n3" && older.Length > 0
                 ? new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = older }
                 : [],
@@ -41,6 +42,8 @@ public sealed class UpgradeSpec : MultiNodeSpec
         var (status, sentence) = await PutTypeAsync(cluster[0]);
         Assert.Equal(HttpStatusCode.Conflict, status);
         Assert.Contains("do not support 'type-priorities', or have not reported it yet: n3", sentence, StringComparison.Ordinal);
+        using var redis = await RedisClient.ConnectAsync(cluster[0].RedisPort);
+        Assert.Contains("do not support 'redis'", await redis.RunAsync("SET k v"), StringComparison.Ordinal);
 
         await cluster[2].StopAsync();
         older = string.Empty;
@@ -48,6 +51,7 @@ public sealed class UpgradeSpec : MultiNodeSpec
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         await Eventually.TrueAsync(async _ => (await PutTypeAsync(cluster[0])) is (HttpStatusCode.Created, _) ? null : "n1 does not know that n3 is upgraded", Patience, Cancel);
         Assert.Equal([all, all, all], await CapabilitiesAsync(cluster[0]));
+        await Eventually.EqualAsync("+OK", _ => redis.RunAsync("SET k v"), Patience, Cancel);
         await Healing.WaitDirectAsync(cluster[0], 2, Cancel);
     }
 
