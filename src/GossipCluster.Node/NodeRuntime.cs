@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -54,7 +53,7 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
     {
         (_services, _http) = (services, http);
         NodeTelemetry.Begin();
-        RuntimeHelpers.RunClassConstructor(typeof(Redis.RedisLimits).TypeHandle);
+        Redis.RedisLimits.Publish();
         _settings = services.GetRequiredService<NodeSettings>();
         _process = services.GetRequiredService<IHostApplicationLifetime>();
         _log = services.GetRequiredService<ILogger<NodeRuntime>>();

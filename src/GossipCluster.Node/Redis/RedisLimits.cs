@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using GossipCluster.Core.Data.Redis;
 
@@ -42,11 +43,17 @@ internal static class RedisLimits
     /// <summary>How long a client may leave full output unread. A client that sends its whole pipeline before it reads would otherwise wait forever.</summary>
     public static readonly TimeSpan UnreadTimeMax = TimeSpan.FromMinutes(1);
 
-    private static readonly Counter<long> Reached = new Meter("GossipCluster.Redis").CreateCounter<long>(
-        "gossipcluster.redis.limits", "{refusal}", "Commands and connections of Redis clients that were refused, by limit.");
+    private static readonly ConcurrentDictionary<string, long> Refusals = new(StringComparer.Ordinal) { ["memory"] = 0 };
+
+    private static readonly Lazy<Instrument> Counter = new(() => new Meter("GossipCluster.Redis").CreateObservableCounter(
+        "gossipcluster.redis.limits", () => Refusals.Select(limit => new Measurement<long>(limit.Value, new KeyValuePair<string, object?>("limit", limit.Key))),
+        "{refusal}", "Commands and connections of Redis clients that were refused, by limit."));
+
+    /// <summary>Publishes the counter, also while it is 0.</summary>
+    public static void Publish() => _ = Counter.Value;
 
     /// <summary>Counts a refusal.</summary>
-    public static void Count(string limit) => Reached.Add(1, new KeyValuePair<string, object?>("limit", limit));
+    public static void Count(string limit) => Refusals.AddOrUpdate(limit, 1, (_, count) => count + 1);
 
     /// <summary>Throws if an amount is above its limit.</summary>
     public static void Check(long amount, int max, string limit)

@@ -126,11 +126,11 @@ public sealed class StoreReplyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Invalid_UTF_8_is_shown_with_replacement_characters()
+    public async Task An_element_that_is_not_UTF_8_is_shown_in_base64()
     {
         _node.Store.OnRead = _ => new ReadReply.Found(new DataValue.Elements(DataType.Set, [new byte[] { 0x61, 0xff, 0x22 }]), Core.Causality.DotSet.Empty);
 
-        Assert.Equal("""{"type":"set","value":["a\ufffd\""]}""",
+        Assert.Equal("""{"type":"set","value":[{"base64":"Yf8i"}]}""",
             (await _node.GetAsync(_node.PathOf("sets") + "?include_context=false")).Body);
     }
 
