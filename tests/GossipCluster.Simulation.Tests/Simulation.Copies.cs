@@ -83,11 +83,13 @@ internal sealed partial class Simulation
         // Usually one other node has everything, so no check of single writes is needed.
         var before = oracle.Present(attempt.Before);
         if (holder.Dominates(before) || others.Exists(clock => clock.Dominates(before))) return;
+
+        // Each dot has its own effect (rule 2), so the dots of one write may be on different nodes.
+        var elsewhere = others.Aggregate(holder, (all, clock) => all.Union(clock));
         foreach (var write in oracle.WritesOf(attempt.Op.Key, before))
         {
-            var own = oracle.Present(write);
             Check.That(
-                holder.Dominates(own) || others.Exists(clock => clock.Dominates(own)),
+                elsewhere.Dominates(oracle.Present(write)),
                 $"op {attempt.Op.Number} is acknowledged, but only {attempt.At.Name} has {write.Own}, on which it may build");
         }
     }
