@@ -111,7 +111,7 @@ internal sealed class LimitRun
                 _victim.Start();
                 break;
             case 7 or 8:
-                foreach (var each in _world.Nodes) each.Run(0, (protocol, effects) => protocol.TrySettle(effects));
+                foreach (var each in _world.Nodes) each.Run(0, (protocol, effects) => protocol.Settling.StartRound(effects));
                 break;
             case 9:
                 foreach (var each in _world.Nodes) each.See(_world.Rings.Count - 1);

@@ -98,8 +98,8 @@ internal sealed class RingChangeRun
         if (peer == node.Name) return;
         node.Run(0, (protocol, effects) =>
         {
-            if (!protocol.IsPrimary) protocol.OfferTo(peer, effects);
-            else if (!protocol.IsUpToDate) protocol.SyncWith(peer, effects);
+            if (!protocol.IsPrimary) protocol.Fallback.OfferTo(peer, effects);
+            else if (!protocol.Role.IsUpToDate) protocol.Sync.Start(peer, effects);
         });
     }
 

@@ -78,7 +78,7 @@ internal sealed partial class Scenario
                 node.Run(0, (protocol, effects) =>
                 {
                     protocol.Replica.FindExpired(10);
-                    protocol.TrySettle(effects);
+                    protocol.Settling.StartRound(effects);
                 });
                 Settle();
             }
@@ -104,7 +104,7 @@ internal sealed partial class Scenario
     /// <summary>A node asks the others which writes are settled.</summary>
     public void TrySettle(SimNode node)
     {
-        node.Run(0, (protocol, effects) => protocol.TrySettle(effects));
+        node.Run(0, (protocol, effects) => protocol.Settling.StartRound(effects));
         Settle();
     }
 
@@ -127,7 +127,7 @@ internal sealed partial class Scenario
     {
         for (var look = 0; look < 4; look++)
         {
-            node.Run(0, (protocol, effects) => protocol.TryCompactIds(_world.Now, TimeSpan.FromMilliseconds(20), effects));
+            node.Run(0, (protocol, effects) => protocol.Ids.TryCompact(_world.Now, TimeSpan.FromMilliseconds(20), effects));
             Settle();
         }
     }
@@ -175,13 +175,13 @@ internal sealed partial class Scenario
 
     public void Sync(SimNode asker, SimNode peer)
     {
-        asker.Run(0, (protocol, effects) => protocol.SyncWith(peer.Name, effects));
+        asker.Run(0, (protocol, effects) => protocol.Sync.Start(peer.Name, effects));
         Settle();
     }
 
     public void Offer(SimNode fallback, SimNode to)
     {
-        fallback.Run(0, (protocol, effects) => protocol.OfferTo(to.Name, effects));
+        fallback.Run(0, (protocol, effects) => protocol.Fallback.OfferTo(to.Name, effects));
         Settle();
     }
 

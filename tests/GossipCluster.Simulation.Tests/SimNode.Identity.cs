@@ -20,7 +20,7 @@ internal sealed partial class SimNode
         world.Trace($"{Name} starts, was {Disk.Id}");
         var replicas = Enumerable.Range(0, world.Plan.Partitions).Select(partition => KeyValuePair.Create(AddressOf(partition), Disk.Recover(partition, world.Plan.Replica)));
         Shard.Adopt(replicas, 0, SyncedFacts.Read(Disk.Facts));
-        Protocols = [.. Enumerable.Range(0, world.Plan.Partitions).Select(partition => (SimProtocol)Shard.Hosted[AddressOf(partition)].Protocol)];
+        Protocols = [.. Enumerable.Range(0, world.Plan.Partitions).Select(partition => Shard.Hosted[AddressOf(partition)].Protocol)];
         if (!world.Plan.IsAutomatic) Do(shard => shard.PauseHandoff(true, world.Now));
         foreach (var other in world.Nodes.Where(other => other != this)) Do(shard => shard.SeeReachability(other.Name, true, world.Now));
         See(View);

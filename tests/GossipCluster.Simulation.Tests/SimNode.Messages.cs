@@ -92,9 +92,9 @@ internal sealed partial class SimNode : IShardEffects
         if (Mutant == Mutant.SupersededForgotten) message = BrokenRecords.In(message, protocol.Replica);
         if (Mutant is Mutant.JoinedWithoutSuperseded or Mutant.JoinedWithoutEvents or Mutant.JoinedWithoutPlaces) message = BrokenJoins.In(message, Mutant, world.Oracles[partition]);
         var isIdleFallback = !protocol.IsPrimary && !protocol.Replica.HasPending;
-        protocol.IsRepaired = message is PeerMessage.Repair;
+        IsReceivingRepair = message is PeerMessage.Repair;
         Do(shard => shard.Receive(from, AddressOf(partition), message, bytes, world.Now));
-        protocol.IsRepaired = false;
+        IsReceivingRepair = false;
         Check.That(
             !(isIdleFallback && message is PeerMessage.Repair && protocol.Replica.HasPending),
             $"{Name} is a fallback but receives read repair");
@@ -132,7 +132,7 @@ internal sealed partial class SimNode : IShardEffects
     /// <summary>For a mutant: an acknowledgement that no node has sent.</summary>
     public void Pretend(int partition, NodeName from, ulong op)
     {
-        var (incarnation, stamp) = (Incarnation, Protocols[partition].Stamp with { Clock = DotSet.Empty });
+        var (incarnation, stamp) = (Incarnation, Protocols[partition].Commit.Stamp with { Clock = DotSet.Empty });
         world.After(TimeSpan.Zero, () =>
         {
             if (Incarnation == incarnation) Do(shard => shard.Receive(from, AddressOf(partition), new PeerMessage.Replicated(op, true, stamp), 0, world.Now));

@@ -37,7 +37,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     public int View { get; private set; }
 
     /// <summary>The protocol of each partition; empty while the node is down.</summary>
-    public SimProtocol[] Protocols { get; private set; } = [];
+    public ReplicaProtocol[] Protocols { get; private set; } = [];
 
     public Ring Ring => world.Rings[View];
 
@@ -49,6 +49,9 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
     /// <summary>True while clients of this node or other nodes wait for an answer.</summary>
     public bool HasRequests => _writes.Count > 0 || _reads.Count > 0 || (IsAlive && Shard.HasRequests);
+
+    /// <summary>True while the shard handles a read repair.</summary>
+    public bool IsReceivingRepair { get; private set; }
 
     private Mutant Mutant => world.Mutant;
 
@@ -122,7 +125,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     }
 
     /// <summary>Starts a conversation that the shard would start at another time, or never.</summary>
-    public void Run(int partition, Action<SimProtocol, List<ReplicaEffect>> input) => Do(shard =>
+    public void Run(int partition, Action<ReplicaProtocol, List<ReplicaEffect>> input) => Do(shard =>
     {
         _context.Now = world.Now;
         var hosted = shard.Hosted[AddressOf(partition)];

@@ -12,7 +12,8 @@ internal sealed class SimRules(Simulation world) : ShardRules
     public override ReplicaProtocol ProtocolFor(NodeName self, Replica replica, Func<ulong> random, ReplicationOptions options)
     {
         if (world.Mutant == Mutant.NothingExpires) replica.Now = () => 0;
-        return new SimProtocol(self, replica, random, () => world.Mutant, world.Plan, peer => world.Plan.IsUpgrade && world.Node(peer).IsOld);
+        var node = world.Node(self);
+        return new ReplicaProtocol(self, replica, random, options with { JoinsDeltas = !(world.Plan.IsUpgrade && node.IsOld) }, new SimReplicaRules(world, node, replica));
     }
 
     public override WriteOptions OptionsFor(in WriteOptions options) => options with

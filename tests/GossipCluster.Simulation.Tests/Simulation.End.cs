@@ -53,8 +53,8 @@ internal sealed partial class Simulation
                 {
                     node.Run(partition, (protocol, effects) =>
                     {
-                        protocol.SyncWith(peer.Name, effects);
-                        protocol.OfferTo(peer.Name, effects);
+                        protocol.Sync.Start(peer.Name, effects);
+                        protocol.Fallback.OfferTo(peer.Name, effects);
                     });
                 }
             }
@@ -79,7 +79,7 @@ internal sealed partial class Simulation
                 }
 
                 first ??= replica.Clock;
-                if (!first.Equals(replica.Clock) || !node.Protocols[partition].HasSynced) return false;
+                if (!first.Equals(replica.Clock) || !node.Protocols[partition].Role.HasSynced) return false;
             }
         }
 
@@ -87,7 +87,7 @@ internal sealed partial class Simulation
     }
 
     private string Differences() => string.Join('\n', _nodes.SelectMany(node => node.Protocols.Select((protocol, i) =>
-        $"{node.Name}/{i} {(protocol.IsPrimary ? "primary" : "fallback")} synced {protocol.HasSynced} {protocol.Replica.Clock}")));
+        $"{node.Name}/{i} {(protocol.IsPrimary ? "primary" : "fallback")} synced {protocol.Role.HasSynced} {protocol.Replica.Clock}")));
 
     private void CheckEnd()
     {
@@ -133,7 +133,7 @@ internal sealed partial class Simulation
                 for (var partition = 0; partition < Plan.Partitions; partition++) node.Run(partition, (protocol, effects) =>
                 {
                     protocol.Replica.FindExpired(10);
-                    protocol.TrySettle(effects);
+                    protocol.Settling.StartRound(effects);
                 });
             }
 

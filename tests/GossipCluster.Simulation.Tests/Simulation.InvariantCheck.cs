@@ -24,7 +24,7 @@ internal sealed partial class Simulation
                 foreach (var peer in invariantCheck.Peers.Select(Node).Where(peer => peer.IsAlive))
                 {
                     var protocol = peer.Protocols[partition];
-                    invariantCheck.Receive(peer.Name, new PeerMessage.StampReply(0, protocol.Stamp, protocol.Replica.HashTree.Root, 0));
+                    invariantCheck.Receive(peer.Name, new PeerMessage.StampReply(0, protocol.Commit.Stamp, protocol.Replica.HashTree.Root, 0));
                 }
 
                 _invariantChecks.Add((node, node.Incarnation, partition, invariantCheck));
@@ -37,7 +37,7 @@ internal sealed partial class Simulation
         _invariantChecks.RemoveAll(running => running.Node.Incarnation != running.Incarnation);
         foreach (var (node, _, partition, invariantCheck) in _invariantChecks)
         {
-            invariantCheck.Step(looksMax: 2);
+            invariantCheck.Step(checksMax: 2);
             if (!invariantCheck.IsWalked) continue;
             invariantCheck.End();
             foreach (var violation in invariantCheck.Violations) Broken.Add(violation.Rule);

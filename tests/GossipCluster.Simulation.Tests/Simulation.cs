@@ -202,7 +202,7 @@ internal sealed partial class Simulation
         {
             foreach (var node in _nodes)
             {
-                for (var partition = 0; partition < Plan.Partitions; partition++) node.Run(partition, (protocol, effects) => protocol.TryCompactIds(Now, TimeSpan.FromMilliseconds(Plan.DelayMax), effects));
+                for (var partition = 0; partition < Plan.Partitions; partition++) node.Run(partition, (protocol, effects) => protocol.Ids.TryCompact(Now, TimeSpan.FromMilliseconds(Plan.DelayMax), effects));
             }
 
             Advance(TimeSpan.FromMilliseconds(30));
@@ -383,12 +383,12 @@ internal sealed partial class Simulation
         if (peer == node.Name) return;
         node.Run(partition, (protocol, effects) =>
         {
-            if (Plan.RetryWindow is not null && Chance(.2)) protocol.TrySettle(effects);
-            else if (Chance(.4) && protocol.Replica.RetiredIds.Count > 0) protocol.TryCompactIds(Now, TimeSpan.FromMilliseconds(Plan.DelayMax), effects);
-            else if (protocol.IsPrimary) protocol.SyncWith(peer, effects);
-            else if (Chance(.2)) protocol.TryDropHints(Plan.W, 1 + _random.Next(3), effects);
-            else if (Plan.Mutant == Mutant.AnyView && Chance(.5)) protocol.SyncWith(peer, effects);
-            else protocol.OfferTo(peer, effects);
+            if (Plan.RetryWindow is not null && Chance(.2)) protocol.Settling.StartRound(effects);
+            else if (Chance(.4) && protocol.Replica.RetiredIds.Count > 0) protocol.Ids.TryCompact(Now, TimeSpan.FromMilliseconds(Plan.DelayMax), effects);
+            else if (protocol.IsPrimary) protocol.Sync.Start(peer, effects);
+            else if (Chance(.2)) protocol.Fallback.TryDropHints(Plan.W, 1 + _random.Next(3), effects);
+            else if (Plan.Mutant == Mutant.AnyView && Chance(.5)) protocol.Sync.Start(peer, effects);
+            else protocol.Fallback.OfferTo(peer, effects);
         });
         if (Plan.Mutant == Mutant.DropKeep) node.KeepDropped(partition);
     }

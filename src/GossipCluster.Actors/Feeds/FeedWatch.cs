@@ -142,7 +142,7 @@ internal sealed class FeedWatch : IFeedWatch
         FeedMetrics.Resets.Add(1);
         (_isReset, _missed, _base) = (true, 0, null);
         Read = _hub.Log.Last;
-        Ask(new CatchUpRequest(_request.Epoch + 1, true, null));
+        CatchUp(new CatchUpRequest(_request.Epoch + 1, true, null));
         Wake();
     }
 
@@ -171,7 +171,7 @@ internal sealed class FeedWatch : IFeedWatch
             }
             else
             {
-                Ask(new CatchUpRequest(_request.Epoch + 1, false, _base));
+                CatchUp(new CatchUpRequest(_request.Epoch + 1, false, _base));
             }
         }
 
@@ -212,7 +212,7 @@ internal sealed class FeedWatch : IFeedWatch
         return position;
     }
 
-    private void Ask(CatchUpRequest request)
+    private void CatchUp(CatchUpRequest request)
     {
         _request = request;
         _own = [];

@@ -234,7 +234,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
             var peer = _peers.GetValueOrDefault(member.Name) ?? new MembershipProtocol.PeerState(member.Name, false, default);
             return new SplitPeer(member.Name, peer.IsReachable, IsMember(member.Name), peer.ClusterSide);
         }).ToList();
-        var verdict = _healing.Look(_clusterSide, peers, _clock.GetElapsedTime(_startedAt));
+        var verdict = _healing.Decide(_clusterSide, peers, _clock.GetElapsedTime(_startedAt));
         Report(verdict);
         if (verdict.Standing != SplitState.Moves || !_options.HealSplits) return;
         _isRestarting = true;

@@ -32,7 +32,7 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas)
     public long? RingOf(HostedReplica hosted)
     {
         var protocol = hosted.Protocol;
-        if (!shard.View.LimitNVals.Contains(hosted.Address.N) || !protocol.IsPrimary || !protocol.HasIdentity) return null;
+        if (!shard.View.LimitNVals.Contains(hosted.Address.N) || !protocol.IsPrimary || !protocol.Ids.HasIdentity) return null;
         var ring = protocol.Watermarks.RingVersion;
         if (!_progress.TryGetValue(hosted, out var progress) || progress.Ring != ring) _progress[hosted] = progress = new Progress(ring);
         if (!progress.IsFinished) Continue(hosted, progress);
@@ -61,7 +61,7 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas)
             progress.SendAt = shard.Now + ResendAfter;
             foreach (var node in progress.Open.Where(shard.Reachable.Contains)) shard.Effects.Send(node, hosted.Address, new PeerMessage.StampRequest(progress.Call));
         }
-        else if (hosted.Protocol.Stamp.IsPrimary && hosted.Has(progress.Clock)) progress.IsFinished = true;
+        else if (hosted.Protocol.Commit.Stamp.IsPrimary && hosted.Replica.HasAll(progress.Clock)) progress.IsFinished = true;
         else if (shard.Now > progress.SendAt + DataPatience && CanFinish) _progress.Remove(hosted);
     }
 

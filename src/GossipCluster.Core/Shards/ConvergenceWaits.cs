@@ -46,7 +46,7 @@ internal sealed class ConvergenceWaits(ShardContext shard, HostedReplicas replic
     {
         if (_waits.Count >= CountMax)
         {
-            shard.Effects.Reply(read.Request, new ReadReply.Unavailable("Too many reads are waiting for repairs. Try again later, or without read_repair=blocking.", Writes.RetryAfter));
+            shard.Effects.Reply(read.Request, new ReadReply.Unavailable("Too many reads are waiting for repairs. Try again later, or without read_repair=blocking.", WriteReplies.RetryAfter));
             return;
         }
 

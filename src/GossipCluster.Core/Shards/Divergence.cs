@@ -26,10 +26,10 @@ internal sealed class Divergence(ShardContext shard, HostedReplicas replicas, Sy
         {
             var (protocol, replica) = (hosted.Protocol, hosted.Replica);
             (held, keys, entries) = (held + replica.HeldBytes, keys + replica.KeyCount, entries + replica.LogEntryCount);
-            (shed, refused, overflowed) = (shed + replica.LogShed.Deltas + replica.LogShed.Entries, refused + protocol.RecordsRefused, overflowed + protocol.Overflowed);
+            (shed, refused, overflowed) = (shed + replica.LogShed.Deltas + replica.LogShed.Entries, refused + protocol.Commit.RecordsRefused, overflowed + protocol.Commit.Overflowed);
             if (hosted.HintsSince is { } since) (hintKeys, hintsSince) = (hintKeys + replica.KeyCount, since < hintsSince ? since : hintsSince);
             if (!protocol.IsPrimary) continue;
-            if (!protocol.HasSynced) unsynced++;
+            if (!protocol.Role.HasSynced) unsynced++;
             foreach (var node in protocol.Watermarks.OtherPrimaries)
             {
                 var known = protocol.Watermarks.KnownTo(node);
@@ -69,7 +69,7 @@ internal sealed class Divergence(ShardContext shard, HostedReplicas replicas, Sy
         var replica = hosted.Replica;
         var clock = replica.Clock;
         var isPrimary = hosted.Protocol.IsPrimary;
-        return new ReplicaEntropy(hosted.Address.N, hosted.Address.Partition, isPrimary, hosted.Protocol.HasSynced)
+        return new ReplicaEntropy(hosted.Address.N, hosted.Address.Partition, isPrimary, hosted.Protocol.Role.HasSynced)
         {
             Keys = replica.KeyCount,
             Bytes = replica.HeldBytes,
@@ -77,7 +77,7 @@ internal sealed class Divergence(ShardContext shard, HostedReplicas replicas, Sy
             LogBytes = replica.LogDeltaBytes,
             HintDots = isPrimary ? 0 : clock.Count,
             HintAge = hosted.HintsSince is { } since ? shard.Now - since : null,
-            TransferFrom = hosted.Protocol.TransferSource?.Text,
+            TransferFrom = hosted.Protocol.Transfers.Source?.Text,
             TransferKeys = replica.Incoming?.NextKey ?? 0,
             SinceAudit = shard.WallClock - hosted.Audit?.Status.At,
             Peers = [.. hosted.Protocol.Watermarks.OtherPrimaries.Select(peer => Measure(hosted, peer, clock))],

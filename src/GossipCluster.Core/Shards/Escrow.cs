@@ -75,7 +75,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     public void Received(NodeName from, CoordinationMessage.RightsReply reply)
     {
         if (_rounds.GetValueOrDefault(reply.Call) is not { Round: { } round } demand || round.Votes.ContainsKey(from)) return;
-        if (reply.Ring is not null && (reply.Ring != round.Ring || !reply.Clock.Dominates(round.AskDots))) return;
+        if (reply.Ring is not null && (reply.Ring != round.Ring || !reply.Clock.Dominates(round.RequestDots))) return;
         round.Votes[from] = reply.Ring is null ? null : reply.Clock;
         Send(demand, round, from);
         Continue(demand);
@@ -90,8 +90,8 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
         }
 
         if (_rounds.GetValueOrDefault(committed.Op) is not { Round: { } round } demand) return;
-        (round.Ask, round.SendAt) = (committed.Delta, shard.Now);
-        if (round.Ask is { } ask) round.AskDots = DotSet.Of(demand.Hosted.Replica.Self, ask.First, ask.Last);
+        (round.Request, round.SendAt) = (committed.Delta, shard.Now);
+        if (round.Request is { } request) round.RequestDots = DotSet.Of(demand.Hosted.Replica.Self, request.First, request.Last);
         Continue(demand);
     }
 
@@ -160,7 +160,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
 
         if (round.SendAt is null) return;
         NodeName[] voters = [.. others.Where(node => shard.Reachable.Contains(node) && round.Votes.GetValueOrDefault(node, DotSet.Empty) is not null)];
-        var votes = voters.Count(node => round.Votes.GetValueOrDefault(node) is { } clock && shard.Rules.CountsVote(hosted.Has(clock)));
+        var votes = voters.Count(node => round.Votes.GetValueOrDefault(node) is { } clock && shard.Rules.CountsVote(hosted.Replica.HasAll(clock)));
         var needed = shard.Rules.VotesNeeded(others.Count);
         if (voters.Length < needed)
         {
@@ -187,8 +187,8 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     {
         var (hosted, effects) = (demand.Hosted, replicas.Rent());
         var hasAnswered = round.Votes.TryGetValue(to, out var clock);
-        if (!hasAnswered && round.Ask is { } ask) hosted.Protocol.ReplicateTo(to, round.Call, ask, isNeeded: false, effects);
-        if (clock is not null && !hosted.Has(clock)) hosted.Protocol.SyncWith(to, effects);
+        if (!hasAnswered && round.Request is { } request) hosted.Protocol.ReplicateTo(to, round.Call, request, isNeeded: false, effects);
+        if (clock is not null && !hosted.Replica.HasAll(clock)) hosted.Protocol.Sync.Start(to, effects);
         pacing.IsUrgent = true;
         replicas.Carry(hosted, effects);
         pacing.IsUrgent = false;

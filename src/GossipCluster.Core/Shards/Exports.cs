@@ -40,7 +40,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas)
     /// <param name="known">The leaves of an earlier export, which are left out if they have not changed. Empty for everything.</param>
     public void Begin(ulong request, ReplicaAddress address, ImmutableArray<UInt128> known)
     {
-        if (replicas.Find(address) is not { Protocol: { IsPrimary: true, IsUpToDate: true } } hosted || _exports.Count >= CountMax)
+        if (replicas.Find(address) is not { Protocol.Role: { IsPrimary: true, IsUpToDate: true } } hosted || _exports.Count >= CountMax)
         {
             shard.Effects.Reply(request, null);
             return;

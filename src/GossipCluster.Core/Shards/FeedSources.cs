@@ -30,7 +30,7 @@ internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas)
     /// <summary>A node requests changes, or asks this replica to record which keys change.</summary>
     public void Request(NodeName from, ReplicaAddress address, CoordinationMessage.FeedRequest request)
     {
-        var isUnsynced = from != shard.Self && shard.View.IsRingKnown && shard.IsPrimary(address, shard.Self) && !replicas[address].Protocol.HasSynced;
+        var isUnsynced = from != shard.Self && shard.View.IsRingKnown && shard.IsPrimary(address, shard.Self) && !replicas[address].Protocol.Role.HasSynced;
         if (!shard.View.IsRingKnown || isUnsynced)
         {
             if (request.Kind != FeedRequestKind.Keep) Refuse(from, address, request.Call, isUnsynced ? RefusalReason.NotSynced : RefusalReason.NotAPrimary);
@@ -44,7 +44,7 @@ internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas)
             _sources.Add(hosted);
         }
 
-        hosted.Feed.Ask(from, request, shard.Now);
+        hosted.Feed.Open(from, request, shard.Now);
         Step(hosted);
     }
 

@@ -298,7 +298,7 @@ internal sealed class FeedSubscriptions
         if (!_shard.View.HasRing) return null;
         var list = _shard.View.Ring.PreferenceList(subscription.Address.Partition);
         var isPrimary = _shard.IsPrimary(subscription.Address, _shard.Self);
-        if (isPrimary && _replicas[subscription.Address].Protocol.HasSynced) return _shard.Self;
+        if (isPrimary && _replicas[subscription.Address].Protocol.Role.HasSynced) return _shard.Self;
         foreach (var node in list.Primaries(subscription.Address.N))
         {
             if (node != _shard.Self && CanFollow(node)) return node;

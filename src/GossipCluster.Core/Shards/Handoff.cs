@@ -80,7 +80,7 @@ internal sealed class Handoff(ShardContext shard, HostedReplicas replicas, Hints
         {
             if (hosted.Protocol.IsPrimary)
             {
-                if (!hosted.Protocol.HasSynced) unsynced++;
+                if (!hosted.Protocol.Role.HasSynced) unsynced++;
             }
             else if (hosted.HoldsData)
             {

@@ -15,7 +15,7 @@ internal sealed class Hints(ShardContext shard, HostedReplicas replicas)
     public long Bytes { get; private set; }
 
     /// <summary>Keys whose hints were dropped because of a limit, since the start. A write quorum of primaries had each of them.</summary>
-    public long Dropped => replicas.All.Sum(hosted => hosted.Protocol.HintsDropped);
+    public long Dropped => replicas.All.Sum(hosted => hosted.Protocol.Fallback.HintsDropped);
 
     /// <summary>Writes that were refused because there was no room for hints, since the start.</summary>
     public long Refused { get; private set; }
@@ -76,10 +76,10 @@ internal sealed class Hints(ShardContext shard, HostedReplicas replicas)
         var effects = replicas.Rent();
         foreach (var primary in hosted.Protocol.Watermarks.OtherPrimaries)
         {
-            if (shard.Reachable.Contains(primary)) hosted.Protocol.OfferTo(primary, effects);
+            if (shard.Reachable.Contains(primary)) hosted.Protocol.Fallback.OfferTo(primary, effects);
         }
 
-        hosted.Protocol.TryEmpty(effects);
+        hosted.Protocol.Fallback.TryEmpty(effects);
         replicas.Carry(hosted, effects);
     }
 
@@ -118,7 +118,7 @@ internal sealed class Hints(ShardContext shard, HostedReplicas replicas)
     private void Drop(HostedReplica hosted, int keysMax)
     {
         var effects = replicas.Rent();
-        hosted.Protocol.TryDropHints((hosted.Address.N / 2) + 1, keysMax, effects);
+        hosted.Protocol.Fallback.TryDropHints((hosted.Address.N / 2) + 1, keysMax, effects);
         replicas.Carry(hosted, effects);
     }
 

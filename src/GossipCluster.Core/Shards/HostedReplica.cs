@@ -68,9 +68,6 @@ public sealed class HostedReplica
         return sync;
     }
 
-    /// <summary>True if everything in a peer's clock is durable here.</summary>
-    internal bool Has(DotSet clock) => Replica.Clock.Dominates(Replica.Resolve(clock));
-
     /// <summary>True if the replica holds data, durable or still being written.</summary>
     internal bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending;
 

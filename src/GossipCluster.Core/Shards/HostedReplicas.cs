@@ -14,7 +14,7 @@ internal interface IReplicaEvents
     /// <summary>True if a request for repairs has to wait. It is sent later.</summary>
     bool HoldsBack(HostedReplica hosted, ReplicaEffect.Send send);
 
-    /// <inheritdoc cref="ReplicaProtocol.OldestRunningId"/>
+    /// <inheritdoc cref="Settling.OldestRunningId"/>
     long OldestRunningId { get; }
 
     void Committed(ReplicaEffect.Committed committed);
@@ -163,11 +163,11 @@ internal sealed class HostedReplicas(ShardContext shard)
         replica.Prioritize(PriorityOf);
         replica.Now = () => shard.WallClock.ToUnixTimeMilliseconds();
         var protocol = shard.Rules.ProtocolFor(shard.Self, replica, shard.Random, shard.Options.Replication);
-        protocol.RefusedUpTo = () => shard.RefusedUpTo;
-        protocol.OldestRunningId = () => Events.OldestRunningId;
-        protocol.JoinsAcksFor = peer => shard.View.Can(peer, Capability.JoinedAcks);
-        protocol.FindDeparted = shard.FindDeparted;
-        protocol.IsLongAway = shard.IsLongAway;
+        protocol.Settling.RefusedUpTo = () => shard.RefusedUpTo;
+        protocol.Settling.OldestRunningId = () => Events.OldestRunningId;
+        protocol.Commit.JoinsAcksFor = peer => shard.View.Can(peer, Capability.JoinedAcks);
+        protocol.Settling.FindDeparted = shard.FindDeparted;
+        protocol.Settling.IsLongAway = shard.IsLongAway;
         return _all[address] = new HostedReplica(address, protocol);
     }
 
@@ -182,7 +182,7 @@ internal sealed class HostedReplicas(ShardContext shard)
         if (!shard.View.HasRing || hosted.Address.Partition >= ring.PartitionCount) return;
         NodeName[] primaries = [.. ring.PreferenceList(hosted.Address.Partition).Primaries(hosted.Address.N)];
         hosted.Protocol.ChangeRing(ring.Version, primaries, [.. ring.Members.Select(member => member.Name)]);
-        hosted.Protocol.ResumeSynced(hosted.SyncedOnDisk.Version, hosted.SyncedOnDisk.IsUpToDate, hosted.SyncedOnDisk.IsRingConfirmed);
+        hosted.Protocol.Role.Resume(hosted.SyncedOnDisk.Version, hosted.SyncedOnDisk.IsUpToDate, hosted.SyncedOnDisk.IsRingConfirmed);
         SyncedFacts.Note(shard, hosted);
     }
 
@@ -190,7 +190,7 @@ internal sealed class HostedReplicas(ShardContext shard)
     {
         if (_identity is not { } identity) return;
         var effects = Rent();
-        hosted.Protocol.AssumeIdentity(identity, effects);
+        hosted.Protocol.Ids.Assume(identity, effects);
         Carry(hosted, effects);
     }
 }

@@ -10,7 +10,7 @@ internal sealed class ReadBarriers(ShardContext shard, Action<RunningWrite> pass
 {
     /// <summary>True if this replica may lack whole keys, and another primary can run commands instead.</summary>
     public bool HasBetterCoordinator(HostedReplica hosted) =>
-        hosted.Protocol is not { IsPrimary: true, HasSynced: true } && hosted.Protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains);
+        hosted.Protocol.Role is not { IsPrimary: true, HasSynced: true } && hosted.Protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains);
 
     public void Begin(RunningWrite write, int r, TimeSpan hedgeDelay)
     {

@@ -37,7 +37,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         if (isLarge && scans.IsFull)
         {
             trace?.End(new ReadOutcome.Unsatisfied(UnmetQuorum.R, 0, command.Quorum.R));
-            shard.Effects.Reply(request, new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", Writes.RetryAfter));
+            shard.Effects.Reply(request, new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", WriteReplies.RetryAfter));
             return;
         }
 

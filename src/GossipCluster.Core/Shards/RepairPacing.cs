@@ -46,8 +46,8 @@ internal sealed class RepairPacing(ShardContext shard, HostedReplicas replicas)
             if (!shard.Rules.IsMadeLater) continue;
             hosted.PeerOf(peer).Waits = false;
             var effects = replicas.Rent();
-            if (isTransfer) hosted.Protocol.ContinueTransfer(peer, effects);
-            else hosted.Protocol.SyncWith(peer, effects);
+            if (isTransfer) hosted.Protocol.Transfers.ContinueFrom(peer, effects);
+            else hosted.Protocol.Sync.Start(peer, effects);
             replicas.Carry(hosted, effects);
         }
     }

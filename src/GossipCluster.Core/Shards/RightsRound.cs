@@ -33,14 +33,14 @@ internal sealed class RightsRound
     public required RunningWrite[] Askers { get; init; }
 
     /// <summary>The write by which this node asks; null if it only looks for new stock.</summary>
-    public Delta? Ask { get; set; }
+    public Delta? Request { get; set; }
 
-    /// <summary>The dots of <see cref="Ask"/>.</summary>
-    public DotSet AskDots { get; set; } = DotSet.Empty;
+    /// <summary>The dots of <see cref="Request"/>.</summary>
+    public DotSet RequestDots { get; set; } = DotSet.Empty;
 
-    /// <summary>When to send the requests, or send them again; null until <see cref="Ask"/> is durable.</summary>
+    /// <summary>When to send the requests, or send them again; null until <see cref="Request"/> is durable.</summary>
     public TimeSpan? SendAt { get; set; }
 
-    /// <summary>The clocks of the primaries that have stored <see cref="Ask"/>; null for a primary that may not confirm rights.</summary>
+    /// <summary>The clocks of the primaries that have stored <see cref="Request"/>; null for a primary that may not confirm rights.</summary>
     public Dictionary<NodeName, DotSet?> Votes { get; } = [];
 }

@@ -194,7 +194,7 @@ public sealed class Shard : IReplicaEvents
     {
         ArgumentNullException.ThrowIfNull(command);
         _shard.Now = now;
-        if (ReasonToRefuse() is { } reason) _shard.Effects.Reply(request, new WriteReply.Unavailable(reason, Writes.RetryAfter));
+        if (ReasonToRefuse() is { } reason) _shard.Effects.Reply(request, new WriteReply.Unavailable(reason, WriteReplies.RetryAfter));
         else _writes.Begin(request, command, replica, trace);
     }
 
@@ -203,7 +203,7 @@ public sealed class Shard : IReplicaEvents
     {
         ArgumentNullException.ThrowIfNull(command);
         _shard.Now = now;
-        if (ReasonToRefuse() is { } reason) _shard.Effects.Reply(request, new ReadReply.Unavailable(reason, Writes.RetryAfter));
+        if (ReasonToRefuse() is { } reason) _shard.Effects.Reply(request, new ReadReply.Unavailable(reason, WriteReplies.RetryAfter));
         else _reads.Begin(request, command, replica, trace);
     }
 

@@ -13,7 +13,8 @@ internal class ShardRules
     public static readonly ShardRules Default = new();
 
     /// <summary>The protocol of a replica with its peers, which implements rules 1 to 8.</summary>
-    public virtual ReplicaProtocol ProtocolFor(NodeName self, Replica replica, Func<ulong> random, ReplicationOptions options) => new(self, replica, random, options);
+    public virtual ReplicaProtocol ProtocolFor(NodeName self, Replica replica, Func<ulong> random, ReplicationOptions options) =>
+        new(self, replica, random, options, ReplicaRules.Default);
 
     /// <summary>The options of a write's coordination.</summary>
     public virtual WriteOptions OptionsFor(in WriteOptions options) => options;
@@ -46,7 +47,7 @@ internal class ShardRules
 
     /// <summary>What a replica lacks is evidence only if the replica is up to date and sees the reader's ring.</summary>
     public virtual bool IsBehind(ReplicaProtocol protocol, long requestRingVersion) =>
-        !(protocol.IsPrimary && protocol.IsUpToDate && protocol.Watermarks.RingVersion == requestRingVersion);
+        !(protocol.IsPrimary && protocol.Role.IsUpToDate && protocol.Watermarks.RingVersion == requestRingVersion);
 
     /// <summary>Redis commands run only on a replica that has everything that a read quorum has.</summary>
     public virtual DotSet ClockBeforeCommands(DotSet ofQuorum) => ofQuorum;

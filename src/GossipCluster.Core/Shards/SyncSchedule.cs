@@ -73,7 +73,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
             (peer.IsRunning, peer.IsHealed, peer.RequestedAt, peer.ReceivedAt) = (true, false, shard.Now, shard.Now);
             RunningCount++;
             var effects = replicas.Rent();
-            due.Hosted.Protocol.SyncWith(due.Peer, effects);
+            due.Hosted.Protocol.Sync.Start(due.Peer, effects);
             replicas.Carry(due.Hosted, effects);
         }
     }
@@ -95,7 +95,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
             else
             {
                 pacing.Refund(peer);
-                hosted.Protocol.EndTransferFrom(node);
+                hosted.Protocol.Transfers.EndFrom(node);
                 End(hosted, node, isComplete: false);
             }
         }
@@ -122,7 +122,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
         {
             var peer = hosted.PeerOf(node);
             var known = hosted.Protocol.Watermarks.KnownTo(node);
-            if (hosted.Protocol.HasSynced) peer.NoteLacking(clock, known, shard.Now);
+            if (hosted.Protocol.Role.HasSynced) peer.NoteLacking(clock, known, shard.Now);
             if (!shard.Reachable.Contains(node) || peer.IsRunning || RankOf(hosted, peer, !known.Equals(clock), isAtRest, isInWindow) is not { } rank) continue;
             _due.Enqueue((hosted, node), (rank, peer.SyncedAt ?? peer.RequestedAt ?? TimeSpan.MinValue));
         }
@@ -132,14 +132,14 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     /// A primary that is not up to date yet asks every member, because nodes that are no longer primaries may hold its data.
     /// </summary>
     private IEnumerable<NodeName> PeersOf(HostedReplica hosted) =>
-        hosted.Protocol.IsUpToDate ? hosted.Protocol.Watermarks.OtherPrimaries : shard.View.Ring.Members.Select(member => member.Name).Where(name => name != shard.Self);
+        hosted.Protocol.Role.IsUpToDate ? hosted.Protocol.Watermarks.OtherPrimaries : shard.View.Ring.Members.Select(member => member.Name).Where(name => name != shard.Self);
 
     private SyncRank? RankOf(HostedReplica hosted, PeerSync peer, bool differs, bool isAtRest, bool isInWindow)
     {
         if (peer.RequestedAt is not { } requested) return SyncRank.Never;
         if (peer.IsHealed) return SyncRank.Healed;
         var since = shard.Now - requested;
-        if (!hosted.Protocol.IsUpToDate) return since >= _options.SyncInterval ? SyncRank.Never : null;
+        if (!hosted.Protocol.Role.IsUpToDate) return since >= _options.SyncInterval ? SyncRank.Never : null;
 
         // While a clock changes, acknowledgements are in transit, and most differences disappear by themselves.
         if (differs) return since >= (isAtRest ? _options.SyncInterval : 10 * _options.SyncInterval) ? SyncRank.Differs : null;
@@ -150,10 +150,10 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     {
         foreach (var (node, peer) in hosted.Peers)
         {
-            if (peer.LostAt is { } lost && shard.Now - lost >= TransferKeptFor) hosted.Protocol.ForgetTransferTo(node);
+            if (peer.LostAt is { } lost && shard.Now - lost >= TransferKeptFor) hosted.Protocol.Transfers.EndTo(node);
             if (peer.Waits || shard.Now - peer.ReceivedAt < _options.SyncPatience) continue;
             pacing.Refund(peer);
-            hosted.Protocol.EndTransferFrom(node);
+            hosted.Protocol.Transfers.EndFrom(node);
             if (peer.IsRunning) End(hosted, node, isComplete: false);
         }
     }
@@ -164,12 +164,12 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
         var effects = replicas.Rent();
         if (shard.Now - hosted.SettlingTriedAt < SettleInterval)
         {
-            hosted.Protocol.DeleteNotes(effects);
+            hosted.Protocol.Settling.DeleteNotes(effects);
         }
         else
         {
             hosted.SettlingTriedAt = shard.Now;
-            hosted.Protocol.TrySettle(effects);
+            hosted.Protocol.Settling.StartRound(effects);
         }
 
         replicas.Carry(hosted, effects);
@@ -182,7 +182,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
         hosted.CompactionTriedAt = shard.Now;
         var effects = replicas.Rent();
         var visits = (long)hosted.Replica.RetiredIds.Count * (hosted.Replica.KeyCount + hosted.Replica.Clock.ReplicaCount);
-        var begins = hosted.Protocol.TryCompactIds(shard.Now, shard.Options.MessageLifetimeMax, effects);
+        var begins = hosted.Protocol.Ids.TryCompact(shard.Now, shard.Options.MessageLifetimeMax, effects);
         replicas.Carry(hosted, effects);
         return begins ? visits : 0;
     }

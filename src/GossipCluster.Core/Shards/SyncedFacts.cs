@@ -32,8 +32,8 @@ public static class SyncedFacts
     /// <summary>Writes the fact if the replica has synced since the last one.</summary>
     internal static void Note(ShardContext shard, HostedReplica hosted)
     {
-        var synced = new SyncedRing(hosted.Protocol.Watermarks.RingVersion, hosted.Protocol.IsUpToDate, hosted.Protocol.IsRingConfirmed);
-        if (!hosted.Protocol.HasSynced || hosted.SyncedOnDisk == synced) return;
+        var synced = new SyncedRing(hosted.Protocol.Watermarks.RingVersion, hosted.Protocol.Role.IsUpToDate, hosted.Protocol.Role.IsRingConfirmed);
+        if (!hosted.Protocol.Role.HasSynced || hosted.SyncedOnDisk == synced) return;
         hosted.SyncedOnDisk = synced;
         var value = new WireWriter(16);
         value.WriteVarint((ulong)synced.Version);

@@ -19,14 +19,9 @@ namespace GossipCluster.Core.Shards;
 /// </remarks>
 internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints hints, RepairPacing pacing, Census census, Escrow escrow)
 {
-    /// <summary>When a client may try again.</summary>
-    public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
-
     // Writes that other nodes forward; more are refused as busy.
     private const int ForwardedMax = 16_384;
 
-    // How long a remove waits until the replica has what the context of the remove covers.
-    private static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
@@ -39,8 +34,10 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
     public ReadBarriers Barriers => field ??= new ReadBarriers(shard, Stage);
 
-    /// <inheritdoc cref="ReplicaProtocol.OldestRunningId"/>
+    /// <inheritdoc cref="Settling.OldestRunningId"/>
     public long OldestRunningId => _running.Values.Min(write => write.Id is { IsOfNode: true } id ? id.MadeAt : (long?)null) ?? long.MaxValue;
+
+    private ContextPulls Pulls => field ??= new ContextPulls(shard, replicas, pacing, Resume);
 
     /// <summary>Starts a write for a client of this node.</summary>
     public void Begin(ulong request, WriteCommand command, ReplicaAddress address, IWriteTrace? trace)
@@ -115,7 +112,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
 
         if (write.Delta is null) write.Found = write.Hosted.Replica.Clock;
         var protocol = write.Hosted.Protocol;
-        var isContested = shard.Rules.IsContested(protocol.IsRingConfirmed, protocol.Watermarks.RingVersion, write.RingVersion);
+        var isContested = shard.Rules.IsContested(protocol.Role.IsRingConfirmed, protocol.Watermarks.RingVersion, write.RingVersion);
         write.Trace?.Committed(committed.Delta, isContested);
         Feed(write, WriteInput.Committed(isContested));
         if (write.Operation.Takes > 0) escrow.Refill(write);
@@ -148,7 +145,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         switch (refused.Error.Problem)
         {
             case OperationProblem.ContextNotSeen:
-                PullContext(write);
+                Pulls.Begin(write);
                 break;
             case OperationProblem.LimitReached when write.WithinReach is { } withinReach:
                 Refuse(write, new WriteReply.Refused(Operation.ChangeLimit.Reached(withinReach)));
@@ -158,7 +155,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
                 break;
             case OperationProblem.NeedsState:
                 var protocol = write.Hosted.Protocol;
-                Feed(write, WriteInput.Refused(shard.Self, !protocol.IsPrimary ? RefusalReason.NotAPrimary : protocol.HasSynced ? shard.Rules.WhenQueueIsFull : RefusalReason.NotSynced));
+                Feed(write, WriteInput.Refused(shard.Self, !protocol.IsPrimary ? RefusalReason.NotAPrimary : protocol.Role.HasSynced ? shard.Rules.WhenQueueIsFull : RefusalReason.NotSynced));
                 break;
             default:
                 Refuse(write, new WriteReply.Refused(refused.Error));
@@ -228,10 +225,9 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     public void Synced(HostedReplica hosted, ReplicaEffect.Synced synced)
     {
         if (_running.Count == 0) return;
-        foreach (var write in _running.Values.Where(write => write.Hosted == hosted && write.Pull is { } pull && synced.Ask > pull.RequestsBefore).ToArray())
+        foreach (var write in _running.Values.Where(write => write.Hosted == hosted && write.Pull is { } pull && synced.Request > pull.RequestsBefore).ToArray())
         {
-            write.Pull!.Open.Remove(synced.Peer);
-            TryPulled(write);
+            Pulls.Synced(write, synced.Peer);
         }
     }
 
@@ -239,11 +235,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     {
         foreach (var write in _running.Values.Where(write => write.Machine.NextDeadline <= shard.Now || write.Pull?.EndsAt <= shard.Now || write.Barrier?.NextDeadline <= shard.Now).ToArray())
         {
-            if (write.Pull?.EndsAt <= shard.Now)
-            {
-                write.Pull!.Open.Clear();
-                TryPulled(write);
-            }
+            if (write.Pull?.EndsAt <= shard.Now) Pulls.End(write);
             else if (write.Barrier?.NextDeadline <= shard.Now) Barriers.Continue(write);
             else Feed(write, WriteInput.Tick);
         }
@@ -335,7 +327,11 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         }
 
         var effects = replicas.Rent();
-        var context = new WriteContext(shard.WallClock, shard.Rules.ContextOf(write), Id: write.Id, AcceptsUnseen: write.AcceptsUnseen, TimeToLive: write.TimeToLive) { RightsRing = write.RightsRing };
+        var context = new WriteContext(shard.WallClock, shard.Rules.ContextOf(write), Id: write.Id, AcceptsUnseen: write.AcceptsUnseen, TimeToLive: write.TimeToLive)
+        {
+            RightsRing = write.RightsRing,
+            IsValidated = write.Origin is null,
+        };
         write.Hosted.Protocol.Write(write.Number, write.Type, write.Key, write.Operation, context, effects);
         replicas.Carry(write.Hosted, effects);
         if (shard.Rules.IsCommittedWhenStaged) Feed(write, WriteInput.Committed());
@@ -388,7 +384,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         Forget(write, outcome);
         if (write.Origin is not { } origin)
         {
-            Reply(write, ReplyFor(write, outcome));
+            Reply(write, WriteReplies.For(write, outcome, shard));
             return;
         }
 
@@ -396,39 +392,6 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         shard.Effects.Send(origin.Node, write.Hosted.Address, write.Replies is { } replies
             ? new CoordinationMessage.RelayedReplies(origin.Call, outcome, replica.Clock, replies)
             : new CoordinationMessage.Relayed(origin.Call, outcome, replica.Clock, write.ReturnsState ? replica.ValueStateOf(write.Key) : null));
-    }
-
-    private WriteReply ReplyFor(RunningWrite write, WriteOutcome outcome) => outcome switch
-    {
-        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), ValueAfter(write)) { IsShort = written.Short, Replies = write.Replies },
-        WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
-        WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
-        WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
-        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
-        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
-            "Nothing was taken: after a start or a change of the ring, a node must reach every member once. Try again, or start or remove the missing members.", RetryAfter),
-        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
-            $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
-        WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
-        _ => throw new UnreachableException(outcome.GetType().Name),
-    };
-
-    private static DataValue? ValueAfter(RunningWrite write)
-    {
-        if (!write.ReturnsState) return null;
-        if (write.Relayed is null) return write.Hosted.Replica.Read(write.Key);
-        var reader = new KeyReader();
-        return write.Relayed.State is { } state && reader.TryJoin(state, out _) ? reader.Value : null;
-    }
-
-    /// <summary>
-    /// The clock for the client's next token: the coordinator's, and the client's own. The coordinator need not have seen what the client has, but the client's next read must
-    /// find what it read and wrote before.
-    /// </summary>
-    private static DotSet SeenBy(RunningWrite write)
-    {
-        var clock = write.Relayed?.Clock ?? write.Hosted.Replica.Clock;
-        return write.Observed is { } before ? clock.Union(write.Hosted.Replica.Resolve(before)) : clock;
     }
 
     /// <summary>The operation itself was refused and changed nothing.</summary>
@@ -450,43 +413,5 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         write.Trace?.End(outcome);
         write.Barrier = null;
         if (_running.Remove(write.Number) && write.Origin is not null) _forwardedCount--;
-    }
-
-    /// <summary>The replica requests the changes that it lacks: those of a client's context from every member, those of a barrier from the primaries.</summary>
-    private void PullContext(RunningWrite write)
-    {
-        IEnumerable<NodeName> holders = write.Operation is Operation.RunCommands ? write.Hosted.Protocol.Watermarks.OtherPrimaries : shard.View.Ring.Members.Select(member => member.Name);
-        write.Pull = new ContextPull([.. holders.Where(shard.Reachable.Contains)], write.Hosted.Protocol.AsksSoFar, shard.Now + PullTimeout);
-        pacing.IsUrgent = true;
-
-        // A fallback takes nothing in that it did not ask for as a primary.
-        if (!write.Hosted.Protocol.IsPrimary) write.Pull.Open.Clear();
-        foreach (var other in write.Pull.Open.ToArray())
-        {
-            var effects = replicas.Rent();
-            write.Hosted.Protocol.SyncWith(other, effects);
-            replicas.Carry(write.Hosted, effects);
-        }
-
-        pacing.IsUrgent = false;
-        TryPulled(write);
-    }
-
-    /// <summary>
-    /// Continues once the replica has the context, or once every reachable member has answered. Dots that are still missing are then noted as removed
-    /// (docs/decisions/0035).
-    /// </summary>
-    private void TryPulled(RunningWrite write)
-    {
-        if (write.Pull is not { } pull) return;
-        var isSeen = write.Hosted.Has(write.Observed!);
-        if (!isSeen && pull.Open.Count > 0) return;
-        write.Pull = null;
-        write.AcceptsUnseen = !isSeen;
-
-        // Commands go to another primary instead. That one runs them on what it has, so that they are not refused everywhere after a long split.
-        var forwards = write is { Operation: Operation.RunCommands, Origin: null } && write.Hosted.Protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains);
-        if (isSeen || (shard.Rules.AcceptsUnseen && !forwards)) Stage(write);
-        else Feed(write, WriteInput.Refused(shard.Self, RefusalReason.NotSynced));
     }
 }

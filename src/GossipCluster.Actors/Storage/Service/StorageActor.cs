@@ -77,7 +77,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
             Proceed();
         });
         Receive<LogCutter.StepEnded>(EndCut);
-        Receive<Tick>(_ => Look());
+        Receive<Tick>(_ => Check());
     }
 
     /// <inheritdoc/>
@@ -139,7 +139,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         if (_closer is not null && _writer.IsEmpty && !_cutter.IsBusy) _session.Close();
     }
 
-    private void Look()
+    private void Check()
     {
         PublishHealth();
 

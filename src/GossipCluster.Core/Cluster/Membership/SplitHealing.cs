@@ -59,7 +59,7 @@ public sealed record SplitVerdict(SplitState Standing, ClusterSide Other, Immuta
 /// <param name="self">This node.</param>
 /// <param name="splitAfter">How long the state must have been unchanged before a node moves.</param>
 /// <param name="restartIntervalMin">The least time between two moves of this node.</param>
-/// <param name="movedBefore">When this node last moved, on the clock of <see cref="Look"/>; null if it has not moved since the process started.</param>
+/// <param name="movedBefore">When this node last moved, on the clock of <see cref="Decide"/>; null if it has not moved since the process started.</param>
 public sealed class SplitHealing(NodeName self, TimeSpan splitAfter, TimeSpan restartIntervalMin, TimeSpan? movedBefore)
 {
     private SplitVerdict _seen = SplitVerdict.One;
@@ -69,7 +69,7 @@ public sealed class SplitHealing(NodeName self, TimeSpan splitAfter, TimeSpan re
     /// <param name="own">This node's side.</param>
     /// <param name="peers">All other members of the ring, reachable or not.</param>
     /// <param name="now">The time of a monotonic clock.</param>
-    public SplitVerdict Look(ClusterSide own, IReadOnlyCollection<SplitPeer> peers, TimeSpan now)
+    public SplitVerdict Decide(ClusterSide own, IReadOnlyCollection<SplitPeer> peers, TimeSpan now)
     {
         ArgumentNullException.ThrowIfNull(peers);
         var verdict = Judge(own, peers);

@@ -21,7 +21,7 @@ public static class MetadataExchange
             MetadataMessage.Digest { WantsAnswer: true } => new Outcome([new MetadataMessage.Digest(table.Digest, WantsAnswer: false)], []),
             MetadataMessage.Digest => new Outcome([], []),
             MetadataMessage.Versions versions => new Outcome([.. Compare(table, versions)], []),
-            MetadataMessage.Ask ask => new Outcome([.. EntriesIn(ask.Names.Select(table.Find).OfType<MetadataEntry>())], []),
+            MetadataMessage.Request request => new Outcome([.. EntriesIn(request.Names.Select(table.Find).OfType<MetadataEntry>())], []),
             MetadataMessage.Entries entries => new Outcome([.. AnswerTo(table, entries)], [.. entries.Known.Where(entry => !ReferenceEquals(table.Merge(entry), table))]),
             MetadataMessage.Has or MetadataMessage.Refused => new Outcome([], []),
             _ => throw new UnreachableException($"No answer to message {message.GetType().Name}."),
@@ -66,7 +66,7 @@ public static class MetadataExchange
             table.Find(version.Name) is not { } entry || (version.Hash != entry.Hash && version.Against(entry.Version) >= 0));
 
         return EntriesIn(newerHere)
-            .Concat<MetadataMessage>(InChunks(newerThere.Select(version => version.Name), name => (3 * name.Length) + 4).Select(names => new MetadataMessage.Ask(names)));
+            .Concat<MetadataMessage>(InChunks(newerThere.Select(version => version.Name), name => (3 * name.Length) + 4).Select(names => new MetadataMessage.Request(names)));
     }
 
     private static bool IsIn(MetadataMessage.Versions range, string name) =>

@@ -36,7 +36,7 @@ public abstract record MetadataMessage
     public sealed record Versions(string After, string UpTo, ImmutableArray<EntryVersion> Known) : MetadataMessage;
 
     /// <summary>Requests the entries with these names.</summary>
-    public sealed record Ask(ImmutableArray<string> Names) : MetadataMessage;
+    public sealed record Request(ImmutableArray<string> Names) : MetadataMessage;
 
     /// <summary>Entries, requested or not.</summary>
     public sealed record Entries(ImmutableArray<MetadataEntry> Known) : MetadataMessage;
@@ -78,7 +78,7 @@ public sealed record MetadataEnvelope(NodeName From, ClusterIdentity Cluster, bo
             (2, Fields(
                 Text(MetadataEntry.NameBytesMax), Text(MetadataEntry.NameBytesMax), Versions,
                 (after, upTo, known) => new MetadataMessage.Versions(after, upTo, known), m => (m.After, m.UpTo, m.Known))),
-            (3, ArrayOf(Name).As(names => new MetadataMessage.Ask(names), m => m.Names)),
+            (3, ArrayOf(Name).As(names => new MetadataMessage.Request(names), m => m.Names)),
             (4, ArrayOf(new Form<MetadataEntry>((ref reader) => MetadataEntry.Read(ref reader)!, (writer, entry) => entry.Write(writer)))
                 .As(known => new MetadataMessage.Entries(known), m => m.Known)),
             (5, Text(2_048).As(sentence => new MetadataMessage.Refused(sentence), m => m.Sentence)),

@@ -22,13 +22,13 @@ public sealed class AuditView
     private readonly Replica _replica;
     private readonly Dictionary<Key, ItemTree> _kept = new(Key.Comparer.Instance);
     private readonly UInt128[] _written;
-    private readonly Action<Key, ItemTree>? _look;
+    private readonly Action<Key, ItemTree>? _visit;
     private ulong _position;
 
-    internal AuditView(Replica replica, UInt128[] written, Action<Key, ItemTree>? look)
+    internal AuditView(Replica replica, UInt128[] written, Action<Key, ItemTree>? visit)
     {
         _replica = replica;
-        _look = look;
+        _visit = visit;
         _written = written;
         Clock = replica.Clock;
         ClockFingerprint = Fingerprint(Clock);
@@ -131,7 +131,7 @@ public sealed class AuditView
     private void Take(Key key, ItemTree tree)
     {
         if (tree.IsEmpty) return;
-        _look?.Invoke(key, tree);
+        _visit?.Invoke(key, tree);
         Tree.Add(key.Hash, StateHash.Of(key, tree, _replica.Table));
         KeysWalked++;
     }

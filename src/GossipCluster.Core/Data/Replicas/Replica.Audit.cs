@@ -17,13 +17,13 @@ public sealed partial class Replica
 
     /// <summary>Creates a view of the current state for an audit; null if there are already <see cref="ViewsMax"/>. The caller must return it with
     /// <see cref="Release"/>.</summary>
-    public AuditView? View() => View(look: null);
+    public AuditView? View() => View(visit: null);
 
-    /// <summary>Creates a view that passes each key with its items to <paramref name="look"/> when it reads them.</summary>
-    internal AuditView? View(Action<Key, ItemTree>? look)
+    /// <summary>Creates a view that passes each key with its items to <paramref name="visit"/> when it reads them.</summary>
+    internal AuditView? View(Action<Key, ItemTree>? visit)
     {
         if (_views.Count >= ViewsMax) return null;
-        var view = new AuditView(this, _audit.Leaves.ToArray(), look);
+        var view = new AuditView(this, _audit.Leaves.ToArray(), visit);
         _views.Add(view);
         return view;
     }

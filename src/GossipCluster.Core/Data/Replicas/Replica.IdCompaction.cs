@@ -38,6 +38,9 @@ public sealed partial class Replica
     /// <summary>Translates dots to their current names on this replica. Dots from other replicas may have older names.</summary>
     public DotSet Resolve(DotSet dots) => _table.Resolve(dots);
 
+    /// <summary>True if everything in the clock of another replica is durable here.</summary>
+    public bool HasAll(DotSet clock) => Clock.Dominates(Resolve(clock));
+
     /// <summary>True if this replica knows the id compaction in the record, or if the record is malformed.</summary>
     internal bool KnowsCompaction(Record record)
     {

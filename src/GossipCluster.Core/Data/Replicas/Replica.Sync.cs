@@ -185,8 +185,8 @@ public sealed partial class Replica
     /// <summary>While a primary is away, the log of a busy key becomes long. A write must not walk through all of it.</summary>
     private static bool IsWorthChecking(int walked) => walked >= 64 && int.IsPow2(walked);
 
-    /// <summary>True if a peer has this entry and all older ones of its key. Looks only at what the peer lacks, and gives up after <paramref name="looksMax"/> entries.</summary>
-    private bool AreAllOlderKnown(LogEntry from, DotSet known, int looksMax)
+    /// <summary>True if a peer has this entry and all older ones of its key. Looks only at what the peer lacks, and gives up after <paramref name="entriesMax"/> entries.</summary>
+    private bool AreAllOlderKnown(LogEntry from, DotSet known, int entriesMax)
     {
         _mark++;
         for (var newer = _log.NewestOf(from.Key); newer is not null && newer != from; newer = newer.OlderOfKey) newer.Mark = _mark;
@@ -195,7 +195,7 @@ public sealed partial class Replica
             var slot = _table.Find(range.Replica);
             for (var counter = range.First; counter <= range.Last; counter++)
             {
-                if (--looksMax < 0 || _log.Find(slot, counter, out counter) is not { } entry) return false;
+                if (--entriesMax < 0 || _log.Find(slot, counter, out counter) is not { } entry) return false;
                 if (entry.IdCompaction is null && entry.Mark != _mark && entry.Key == from.Key) return false;
             }
         }

@@ -129,7 +129,7 @@ public sealed partial class Replica
     public StageResult Stage(DataType type, Key key, Operation operation, in WriteContext context)
     {
         RequireNothingAlone();
-        if (OperationValidator.Check(type, operation, _options.Limits) is { } invalid) return new StageResult(null, invalid, null);
+        if (!context.IsValidated && OperationValidator.Check(type, operation, _options.Limits) is { } invalid) return new StageResult(null, invalid, null);
         var tree = Staged(key);
         if (Contradiction(tree, type, operation) is { } contradiction) return new StageResult(null, contradiction, null);
 

@@ -15,6 +15,9 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>For limits: the version of the ring in which this replica may use rights; null if it may not (docs/decisions/0037).</summary>
     public long? RightsRing { get; init; }
 
+    /// <summary>True if the operation has passed <see cref="OperationValidator"/> on this node.</summary>
+    internal bool IsValidated { get; init; }
+
     /// <summary>True if a key or field shall exist only while it has content, as in Redis.</summary>
     internal bool OmitsPresence { get; init; }
 }

@@ -34,7 +34,7 @@ public sealed class Auditor(ReplicaProtocol protocol, Func<ulong> random, int ke
     /// <summary>True while an audit that this replica started is running.</summary>
     public bool IsRunning => _run is not null;
 
-    internal NodeName Self => protocol.Self;
+    internal NodeName Self => protocol.Role.Self;
 
     internal Replica Replica => protocol.Replica;
 

@@ -1,6 +1,3 @@
-using System.Numerics;
-using GossipCluster.Core.Causality;
-
 namespace GossipCluster.Core.Shards.Coordination;
 
 /// <summary>Coordinates one write until its quorum is met: which node coordinates, which nodes store it, when and how to answer.</summary>
@@ -12,45 +9,19 @@ namespace GossipCluster.Core.Shards.Coordination;
 ///     +--- another node is to coordinate --> Forwarding &lt;------+
 ///                                             | refused, lost: the next one; relayed: Answered
 /// </code>
-/// <para>
-/// In Replicating, each primary has a slot that a node must hold: the primary itself or the next fallback. A holder is replaced
-/// immediately if it is unreachable, refuses, or stores the write without acknowledging it. If a holder is later than <see
-/// cref="WriteOptions.HedgeDelay"/>, the next fallback gets a copy as well. Copies are counted by node, not by slot.
-/// </para>
-/// <para>
-/// W of the copies should be on primaries, because reads ask primaries. Other copies are sufficient only if no more primaries can
-/// acknowledge: the remaining ones are unreachable, refuse, or have been silent for <see cref="WriteOptions.Patience"/>.
-/// </para>
-/// <para>
-/// Nothing happens after the answer: later acknowledgements are ignored, and pairwise sync creates missing copies.
-/// </para>
-/// Not thread-safe. Monotonic time is passed as <c>now</c>, with any origin.
+/// <see cref="CoordinatorChoice"/> decides until the write is committed here, and <see cref="WriteCopies"/> from then on. Nothing happens after the
+/// answer: later acknowledgements are ignored, and pairwise sync creates missing copies.
+/// <para>Not thread-safe. Monotonic time is passed as <c>now</c>, with any origin.</para>
 /// </remarks>
-public sealed partial class WriteCoordination
+public sealed class WriteCoordination
 {
     private readonly Candidates _candidates;
-    private readonly WriteQuorum _quorum;
-    private readonly WriteOptions _options;
-    private readonly Slot[] _slots;
-
+    private readonly TimeSpan _timeout;
+    private readonly ReachableNodes _reachable;
+    private readonly CoordinatorChoice _coordinator;
+    private readonly WriteCopies _copies;
     private Phase _phase;
     private TimeSpan _deadline = TimeSpan.MaxValue;
-    private TimeSpan _patientUntil = TimeSpan.MinValue;
-
-    // Sets of nodes, as in Candidates.
-    private ulong _down;
-    private ulong _shut;
-    private ulong _asked;
-    private ulong _late;
-    private ulong _blocked;
-    private ulong _acked;
-    private ulong _durable;
-
-    // True if a node refused a copy because its disk accepts no writes.
-    private bool _isDiskMissing;
-
-    // Primaries, except those that some nodes do not consider primaries yet.
-    private ulong _settled;
 
     /// <summary>Creates a write that has not started.</summary>
     /// <exception cref="ArgumentException">The candidates and the quorum have different n: a programming error.</exception>
@@ -59,13 +30,9 @@ public sealed partial class WriteCoordination
         if (candidates.N != quorum.N) throw new ArgumentException("Candidates and quorum must have the same n.", nameof(quorum));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.HedgeDelay, TimeSpan.Zero, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.RequestTimeout, TimeSpan.Zero, nameof(options));
-        _candidates = candidates;
-        _quorum = quorum;
-        _options = options;
-        _down = candidates.Down;
-        _settled = candidates.Primaries;
-        _slots = new Slot[Candidates.Count(candidates.Primaries)];
-        foreach (ref var slot in _slots.AsSpan()) slot.HedgeAt = TimeSpan.MaxValue;
+        (_candidates, _timeout, _reachable) = (candidates, options.RequestTimeout, new ReachableNodes(candidates));
+        _coordinator = new CoordinatorChoice(candidates, _reachable, options);
+        _copies = new WriteCopies(candidates, _reachable, quorum, options);
     }
 
     private enum Phase : byte
@@ -85,36 +52,10 @@ public sealed partial class WriteCoordination
     {
         get
         {
-            var next = _deadline;
-            if (_phase == Phase.Forwarding && _forwardHedgeAt < next) next = _forwardHedgeAt;
-            if (_phase != Phase.Replicating) return next;
-            if (IsPatient && _patientUntil < next && Candidates.Count(_acked & _settled) < _quorum.W) next = _patientUntil;
-            if (OnlyPrimariesAreMissing) return next;
-            for (var slot = 0; slot < _slots.Length; slot++)
-            {
-                if (_slots[slot].HedgeAt < next && (HoldersOf(slot) & Settled) == 0) next = _slots[slot].HedgeAt;
-            }
-
-            return next;
+            var next = _phase switch { Phase.Forwarding => _coordinator.HedgeAt, Phase.Replicating => _copies.NextDeadline, _ => _deadline };
+            return next < _deadline ? next : _deadline;
         }
     }
-
-    private ulong Reachable => _candidates.All & ~(_down | _shut);
-
-    /// <summary>Reachable nodes that may still acknowledge.</summary>
-    private ulong Open => Reachable & ~(_acked | _blocked);
-
-    /// <summary>Nodes whose copy is complete: acknowledged, and durable while DW is not met.</summary>
-    private ulong Settled => Candidates.Count(_durable) >= _quorum.Dw ? _acked : _durable;
-
-    /// <summary>Nodes that were asked and are expected to answer.</summary>
-    private ulong Live => _asked & Reachable & ~(_blocked | _late);
-
-    /// <summary>True while copies on fallbacks may not yet replace those of primaries that are reachable but silent.</summary>
-    private bool IsPatient => _patientUntil > TimeSpan.MinValue;
-
-    private bool OnlyPrimariesAreMissing =>
-        Candidates.Count(_acked) >= Math.Max(_quorum.W, _quorum.NodeConfirms) && Candidates.Count(_durable) >= _quorum.Dw;
 
     /// <summary>Processes one input and appends the effects, in order.</summary>
     /// <param name="input">The input. Duplicates, late inputs and inputs of nodes that were not asked have no effect.</param>
@@ -129,166 +70,61 @@ public sealed partial class WriteCoordination
         switch (input.Kind)
         {
             case WriteInputKind.Start when _phase == Phase.New:
-                _deadline = now + _options.RequestTimeout;
-                Coordinate(now, effects);
+                _deadline = now + _timeout;
+                Follow(_coordinator.Start(now, _deadline), effects);
                 break;
             case WriteInputKind.Committed when _phase == Phase.Staging:
-                if (input.Contested) _settled &= ~_candidates.Self;
-                Commit(now);
+                _phase = Phase.Replicating;
+                _copies.Start(input.Contested, now);
                 break;
-            case WriteInputKind.Acked when (node & _asked) != 0:
-                if (input.Contested) _settled &= ~node;
-                Acknowledge(node, input.Durable, input.Yes);
+            case WriteInputKind.Acked:
+                _copies.Acknowledged(node, input.Durable, input.Yes, input.Contested);
                 break;
-            case WriteInputKind.Refused when node != 0:
-                Refuse(node, input.Reason, now, effects);
+            case WriteInputKind.Refused when _phase is Phase.Forwarding or Phase.Staging:
+                Follow(_coordinator.Refused(node, input.Reason, now), effects);
                 break;
-            case WriteInputKind.Relayed when (node & _forwarded) != 0:
-                Relay(node, input.Outcome!, now, effects);
+            case WriteInputKind.Refused:
+                _copies.Refused(node, input.Reason);
+                break;
+            case WriteInputKind.Relayed when _coordinator.WaitsFor(node):
+                Follow(_coordinator.Relayed(node, input.Outcome!, now), effects);
                 break;
             case WriteInputKind.ReachabilityChanged when node != 0 && node != _candidates.Self:
-                _down = input.Yes ? _down & ~node : _down | node;
-                if (_phase == Phase.Forwarding && !input.Yes) LoseCoordinator(node, now, effects);
+                _reachable.See(node, input.Yes);
+                if (_phase == Phase.Forwarding && !input.Yes) Follow(_coordinator.Lost(node, now), effects);
                 break;
         }
 
-        if (_phase == Phase.Forwarding && now >= _forwardHedgeAt && now < _deadline) HedgeCoordinator(now, effects);
-        if (_phase == Phase.Replicating) Replicate(now, effects);
-        if (_phase != Phase.Answered && now >= _deadline) Answer(new WriteOutcome.TimedOut(Candidates.Count(_acked)), effects);
+        if (_phase == Phase.Forwarding && now >= _coordinator.HedgeAt && now < _deadline) Follow(_coordinator.Hedge(now), effects);
+        if (_phase == Phase.Replicating && _copies.Advance(now, effects) is { } outcome) Answer(outcome, effects);
+        if (_phase != Phase.Answered && now >= _deadline) Answer(new WriteOutcome.TimedOut(_copies.Count), effects);
     }
 
-    private void Commit(TimeSpan now)
+    private void Follow(WriteEffect? choice, List<WriteEffect> effects)
     {
-        _phase = Phase.Replicating;
-        _patientUntil = now + _options.Patience;
-        _asked = _acked = _durable = _candidates.Self;
-        _blocked = 0;
-    }
-
-    private void Acknowledge(ulong node, bool durable, bool counts)
-    {
-        if (!counts)
+        switch (choice)
         {
-            _blocked |= node & ~_acked;
-            return;
-        }
-
-        _blocked &= ~node;
-        _acked |= node;
-        if (durable) _durable |= node;
-    }
-
-    private void Refuse(ulong node, RefusalReason reason, TimeSpan now, List<WriteEffect> effects)
-    {
-        if (_phase is Phase.Forwarding or Phase.Staging)
-        {
-            RefuseToCoordinate(node, reason, now, effects);
-            return;
-        }
-
-        // Late answers an earlier request to coordinate. The node may still accept its copy.
-        if ((node & _asked & ~_acked) == 0 || reason == RefusalReason.Late) return;
-        if (reason == RefusalReason.ConnectionRefused) _shut |= node;
-        else _blocked |= node;
-        _isDiskMissing |= reason == RefusalReason.StorageUnavailable;
-    }
-
-    private void Replicate(TimeSpan now, List<WriteEffect> effects)
-    {
-        if (now >= _patientUntil) _patientUntil = TimeSpan.MinValue;
-        if (!OnlyPrimariesAreMissing) GiveUpOnTheLate(now);
-        FillSlots(now, effects);
-        Decide(effects);
-    }
-
-    private void GiveUpOnTheLate(TimeSpan now)
-    {
-        for (var slot = 0; slot < _slots.Length; slot++)
-        {
-            if (_slots[slot].HedgeAt > now) continue;
-            _late |= HoldersOf(slot) & _asked & ~Settled;
-            _slots[slot].HedgeAt = TimeSpan.MaxValue;
-            _slots[slot].Hedges++;
+            case { Kind: WriteEffectKind.ForwardTo } forward:
+                _phase = Phase.Forwarding;
+                effects.Add(forward);
+                break;
+            case { Kind: WriteEffectKind.StageLocally } when _copies.CheckStrictQuorums() is { } unmet:
+                Answer(unmet, effects);
+                break;
+            case { Kind: WriteEffectKind.StageLocally }:
+                _phase = Phase.Staging;
+                effects.Add(WriteEffect.StageLocally(_copies.StandInForTheFirstAbsent()));
+                break;
+            case { Outcome: { } outcome }:
+                Answer(outcome, effects);
+                break;
         }
     }
-
-    /// <summary>Sends the write to every reachable primary once, and to the next fallback for each slot without a holder.</summary>
-    private void FillSlots(TimeSpan now, List<WriteEffect> effects)
-    {
-        for (var fresh = _candidates.Primaries & Reachable & ~_asked; fresh != 0; fresh &= fresh - 1)
-        {
-            var slot = BitOperations.TrailingZeroCount(fresh);
-            Ask(Candidates.FirstOf(fresh), slot, null, now, effects);
-        }
-
-        for (var slot = 0; slot < _slots.Length; slot++)
-        {
-            if ((HoldersOf(slot) & (Live | Settled)) != 0) continue;
-            var fallback = Candidates.FirstOf(_candidates.Fallbacks & Reachable & ~_asked);
-            if (fallback == 0) return;
-            _slots[slot].StandIns |= fallback;
-            Ask(fallback, slot, _candidates.NodeAt(slot), now, effects);
-        }
-    }
-
-    private void Ask(ulong node, int slot, NodeName? onBehalfOf, TimeSpan now, List<WriteEffect> effects)
-    {
-        _asked |= node;
-        _slots[slot].HedgeAt = now + Doubled(_options.HedgeDelay, _slots[slot].Hedges);
-        effects.Add(WriteEffect.Replicate(_candidates.First(node), onBehalfOf));
-    }
-
-    /// <summary>
-    /// Answers once the quorum is met or can no longer be met. W and DW are reduced to the number of reachable nodes. Reachable nodes that
-    /// refuse still count for this, so they do not lower W and DW.
-    /// </summary>
-    private void Decide(List<WriteEffect> effects)
-    {
-        var open = Open;
-        var copies = Candidates.Count(_acked);
-        var durable = Candidates.Count(_durable);
-        var primaries = Candidates.Count(_acked & _candidates.Primaries);
-        var copiesMost = copies + Candidates.Count(open);
-        var durableMost = Candidates.Count(_durable | open | (_acked & Reachable));
-        var primariesMost = primaries + Candidates.Count(open & _candidates.Primaries);
-        var refused = Candidates.Count(_blocked & Reachable);
-        var w = Math.Min(_quorum.W, copiesMost + refused);
-        var dw = Math.Min(_quorum.Dw, durableMost + refused);
-
-        if (primariesMost < _quorum.Pw) Unsatisfied(UnmetQuorum.Pw, primariesMost, _quorum.Pw, effects);
-        else if (copiesMost < _quorum.NodeConfirms) Unsatisfied(UnmetQuorum.NodeConfirms, copiesMost, _quorum.NodeConfirms, effects);
-        else if (copiesMost < w) Unsatisfied(_isDiskMissing ? UnmetQuorum.Disk : UnmetQuorum.W, copiesMost, _quorum.W, effects);
-        else if (durableMost < dw) Unsatisfied(_isDiskMissing ? UnmetQuorum.Disk : UnmetQuorum.Dw, durableMost, _quorum.Dw, effects);
-        else if (copies >= Math.Max(w, _quorum.NodeConfirms) && durable >= dw && primaries >= _quorum.Pw)
-        {
-            // Fallbacks can replace a primary that is unreachable, but not one that is slow, because reads ask primaries.
-            if (IsPatient && Candidates.Count(_acked & _settled) < w && (open & _settled) != 0) return;
-
-            var isShort = copies < _quorum.W || durable < _quorum.Dw;
-            Answer(new WriteOutcome.Written(copies, primaries, durable, isShort), effects);
-        }
-    }
-
-    private void Unsatisfied(UnmetQuorum kind, int got, int wanted, List<WriteEffect> effects) =>
-        Answer(new WriteOutcome.Unsatisfied(kind, got, wanted), effects);
 
     private void Answer(WriteOutcome outcome, List<WriteEffect> effects)
     {
         _phase = Phase.Answered;
         _deadline = TimeSpan.MaxValue;
         effects.Add(WriteEffect.Answer(outcome));
-    }
-
-    private ulong HoldersOf(int slot) => (1UL << slot) | _slots[slot].StandIns;
-
-    // Ten doublings of 50 ms are almost a minute, longer than any request.
-    private static TimeSpan Doubled(TimeSpan delay, int times) => delay * (1 << Math.Min(times, 10));
-
-    /// <summary>The state of one primary's slot.</summary>
-    private struct Slot
-    {
-        public ulong StandIns;
-        public TimeSpan HedgeAt;
-        public int Hedges;
     }
 }

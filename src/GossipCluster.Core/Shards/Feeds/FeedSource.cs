@@ -42,15 +42,15 @@ public sealed class FeedSource
     public long Expired { get; private set; }
 
     /// <summary>A node requests changes, or asks this replica to record which keys change.</summary>
-    public void Ask(NodeName from, CoordinationMessage.FeedRequest ask, TimeSpan now)
+    public void Open(NodeName from, CoordinationMessage.FeedRequest request, TimeSpan now)
     {
-        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(request);
         _keepUntil = now + _limits.ResumeWindow;
-        if (ask.Kind == FeedRequestKind.Keep) return;
-        Remove((from, ask.Call));
-        var stream = new FeedStream(_replica, _limits, ask.Scope, ask.Call, ask.Kind == FeedRequestKind.Live) { Interval = ask.Interval };
-        stream.Begin(ask.Known, ask.Seen, now);
-        _streams.Add((from, ask.Call), stream);
+        if (request.Kind == FeedRequestKind.Keep) return;
+        Remove((from, request.Call));
+        var stream = new FeedStream(_replica, _limits, request.Scope, request.Call, request.Kind == FeedRequestKind.Live) { Interval = request.Interval };
+        stream.Begin(request.Known, request.Seen, now);
+        _streams.Add((from, request.Call), stream);
         if (stream.IsLive) ListOf(stream, create: true)!.Add(stream);
         IsBusy = true;
     }

@@ -40,7 +40,7 @@ public sealed class InvariantCheck
     private InvariantCheck(ReplicaProtocol protocol)
     {
         _protocol = protocol;
-        _view = Replica.View(Look);
+        _view = Replica.View(Check);
         if (_view is null) return;
         _ringVersion = protocol.Watermarks.RingVersion;
         foreach (var peer in Peers) _counted[peer] = protocol.Watermarks.KnownTo(peer);
@@ -93,7 +93,7 @@ public sealed class InvariantCheck
         PeersAnswered++;
         var clock = Replica.Resolve(told.Stamp.Clock);
         var beyond = clock.LastOf(Replica.Self);
-        if (_protocol.HasIdentity && beyond > Replica.LastDurable) Note(new Violation(KernelRule.DurableBeforeTold, DotSet.Of(Replica.Self, Replica.LastDurable + 1, beyond)) { Peer = peer });
+        if (_protocol.Ids.HasIdentity && beyond > Replica.LastDurable) Note(new Violation(KernelRule.DurableBeforeTold, DotSet.Of(Replica.Self, Replica.LastDurable + 1, beyond)) { Peer = peer });
 
         // A replica that has lost its disk has not synced, so its report does not count here.
         var isSame = told.Stamp.RingVersion == _ringVersion && _protocol.Watermarks.RingVersion == _ringVersion && told.Stamp is { IsPrimary: true, HasSynced: true };
@@ -107,27 +107,27 @@ public sealed class InvariantCheck
     }
 
     /// <summary>Checks more of the replica.</summary>
-    /// <param name="looksMax">The approximate number of items, keys and logged writes to check. One table of keys may exceed it.</param>
+    /// <param name="checksMax">The approximate number of items, keys and logged writes to check. One table of keys may exceed it.</param>
     /// <returns>The number that was checked.</returns>
-    public int Step(int looksMax)
+    public int Step(int checksMax)
     {
         // Ids may have been compacted since the last step. Then the log uses the new names, and the view the old ones.
         _clock = Replica.Resolve(_view!.Clock);
-        var looks = 0;
-        for (; _nextLogged < _logged.Count && looks < looksMax; looks++) Look(_logged[_nextLogged++]);
-        while (looks < looksMax && !IsWalked)
+        var checks = 0;
+        for (; _nextLogged < _logged.Count && checks < checksMax; checks++) Check(_logged[_nextLogged++]);
+        while (checks < checksMax && !IsWalked)
         {
             var items = Items;
-            looks += 1 + _view.Walk(1) + (int)(Items - items);
+            checks += 1 + _view.Walk(1) + (int)(Items - items);
             if (!_view.IsWalked || _view.IsBroken) continue;
             foreach (var _ in _view.Drifts()) Note(new Violation(KernelRule.ItemsAsWritten, DotSet.Empty));
         }
 
-        return looks;
+        return checks;
     }
 
     /// <summary>Checks one write of the log: its changes must be in the clock. Records what it superseded.</summary>
-    private void Look(LogEntry entry)
+    private void Check(LogEntry entry)
     {
         foreach (var range in entry.Ranges)
         {
@@ -138,7 +138,7 @@ public sealed class InvariantCheck
         if (entry.Delta is { } delta) SupersededDots.AddTo(_dead, delta, Replica.Table);
     }
 
-    private void Look(Key key, ItemTree tree)
+    private void Check(Key key, ItemTree tree)
     {
         foreach (ref readonly var item in tree)
         {

@@ -10,9 +10,9 @@ namespace GossipCluster.Core.Shards.Replication;
 /// <param name="HasSynced">True if it has everything that a synced primary had when this replica became a primary. It has never
 /// acknowledged what it still lacks.</param>
 /// <param name="IsUpToDate">True if it represents one of the partition's primaries, in this ring or in the previous one: see <see
-/// cref="ReplicaProtocol.IsUpToDate"/>.</param>
+/// cref="ReplicaRole.IsUpToDate"/>.</param>
 /// <param name="IsRingConfirmed">True if its copy of a write counts as a primary's: see <see
-/// cref="ReplicaProtocol.IsRingConfirmed"/>.</param>
+/// cref="ReplicaRole.IsRingConfirmed"/>.</param>
 public sealed record Stamp(DotSet Clock, long RingVersion, bool IsPrimary, bool HasSynced, bool IsUpToDate = false, bool IsRingConfirmed = false);
 
 /// <summary>
@@ -51,16 +51,16 @@ public abstract record PeerMessage
     /// <summary>
     /// From a primary: its clock, to request what it lacks. Answered by <see cref="SyncPart"/> or <see cref="TransferNeeded"/>.
     /// </summary>
-    /// <param name="Ask">Returned with the answer.</param>
+    /// <param name="Request">Returned with the answer.</param>
     /// <param name="Stamp">The state of the requesting replica.</param>
-    public sealed record SyncRequest(RequestNumber Ask, Stamp Stamp) : PeerMessage;
+    public sealed record SyncRequest(RequestNumber Request, Stamp Stamp) : PeerMessage;
 
     /// <summary>Some of what the requester lacks, or nothing if it lacks nothing.</summary>
-    /// <param name="Ask">From the request.</param>
+    /// <param name="Request">From the request.</param>
     /// <param name="Records">Each can be applied without the others.</param>
     /// <param name="IsComplete">False if there is more. The requester asks again once these records are durable.</param>
     /// <param name="Stamp">The state of the answering replica.</param>
-    public sealed record SyncPart(RequestNumber Ask, IReadOnlyList<Record> Records, bool IsComplete, Stamp Stamp) : PeerMessage;
+    public sealed record SyncPart(RequestNumber Request, IReadOnlyList<Record> Records, bool IsComplete, Stamp Stamp) : PeerMessage;
 
     /// <summary>Only a full transfer can provide what the requester lacks. Answered by <see cref="TransferRequest"/>.</summary>
     public sealed record TransferNeeded(Stamp Stamp) : PeerMessage;

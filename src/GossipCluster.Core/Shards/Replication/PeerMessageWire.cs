@@ -24,10 +24,10 @@ public static class PeerMessageWire
         "a replica's message",
         (1, Fields(Varint, Records, Flag, (op, records, isWhole) => new Replicate(op, records, isWhole), m => (m.Op, m.Records, m.IsWhole))),
         (2, Fields(Varint, Flag, Stamp, (op, counts, stamp) => new Replicated(op, counts, stamp), m => (m.Op, m.Counts, m.Stamp))),
-        (3, Fields(Request, Stamp, (request, stamp) => new SyncRequest(request, stamp), m => (m.Ask, m.Stamp))),
+        (3, Fields(Request, Stamp, (request, stamp) => new SyncRequest(request, stamp), m => (m.Request, m.Stamp))),
         (4, Fields(
             Request, Records, Flag, Stamp,
-            (request, records, isComplete, stamp) => new SyncPart(request, records, isComplete, stamp), m => (m.Ask, m.Records, m.IsComplete, m.Stamp))),
+            (request, records, isComplete, stamp) => new SyncPart(request, records, isComplete, stamp), m => (m.Request, m.Records, m.IsComplete, m.Stamp))),
         (5, Stamp.As(stamp => new TransferNeeded(stamp), m => m.Stamp)),
         (6, Fields(
             Fixed64, Number(0, int.MaxValue, "the index of a key"), (transfer, from) => new TransferRequest(transfer, from), m => (m.Transfer, m.From))),

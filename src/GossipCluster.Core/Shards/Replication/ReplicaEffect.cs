@@ -43,9 +43,9 @@ public abstract record ReplicaEffect
     /// A sync with a peer is complete, and everything that the peer had is durable here. Writes that wait for a context can continue.
     /// </summary>
     /// <param name="Peer">The peer.</param>
-    /// <param name="Ask">The number of the last answered request: the value of <see cref="ReplicaProtocol.AsksSoFar"/> when it was
+    /// <param name="Request">The number of the last answered request: the value of <see cref="PairwiseSync.RequestsSoFar"/> when it was
     /// sent.</param>
-    public sealed record Synced(NodeName Peer, long Ask) : ReplicaEffect;
+    public sealed record Synced(NodeName Peer, long Request) : ReplicaEffect;
 
     /// <summary>A repair that an audit requested is durable, or was cancelled.</summary>
     /// <param name="Op">The repair.</param>

@@ -1,8 +1,8 @@
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Checks whether there is enough memory for more writes. Refusing writes early is better than running out of memory, which can fail anywhere in the process.</summary>
-/// <param name="look">Returns the free bytes and the total bytes that the process may use.</param>
-internal sealed class MemoryRoom(Func<(long Free, long Total)> look)
+/// <param name="measure">Returns the free bytes and the total bytes that the process may use.</param>
+internal sealed class MemoryRoom(Func<(long Free, long Total)> measure)
 {
     // A write exists several times while it is processed: as received, parsed, as a delta, in the log, and for two other nodes.
     private const int CopiesOfBody = 8;
@@ -27,7 +27,7 @@ internal sealed class MemoryRoom(Func<(long Free, long Total)> look)
         var now = Environment.TickCount64;
         if (now - Volatile.Read(ref _lookedAt) >= LookIntervalMs)
         {
-            var (free, total) = look();
+            var (free, total) = measure();
             Volatile.Write(ref _room, free - (total / KeptPart));
             Volatile.Write(ref _lookedAt, now);
         }

@@ -52,11 +52,11 @@ public sealed class SplitHealingTests
         var mending = new SplitHealing(Names[1], After, Interval, null);
         var stranger = new SplitPeer(Names[0], IsReachable: true, IsMember: false, I(1, 1));
 
-        Assert.Equal(SplitState.Unsettled, mending.Look(I(1, 2), [stranger], TimeSpan.Zero).Standing);
-        Assert.Equal(SplitState.One, mending.Look(I(1, 2), [stranger with { IsReachable = false }], After / 2).Standing);
-        Assert.Equal(SplitState.Unsettled, mending.Look(I(1, 2), [stranger], After).Standing);
-        Assert.Equal(SplitState.Unsettled, mending.Look(I(1, 2), [stranger], After * 1.9).Standing);
-        Assert.Equal(SplitState.Moves, mending.Look(I(1, 2), [stranger], After * 2).Standing);
+        Assert.Equal(SplitState.Unsettled, mending.Decide(I(1, 2), [stranger], TimeSpan.Zero).Standing);
+        Assert.Equal(SplitState.One, mending.Decide(I(1, 2), [stranger with { IsReachable = false }], After / 2).Standing);
+        Assert.Equal(SplitState.Unsettled, mending.Decide(I(1, 2), [stranger], After).Standing);
+        Assert.Equal(SplitState.Unsettled, mending.Decide(I(1, 2), [stranger], After * 1.9).Standing);
+        Assert.Equal(SplitState.Moves, mending.Decide(I(1, 2), [stranger], After * 2).Standing);
     }
 
     [Fact]
@@ -65,9 +65,9 @@ public sealed class SplitHealingTests
         var mending = new SplitHealing(Names[1], After, Interval, TimeSpan.Zero);
         var stranger = new SplitPeer(Names[0], IsReachable: true, IsMember: false, I(1, 1));
 
-        mending.Look(I(1, 2), [stranger], TimeSpan.FromSeconds(1));
-        Assert.Equal(SplitState.WaitsForInterval, mending.Look(I(1, 2), [stranger], TimeSpan.FromMinutes(4)).Standing);
-        Assert.Equal(SplitState.Moves, mending.Look(I(1, 2), [stranger], Interval).Standing);
+        mending.Decide(I(1, 2), [stranger], TimeSpan.FromSeconds(1));
+        Assert.Equal(SplitState.WaitsForInterval, mending.Decide(I(1, 2), [stranger], TimeSpan.FromMinutes(4)).Standing);
+        Assert.Equal(SplitState.Moves, mending.Decide(I(1, 2), [stranger], Interval).Standing);
     }
 
     [Fact(DisplayName = "However a ring is split, one node moves at a time until all are on one side")]
@@ -105,7 +105,7 @@ public sealed class SplitHealingTests
 
     private static SplitVerdict Settled(SplitHealing mending, ClusterSide own, IReadOnlyCollection<SplitPeer> peers)
     {
-        mending.Look(own, peers, TimeSpan.FromHours(1));
-        return mending.Look(own, peers, TimeSpan.FromHours(1) + After);
+        mending.Decide(own, peers, TimeSpan.FromHours(1));
+        return mending.Decide(own, peers, TimeSpan.FromHours(1) + After);
     }
 }

@@ -201,7 +201,7 @@ public sealed class MetadataTableTests
         {
             0 => new MetadataMessage.Digest(table.Digest, members == 1),
             1 => MetadataExchange.VersionsOf(table).First(),
-            2 => new MetadataMessage.Ask([.. table.Entries.Select(entry => entry.Name)]),
+            2 => new MetadataMessage.Request([.. table.Entries.Select(entry => entry.Name)]),
             3 => new MetadataMessage.Entries([.. table.Entries]),
             _ => new MetadataMessage.Refused("No."),
         });

@@ -103,7 +103,7 @@ internal sealed class AuditorWorld
             Auditor = new Auditor(Protocol, world.Random64, keysPerStep);
         }
 
-        public NodeName Name => Protocol.Self;
+        public NodeName Name => Protocol.Role.Self;
 
         public ReplicaProtocol Protocol { get; }
 

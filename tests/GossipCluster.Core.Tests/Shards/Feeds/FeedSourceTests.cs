@@ -122,7 +122,7 @@ public sealed class FeedSourceTests
         _replica.Trim(_replica.Clock);
         var key = KeyOf("k1");
 
-        _source.Ask(Reader, new CoordinationMessage.FeedRequest(7, FeedRequestKind.CatchUp, FeedScope.Of(key), known, null, TimeSpan.Zero), _now);
+        _source.Open(Reader, new CoordinationMessage.FeedRequest(7, FeedRequestKind.CatchUp, FeedScope.Of(key), known, null, TimeSpan.Zero), _now);
 
         Assert.Equal(["k1=2"], Told(out _, out var isReset));
         Assert.False(isReset);
@@ -192,7 +192,7 @@ public sealed class FeedSourceTests
     private void Ask(FeedRequestKind kind, DotSet? known = null)
     {
         _number = 0;
-        _source.Ask(Reader, new CoordinationMessage.FeedRequest(7, kind, Bucket, known, null, TimeSpan.Zero), _now);
+        _source.Open(Reader, new CoordinationMessage.FeedRequest(7, kind, Bucket, known, null, TimeSpan.Zero), _now);
     }
 
     private void Step() => _source.Step(_now += TimeSpan.FromMilliseconds(20), _told);

@@ -22,7 +22,7 @@ public sealed class InvariantCheckTests
     public InvariantCheckTests()
     {
         _protocol.ChangeRing(1, [A, B], [A, B]);
-        _protocol.AssumeIdentity(TestReplicas.Id(0), _effects);
+        _protocol.Ids.Assume(TestReplicas.Id(0), _effects);
         Replica.Write(DataType.Set, Tags, Operation.AddToSet("red"));
     }
 
@@ -162,7 +162,7 @@ public sealed class InvariantCheckTests
 
     private static void Walk(InvariantCheck invariantCheck)
     {
-        while (!invariantCheck.IsWalked) invariantCheck.Step(looksMax: 1);
+        while (!invariantCheck.IsWalked) invariantCheck.Step(checksMax: 1);
         invariantCheck.End();
     }
 }

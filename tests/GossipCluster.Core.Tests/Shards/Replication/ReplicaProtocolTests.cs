@@ -24,12 +24,12 @@ public sealed class ReplicaProtocolTests
         fallback.ChangeRing(2, [A, B], [A, B]);
 
         Assert.True(fallback.IsPrimary);
-        Assert.False(fallback.Stamp.IsPrimary);
+        Assert.False(fallback.Commit.Stamp.IsPrimary);
 
         fallback.Durable(emptied, effects);
 
-        Assert.True(fallback.Stamp.IsPrimary);
-        Assert.True(fallback.Stamp.Clock.IsEmpty);
+        Assert.True(fallback.Commit.Stamp.IsPrimary);
+        Assert.True(fallback.Commit.Stamp.Clock.IsEmpty);
     }
 
     [Theory(DisplayName = "Writes that become durable together get one acknowledgement, which leaves out those that do not count or are not durable")]
@@ -38,7 +38,7 @@ public sealed class ReplicaProtocolTests
     public void Acknowledgements_are_joined(bool peerCan, string expected)
     {
         var (effects, source) = (new List<ReplicaEffect>(), TestReplicas.New(1));
-        var protocol = new ReplicaProtocol(A, TestReplicas.New(0), () => 7) { JoinsAcksFor = _ => peerCan };
+        var protocol = new ReplicaProtocol(A, TestReplicas.New(0), () => 7) { Commit = { JoinsAcksFor = _ => peerCan } };
         protocol.ChangeRing(1, [A, B], [A, B]);
 
         for (var op = 1UL; op <= 6; op++)
@@ -64,7 +64,7 @@ public sealed class ReplicaProtocolTests
 
         var answer = Assert.IsType<PeerMessage.Replicated>(Assert.Single(effects.OfType<ReplicaEffect.Send>()).Message);
         Assert.False(answer.Counts);
-        Assert.Equal(1, protocol.RecordsRefused);
+        Assert.Equal(1, protocol.Commit.RecordsRefused);
     }
 
     [Fact(DisplayName = "An answer to a request of an earlier incarnation does not make a primary synced")]
@@ -73,15 +73,15 @@ public sealed class ReplicaProtocolTests
         var effects = new List<ReplicaEffect>();
         var protocol = new ReplicaProtocol(A, TestReplicas.New(0), () => 7);
         protocol.ChangeRing(1, [A, B], [A, B]);
-        protocol.SyncWith(B, effects);
-        var ask = Assert.IsType<PeerMessage.SyncRequest>(Assert.Single(effects.OfType<ReplicaEffect.Send>()).Message).Ask;
+        protocol.Sync.Start(B, effects);
+        var ask = Assert.IsType<PeerMessage.SyncRequest>(Assert.Single(effects.OfType<ReplicaEffect.Send>()).Message).Request;
         var stamp = new Stamp(DotSet.Empty, 1, IsPrimary: true, HasSynced: true);
 
         protocol.Receive(B, new PeerMessage.SyncPart(ask with { Incarnation = ask.Incarnation + 1 }, [], IsComplete: true, stamp), effects);
-        Assert.False(protocol.HasSynced);
+        Assert.False(protocol.Role.HasSynced);
 
         protocol.Receive(B, new PeerMessage.SyncPart(ask, [], IsComplete: true, stamp), effects);
-        Assert.True(protocol.HasSynced);
+        Assert.True(protocol.Role.HasSynced);
     }
 
     [Fact(DisplayName = "The only primary of a partition keeps no log for others")]

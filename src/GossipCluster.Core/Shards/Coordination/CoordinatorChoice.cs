@@ -1,0 +1,138 @@
+namespace GossipCluster.Core.Shards.Coordination;
+
+/// <summary>Chooses who coordinates a write: this node if it is a primary, otherwise the first reachable primary, otherwise a fallback.</summary>
+/// <remarks>Each input returns what to do next: stage, forward or answer, or null to wait. Sets of nodes are bits, as in <see cref="Candidates"/>.</remarks>
+internal sealed class CoordinatorChoice(Candidates candidates, ReachableNodes reachable, WriteOptions options)
+{
+    // Nodes that were asked to coordinate and have not reported the outcome, and all that were ever asked.
+    private ulong _forwarded;
+    private ulong _tried;
+    private int _forwards;
+    private bool _isStaging;
+    private TimeSpan _deadline;
+
+    // Until _beginBy, the node that was asked last may start; until _lostBeginBy, so may one that is now unreachable.
+    private TimeSpan _beginBy = TimeSpan.MinValue;
+    private TimeSpan _lostBeginBy = TimeSpan.MinValue;
+    private bool _primaryIsBusy;
+    private RefusalReason? _lastRefusal;
+
+    // The answer if no node is left and one that may have applied the operation was given up.
+    private WriteOutcome? _uncertain;
+
+    /// <summary>When <see cref="Hedge"/> is due; <see cref="TimeSpan.MaxValue"/> if it is not.</summary>
+    public TimeSpan HedgeAt { get; private set; } = TimeSpan.MaxValue;
+
+    private ulong NextPrimary => Candidates.FirstOf(candidates.Primaries & reachable.Now & ~_tried);
+
+    /// <summary>True if the write was forwarded to this node, which has not answered yet.</summary>
+    public bool WaitsFor(ulong node) => (node & _forwarded) != 0;
+
+    public WriteEffect? Start(TimeSpan now, TimeSpan deadline)
+    {
+        _deadline = deadline;
+        return Choose(now);
+    }
+
+    /// <summary>
+    /// If the coordinator of a repeatable operation is late, the next primary is asked too; one success is enough. The late node must then
+    /// not start any more. Otherwise an add could be applied twice: if the first one was seen and removed, the second would bring the
+    /// element back.
+    /// </summary>
+    public WriteEffect? Hedge(TimeSpan now)
+    {
+        if (_forwarded == 0) return Choose(now);
+        if (NextPrimary != 0) return Forward(NextPrimary, now);
+        HedgeAt = TimeSpan.MaxValue;
+        return null;
+    }
+
+    /// <summary>A node, or this one, refuses to coordinate.</summary>
+    public WriteEffect? Refused(ulong node, RefusalReason reason, TimeSpan now)
+    {
+        if ((node & (_isStaging ? candidates.Self : _forwarded)) == 0) return null;
+        _forwarded &= ~node;
+        if (reason == RefusalReason.ConnectionRefused) reachable.Exclude(node);
+        else _lastRefusal = reason;
+
+        // The node is reachable and has not started. It may do so if it is given more time.
+        if (reason == RefusalReason.Late && !_isStaging) _tried &= ~node;
+        if (reason == RefusalReason.Busy && (node & candidates.Primaries) != 0) _primaryIsBusy = true;
+        return _forwarded == 0 ? Choose(now) : null;
+    }
+
+    /// <summary>
+    /// The coordinator became unreachable and may have applied the operation. A repeatable operation goes to the next node as soon as the
+    /// lost one can no longer start it. For any other operation the client gets the answer now, not after its timeout.
+    /// </summary>
+    public WriteEffect? Lost(ulong node, TimeSpan now)
+    {
+        if (!WaitsFor(node)) return null;
+        _forwarded &= ~node;
+        _uncertain ??= new WriteOutcome.TimedOut(0);
+        _lostBeginBy = _beginBy;
+        if (_forwarded != 0) return null;
+        return options.Repeatable ? Choose(now) : WriteEffect.Answer(_uncertain);
+    }
+
+    /// <summary>A node to which the write was forwarded reports the outcome.</summary>
+    public WriteEffect? Relayed(ulong node, WriteOutcome outcome, TimeSpan now)
+    {
+        // The node answered, so it is reachable, even if it found no reachable coordinator itself.
+        if (outcome is WriteOutcome.NoCoordinator none) return Refused(node, none.LastRefusal ?? RefusalReason.NotAPrimary, now);
+        _forwarded &= ~node;
+        _uncertain = outcome;
+        return outcome is WriteOutcome.Written || _forwarded == 0 ? WriteEffect.Answer(outcome) : null;
+    }
+
+    private WriteEffect? Choose(TimeSpan now)
+    {
+        if (now < _lostBeginBy)
+        {
+            // The unreachable node may still start until then.
+            HedgeAt = _lostBeginBy;
+            return null;
+        }
+
+        var self = candidates.Self & ~_tried;
+        if ((self & candidates.Primaries) != 0) return Stage();
+        if (options.Forwarded) return StageForAnother(self);
+        if (NextPrimary != 0) return Forward(NextPrimary, now);
+        if (options.NeedsState || _primaryIsBusy) return GiveUp(NoCoordinatorReason.NoPrimaryReachable);
+        if (self != 0) return Stage();
+        var fallback = Candidates.FirstOf(candidates.Fallbacks & reachable.Now & ~_tried);
+        return fallback != 0 ? Forward(fallback, now) : GiveUp(NoCoordinatorReason.NoNodeReachable);
+    }
+
+    /// <summary>
+    /// The sender's ring makes this node a coordinator, but its own ring does not. Then it may lack state, so it refuses operations that
+    /// need it.
+    /// </summary>
+    private WriteEffect StageForAnother(ulong self)
+    {
+        if (self != 0 && !options.NeedsState) return Stage();
+        _lastRefusal ??= RefusalReason.NotAPrimary;
+        return GiveUp(NoCoordinatorReason.Refused);
+    }
+
+    private WriteEffect Stage()
+    {
+        (_isStaging, HedgeAt) = (true, TimeSpan.MaxValue);
+        _tried |= candidates.Self;
+        return WriteEffect.StageLocally(null);
+    }
+
+    private WriteEffect Forward(ulong node, TimeSpan now)
+    {
+        _isStaging = false;
+        _tried |= node;
+        _forwarded |= node;
+        HedgeAt = options.Repeatable ? now + LatencyEstimate.Doubled(options.HedgeDelay, _forwards++) : TimeSpan.MaxValue;
+        _beginBy = HedgeAt < _deadline ? HedgeAt : _deadline;
+        return WriteEffect.ForwardTo(candidates.First(node), _beginBy);
+    }
+
+    /// <summary>Answers that the write was not applied, unless a node that was given up may have applied it.</summary>
+    private WriteEffect GiveUp(NoCoordinatorReason reason) =>
+        WriteEffect.Answer(_uncertain ?? new WriteOutcome.NoCoordinator(_lastRefusal is null ? reason : NoCoordinatorReason.Refused, _lastRefusal));
+}

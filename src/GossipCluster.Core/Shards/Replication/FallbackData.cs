@@ -1,0 +1,90 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+
+namespace GossipCluster.Core.Shards.Replication;
+
+/// <summary>Hands off what a fallback holds for primaries, and deletes it once they are known to have it: rule 7 (ring version).</summary>
+internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommit commit, PairwiseSync sync)
+{
+    /// <summary>The most log entries that one search for hints to drop checks. That takes a few milliseconds.</summary>
+    public const int SearchEntriesMax = 5000;
+
+    private int _searchFrom;
+
+    /// <summary>Keys whose hints were dropped because there was no room, since the start. A write quorum of primaries had each of them.</summary>
+    public long HintsDropped { get; private set; }
+
+    private Watermarks Watermarks => role.Watermarks;
+
+    private bool HasData => !role.IsPrimary && !replica.Clock.IsEmpty;
+
+    private bool MayEmpty => HasData && Watermarks.KnownToAll() is { } known && known.Dominates(replica.Clock);
+
+    /// <summary>Hinted handoff: a fallback that has data offers it to a primary.</summary>
+    public void OfferTo(NodeName primary, List<ReplicaEffect> effects)
+    {
+        if (HasData) sync.Offer(primary, effects);
+    }
+
+    /// <summary>Empties a fallback if every primary has everything in it.</summary>
+    public void TryEmpty(List<ReplicaEffect> effects)
+    {
+        if (MayEmpty) commit.TryStageAlone(_ => StageEmptied(), effects);
+    }
+
+    /// <summary>Makes room in a fallback: drops hints that a write quorum of primaries is known to have, oldest keys first.</summary>
+    /// <param name="w">How many primaries must have a key's changes.</param>
+    /// <param name="keysMax">The most keys to drop in one step.</param>
+    /// <param name="effects">Receives the effects.</param>
+    public void TryDropHints(int w, int keysMax, List<ReplicaEffect> effects) => commit.TryStageAlone(_ => StageDropped(w, keysMax), effects);
+
+    /// <summary>Returns some of the keys whose hints may be dropped; none if a change cannot be attributed to a key.</summary>
+    /// <remarks>Checks at most <see cref="SearchEntriesMax"/> entries of the log. The next call continues from there.</remarks>
+    private HashSet<Key> FindDroppable(int w, int keysMax)
+    {
+        var keys = new HashSet<Key>(Key.Comparer.Instance);
+        if (role.IsPrimary || replica.CannotAttribute || Watermarks.NamedCount < w) return keys;
+        var checkedKeys = new HashSet<Key>(Key.Comparer.Instance);
+        var entries = 0;
+        foreach (var key in replica.KeysOldestFirst().Skip(_searchFrom))
+        {
+            if (keys.Count >= keysMax || entries == SearchEntriesMax)
+            {
+                _searchFrom = keys.Count > 0 ? 0 : _searchFrom + entries;
+                return keys;
+            }
+
+            entries++;
+            if (checkedKeys.Add(key) && replica.DotsOfKey(key) is { IsEmpty: false } dots && Watermarks.CountHaving(dots) >= w) keys.Add(key);
+        }
+
+        _searchFrom = 0;
+        return keys;
+    }
+
+    private void StageEmptied()
+    {
+        // Check again, because more data may have arrived before the replica became idle.
+        if (!MayEmpty) return;
+        role.NoteDrop();
+        replica.StageEmptied();
+    }
+
+    private void StageDropped(int w, int keysMax)
+    {
+        if (HasData && replica.CannotAttribute && Watermarks.CountHaving(replica.Clock) >= w)
+        {
+            // It is no longer known which key each change belongs to, so either all keys or none can be dropped.
+            HintsDropped += replica.KeyCount;
+            role.NoteDrop();
+            replica.StageEmptied();
+            return;
+        }
+
+        var keys = FindDroppable(w, keysMax);
+        if (keys.Count == 0 || !replica.TryStageHintsDropped(keys)) return;
+        HintsDropped += keys.Count;
+        role.NoteDrop();
+    }
+}

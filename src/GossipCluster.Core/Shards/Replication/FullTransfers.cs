@@ -1,0 +1,104 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+
+namespace GossipCluster.Core.Shards.Replication;
+
+/// <summary>Sends and receives whole partitions, for a replica that lacks more than the log of its peer has.</summary>
+/// <remarks>
+/// <code>
+///   primary                         peer
+///      |&lt;-- TransferNeeded --------------|   the answer to a SyncRequest
+///      |-- TransferRequest(next key) --->|
+///      |&lt;-- TransferPart(chunk) ---------|   durable, then requested again; the last part puts all chunks into effect
+/// </code>
+/// A replica receives one transfer at a time. If sources took turns, each would start again, and none would end (docs/decisions/0008).
+/// </remarks>
+internal sealed class FullTransfers(Replica replica, ReplicaRole role, GroupCommit commit, PairwiseSync sync, ReplicationOptions options, ReplicaRules rules, Func<ulong> random)
+{
+    // One frozen state for each peer that receives a transfer. Replaced when the peer starts again.
+    private readonly Dictionary<NodeName, FrozenReplica> _outgoing = [];
+    private NodeName? _source;
+
+    /// <summary>The peer that is sending a transfer; null if there is none.</summary>
+    public NodeName? Source => replica.Incoming is null ? null : _source;
+
+    /// <summary>Releases the frozen state for a peer that will not resume its transfer.</summary>
+    public void EndTo(NodeName peer) => _outgoing.Remove(peer);
+
+    /// <summary>Releases the frozen states for all peers but these.</summary>
+    public void EndToAllBut(IReadOnlyList<NodeName> peers)
+    {
+        foreach (var gone in _outgoing.Keys.Except(peers).ToArray()) EndTo(gone);
+    }
+
+    /// <summary>Releases the frozen state for a peer that has all of it.</summary>
+    public void NoteClock(NodeName peer, DotSet clock)
+    {
+        if (_outgoing.TryGetValue(peer, out var frozen) && replica.Resolve(clock).Dominates(replica.Resolve(frozen.Clock))) EndTo(peer);
+    }
+
+    /// <summary>Answers with the requested chunk, or with the end.</summary>
+    public void Answer(NodeName from, PeerMessage.TransferRequest request, List<ReplicaEffect> effects)
+    {
+        // Freeze a new state only if a transfer starts and the replica has changed since. Requests that cross each other must lead to one
+        // transfer, not to several.
+        if (!_outgoing.TryGetValue(from, out var frozen) || (request.Transfer == 0 && !frozen.Clock.Equals(replica.Clock))) _outgoing[from] = frozen = replica.Freeze(random());
+        frozen = rules.StateToSend(replica, frozen);
+        var next = frozen.Transfer == request.Transfer ? Math.Max(0, request.From) : 0;
+        var record = next < frozen.KeyCount ? frozen.Chunk(next, options.PartBytesMax, out _) : frozen.End();
+        effects.Add(new ReplicaEffect.Send(from, new PeerMessage.TransferPart(record, commit.Stamp)));
+    }
+
+    /// <summary>Starts or resumes a transfer from a peer, unless another peer is sending one.</summary>
+    public void StartFrom(NodeName peer, List<ReplicaEffect> effects)
+    {
+        if (role.AcceptsData) _source ??= peer;
+        ContinueFrom(peer, effects);
+    }
+
+    /// <summary>Requests the next chunk, if this peer is sending a transfer.</summary>
+    public void ContinueFrom(NodeName peer, List<ReplicaEffect> effects)
+    {
+        if (AcceptsFrom(peer)) RequestNext(peer, effects);
+    }
+
+    /// <summary>Ends the transfer from this peer. Another peer may now send one.</summary>
+    public void EndFrom(NodeName peer)
+    {
+        if (_source == peer) _source = null;
+    }
+
+    public bool AcceptsFrom(NodeName peer) => role.AcceptsData && _source == peer;
+
+    /// <summary>Stages a chunk or the end.</summary>
+    public void Receive(NodeName from, PeerMessage.TransferPart part, List<ReplicaEffect> effects)
+    {
+        if (replica.HasAll(part.Stamp.Clock))
+        {
+            // Everything has arrived from other nodes meanwhile. The source no longer keeps the state that it was sending.
+            EndFrom(from);
+            sync.Start(from, effects);
+        }
+        else if (part.Record.Kind == RecordKind.TransferEnd)
+        {
+            EndFrom(from);
+            commit.TryStageAlone(later => StageEnd(from, part.Record, later), effects);
+        }
+        else if (part.Record.Kind != RecordKind.TransferChunk) commit.RecordsRefused++;
+        else if (commit.StageFromPeer([part.Record])) commit.WhenDurable(later => RequestNext(from, later), effects);
+    }
+
+    private void StageEnd(NodeName from, Record end, List<ReplicaEffect> effects)
+    {
+        // The source has changed since its state was frozen. A normal sync brings the rest.
+        if (replica.Stage(end, out _)) commit.WhenDurable(later => sync.Start(from, later), effects);
+        else commit.RecordsRefused++;
+    }
+
+    private void RequestNext(NodeName peer, List<ReplicaEffect> effects)
+    {
+        var (transfer, next) = replica.Incoming ?? (0, 0);
+        effects.Add(new ReplicaEffect.Send(peer, new PeerMessage.TransferRequest(transfer, next)));
+    }
+}

@@ -1,0 +1,133 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+
+namespace GossipCluster.Core.Shards.Replication;
+
+/// <summary>
+/// Takes a new id at every start (rule 6, replica ids), decides when the retired ones may be compacted, and applies the compactions of other nodes
+/// (docs/decisions/0010).
+/// </summary>
+internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit commit, ReplicaRules rules)
+{
+    private readonly Dictionary<NodeName, Stamp> _reports = [];
+    private ReplicaId? _wanted;
+    private DotSet _toCompact = DotSet.Empty;
+    private TimeSpan? _compactAfter;
+    private bool _hasRequested;
+
+    /// <summary>True if changes are named with the id that was assumed last. False until a start has chosen the id and it is durable.</summary>
+    public bool HasIdentity => _wanted == replica.Self;
+
+    /// <summary>From now on changes are named with this id.</summary>
+    public void Assume(ReplicaId id, List<ReplicaEffect> effects)
+    {
+        _wanted = id;
+        StageIdentity(effects);
+    }
+
+    /// <summary>Writes the id to disk, unless it is there already.</summary>
+    public void StageIdentity(List<ReplicaEffect> effects) => commit.StageAlone(
+        _ =>
+        {
+            if (_wanted is { } id && id != replica.Self) replica.StageIdentity(id);
+        },
+        effects);
+
+    /// <summary>
+    /// Tries to compact retired ids. To be called periodically while there is little load. Asks every other ring member for its clock, and
+    /// needs two checks with the lifetime of a message between them.
+    /// </summary>
+    /// <remarks>
+    /// A compaction turns the counter shares of the retired ids into the current id's own, and the next increment adds them up. To count
+    /// no share twice, every ring member must have the same changes of all retired ids (or none, if it is a fallback), and no message with
+    /// others may be in transit. Whatever was sent before the first check has been delivered or lost by the second, and a member answers
+    /// only when everything that had reached it is durable.
+    /// </remarks>
+    /// <param name="now">Monotonic time.</param>
+    /// <param name="messageLifetimeMax">The time after which a message either was delivered or never will be.</param>
+    /// <param name="effects">Receives the effects.</param>
+    /// <returns>True if the compaction begins now.</returns>
+    public bool TryCompact(TimeSpan now, TimeSpan messageLifetimeMax, List<ReplicaEffect> effects)
+    {
+        var retired = RetiredDots(replica.Clock);
+        if (!role.IsPrimary || !role.HasSynced || retired.IsEmpty || (_wanted is not null && !HasIdentity))
+        {
+            _compactAfter = null;
+            return false;
+        }
+
+        if (_compactAfter is null || !retired.Equals(_toCompact))
+        {
+            // Twice the lifetime: an answer that arrives after that was also sent after all messages of the first check were delivered or
+            // lost.
+            (_compactAfter, _toCompact, _hasRequested) = (now + (2 * messageLifetimeMax), retired, false);
+            return false;
+        }
+
+        if (now < _compactAfter) return false;
+        if (!_hasRequested) _reports.Clear();
+        _hasRequested = true;
+        if (rules.MayCompact(role.OtherMembers.All(Agrees)))
+        {
+            (_compactAfter, _hasRequested) = (null, false);
+            commit.TryStageAlone(_ => StageOwn(retired), effects);
+            return true;
+        }
+
+        foreach (var member in role.OtherMembers) effects.Add(new ReplicaEffect.Send(member, new PeerMessage.StampRequest(0)));
+        return false;
+    }
+
+    /// <summary>A member has answered a request for its state.</summary>
+    public void NoteReport(NodeName from, Stamp stamp)
+    {
+        if (_hasRequested) _reports[from] = stamp;
+    }
+
+    /// <summary>
+    /// Applies compactions before the records that came with them, because those may use the new names. Each needs a batch of its own.
+    /// </summary>
+    /// <returns>False if the queue had no room for a compaction. Then the other records cannot be understood, and the message counts as
+    /// lost.</returns>
+    public bool TryLearn(IReadOnlyList<Record> records, List<ReplicaEffect> effects)
+    {
+        for (var i = 0; i < records.Count; i++)
+        {
+            if (records[i].Kind == RecordKind.IdCompaction && !replica.KnowsCompaction(records[i]) && !TryLearn(records[i], effects)) return false;
+        }
+
+        return true;
+    }
+
+    private bool TryLearn(Record compaction, List<ReplicaEffect> effects) => commit.TryStageAlone(
+        later =>
+        {
+            if (!replica.KnowsCompaction(compaction)) replica.Stage(compaction, out _);
+        },
+        effects);
+
+    private void StageOwn(DotSet agreed)
+    {
+        if (RetiredDots(replica.Clock).Equals(agreed)) replica.TryStageCompaction();
+    }
+
+    /// <summary>True if a member has reported the same changes of the retired ids, or, as a fallback, none.</summary>
+    private bool Agrees(NodeName member)
+    {
+        if (!_reports.TryGetValue(member, out var stamp)) return false;
+        var theirs = RetiredDots(replica.Resolve(stamp.Clock));
+        return stamp.RingVersion == role.Watermarks.RingVersion && (theirs.Equals(_toCompact) || (!stamp.IsPrimary && theirs.IsEmpty));
+    }
+
+    private DotSet RetiredDots(DotSet clock)
+    {
+        var retired = new DotSet.Builder();
+        foreach (var range in clock)
+        {
+            if (range.Replica.Node == role.Self && range.Replica != replica.Self) retired.Add(range.Replica, range.First, range.Last);
+        }
+
+        return retired.ToSet();
+    }
+}

@@ -1,0 +1,121 @@
+using GossipCluster.Core.Causality;
+
+namespace GossipCluster.Core.Shards.Replication;
+
+/// <summary>What a replica is in the ring that its node sees, and how far others may rely on it (docs/decisions/0028).</summary>
+internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
+{
+    // Peers with which a sync has completed since this replica became a primary: in any ring, in this ring, and those that were up to date.
+    private readonly HashSet<NodeName> _synced = [];
+    private readonly HashSet<NodeName> _syncedInRing = [];
+    private readonly HashSet<NodeName> _syncedUpToDate = [];
+
+    // Up-to-date replicas that see this ring.
+    private readonly HashSet<NodeName> _sawRing = [];
+
+    // The number of the last sync request before this replica became a primary.
+    private long _requestsBefore;
+
+    public NodeName Self => self;
+
+    /// <summary>What the other primaries are known to have.</summary>
+    public Watermarks Watermarks { get; } = new();
+
+    /// <summary>The partition's primaries, in the order of the preference list.</summary>
+    public IReadOnlyList<NodeName> Primaries { get; private set; } = [];
+
+    /// <summary>All members of the ring except this node.</summary>
+    public IReadOnlyList<NodeName> OtherMembers { get; private set; } = [];
+
+    /// <summary>True if this node is a primary of the partition in the ring that it sees.</summary>
+    public bool IsPrimary => Watermarks.IsPrimary;
+
+    /// <inheritdoc cref="ReplicaRules.AcceptsData"/>
+    public bool AcceptsData => rules.AcceptsData(this);
+
+    /// <summary>
+    /// True for a primary that has received everything that the partition held when it became a primary. Until then it coordinates no
+    /// removes, and its "not found" is no evidence.
+    /// </summary>
+    public bool HasSynced { get; private set; }
+
+    /// <summary>
+    /// True for an up-to-date replica: a primary that has everything that was acknowledged before it became one. Only such replicas count
+    /// towards a read's quorum.
+    /// </summary>
+    /// <remarks>
+    /// The replica must have synced with so many up-to-date replicas that every majority contains one of them. A sync with only one is not
+    /// enough: that one may itself lack what the others have acknowledged, so the two would count as one. A fallback that was an
+    /// up-to-date primary in the previous ring, and has dropped nothing since, still counts for nodes that do not see the new ring yet.
+    /// </remarks>
+    public bool IsUpToDate { get; private set; }
+
+    /// <summary>
+    /// True for a ring-confirmed primary, whose copy of a write counts as a primary's. So many other up-to-date replicas are known to see
+    /// this ring that readers cannot find a majority that does not. Otherwise a reader that still uses the old ring would miss this copy.
+    /// </summary>
+    public bool IsRingConfirmed { get; private set; }
+
+    /// <summary>This node sees a new ring. Returns true if the replica starts again in its role, because it is or was a fallback.</summary>
+    /// <param name="ringVersion">Its version.</param>
+    /// <param name="primaries">The partition's primaries in that ring.</param>
+    /// <param name="members">All members of that ring.</param>
+    /// <param name="requestsSoFar">The number of the last sync request.</param>
+    public bool ChangeRing(long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> members, long requestsSoFar)
+    {
+        var wasPrimary = IsPrimary;
+        Watermarks.ChangeRing(ringVersion, self, primaries);
+        (Primaries, OtherMembers) = (primaries, [.. members.Where(member => member != self)]);
+        _sawRing.Clear();
+        _syncedInRing.Clear();
+        if (IsPrimary && wasPrimary) return false;
+        _synced.Clear();
+        _syncedUpToDate.Clear();
+        _requestsBefore = requestsSoFar;
+        HasSynced = IsPrimary && OtherMembers.Count == 0;
+        IsUpToDate = HasSynced || (IsUpToDate && wasPrimary);
+        IsRingConfirmed = HasSynced;
+        return true;
+    }
+
+    /// <summary>After a restart: this replica had synced in this ring. It may have missed changes since, but it is not empty.</summary>
+    /// <param name="ringVersion">The ring.</param>
+    /// <param name="isUpToDate">Whether it was an up-to-date replica.</param>
+    /// <param name="isRingConfirmed">Whether it was ring-confirmed.</param>
+    public void Resume(long ringVersion, bool isUpToDate, bool isRingConfirmed)
+    {
+        if (!IsPrimary || ringVersion != Watermarks.RingVersion) return;
+        HasSynced = true;
+        IsUpToDate |= isUpToDate;
+        IsRingConfirmed |= isRingConfirmed;
+    }
+
+    /// <summary>A fallback deletes data, so readers that still use an older ring can no longer rely on it.</summary>
+    public void NoteDrop() => IsUpToDate = false;
+
+    /// <summary>A peer has reported its state.</summary>
+    public void NoteStamp(NodeName from, Stamp stamp)
+    {
+        if (!IsPrimary || IsRingConfirmed || !stamp.IsUpToDate || stamp.RingVersion != Watermarks.RingVersion || !_sawRing.Add(from)) return;
+
+        // A majority of the N primaries, so that readers with another ring cannot find a majority. 2 of 3, and 2 of 2.
+        IsRingConfirmed = _sawRing.Count >= ((Watermarks.OtherPrimaries.Count + 1) / 2) + 1;
+    }
+
+    /// <summary>Everything that a peer had when it answered a sync request is durable here.</summary>
+    public void NoteSync(NodeName peer, long request, Stamp stamp)
+    {
+        if (request <= _requestsBefore) return;
+        _synced.Add(peer);
+        if (!IsPrimary) return;
+        var isCurrent = stamp.RingVersion == Watermarks.RingVersion;
+        if (isCurrent) _syncedInRing.Add(peer);
+        if (isCurrent && stamp.IsUpToDate) _syncedUpToDate.Add(peer);
+        HasSynced |= OtherMembers.All(_synced.Contains) || (isCurrent && stamp is { IsPrimary: true, HasSynced: true });
+
+        // A member that does not see this ring yet still takes part in writes and reads by an older one.
+        var hasAll = OtherMembers.All(_syncedInRing.Contains);
+        IsUpToDate |= hasAll || _syncedUpToDate.Count >= rules.UpToDateNeeded(Watermarks.OtherPrimaries.Count);
+        IsRingConfirmed |= hasAll;
+    }
+}

@@ -1,0 +1,47 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+
+namespace GossipCluster.Core.Shards.Replication;
+
+/// <summary>The rules by which a replica deals with its peers, each in one place.</summary>
+/// <remarks>Virtual only for the simulator, which breaks them one by one to prove that it detects each break.</remarks>
+internal class ReplicaRules
+{
+    /// <summary>The unbroken rules.</summary>
+    public static readonly ReplicaRules Default = new();
+
+    /// <summary>Only a primary in its own ring accepts what peers send: rule 7 (ring version).</summary>
+    public virtual bool AcceptsData(ReplicaRole role) => role.IsPrimary;
+
+    /// <summary>A replica coordinates removes only after it has received everything that existed.</summary>
+    public virtual bool MayRemove(ReplicaRole role) => role.IsPrimary && role.HasSynced;
+
+    /// <summary>So many of the N primaries that every majority contains one of them. 2 of 3, and 1 of 2.</summary>
+    public virtual int UpToDateNeeded(int otherPrimaries) => (otherPrimaries + 2) / 2;
+
+    /// <summary>Records a reported clock. Returns false if it does not count: rule 7 (ring version).</summary>
+    public virtual bool Learn(Watermarks watermarks, Replica replica, NodeName from, Stamp stamp) =>
+        watermarks.Learn(from, replica.Resolve(stamp.Clock), stamp.RingVersion, stamp.IsPrimary);
+
+    /// <summary>Several writes to one key are sent as one record only to a peer that can read it.</summary>
+    public virtual bool JoinsFor(NodeName peer, bool canRead) => canRead;
+
+    /// <summary>Collects the earlier writes that must travel with a delta: rule 8 (past travels along).</summary>
+    public virtual bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, bool joins, PastLimit? limit) => replica.TryPast(delta, known, past, joins, limit);
+
+    /// <summary>Returns the state of a key with every change to it that a peer lacks: rule 4 (key state).</summary>
+    public virtual Record? RepairOf(Replica replica, Key key, DotSet peerClock) => replica.RepairOf(key, peerClock);
+
+    /// <summary>A full transfer sends the state of one moment, however the replica has changed since.</summary>
+    public virtual FrozenReplica StateToSend(Replica replica, FrozenReplica frozen) => frozen;
+
+    /// <summary>Retired ids are compacted only if all members have the same changes of them.</summary>
+    public virtual bool MayCompact(bool allAgree) => allAgree;
+
+    /// <summary>Writes are settled only if this replica has everything that the other members had when they refused them.</summary>
+    public virtual bool MaySettle(bool hasAll) => hasAll;
+
+    /// <summary>A write is refused once its time for retries is over.</summary>
+    public virtual bool IsExpired(WriteId id, long refusedUpTo) => !id.IsOfNode && id.MadeAt <= refusedUpTo;
+}

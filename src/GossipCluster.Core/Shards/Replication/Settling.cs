@@ -1,0 +1,104 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+
+namespace GossipCluster.Core.Shards.Replication;
+
+/// <summary>Finds out which writes with ids are settled: no node accepts them any more, and this replica has everything that they did (docs/decisions/0034).</summary>
+internal sealed class Settling(Replica replica, ReplicaRole role, GroupCommit commit, ReplicaRules rules, Func<ulong> random)
+{
+    // How many keys with notes one step checks. The keys are spread over the steps between two rounds.
+    private const int NotesPerStepMin = 20;
+    private const int NotesPerStepMax = 200;
+    private const int StepsPerRound = 30;
+
+    // The current round: its number (0 if there is none), who has not answered, and what the others refuse and have.
+    private readonly HashSet<NodeName> _open = [];
+    private ulong _round;
+    private long _upTo;
+    private DotSet _theirClock = DotSet.Empty;
+    private DotSet _clockAtStart = DotSet.Empty;
+
+    private bool _deletesNotes;
+    private int _notesToCheck;
+
+    /// <summary>
+    /// This node refuses writes with ids from before then (<see cref="WriteId.MadeAt"/>). Never decreases, although a node's clock may go back.
+    /// </summary>
+    public Func<long> RefusedUpTo { get; set; } = () => 0;
+
+    /// <summary>When the oldest id was made that a node has given to a write which still runs on this one. Such ids do not expire.</summary>
+    public Func<long> OldestRunningId { get; set; } = () => long.MaxValue;
+
+    /// <summary>Returns the nodes that were removed from the ring, and from which data may still arrive.</summary>
+    public Func<IEnumerable<NodeName>> FindDeparted { get; set; } = () => [];
+
+    /// <summary>True if nobody waits for a node any more before expired data is deleted.</summary>
+    public Func<NodeName, bool> IsLongAway { get; set; } = _ => false;
+
+    /// <summary>This node starts no more attempts of writes with ids up to then.</summary>
+    private long FinishedUpTo => Math.Min(RefusedUpTo(), Math.Max(0, OldestRunningId() - 1));
+
+    /// <summary>True if the write may no longer be applied.</summary>
+    public bool IsExpired(WriteId id) => rules.IsExpired(id, RefusedUpTo());
+
+    /// <summary>
+    /// Asks every other node that may have data which writes it refuses, and what it has. To be called periodically. Does nothing if no write has an id.
+    /// </summary>
+    public void StartRound(List<ReplicaEffect> effects)
+    {
+        if (!role.IsPrimary || !role.HasSynced) return;
+        Settle();
+        DeleteNotes(effects);
+        if (!replica.HasUnsettled && !replica.HasNotes) return;
+        (_round, _upTo, _theirClock, _clockAtStart) = (random(), FinishedUpTo, DotSet.Empty, replica.Clock);
+        _open.Clear();
+        _open.UnionWith(role.OtherMembers);
+        _open.UnionWith(FindDeparted());
+        foreach (var member in _open) effects.Add(new ReplicaEffect.Send(member, new PeerMessage.StampRequest(_round)));
+        Settle();
+    }
+
+    /// <summary>Ignores the answers of the current round, because the ring has changed.</summary>
+    public void CancelRound() => _round = 0;
+
+    /// <summary>Reports this replica's state once everything that has reached it is durable.</summary>
+    public void Answer(NodeName from, PeerMessage.StampRequest request, List<ReplicaEffect> effects)
+    {
+        var finishedUpTo = FinishedUpTo;
+        commit.WhenDurable(later => later.Add(new ReplicaEffect.Send(from, new PeerMessage.StampReply(request.Number, commit.Stamp, replica.HashTree.Root, finishedUpTo))), effects);
+    }
+
+    public void Receive(NodeName from, PeerMessage.StampReply reply)
+    {
+        if (reply.Number != _round || reply.Stamp.RingVersion != role.Watermarks.RingVersion || !_open.Remove(from)) return;
+        _upTo = Math.Min(_upTo, reply.RefusedUpTo);
+        _theirClock = _theirClock.Union(reply.Stamp.Clock);
+        Settle();
+    }
+
+    /// <summary>
+    /// Deletes some of the notes about settled writes. To be called periodically, more often than <see cref="StartRound"/>. The first primary that answers
+    /// deletes them, and the others see that they are gone. If two do it, nothing is lost.
+    /// </summary>
+    public void DeleteNotes(List<ReplicaEffect> effects)
+    {
+        if (_notesToCheck <= 0 || commit.Defers(DeleteNotes)) return;
+        var step = Math.Clamp(replica.NoteCount / StepsPerRound, NotesPerStepMin, NotesPerStepMax);
+        _notesToCheck -= step;
+        replica.StageSettled(step, deletes: _deletesNotes);
+        commit.Persist(effects);
+    }
+
+    private void Settle()
+    {
+        if (_round == 0 || !_open.All(IsLongAway) || !rules.MaySettle(replica.HasAll(_theirClock))) return;
+        _deletesNotes = role.Primaries.FirstOrDefault(primary => !_open.Contains(primary)) == role.Self;
+        replica.ExpiredUpTo = Math.Max(replica.ExpiredUpTo, _upTo);
+        _notesToCheck = replica.NoteCount;
+        if (_open.Count > 0) return;
+        _round = 0;
+        replica.SettledUpTo = Math.Max(replica.SettledUpTo, _upTo);
+        replica.CompleteSince = _clockAtStart;
+    }
+}

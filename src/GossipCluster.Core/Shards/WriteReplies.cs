@@ -1,0 +1,47 @@
+using System.Diagnostics;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+
+namespace GossipCluster.Core.Shards;
+
+/// <summary>Turns the outcome of a write into the reply for its client.</summary>
+internal static class WriteReplies
+{
+    /// <summary>When a client may try again.</summary>
+    public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    public static WriteReply For(RunningWrite write, WriteOutcome outcome, ShardContext shard) => outcome switch
+    {
+        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), ValueAfter(write)) { IsShort = written.Short, Replies = write.Replies },
+        WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
+        WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
+        WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
+            "Nothing was taken: after a start or a change of the ring, a node must reach every member once. Try again, or start or remove the missing members.", RetryAfter),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
+            $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
+        WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
+        _ => throw new UnreachableException(outcome.GetType().Name),
+    };
+
+    private static DataValue? ValueAfter(RunningWrite write)
+    {
+        if (!write.ReturnsState) return null;
+        if (write.Relayed is null) return write.Hosted.Replica.Read(write.Key);
+        var reader = new KeyReader();
+        return write.Relayed.State is { } state && reader.TryJoin(state, out _) ? reader.Value : null;
+    }
+
+    /// <summary>
+    /// The clock for the client's next token: the coordinator's, and the client's own. The coordinator need not have seen what the client has, but the client's next read must
+    /// find what it read and wrote before.
+    /// </summary>
+    private static DotSet SeenBy(RunningWrite write)
+    {
+        var clock = write.Relayed?.Clock ?? write.Hosted.Replica.Clock;
+        return write.Observed is { } before ? clock.Union(write.Hosted.Replica.Resolve(before)) : clock;
+    }
+}
