@@ -8,6 +8,7 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- storage append /tmp       the commit log: durable deltas per second
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- storage recover /tmp      recovery of a million counters
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- in-process 256 10        three nodes without HTTP: requests in flight, seconds
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- pauses 1000000            the longest slice of long work: keys in a partition, elements in a key
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- idle                      CPU of an idle node
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- compare --help            versions of the node side by side
@@ -52,6 +53,12 @@ if (args is ["in-process", .. var how])
 if (args is ["handoff", ..])
 {
     HandoffCost.Run(Console.Out);
+    return;
+}
+
+if (args is ["pauses", var size])
+{
+    Pauses.Run(Console.Out, int.Parse(size, CultureInfo.InvariantCulture));
     return;
 }
 

@@ -111,4 +111,6 @@ internal static class TestReplicas
     /// <summary>The state that a refused change must not affect.</summary>
     public static (DotSet, UInt128, bool, DotSet) Print(this Replica replica) =>
         (replica.Clock, replica.HashTree.Root, replica.HasPending, replica.StagedClock);
+
+    public static bool TryStageCompaction(this Replica replica) => replica.CompactionOfRetiredIds() is { } compaction && replica.Stage(compaction, out _);
 }

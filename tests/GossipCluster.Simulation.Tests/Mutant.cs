@@ -58,14 +58,14 @@ public enum Mutant
     /// <summary>Hints: a key's hints are dropped, but their dots stay in the clock.</summary>
     DropKeep,
 
-    /// <summary>Rule 8 (past travels along): a delta is sent without earlier writes to its key.</summary>
+    /// <summary>Rule 8 (causal order): a delta is sent without earlier writes to its key.</summary>
     NoPast,
 
-    /// <summary>Rule 8 (past travels along): an answer counts although it is unknown whether all earlier writes were sent.</summary>
+    /// <summary>Rule 8 (causal order): an answer counts although it is unknown whether all earlier writes were sent.</summary>
     PastUnsure,
 
     /// <summary>
-    /// Rule 8 (past travels along): a write that changes nothing is acknowledged although only one disk has the state that it found.
+    /// Rule 8 (causal order): a write that changes nothing is acknowledged although only one disk has the state that it found.
     /// </summary>
     NothingToSend,
 
@@ -84,7 +84,7 @@ public enum Mutant
     /// <summary>Writes: the client is answered before the write is durable at its coordinator.</summary>
     AnswersFirst,
 
-    /// <summary>Writes, and rule 8 (past travels along): an answer that is no acknowledgement is counted.</summary>
+    /// <summary>Writes, and rule 8 (causal order): an answer that is no acknowledgement is counted.</summary>
     UncountedCounts,
 
     /// <summary>Writes: a primary that has not synced coordinates removes.</summary>

@@ -128,7 +128,11 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             WriteFailure = random.Next(4) == 0 ? .03 : 0,
             CrashBetweenEffects = random.Next(3) == 0 ? .01 : 0,
             Lean = lean,
-            Replica = small ? new ReplicaOptions { LogDeltaBytesMax = random.Next(100, 1500), LogEntriesMax = random.Next(3, 40) } : ReplicaOptions.Default,
+            Replica = (small ? new ReplicaOptions { LogDeltaBytesMax = random.Next(100, 1500), LogEntriesMax = random.Next(3, 40) } : ReplicaOptions.Default) with
+            {
+                // So small that transfers, compactions and reads pause, and other inputs come in between.
+                SliceBytes = seed % 5 == 2 ? 60 : ReplicaOptions.Default.SliceBytes,
+            },
             Replication = new ReplicationOptions
             {
                 PartBytesMax = partBytesMax,

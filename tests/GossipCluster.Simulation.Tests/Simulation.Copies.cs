@@ -6,7 +6,7 @@ namespace GossipCluster.Simulation.Tests;
 internal sealed partial class Simulation
 {
     /// <summary>
-    /// Rule 8 (past travels along): a copy counts only if everything that the write builds on would survive the loss of its coordinator's
+    /// Rule 8 (causal order): a copy counts only if everything that the write builds on would survive the loss of its coordinator's
     /// disk, here or on another node.
     /// </summary>
     public void CheckCopy(SimNode holder, int partition, ulong number)

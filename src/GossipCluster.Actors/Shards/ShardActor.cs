@@ -43,7 +43,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private int _notDurableSeen;
     private bool _isFlushing;
     private bool _isTicking;
-    private bool _isScanning;
+    private bool _isSlicing;
     private bool _isFollowing;
     private IActorRef? _drainer;
 
@@ -134,10 +134,10 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
             _isTicking = false;
             _shard.Tick(now);
         });
-        On<Scan>((_, now) =>
+        On<Slice>((_, now) =>
         {
-            _isScanning = false;
-            _shard.Scan(now);
+            _isSlicing = false;
+            _shard.RunSlice(now);
         });
         On<Check>((_, now) =>
         {
@@ -245,10 +245,10 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
             Self.Tell(Flush.Instance);
         }
 
-        if (!_isScanning && _shard.IsScanning)
+        if (!_isSlicing && _shard.HasSlices)
         {
-            _isScanning = true;
-            Self.Tell(Scan.Instance);
+            _isSlicing = true;
+            Self.Tell(Slice.Instance);
         }
 
         if (!_isTicking && _shard.IsBusy)
@@ -299,9 +299,9 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         public static readonly Tick Instance = new();
     }
 
-    private sealed record Scan : INoSerializationVerificationNeeded
+    private sealed record Slice : INoSerializationVerificationNeeded
     {
-        public static readonly Scan Instance = new();
+        public static readonly Slice Instance = new();
     }
 
     private sealed record Check : INoSerializationVerificationNeeded

@@ -41,7 +41,7 @@ internal sealed class MemoryShard : MinimalActorRef, IOutboxSink
         {
             _mailbox.TryDequeue(out var next);
             Handle(next!, NodeClock.Now);
-            while (_shard.IsScanning) _shard.Scan(NodeClock.Now);
+            while (_shard.HasSlices) _shard.RunSlice(NodeClock.Now);
             _outbox.Flush(this);
         }
         while (Interlocked.Decrement(ref _queued) > 0);

@@ -20,7 +20,7 @@ public sealed record ExportPart(ulong Export, ImmutableArray<UInt128> Leaves, Im
 /// An export first asks every reachable member what it has of the partition, and begins when this replica has all of it. The state is frozen then, and
 /// sent in parts while the replica continues to change.
 /// </remarks>
-internal sealed class Exports(ShardContext shard, HostedReplicas replicas)
+internal sealed class Exports(ShardContext shard, HostedReplicas replicas, SlicedWork work)
 {
     /// <summary>How many exports a shard runs at once, at most. Each keeps old items in memory.</summary>
     public const int CountMax = 4;
@@ -63,7 +63,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas)
 
     public void Received(NodeName from, CoordinationMessage.ClockReply answer)
     {
-        if (_exports.GetValueOrDefault(answer.Call) is not { Frozen: null } export) return;
+        if (_exports.GetValueOrDefault(answer.Call) is not { IsFreezing: false } export) return;
         foreach (var compaction in answer.IdCompactions) export.Names.TryLearn(compaction, out _);
         export.Needed = export.Needed.Union(answer.Clock);
         export.Open.Remove(from);
@@ -94,9 +94,9 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas)
 
     private void FreezeIfComplete(Export export)
     {
-        if (export.Frozen is not null || export.Open.Count > 0 || !export.IsCovered) return;
-        export.Freeze();
-        Reply(export, export.Request, from: 0);
+        if (export.IsFreezing || export.Open.Count > 0 || !export.IsCovered) return;
+        export.EndsAt = shard.Now + ReaderPatience;
+        work.AddWalk(export.Freeze(() => Reply(export, export.Request, from: 0)), export.EndsAt);
     }
 
     private void Reply(Export export, ulong request, int from)
@@ -132,18 +132,26 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas)
 
         public TimeSpan EndsAt { get; set; }
 
-        /// <summary>The state; null until this replica has everything.</summary>
+        /// <summary>True once this replica has everything.</summary>
+        public bool IsFreezing => !Leaves.IsDefault;
+
+        /// <summary>The state; null until its keys are selected.</summary>
         public FrozenReplica? Frozen { get; private set; }
 
         public ImmutableArray<UInt128> Leaves { get; private set; }
 
         public ImmutableArray<int> Changed { get; private set; }
 
-        public void Freeze()
+        /// <summary>Fixes the state now, and selects its keys in slices.</summary>
+        public IEnumerable<Pause> Freeze(Action then)
         {
             Leaves = [.. Hosted.Replica.HashTree.Leaves];
             Changed = [.. Enumerable.Range(0, Leaves.Length).Where(leaf => known.IsEmpty ? Leaves[leaf] != 0 : Leaves[leaf] != known[leaf])];
-            Frozen = Hosted.Replica.Freeze(Number, Changed);
+            return Hosted.Replica.Freeze(Number, Changed.ToHashSet(), frozen =>
+            {
+                Frozen = frozen;
+                then();
+            });
         }
     }
 }

@@ -29,7 +29,7 @@ internal interface IReplicaEvents
 }
 
 /// <summary>The replicas of a shard: creates them, passes the ring to them, and carries out their effects.</summary>
-internal sealed class HostedReplicas(ShardContext shard)
+internal sealed class HostedReplicas(ShardContext shard, SlicedWork work)
 {
     private readonly Dictionary<ReplicaAddress, HostedReplica> _all = [];
     private readonly Stack<List<ReplicaEffect>> _spare = new();
@@ -117,6 +117,9 @@ internal sealed class HostedReplicas(ShardContext shard)
                 case ReplicaEffect.Persist persist:
                     shard.Effects.Persist(hosted.Address, persist.Batch);
                     break;
+                case ReplicaEffect.Prepare:
+                    work.AddRewrite(Prepare(hosted));
+                    break;
                 case ReplicaEffect.Committed committed:
                     Events.Committed(committed);
                     break;
@@ -139,6 +142,14 @@ internal sealed class HostedReplicas(ShardContext shard)
 
         effects.Clear();
         _spare.Push(effects);
+    }
+
+    private IEnumerable<Pause> Prepare(HostedReplica hosted)
+    {
+        while (hosted.Protocol.Commit.PrepareSlice()) yield return default;
+        var effects = Rent();
+        hosted.Protocol.Commit.Persist(effects);
+        Carry(hosted, effects);
     }
 
     /// <summary>

@@ -1,15 +1,19 @@
 using System.Text;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards;
 
 /// <summary>Lists keys and buckets: one partition after another, from every reachable node, each name once.</summary>
-internal sealed class Listing(ShardContext shard, HostedReplicas replicas)
+internal sealed class Listing(ShardContext shard, HostedReplicas replicas, SlicedWork work)
 {
     private const int NamesBytesMax = 48 << 10;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    // After this time, nobody waits for the names in a partition any more.
+    private static readonly TimeSpan WalkTimeMax = TimeSpan.FromMinutes(1);
 
     private readonly List<RunningList> _running = [];
 
@@ -24,11 +28,8 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas)
     }
 
     /// <summary>Another node requests the names in this node's replica.</summary>
-    public void Answer(NodeName from, ReplicaAddress address, CoordinationMessage.ListNames question)
-    {
-        foreach (var part in NamesOf(address, question.Type, question.Bucket)) shard.Effects.Send(from, address, new CoordinationMessage.NamesListed(question.Call, part, false));
-        shard.Effects.Send(from, address, new CoordinationMessage.NamesListed(question.Call, [], true));
-    }
+    public void Answer(NodeName from, ReplicaAddress address, CoordinationMessage.ListNames question) =>
+        work.AddWalk(FindNames(address, question, answer => shard.Effects.Send(from, address, answer)), shard.Now + WalkTimeMax);
 
     public void Received(NodeName from, CoordinationMessage.NamesListed answer)
     {
@@ -51,25 +52,23 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas)
 
     private void Continue(RunningList list)
     {
-        while (list.Open.Count == 0)
+        if (list.Open.Count > 0) return;
+        if (list.Call != 0 && !list.HasPrimary) shard.Effects.ReplyPart(list.Request, null);
+        list.Partition += shard.Count;
+        if (list.Partition >= shard.View.Ring.PartitionCount || list.Partition > list.LastPartition)
         {
-            if (list.Call != 0 && !list.HasPrimary) shard.Effects.ReplyPart(list.Request, null);
-            list.Partition += shard.Count;
-            if (list.Partition >= shard.View.Ring.PartitionCount || list.Partition > list.LastPartition)
-            {
-                _running.Remove(list);
-                shard.Effects.Reply(list.Request, null);
-                return;
-            }
-
-            list.Call = shard.NextNumber();
-            list.HasPrimary = shard.IsPrimary(list.Address, shard.Self);
-            list.Seen.Clear();
-            list.EndsAt = shard.Now + Patience;
-            list.Open.UnionWith(shard.Reachable.Where(shard.View.Ring.Contains));
-            foreach (var node in list.Open) shard.Effects.Send(node, list.Address, new CoordinationMessage.ListNames(list.Call, list.Type, list.Bucket));
-            foreach (var part in NamesOf(list.Address, list.Type, list.Bucket)) Deliver(list, part);
+            _running.Remove(list);
+            shard.Effects.Reply(list.Request, null);
+            return;
         }
+
+        (list.Call, list.HasPrimary, list.EndsAt) = (shard.NextNumber(), false, shard.Now + Patience);
+        list.Seen.Clear();
+        list.Open.UnionWith(shard.Reachable.Where(shard.View.Ring.Contains));
+        var question = new CoordinationMessage.ListNames(list.Call, list.Type, list.Bucket);
+        foreach (var node in list.Open) shard.Effects.Send(node, list.Address, question);
+        list.Open.Add(shard.Self);
+        work.AddWalk(FindNames(list.Address, question, answer => Received(shard.Self, answer)), shard.Now + WalkTimeMax);
     }
 
     private void Deliver(RunningList list, IEnumerable<string> names)
@@ -78,29 +77,35 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas)
         if (fresh.Length > 0) shard.Effects.ReplyPart(list.Request, fresh);
     }
 
-    private IEnumerable<List<string>> NamesOf(ReplicaAddress address, string type, string? bucket)
+    private IEnumerable<Pause> FindNames(ReplicaAddress address, CoordinationMessage.ListNames question, Action<CoordinationMessage.NamesListed> send)
     {
-        if (replicas.Find(address) is not { } hosted) yield break;
         var prefix = new WireWriter(64);
-        prefix.WritePrefixed(Encoding.UTF8.GetBytes(type));
-        if (bucket is not null) prefix.WritePrefixed(Encoding.UTF8.GetBytes(bucket));
-        var start = prefix.ToArray();
+        prefix.WritePrefixed(Encoding.UTF8.GetBytes(question.Type));
+        if (question.Bucket is not null) prefix.WritePrefixed(Encoding.UTF8.GetBytes(question.Bucket));
         var buckets = new HashSet<string>(StringComparer.Ordinal);
-        var part = new List<string>();
-        var bytes = 0;
-        foreach (var key in hosted.Replica.Keys)
+        var (part, bytes, sentAt) = (new List<string>(), 0, shard.Now);
+        foreach (var pause in replicas.Find(address)?.Replica.FindKeys(prefix.ToArray(), Add) ?? [])
         {
-            if (!key.Flat.StartsWith(start)) continue;
-            var name = bucket is null ? key.Bucket : key.Name;
-            if (bucket is null && !buckets.Add(name)) continue;
-            part.Add(name);
-            bytes += name.Length + 2;
-            if (bytes < NamesBytesMax) continue;
-            yield return part;
-            (part, bytes) = ([], 0);
+            // Even an empty part shows that this node is still searching.
+            if (shard.Now - sentAt >= Patience / 5) Send(isLast: false);
+            yield return pause;
         }
 
-        if (part.Count > 0) yield return part;
+        Send(isLast: true);
+
+        void Add(Key key)
+        {
+            var name = question.Bucket is null ? key.Bucket : key.Name;
+            if (question.Bucket is null && !buckets.Add(name)) return;
+            part.Add(name);
+            if ((bytes += name.Length + 2) >= NamesBytesMax) Send(isLast: false);
+        }
+
+        void Send(bool isLast)
+        {
+            send(new CoordinationMessage.NamesListed(question.Call, part, isLast));
+            (part, bytes, sentAt) = ([], 0, shard.Now);
+        }
     }
 
     private sealed class RunningList(ulong request, int n, string type, string? bucket)

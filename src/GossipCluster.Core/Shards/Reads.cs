@@ -5,7 +5,6 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards;
 
@@ -18,13 +17,13 @@ namespace GossipCluster.Core.Shards;
 ///                                      `-> different: states of peers -> join -> Reply -> repair peers that lack something
 /// </code>
 /// </remarks>
-internal sealed class Reads(ShardContext shard, HostedReplicas replicas, ConvergenceWaits waits, RepairPacing pacing, KeyScans scans)
+internal sealed class Reads(ShardContext shard, HostedReplicas replicas, ConvergenceWaits waits, RepairPacing pacing, SlicedWork work)
 {
     private readonly Dictionary<ulong, RunningRead> _running = [];
     private readonly Stack<List<ReadEffect>> _spare = new();
     private readonly LatencyEstimate _latency = new();
 
-    public int Count => _running.Count + scans.Count;
+    public int Count => _running.Count;
 
     /// <summary>Peers' answers that could not be read, since the start.</summary>
     public long Malformed { get; private set; }
@@ -33,8 +32,8 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     public void Begin(ulong request, ReadCommand command, ReplicaAddress address, IReadTrace? trace)
     {
         var hosted = replicas[address];
-        var isLarge = KeyScans.IsLarge(hosted.Replica.SnapshotOf(command.Key));
-        if (isLarge && scans.IsFull)
+        var isLarge = hosted.Replica.IsLarge(command.Key);
+        if (isLarge && work.IsFull)
         {
             trace?.End(new ReadOutcome.Unsatisfied(UnmetQuorum.R, 0, command.Quorum.R));
             shard.Effects.Reply(request, new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", WriteReplies.RetryAfter));
@@ -82,7 +81,6 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     public void Tick()
     {
-        scans.Step();
         foreach (var read in _running.Values.Where(read => read.Machine.NextDeadline <= shard.Now).ToArray()) Feed(read, ReadInput.Tick);
     }
 
@@ -90,24 +88,35 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     public void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.ReadDigest question)
     {
         var snapshot = hosted.Replica.SnapshotOf(question.Key);
-        var isLarge = KeyScans.IsLarge(snapshot);
+        var isLarge = work.IsLarge(snapshot.ByteCount);
         var answer = new CoordinationMessage.DigestRead(
             question.Call, isLarge ? 0 : shard.Rules.DigestOf(snapshot), snapshot.Exists, shard.Rules.IsBehind(hosted.Protocol, question.RingVersion), snapshot.Clock, hosted.Replica.AllCompactions());
         if (!isLarge) shard.Effects.Send(from, hosted.Address, answer);
-        else if (scans.IsFull) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.NotTaken(question.Call, RefusalReason.Busy));
+        else if (work.IsFull) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.NotTaken(question.Call, RefusalReason.Busy));
         else AnswerAfterScan(from, hosted.Address, snapshot, answer);
     }
 
     private void AnswerAfterScan(NodeName to, ReplicaAddress address, in Replica.KeySnapshot snapshot, CoordinationMessage.DigestRead answer) =>
-        scans.Add(snapshot, withValue: false, TimeSpan.MaxValue, scanned => shard.Effects.Send(to, address, answer with { Digest = shard.Rules.DigestOf(scanned) }));
+        work.AddRead(snapshot.Scan(withValue: false, scanned => shard.Effects.Send(to, address, answer with { Digest = shard.Rules.DigestOf(scanned) })), snapshot.ByteCount, TimeSpan.MaxValue);
 
     /// <summary>Another coordinator requests this replica's state of a key.</summary>
     public void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.ReadState question)
     {
-        var replica = hosted.Replica;
-        var snapshot = replica.SnapshotOf(question.Key);
-        shard.Effects.Send(from, hosted.Address, new CoordinationMessage.StateRead(
-            question.Call, shard.Rules.DigestOf(snapshot), snapshot.Exists, shard.Rules.IsBehind(hosted.Protocol, question.RingVersion), replica.StateOf(question.Key), replica.Clock, replica.AllCompactions()));
+        var snapshot = hosted.Replica.SnapshotOf(question.Key);
+        var isLarge = work.IsLarge(snapshot.ByteCount);
+        var answer = new CoordinationMessage.StateRead(
+            question.Call, isLarge ? 0 : shard.Rules.DigestOf(snapshot), snapshot.Exists, shard.Rules.IsBehind(hosted.Protocol, question.RingVersion),
+            isLarge ? default : snapshot.State, snapshot.Clock, hosted.Replica.AllCompactions());
+        if (!isLarge) shard.Effects.Send(from, hosted.Address, answer);
+        else if (work.IsFull) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.NotTaken(question.Call, RefusalReason.Busy));
+        else AnswerAfterScan(from, hosted, snapshot, answer);
+    }
+
+    private void AnswerAfterScan(NodeName to, HostedReplica hosted, in Replica.KeySnapshot snapshot, CoordinationMessage.StateRead answer)
+    {
+        var digest = snapshot.Scan(withValue: false, scanned => answer = answer with { Digest = shard.Rules.DigestOf(scanned) });
+        var state = snapshot.Encode(hosted.Replica.NewSlicer(), encoded => shard.Effects.Send(to, hosted.Address, answer with { State = encoded }));
+        work.AddRead(digest.Concat(state), snapshot.ByteCount, TimeSpan.MaxValue);
     }
 
     /// <summary>
@@ -138,7 +147,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                     shard.Effects.Send(effect.Node, read.Hosted.Address, new CoordinationMessage.ReadDigest(read.Request, read.Key, read.RingVersion));
                     break;
                 case ReadEffectKind.CheckCover:
-                    Feed(read, ReadInput.Covers(AreEnough(read, effect.States)));
+                    CheckCover(read, effect.States);
                     break;
                 case ReadEffectKind.Answer:
                     Answer(read, effect.Outcome!);
@@ -156,11 +165,14 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     }
 
     /// <summary>The states must cover the client's context. A strict read must also know whether what it returns was removed (docs/decisions/0035).</summary>
-    private bool AreEnough(RunningRead read, ImmutableArray<object> states)
+    private void CheckCover(RunningRead read, ImmutableArray<object> states)
     {
-        if (read.Command.AtLeast is { } token && !Covers(read, read.ClockOf(states), token)) return false;
-        return read.Command.Quorum.Pr == 0 || states is [LocalState { Snapshot.IsInDoubt: false }] || !TryJoin(read, states, out var reader, out _) || !reader.IsInDoubt;
+        if (read.Command.AtLeast is { } token && !Covers(read, read.ClockOf(states), token)) Feed(read, ReadInput.Covers(false));
+        else if (read.Command.Quorum.Pr == 0 || states is [LocalState { Snapshot.IsInDoubt: false }]) Feed(read, ReadInput.Covers(true));
+        else Join(read, states, CheckJoined);
     }
+
+    private void CheckJoined(RunningRead read, ImmutableArray<object> states, KeyReader reader) => Feed(read, ReadInput.Covers(reader.Error is not null || !reader.IsInDoubt));
 
     /// <summary>The token may use names that were compacted since. A node without a replica learns the new names only from the answers.</summary>
     private bool Covers(RunningRead read, DotSet clock, DotSet token) => shard.Rules.Covers(clock, read.Hosted.Replica.Resolve(token)) || ReaderOf(read).Covers(clock, token);
@@ -175,15 +187,18 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private void AnswerOwn(RunningRead read)
     {
         var (snapshot, isBehind) = (read.Hosted.Replica.SnapshotOf(read.Key), shard.Rules.IsBehind(read.Hosted.Protocol, read.RingVersion));
-        if (KeyScans.IsLarge(snapshot)) AnswerOwnAfterScan(read, snapshot, isBehind);
+        if (work.IsLarge(snapshot.ByteCount)) AnswerOwnAfterScan(read, snapshot, isBehind);
         else AnswerOwn(read, snapshot, isBehind);
     }
 
     private void AnswerOwnAfterScan(RunningRead read, in Replica.KeySnapshot snapshot, bool isBehind) =>
-        scans.Add(snapshot, withValue: true, read.EndsAt, scanned =>
-        {
-            if (!read.Machine.IsAnswered) AnswerOwn(read, scanned, isBehind);
-        });
+        work.AddRead(
+            snapshot.Scan(withValue: true, scanned =>
+            {
+                if (!read.Machine.IsAnswered) AnswerOwn(read, scanned, isBehind);
+            }),
+            snapshot.ByteCount,
+            read.EndsAt);
 
     private void AnswerOwn(RunningRead read, in Replica.KeySnapshot snapshot, bool isBehind)
     {
@@ -223,13 +238,13 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     private void AnswerFound(RunningRead read, ImmutableArray<object> states)
     {
-        if (states is [LocalState alone])
-        {
-            Reply(read, ReplyOf(alone.Snapshot.Value, read.ClockOf(alone.Digest), alone.Snapshot.ExpiresAt));
-            return;
-        }
+        if (states is [LocalState alone]) Reply(read, ReplyOf(alone.Snapshot.Value, read.ClockOf(alone.Digest), alone.Snapshot.ExpiresAt));
+        else Join(read, states, AnswerJoined);
+    }
 
-        if (!TryJoin(read, states, out var reader, out var error))
+    private void AnswerJoined(RunningRead read, ImmutableArray<object> states, KeyReader reader)
+    {
+        if (reader.Error is { } error)
         {
             Malformed++;
             Reply(read, new ReadReply.Unsatisfied($"A replica's answer could not be read: {error}"));
@@ -245,19 +260,29 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         else waits.AwaitRepair(read, reply);
     }
 
-    private static bool TryJoin(RunningRead read, ImmutableArray<object> states, out KeyReader reader, out WireError error)
+    /// <summary>Joins states: at once if they are small, otherwise in slices.</summary>
+    private void Join(RunningRead read, ImmutableArray<object> states, Action<RunningRead, ImmutableArray<object>, KeyReader> then)
     {
-        error = default;
-        reader = ReaderOf(read);
-        foreach (var state in states)
-        {
-            var (record, seen) = state is CoordinationMessage.StateRead answer
-                ? (answer.State, read.ClockOf(answer.Digest))
-                : (((LocalState)state).Snapshot.State, read.ClockOf(((LocalState)state).Digest));
-            if (!reader.TryJoin(record, seen, out error)) return false;
-        }
+        var bytes = states.Sum(state => (long)((state as LocalState)?.Snapshot.ByteCount ?? ((CoordinationMessage.StateRead)state).State.Bytes.Length));
 
-        return true;
+        // The reader knows only the names in the answers so far, so the clocks of later answers must not be used.
+        var (reader, slicer, clocks) = (ReaderOf(read), read.Hosted.Replica.NewSlicer(), states.Select(state => read.ClockOf([state])).ToArray());
+        if (work.IsLarge(bytes)) work.AddRead(Run(), bytes, TimeSpan.MaxValue);
+        else Slicer.Finish(Run());
+
+        IEnumerable<Pause> Run()
+        {
+            foreach (var (state, clock) in states.Zip(clocks))
+            {
+                var record = (state as CoordinationMessage.StateRead)?.State ?? default;
+                foreach (var pause in (state as LocalState)?.Snapshot.Encode(slicer, own => record = own) ?? []) yield return pause;
+                foreach (var pause in reader.Join(record, clock, slicer)) yield return pause;
+                if (reader.Error is not null) break;
+            }
+
+            foreach (var pause in reader.Scan(slicer)) yield return pause;
+            then(read, states, reader);
+        }
     }
 
     private void Reply(RunningRead read, ReadReply reply) => shard.Effects.Reply(read.Request, reply);

@@ -32,7 +32,7 @@ public sealed class Shard : IReplicaEvents
     private readonly Census _census;
     private readonly Escrow _escrow;
     private readonly Reads _reads;
-    private readonly KeyScans _scans;
+    private readonly SlicedWork _work;
     private readonly ConvergenceWaits _waits;
     private readonly Listing _lists;
     private readonly Exports _exports;
@@ -67,7 +67,8 @@ public sealed class Shard : IReplicaEvents
     internal Shard(ShardContext shard, IAuditJournal journal)
     {
         _shard = shard;
-        _replicas = new HostedReplicas(shard) { Events = this };
+        _work = new SlicedWork(shard);
+        _replicas = new HostedReplicas(shard, _work) { Events = this };
         _pacing = new RepairPacing(shard, _replicas);
         _syncs = new SyncSchedule(shard, _replicas, _pacing);
         _hints = new Hints(shard, _replicas);
@@ -78,10 +79,9 @@ public sealed class Shard : IReplicaEvents
         _escrow = new Escrow(shard, _replicas, _census, _pacing);
         _writes = new Writes(shard, _replicas, _hints, _pacing, _census, _escrow);
         _escrow.Resume = _writes.Resume;
-        _scans = new KeyScans(shard);
-        _reads = new Reads(shard, _replicas, _waits, _pacing, _scans);
-        _lists = new Listing(shard, _replicas);
-        _exports = new Exports(shard, _replicas);
+        _reads = new Reads(shard, _replicas, _waits, _pacing, _work);
+        _lists = new Listing(shard, _replicas, _work);
+        _exports = new Exports(shard, _replicas, _work);
         _snapshots = new Snapshots(_replicas);
         _invariants = new InvariantChecks(shard, _replicas, journal);
         _audits = new Audits(shard, _replicas, journal) { Started = _invariants.Add };
@@ -98,13 +98,13 @@ public sealed class Shard : IReplicaEvents
     public long Malformed { get; set; }
 
     /// <summary>True while something depends on time. Then <see cref="Tick"/> must be called every 20 ms.</summary>
-    public bool IsBusy => HasRequests || _escrow.IsBusy || _waits.IsBusy || _exports.IsBusy || _hints.IsBusy || _draining.IsBusy || _handoff.IsBusy || _pacing.WaitingCount > 0 || _audits.IsBusy || _invariants.IsBusy || _feedSources.IsBusy;
+    public bool IsBusy => HasRequests || _work.IsBusy || _escrow.IsBusy || _waits.IsBusy || _exports.IsBusy || _hints.IsBusy || _draining.IsBusy || _handoff.IsBusy || _pacing.WaitingCount > 0 || _audits.IsBusy || _invariants.IsBusy || _feedSources.IsBusy;
 
     /// <summary>True while a client of this node or of another one waits for an answer.</summary>
-    public bool HasRequests => _writes.Count > 0 || _reads.Count > 0 || _lists.Count > 0;
+    public bool HasRequests => RequestCount > 0 || _lists.Count > 0;
 
-    /// <summary>True while a large key is being read. Then <see cref="Scan"/> should be called between other inputs, without a pause.</summary>
-    public bool IsScanning => _scans.Count > 0;
+    /// <summary>True while long work is done in slices. Then <see cref="RunSlice"/> should be called between other inputs, without a pause.</summary>
+    public bool HasSlices => _work.IsBusy;
 
     /// <summary>True while something is being written to disk.</summary>
     public bool HasPending => _replicas.All.Any(hosted => hosted.Replica.HasPending);
@@ -127,7 +127,7 @@ public sealed class Shard : IReplicaEvents
     /// <summary>For the simulator, which also starts conversations that the shard would not start.</summary>
     internal HostedReplicas Hosted => _replicas;
 
-    private int RequestCount => _writes.Count + _reads.Count;
+    private int RequestCount => _writes.Count + _reads.Count + _work.RequestCount;
 
     private bool IsLoaded => RequestCount > SlackRequestsMax;
 
@@ -490,6 +490,7 @@ public sealed class Shard : IReplicaEvents
         _shard.Now = now;
         _writes.Tick();
         _escrow.Tick();
+        _work.Step();
         _reads.Tick();
         _lists.Tick();
         _waits.Tick();
@@ -503,11 +504,11 @@ public sealed class Shard : IReplicaEvents
         TickFeeds(now);
     }
 
-    /// <summary>Reads the next slice of a large key.</summary>
-    public void Scan(TimeSpan now)
+    /// <summary>Runs the next slice of long work.</summary>
+    public void RunSlice(TimeSpan now)
     {
         _shard.Now = now;
-        _scans.Step();
+        _work.Step();
     }
 
     /// <summary>Handles the leases and heartbeats of change feeds.</summary>

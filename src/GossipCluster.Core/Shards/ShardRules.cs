@@ -38,7 +38,7 @@ internal class ShardRules
     public virtual bool IsCommittedWhenStaged => false;
 
     /// <summary>
-    /// An answer counts as an acknowledgement only if the receiver also has the key's earlier writes: rule 8 (past travels along).
+    /// An answer counts as an acknowledgement only if the receiver also has the key's earlier writes: rule 8 (causal order).
     /// </summary>
     public virtual bool Counts(bool hasPast) => hasPast;
 

@@ -20,6 +20,7 @@ internal sealed partial class Candidate : IAsyncDisposable
     private readonly ProcessCluster _cluster;
     private readonly HttpClient[] _clients;
     private readonly bool _sendsIds;
+    private readonly int _keys;
 
     public Candidate(string version)
     {
@@ -28,6 +29,7 @@ internal sealed partial class Candidate : IAsyncDisposable
         _sendsIds = environment.Remove("ids");
         if (environment.Remove("secret")) environment["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create();
         var nodes = environment.Remove("nodes", out var count) ? int.Parse(count, CultureInfo.InvariantCulture) : 3;
+        _keys = environment.Remove("keys", out var keys) ? int.Parse(keys, CultureInfo.InvariantCulture) : 10_000;
         Name = string.Join(',', [Path.GetFileName(words[0]), .. words[1..]]);
         _cluster = ProcessCluster.Start(nodes, new ClusterPlan { Environment = environment }, Path.GetFullPath(Path.Combine(words[0], "GossipCluster.Node.dll")));
         _clients = [.. _cluster.Select(node => new HttpClient(new SocketsHttpHandler { ActivityHeadersPropagator = null, UseCookies = false, UseProxy = false, AllowAutoRedirect = false })
@@ -47,7 +49,7 @@ internal sealed partial class Candidate : IAsyncDisposable
     {
         await Console.Error.WriteLineAsync($"Warming up {Name}, processes {string.Join(',', _cluster.Select(node => node.ProcessId))}");
         await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), cancel);
-        await AddKeysAsync(Workload.KeyCount, cancel);
+        await AddKeysAsync(_keys, cancel);
         foreach (var workload in workloads.Where(one => one.Connections > 1))
         {
             for (int round = 0, quiet = 0; round < WarmUpRoundsMax && quiet < 2; round++)
@@ -81,7 +83,7 @@ internal sealed partial class Candidate : IAsyncDisposable
     public async Task<string> FillAsync(int keys, CancellationToken cancel)
     {
         var before = Sum(process => process.WorkingSet64);
-        await AddKeysAsync(Workload.KeyCount + keys, cancel);
+        await AddKeysAsync(_keys + keys, cancel);
         var after = Sum(process => process.WorkingSet64);
         return Invariant($"{Name}: a node grew from {before / _cluster.Count / 1e6:0} to {after / _cluster.Count / 1e6:0} MB: {(after - before) / keys / Math.Min(3, _cluster.Count):0} bytes for a key and replica");
     }
@@ -112,7 +114,7 @@ internal sealed partial class Candidate : IAsyncDisposable
             List<double> latencies = [];
             while (watch.Elapsed is var start && start < time)
             {
-                await SendAsync(connection, workload.Request(), cancel);
+                await SendAsync(connection, workload.Request(_keys), cancel);
                 latencies.Add((watch.Elapsed - start).TotalMilliseconds);
             }
 

@@ -23,12 +23,12 @@ internal static class Comparison
 
         var versions = new Argument<string[]>("versions")
         {
-            Description = "Folders of published nodes; the first is the base. Each may be followed by ,secret or ,ids or ,nodes=N or ,VARIABLE=VALUE.",
+            Description = "Folders of published nodes; the first is the base. Each may be followed by ,secret or ,ids or ,nodes=N or ,keys=N or ,VARIABLE=VALUE.",
             Arity = ArgumentArity.OneOrMore,
         };
         var names = new Option<string>("--workloads") { Description = $"Of {string.Join(',', Workload.All.Select(one => one.Name))}.", DefaultValueFactory = _ => "write,read,set-add,batch,one-writer" };
         var rounds = new Option<int>("--rounds") { DefaultValueFactory = _ => 7 };
-        var keys = new Option<int>("--keys") { Description = "First add so many counters, and report their memory." };
+        var keys = new Option<int>("--keys") { Description = "First add so many counters that the load does not use, and report their memory." };
         var command = new RootCommand("Compares the CPU time of an operation between versions of the node.") { versions, names, rounds, keys };
         command.SetAction(async (parsed, cancel) =>
         {

@@ -53,8 +53,8 @@ public sealed class RequestTests
         Assert.IsType<ReadReply.Unsatisfied>(world.Ask<ReadReply>(world[0], (shard, request, now) =>
         {
             shard.Read(request, new ReadCommand(Set, new(3, 1, 0)) { Timeout = TimeSpan.FromMilliseconds(1) }, new ReplicaAddress(3, 0), null, now);
-            shard.Scan(now);
-            Assert.True(shard.IsScanning);
+            shard.RunSlice(now);
+            Assert.True(shard.HasSlices);
         }));
         Assert.IsType<ReadReply.Unavailable>(world.Ask<ReadReply>(world[0], (shard, request, now) =>
         {

@@ -11,35 +11,45 @@ internal static class ItemCodec
         var count = 0;
         foreach (ref readonly var _ in tree) count++;
         writer.WriteCount(count);
+        WriteItems(writer, tree, ids);
+    }
+
+    /// <summary>Writes items without their number, and returns it.</summary>
+    public static int WriteItems(WireWriter writer, ItemTree tree, LocalIds ids)
+    {
+        var count = 0;
         foreach (ref readonly var item in tree)
         {
+            count++;
             writer.WritePrefixed(item.Path);
             writer.WriteCount(ids.IndexOf(item.Slot));
             writer.WriteVarint((ulong)item.Counter);
             writer.WritePrefixed(item.StoredPayload.Span);
         }
+
+        return count;
     }
 
     /// <summary>Reads items as edits that add them, sorted by path, with the current names of their dots. The edits share the memory of the input.</summary>
     public static ItemEdit[] Read(ref WireReader reader, ReadOnlyMemory<byte> input, int[] slots, ReplicaTable table)
     {
         var items = new ItemEdit[reader.ReadCount(4)];
-        var before = ReadOnlyMemory<byte>.Empty;
-        for (var i = 0; i < items.Length && !reader.Failed; i++)
-        {
-            var path = Slice(input, reader.ReadPrefixed(OperationLimits.PathBytesMax).Length, reader.Position);
-            var slot = slots.Length == 0 ? -1 : slots[reader.ReadInt(slots.Length - 1, "the number of a replica id of this message")];
-            var counter = reader.ReadLong();
-            var payload = Slice(input, reader.ReadPrefixed().Length, reader.Position);
-            if (slot < 0 || counter is < 1 or > DotSet.CounterMax) reader.Fail("an item with a valid dot");
-            if (!reader.Failed && !ItemPath.IsValid(path.Span, payload.Span)) reader.Fail("an item with a path and payload of this version");
-            if (before.Span.SequenceCompareTo(path.Span) > 0) reader.Fail("items in the order of their paths");
-            before = path;
-            if (!reader.Failed) table.Resolve(ref slot, ref counter);
-            items[i] = ItemEdit.Add(path, slot, counter, payload);
-        }
-
+        for (var i = 0; i < items.Length && !reader.Failed; i++) items[i] = ReadOne(ref reader, input, slots, table, i == 0 ? [] : items[i - 1].Path.Span);
         return reader.Failed ? [] : items;
+    }
+
+    /// <summary>Reads the item after the one with the path <paramref name="before"/>.</summary>
+    public static ItemEdit ReadOne(ref WireReader reader, ReadOnlyMemory<byte> input, int[] slots, ReplicaTable table, scoped ReadOnlySpan<byte> before)
+    {
+        var path = Slice(input, reader.ReadPrefixed(OperationLimits.PathBytesMax).Length, reader.Position);
+        var slot = slots.Length == 0 ? -1 : slots[reader.ReadInt(slots.Length - 1, "the number of a replica id of this message")];
+        var counter = reader.ReadLong();
+        var payload = Slice(input, reader.ReadPrefixed().Length, reader.Position);
+        if (slot < 0 || counter is < 1 or > DotSet.CounterMax) reader.Fail("an item with a valid dot");
+        if (!reader.Failed && !ItemPath.IsValid(path.Span, payload.Span)) reader.Fail("an item with a path and payload of this version");
+        if (before.SequenceCompareTo(path.Span) > 0) reader.Fail("items in the order of their paths");
+        if (!reader.Failed) table.Resolve(ref slot, ref counter);
+        return ItemEdit.Add(path, slot, counter, payload);
     }
 
     public static Key ReadKey(ref WireReader reader)

@@ -100,6 +100,20 @@ internal readonly struct ItemEdit
     /// <summary>The payload, without the <see cref="Lifespan"/>.</summary>
     public ReadOnlySpan<byte> Content => ItemPath.CanExpire(Path.Span[0]) ? Payload.Span[Lifespan.ByteCount..] : Payload.Span;
 
+    /// <summary>Sorts edits by path. Usually they are in order already.</summary>
+    public static ReadOnlySpan<ItemEdit> Sorted(List<ItemEdit> list)
+    {
+        var edits = System.Runtime.InteropServices.CollectionsMarshal.AsSpan(list);
+        for (var i = 1; i < edits.Length; i++)
+        {
+            if (edits[i - 1].Path.Span.SequenceCompareTo(edits[i].Path.Span) <= 0) continue;
+            edits.Sort(static (a, b) => a.Path.Span.SequenceCompareTo(b.Path.Span));
+            break;
+        }
+
+        return edits;
+    }
+
     /// <summary>Adds an item whose dot is not in the tree.</summary>
     public static ItemEdit Add(ReadOnlyMemory<byte> path, int slot, long counter, ReadOnlyMemory<byte> payload) => new(true, path, slot, counter, payload);
 

@@ -38,12 +38,16 @@ internal sealed class KeyTable : IReadOnlyDictionary<Key, ItemTree>
 
     public ItemTree this[Key key] => TryGetValue(key, out var tree) ? tree : throw new KeyNotFoundException();
 
+    /// <summary>The memory that a key takes. 120 bytes are for its place in the table and the object headers.</summary>
+    public static long BytesOf(Key key, ItemTree tree) => tree.ByteCount + key.Flat.Length + 120;
+
     /// <summary>Sets the items of a key.</summary>
     /// <returns>True if the key had items <paramref name="before"/>.</returns>
     public bool Set(Key key, ItemTree tree, out ItemTree before)
     {
         var hash = (uint)key.Hash;
         var bucket = BucketOf(hash);
+        bucket.BeforeChange();
         ref var kept = ref CollectionsMarshal.GetValueRefOrAddDefault(bucket.Trees, key, out var exists);
         before = kept;
         kept = tree;
@@ -71,7 +75,9 @@ internal sealed class KeyTable : IReadOnlyDictionary<Key, ItemTree>
 
     public bool Remove(Key key, out ItemTree tree)
     {
-        var removed = BucketOf((uint)key.Hash).Trees.Remove(key, out tree);
+        var bucket = BucketOf((uint)key.Hash);
+        bucket.BeforeChange();
+        var removed = bucket.Trees.Remove(key, out tree);
         if (removed) Count--;
         return removed;
     }
@@ -82,6 +88,9 @@ internal sealed class KeyTable : IReadOnlyDictionary<Key, ItemTree>
         Count = 0;
     }
 
+    /// <summary>Returns the keys as they are now, table by table. Copies nothing yet: O(tables).</summary>
+    public FrozenKeys[] Freeze() => [.. Buckets.Where(bucket => bucket.Trees.Count > 0).Select(bucket => bucket.Frozen ??= new FrozenKeys(bucket.Trees))];
+
     /// <summary>Returns the keys of one table as one step of a walk. There are at most <see cref="BucketKeysMax"/>, except if their hashes cannot be separated.</summary>
     /// <param name="position">0 for the first step, then the <paramref name="next"/> of the previous step, until <see cref="WalkEnd"/>.</param>
     /// <param name="range">The range of hashes that the step covers.</param>
@@ -90,7 +99,9 @@ internal sealed class KeyTable : IReadOnlyDictionary<Key, ItemTree>
     {
         var bucket = BucketOf(Reverse((uint)position));
         range = new HashRange(bucket.Bits, bucket.Depth);
-        next = position + (WalkEnd >> bucket.Depth);
+
+        // If the walk began in another key table, it may be in the middle of a range.
+        next = (position | ((WalkEnd >> bucket.Depth) - 1)) + 1;
         return bucket.Trees;
     }
 
@@ -155,6 +166,15 @@ internal sealed class KeyTable : IReadOnlyDictionary<Key, ItemTree>
             (Bits, Depth) = (bits, depth);
             Trees = new Dictionary<Key, ItemTree>(depth == 0 ? 0 : (BucketKeysMax / 2) + 1, Key.Comparer.Instance);
             ByBytes = Trees.GetAlternateLookup<ReadOnlySpan<byte>>();
+        }
+
+        public FrozenKeys? Frozen { get; set; }
+
+        public void BeforeChange()
+        {
+            if (Frozen is null) return;
+            Frozen.Detach();
+            Frozen = null;
         }
 
         public bool Contains(uint hash) => (hash & ((1u << Depth) - 1)) == Bits;

@@ -18,6 +18,18 @@ internal sealed class ReplicaTable
     private readonly Dictionary<int, HashSet<int>> _sources = [];
     private readonly List<int[]> _alone = [];
 
+    public ReplicaTable()
+    {
+    }
+
+    /// <summary>Creates a table that shares its slots with another one, and has a copy of its renamings.</summary>
+    public ReplicaTable(ReplicaTable other)
+    {
+        (_ids, _slots, _byGeneration, _alone) = (other._ids, other._slots, other._byGeneration, other._alone);
+        foreach (var (slot, renamings) in other._renamings) _renamings[slot] = [.. renamings];
+        foreach (var (slot, sources) in other._sources) _sources[slot] = [.. sources];
+    }
+
     public int Count => _ids.Count;
 
     public ReplicaId this[int slot] => _ids[slot];

@@ -12,6 +12,19 @@ internal static class StateHash
         return sum;
     }
 
+    /// <summary>What edits add to the hash of a key.</summary>
+    public static UInt128 OfEdits(Key key, ReadOnlySpan<ItemEdit> edits, ReplicaTable table)
+    {
+        UInt128 difference = 0;
+        foreach (ref readonly var edit in edits)
+        {
+            var hash = OfItem(key, edit.Path.Span, table[edit.Slot], edit.Counter, edit.Payload.Span);
+            difference = unchecked(edit.IsAdd ? difference + hash : difference - hash);
+        }
+
+        return difference;
+    }
+
     public static UInt128 OfItem(Key key, ReadOnlySpan<byte> path, ReplicaId replica, long counter, ReadOnlySpan<byte> payload) =>
         ItemHash.Of(key.Flat, path, replica.Node, replica.Generation, counter, payload);
 }

@@ -7,23 +7,23 @@ namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>The durable state of a replica at one moment, to be sent or saved in chunks while the replica continues to change.</summary>
 /// <remarks>
-/// Freezing copies one reference for each key and no items, because the trees of items are immutable. Chunks are in the order of the key hashes. A
-/// chunk is identified by the index of its first key, so an interrupted transfer can continue where it stopped while this object exists.
+/// Freezing copies no keys (<see cref="FrozenKeys"/>) and no items, because the trees of items are immutable. A chunk is identified by the index of its
+/// first key, so an interrupted transfer can continue where it stopped while this object exists.
 /// </remarks>
 public sealed class FrozenReplica
 {
     private const byte Version = 1;
-    private readonly (ulong Hash, Key Key, ItemTree Tree)[] _entries;
+    private readonly IReadOnlyList<FrozenKeys> _parts;
     private readonly ReplicaTable _table;
 
-    internal FrozenReplica(ulong transfer, DotSet clock, ReplicaTable table, IEnumerable<KeyValuePair<Key, ItemTree>> trees, IReadOnlyList<Record> idCompactions)
+    // The part that was read last, in the order of the key hashes, and the index of its first key.
+    private KeyValuePair<Key, ItemTree>[] _sorted = [];
+    private int _sortedFrom;
+
+    internal FrozenReplica(ulong transfer, DotSet clock, ReplicaTable table, IReadOnlyList<FrozenKeys> parts, IReadOnlyList<Record> idCompactions)
     {
-        Transfer = transfer;
-        Clock = clock;
-        IdCompactions = idCompactions;
-        _table = table;
-        _entries = [.. trees.Select(entry => (entry.Key.Hash, entry.Key, entry.Value))];
-        Array.Sort(_entries, static (a, b) => a.Hash != b.Hash ? a.Hash.CompareTo(b.Hash) : a.Key.Flat.SequenceCompareTo(b.Key.Flat));
+        (Transfer, Clock, IdCompactions, _table, _parts) = (transfer, clock, idCompactions, table, parts);
+        KeyCount = parts.Sum(part => part.Count);
     }
 
     /// <summary>The random number that identifies the transfer.</summary>
@@ -33,7 +33,7 @@ public sealed class FrozenReplica
     public DotSet Clock { get; }
 
     /// <summary>The number of keys to send.</summary>
-    public int KeyCount => _entries.Length;
+    public int KeyCount { get; }
 
     /// <summary>The id compactions that are needed to understand the names of the dots.</summary>
     internal IReadOnlyList<Record> IdCompactions { get; }
@@ -47,11 +47,11 @@ public sealed class FrozenReplica
         var ids = new LocalIds(_table);
         var body = new WireWriter(Math.Min(bytesMax, 1 << 16));
         next = from;
-        while (next < _entries.Length && (next == from || body.Length < bytesMax))
+        while (next < KeyCount && (next == from || body.Length < bytesMax))
         {
-            body.WritePrefixed(_entries[next].Key.Flat);
-            ItemCodec.Write(body, _entries[next].Tree, ids);
-            next++;
+            var (key, tree) = EntryAt(next++);
+            body.WritePrefixed(key.Flat);
+            ItemCodec.Write(body, tree, ids);
         }
 
         var whole = new WireWriter(body.Length + 64);
@@ -70,7 +70,7 @@ public sealed class FrozenReplica
         var writer = new WireWriter(128);
         writer.WriteByte(Version);
         writer.WriteUInt64(Transfer);
-        writer.WriteCount(_entries.Length);
+        writer.WriteCount(KeyCount);
         Clock.Write(writer);
         writer.WriteCount(IdCompactions.Count);
         foreach (var idCompaction in IdCompactions) writer.WritePrefixed(idCompaction.Bytes.Span);
@@ -117,6 +117,20 @@ public sealed class FrozenReplica
         }
 
         return end;
+    }
+
+    private KeyValuePair<Key, ItemTree> EntryAt(int index)
+    {
+        if (index < _sortedFrom || index >= _sortedFrom + _sorted.Length)
+        {
+            var part = 0;
+            for (_sortedFrom = 0; index >= _sortedFrom + _parts[part].Count; part++) _sortedFrom += _parts[part].Count;
+            _sorted = _parts[part].ToArray();
+            var hashes = Array.ConvertAll(_sorted, entry => entry.Key.Hash);
+            Array.Sort(hashes, _sorted);
+        }
+
+        return _sorted[index - _sortedFrom];
     }
 }
 

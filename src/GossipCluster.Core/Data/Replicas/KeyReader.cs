@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -14,12 +13,13 @@ public sealed class KeyReader
     private readonly DotSet.Builder _clock = new();
     private ItemTree _tree;
     private Key _key;
+    private KeyScan? _scan;
 
     /// <summary>The joined clock, which the context token of the answer contains.</summary>
     public DotSet Clock => _clock.ToSet();
 
     /// <summary>The joined value; null if the key does not exist on any of the replicas.</summary>
-    public DataValue? Value => ValueReader.Read(_tree, _table, Now);
+    public DataValue? Value => _scan is not null ? _scan.Value : ValueReader.Read(_tree, _table, Now);
 
     /// <summary>The time, in milliseconds since 1970 UTC, which decides whether the key has expired; 0 if nothing shall have expired.</summary>
     public long Now { get; init; }
@@ -28,10 +28,13 @@ public sealed class KeyReader
     public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _table, Now);
 
     /// <summary>The digest of the joined state. A replica whose <see cref="Replica.DigestOf(Key)"/> differs from it lacks something.</summary>
-    public UInt128 Digest => StateHash.Of(_key, _tree, _table);
+    public UInt128 Digest => _scan?.Digest ?? StateHash.Of(_key, _tree, _table);
 
     /// <summary>True if only changes that none of the replicas has can show whether a part of the value was removed (docs/decisions/0035).</summary>
     internal bool IsInDoubt => KeyNotes.Of(_tree, _table, Now)?.MayHideMore(Clock) == true;
+
+    /// <summary>Why the last state was refused; null if it was joined.</summary>
+    internal WireError? Error { get; private set; }
 
     internal ReplicaTable Table => _table;
 
@@ -88,33 +91,65 @@ public sealed class KeyReader
     /// <param name="error">Why the state was refused.</param>
     public bool TryJoin(Record state, DotSet seen, out WireError error)
     {
-        if (!KeyStates.TryRead(state.Bytes, _table, out var states, out error)) return false;
-        if (states.Entries.Length != 1)
-        {
-            error = new WireError("the state of one key", 0);
-            return false;
-        }
-
-        var clock = states.Clock.Union(_table.Resolve(seen));
-        var live = states.Entries[0].Items.Select(item => (item.Slot, item.Counter)).ToHashSet();
-        var edits = new List<ItemEdit>();
-        foreach (ref readonly var item in _tree)
-        {
-            if (clock.Contains(_table[item.Slot], item.Counter) && !live.Contains((item.Slot, item.Counter)))
-            {
-                edits.Add(ItemEdit.Drop(item));
-            }
-        }
-
-        foreach (var item in states.Entries[0].Items)
-        {
-            if (!_clock.Contains(_table[item.Slot], item.Counter)) edits.Add(item);
-        }
-
-        edits.Sort(static (a, b) => a.Path.Span.SequenceCompareTo(b.Path.Span));
-        _tree = _editor.Apply(_tree, CollectionsMarshal.AsSpan(edits));
-        _clock.Add(clock);
-        _key = states.Entries[0].Key;
-        return true;
+        Slicer.Finish(Join(state, seen, Slicer.Endless));
+        error = Error ?? default;
+        return Error is null;
     }
+
+    /// <summary>Like <see cref="TryJoin(Record, DotSet, out WireError)"/>, in slices. Sets <see cref="Error"/>.</summary>
+    internal IEnumerable<Pause> Join(Record state, DotSet seen, Slicer slicer)
+    {
+        var reader = new WireReader(state.Bytes.Span);
+        var count = KeyStates.ReadHeadOfOne(ref reader, _table, out var slots, out var clock, out var key);
+        Error = reader.Failed ? reader.Error : null;
+        var (tree, position, last) = (_tree, reader.Position, default(ItemEdit));
+        var (edits, live) = (new List<ItemEdit>(), _tree.IsEmpty ? null : new HashSet<(int, long)>(count));
+        do
+        {
+            var bytes = Error is null ? ReadSlice() : 0;
+            tree = _editor.Apply(tree, ItemEdit.Sorted(edits));
+            if (slicer.IsFullAfter(bytes)) yield return default;
+        }
+        while (Error is null && count > 0);
+
+        if (Error is not null) yield break;
+        clock = clock.Union(_table.Resolve(seen));
+        foreach (var slice in _tree.Slices(slicer.SliceBytes))
+        {
+            edits.Clear();
+            foreach (ref readonly var item in slice)
+            {
+                if (clock.Contains(_table[item.Slot], item.Counter) && !live!.Contains((item.Slot, item.Counter))) edits.Add(ItemEdit.Drop(item));
+            }
+
+            tree = _editor.Apply(tree, ItemEdit.Sorted(edits));
+            if (slicer.IsFullAfter(slice.ByteCount)) yield return default;
+        }
+
+        (_tree, _key, _scan) = (tree, key, null);
+        _clock.Add(clock);
+
+        // Reads the next items, and returns their size. Those that are new here become edits.
+        int ReadSlice()
+        {
+            var start = position;
+            var items = new WireReader(state.Bytes.Span);
+            items.ReadBytes(start);
+            edits.Clear();
+            for (; count > 0 && items.Position - start < slicer.SliceBytes; count--)
+            {
+                last = ItemCodec.ReadOne(ref items, state.Bytes, slots, _table, last.Path.Span);
+                if (items.Failed) break;
+                live?.Add((last.Slot, last.Counter));
+                if (!_clock.Contains(_table[last.Slot], last.Counter)) edits.Add(last);
+            }
+
+            if (count == 0 && items.Remaining > 0) items.Fail("the end of key states");
+            if (items.Failed) Error = items.Error;
+            return (position = items.Position) - start;
+        }
+    }
+
+    /// <summary>Computes <see cref="Value"/> and <see cref="Digest"/> in slices.</summary>
+    internal IEnumerable<Pause> Scan(Slicer slicer) => (_scan = new KeyScan(_key, _tree, _table, Now)).Run(slicer, withValue: true);
 }

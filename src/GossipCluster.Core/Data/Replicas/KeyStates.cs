@@ -35,17 +35,12 @@ internal sealed class KeyStates
     {
         states = null;
         var reader = new WireReader(input.Span);
-        if (reader.ReadByte() != Version) reader.Fail("key states of version 1");
-        var slots = LocalIds.Read(ref reader, table);
-        var clock = LocalIds.ReadDots(ref reader, slots, table);
-        var basis = LocalIds.ReadDots(ref reader, slots, table);
+        var slots = ReadHead(ref reader, table, out var clock, out var basis);
         var entries = new Entry[reader.ReadCount(4)];
         for (var i = 0; i < entries.Length && !reader.Failed; i++)
         {
-            var key = ItemCodec.ReadKey(ref reader);
-            var dots = LocalIds.ReadDots(ref reader, slots, table);
+            var key = ReadKey(ref reader, slots, table, clock, out var dots);
             entries[i] = new Entry(key, dots, ItemCodec.Read(ref reader, input, slots, table));
-            if (!clock.Dominates(dots)) reader.Fail("dots that the sender's clock has");
         }
 
         if (!reader.Failed && reader.Remaining > 0) reader.Fail("the end of key states");
@@ -53,6 +48,60 @@ internal sealed class KeyStates
         if (reader.Failed) return false;
         states = new KeyStates(clock, basis, entries);
         return true;
+    }
+
+    /// <summary>Rule 4 (key state): adds the edits that join the items of a peer into a tree.</summary>
+    /// <param name="tree">The items here.</param>
+    /// <param name="seen">The clock here.</param>
+    /// <param name="peerItems">The live items of the peer.</param>
+    /// <param name="peerClock">The clock of the peer. An item here whose dot is in it, and which is not live on the peer, is dead.</param>
+    /// <param name="table">The replica ids of the slots.</param>
+    /// <param name="edits">Receives the edits, not sorted.</param>
+    public static void AddEdits(ItemTree tree, DotSet.Builder seen, ReadOnlySpan<ItemEdit> peerItems, DotSet peerClock, ReplicaTable table, List<ItemEdit> edits)
+    {
+        HashSet<(int, long)>? liveThere = null;
+        foreach (ref readonly var item in tree)
+        {
+            if (!peerClock.Contains(table[item.Slot], item.Counter)) continue;
+            if (liveThere is null)
+            {
+                liveThere = new HashSet<(int, long)>(peerItems.Length);
+                foreach (ref readonly var live in peerItems) liveThere.Add((live.Slot, live.Counter));
+            }
+
+            if (!liveThere.Contains((item.Slot, item.Counter))) edits.Add(ItemEdit.Drop(item));
+        }
+
+        foreach (ref readonly var item in peerItems)
+        {
+            if (!seen.Contains(table[item.Slot], item.Counter)) edits.Add(item);
+        }
+    }
+
+    /// <summary>Reads a record with the state of one key up to its items, and returns their number. <see cref="ItemCodec.ReadOne"/> reads them.</summary>
+    public static int ReadHeadOfOne(ref WireReader reader, ReplicaTable table, out int[] slots, out DotSet clock, out Key key)
+    {
+        slots = ReadHead(ref reader, table, out clock, out _);
+        if (reader.ReadCount(4) != 1) reader.Fail("the state of one key");
+        key = ReadKey(ref reader, slots, table, clock, out _);
+        return reader.ReadCount(4);
+    }
+
+    private static int[] ReadHead(ref WireReader reader, ReplicaTable table, out DotSet clock, out DotSet basis)
+    {
+        if (reader.ReadByte() != Version) reader.Fail("key states of version 1");
+        var slots = LocalIds.Read(ref reader, table);
+        clock = LocalIds.ReadDots(ref reader, slots, table);
+        basis = LocalIds.ReadDots(ref reader, slots, table);
+        return slots;
+    }
+
+    private static Key ReadKey(ref WireReader reader, int[] slots, ReplicaTable table, DotSet clock, out DotSet dots)
+    {
+        var key = ItemCodec.ReadKey(ref reader);
+        dots = LocalIds.ReadDots(ref reader, slots, table);
+        if (!clock.Dominates(dots)) reader.Fail("dots that the sender's clock has");
+        return key;
     }
 
     /// <summary>The state of one key.</summary>
@@ -78,6 +127,24 @@ internal sealed class KeyStates
             _body.WritePrefixed(key.Flat);
             _ids.WriteDots(_body, dots);
             ItemCodec.Write(_body, tree, _ids);
+            _count++;
+        }
+
+        /// <summary>Adds a large key in slices, for a reader.</summary>
+        public IEnumerable<Pause> Add(Key key, ItemTree tree, Slicer slicer)
+        {
+            // With room for longer numbers of ids, so that the buffer does not grow.
+            var (items, count) = (new WireWriter(tree.ByteCount + (tree.ByteCount / 8)), 0);
+            foreach (var slice in tree.Slices(slicer.SliceBytes))
+            {
+                count += ItemCodec.WriteItems(items, slice, _ids);
+                if (slicer.IsFullAfter(slice.ByteCount)) yield return default;
+            }
+
+            _body.WritePrefixed(key.Flat);
+            _ids.WriteDots(_body, DotSet.Empty);
+            _body.WriteCount(count);
+            _body.WriteBytes(items.Written);
             _count++;
         }
 

@@ -103,15 +103,11 @@ public sealed partial class Replica
                 var dropped = ReadHintsDropped(ref reader);
                 then = () => DropHints(dropped);
                 break;
-            case RecordKind.TransferEnd:
-                then = ReadTransferEnd(ref reader);
+            case RecordKind.TransferEnd or RecordKind.IdCompaction:
+                then = StageRewrite(record, ref reader);
                 break;
             case RecordKind.LogState:
                 then = ReadLogState(ref reader);
-                break;
-            case RecordKind.IdCompaction:
-                var idCompaction = IdCompaction.Read(ref reader);
-                then = () => Apply(idCompaction, record);
                 break;
             default:
                 reader.Fail("a record that changes the whole replica");
@@ -192,7 +188,7 @@ public sealed partial class Replica
             if (_trees.Remove(key, out var tree))
             {
                 _audit.Add(key.Hash, unchecked(UInt128.Zero - StateHash.Of(key, tree, _table)));
-                _treeBytes -= BytesOf(key, tree);
+                _treeBytes -= KeyTable.BytesOf(key, tree);
             }
 
             _clock.Remove(dots);

@@ -68,16 +68,4 @@ public sealed partial class Replica
     {
         foreach (var view in _views) view.Break();
     }
-
-    private void AuditEdits(Key key, ReadOnlySpan<ItemEdit> edits)
-    {
-        UInt128 difference = 0;
-        foreach (ref readonly var edit in edits)
-        {
-            var hash = StateHash.OfItem(key, edit.Path.Span, _table[edit.Slot], edit.Counter, edit.Payload.Span);
-            difference = unchecked(edit.IsAdd ? difference + hash : difference - hash);
-        }
-
-        _gathering.Audit.Add((key.Hash, difference));
-    }
 }

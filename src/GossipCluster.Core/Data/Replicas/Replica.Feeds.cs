@@ -67,7 +67,7 @@ public sealed partial class Replica
     /// <summary>The state of a key for readers of the feed. Without a value, it has items only if the key has expired.</summary>
     internal ItemTree ReportedTreeOf(Key key)
     {
-        var tree = VisibleOf(_trees.GetValueOrDefault(key));
+        var tree = VisibleOf(_trees.GetValueOrDefault(key), _table, Now());
         return _expired.Contains(key) || ValueReader.Exists(tree, _table, now: 0) ? tree : ItemTree.Empty;
     }
 

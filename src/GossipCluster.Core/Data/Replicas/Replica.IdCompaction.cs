@@ -14,12 +14,12 @@ public sealed partial class Replica
     public IReadOnlyList<ReplicaId> RetiredIds => [.. Clock.Replicas.Where(replica => replica.Node == Self.Node && replica != Self)];
 
     /// <summary>
-    /// Gives the dots of the retired ids new names under the current id. The caller must have made sure that every ring member has the same dots of
-    /// these ids, and that no message with other ones is on its way. After the compaction, their shares of counters are part of the current id's
+    /// Returns the record that gives the dots of the retired ids new names under the current id. Stage it only if every ring member has the same dots of
+    /// these ids, and no message with other ones is on its way. After the compaction, their shares of counters are part of the current id's
     /// share, and the next increment sums them into one. No share may be summed twice.
     /// </summary>
-    /// <returns>False if there is nothing to compact.</returns>
-    public bool TryStageCompaction()
+    /// <returns>Null if there is nothing to compact.</returns>
+    public Record? CompactionOfRetiredIds()
     {
         var ids = new List<CompactedId>();
         var next = _next;
@@ -30,9 +30,7 @@ public sealed partial class Replica
             next += count;
         }
 
-        if (ids.Count == 0) return false;
-        var record = new IdCompaction(Self, next, ids).ToRecord();
-        return StageAlone(record, out _);
+        return ids.Count == 0 ? null : new IdCompaction(Self, next, ids).ToRecord();
     }
 
     /// <summary>Translates dots to their current names on this replica. Dots from other replicas may have older names.</summary>
@@ -126,10 +124,9 @@ public sealed partial class Replica
         }
     }
 
-    /// <summary>Applies an id compaction: its names and its event.</summary>
-    private void Apply(IdCompaction idCompaction, Record record)
+    /// <summary>Adds the event of an id compaction whose names are known.</summary>
+    private void AddEvent(Record record, SlotRange happened)
     {
-        var happened = Learn(idCompaction);
         if (_clock.Contains(_table[happened.Slot], happened.First)) return;
         _clock.Add(_table[happened.Slot], happened.First, happened.Last);
         _stagedClock.Add(_table[happened.Slot], happened.First, happened.Last);
@@ -137,112 +134,28 @@ public sealed partial class Replica
         _journal?.Add(default, _table[happened.Slot], happened.First, happened.Last);
     }
 
-    /// <summary>Learns the names of an id compaction, and returns its event under its current name.</summary>
-    private SlotRange Learn(IdCompaction idCompaction)
+    /// <summary>Renames dots everywhere except in the items.</summary>
+    private void Learn(NewNames names)
     {
-        var by = _table.SlotOf(idCompaction.By);
-
-        // Ids that are present names here come first. Older ids lead to them, and then lead on to the new names: taken first, they would look as if two incarnations
-        // had compacted them without knowing of each other (seed 545).
-        foreach (var id in idCompaction.Ids.OrderBy(id => _table.Find(_table.SlotOf(id.Old), id.First) is not null))
+        foreach (var (sent, here) in names.Events)
         {
-            // The compacting id may itself have been compacted since. Its new names then have newer ones, which need not be consecutive.
-            var old = _table.SlotOf(id.Old);
-            var parts = new List<SlotRange>();
-            _table.Resolve(new SlotRange(by, id.FirstNew, id.FirstNew + id.Count - 1), parts);
-
-            // Ignore names that lead back to themselves. Following them would never end.
-            if (parts.Exists(part => part.Slot == old)) continue;
-            var next = id.First;
-            foreach (var part in parts)
-            {
-                var count = part.Last - part.First + 1;
-                Rename(new Renaming(old, next, next + count - 1, part.Slot, part.First));
-                next += count;
-            }
+            if (sent.Replica == Self) _next = Math.Max(_next, sent.Counter + 1);
+            _compactionEvents[here.Slot] = Math.Max(here.First, _compactionEvents.GetValueOrDefault(here.Slot));
         }
 
-        if (by == _self) _next = Math.Max(_next, idCompaction.Event + 1);
-        var (slot, happened) = (by, idCompaction.Event);
-        _table.Resolve(ref slot, ref happened);
-        _compactionEvents[slot] = Math.Max(happened, _compactionEvents.GetValueOrDefault(slot));
-        return new SlotRange(slot, happened, happened);
-    }
-
-    private void Rename(Renaming renaming)
-    {
-        // Two incarnations that did not know of each other have compacted the same dots. The lesser of the two new names stays, and the other becomes an old name for it.
-        if (_table.Find(renaming.From, renaming.First) is { } earlier)
-        {
-            if (renaming.Last > earlier.Last) Rename(renaming with { First = earlier.Last + 1, ToFirst = renaming.NewNameOf(earlier.Last + 1) });
-            var length = Math.Min(earlier.Last, renaming.Last) - renaming.First;
-            var mine = new SlotRange(earlier.To, earlier.NewNameOf(renaming.First), earlier.NewNameOf(renaming.First) + length);
-            var other = new SlotRange(renaming.To, renaming.ToFirst, renaming.ToFirst + length);
-            if (mine == other || other.Slot == renaming.From || _table.Find(other.Slot, other.First) is not null) return;
-            var keep = new Dot(_table[mine.Slot], mine.First) < new Dot(_table[other.Slot], other.First);
-            var (winner, loser) = keep ? (mine, other) : (other, mine);
-            renaming = new Renaming(loser.Slot, loser.First, loser.Last, winner.Slot, winner.First);
-            if (_table.Find(renaming.From, renaming.First) is not null) return;
-        }
-
-        var clock = Clock;
-        var seenOld = clock.Intersect(DotSet.Of(_table[renaming.From], renaming.First, renaming.Last));
-        var seenNew = clock.Intersect(DotSet.Of(_table[renaming.To], renaming.ToFirst, renaming.NewNameOf(renaming.Last)));
-        RenameItems(renaming, seenOld, seenNew);
-        _table.Rename(renaming);
+        if (names.Steps.Count == 0) return;
         _journal?.Clear();
-        _log.Rename(renaming, _table, _unlogged);
+        foreach (var step in names.Steps)
+        {
+            _table.Rename(step.Renaming);
+            _log.Rename(step.Renaming, _table, _unlogged);
+        }
+
         foreach (var dots in (DotSet.Builder[])[_clock, _stagedClock, _unlogged, _stable])
         {
             var resolved = _table.Resolve(dots.ToSet());
             dots.Clear();
             dots.Add(resolved);
         }
-
-        if (_incoming is null) return;
-        foreach (var key in _incoming.Keys.ToArray()) _incoming[key] = [.. _incoming[key].Select(Resolved)];
-    }
-
-    /// <summary>
-    /// Renames the items. If the compaction arrived late, a dot may be known under both names. It is then one dot, and its item is live only if it is live under both.
-    /// </summary>
-    private void RenameItems(Renaming renaming, DotSet seenOld, DotSet seenNew)
-    {
-        if (seenOld.IsEmpty && seenNew.IsEmpty) return;
-        var back = renaming.Inverse;
-        _gathering = new Batch(_gathering.Number, new BatchContents());
-        foreach (var (key, tree) in _trees)
-        {
-            _edits.Clear();
-            HashSet<long>? liveOld = null;
-            foreach (ref readonly var item in tree)
-            {
-                if (item.Slot != renaming.From || !renaming.Contains(item.Counter)) continue;
-                (liveOld ??= []).Add(item.Counter);
-                _edits.Add(ItemEdit.Drop(item));
-                var present = renaming.NewNameOf(item.Counter);
-                if (!seenNew.Contains(_table[renaming.To], present)) _edits.Add(ItemEdit.Add(item.PathMemory, renaming.To, present, item.StoredPayload));
-            }
-
-            foreach (ref readonly var item in tree)
-            {
-                if (item.Slot != renaming.To || !back.Contains(item.Counter)) continue;
-                var former = back.NewNameOf(item.Counter);
-                if (seenOld.Contains(_table[renaming.From], former) && liveOld?.Contains(former) != true) _edits.Add(ItemEdit.Drop(item));
-            }
-
-            Apply(key, tree, sorted: false);
-        }
-
-        var done = _gathering;
-        _gathering = new Batch(done.Number, new BatchContents());
-        ApplyTrees(done);
-    }
-
-    private ItemEdit Resolved(ItemEdit item)
-    {
-        var (slot, counter) = (item.Slot, item.Counter);
-        _table.Resolve(ref slot, ref counter);
-        return ItemEdit.Add(item.Path, slot, counter, item.Payload);
     }
 }

@@ -13,24 +13,23 @@ public sealed partial class Replica
         if (IsSeen(delta.WriterSlot, delta.First, delta.Last)) return;
         _edits.Clear();
         _newRanges.Clear();
-        var sorted = true;
         var items = delta.Items;
         for (var counter = delta.First; items.MoveNext(); counter++)
         {
             var (slot, present) = (delta.WriterSlot, counter);
             _table.Resolve(ref slot, ref present);
-            if (!Seen(_table[slot], present, present)) Edit(ItemEdit.Add(items.Path, slot, present, items.Payload), ref sorted);
+            if (!Seen(_table[slot], present, present)) _edits.Add(ItemEdit.Add(items.Path, slot, present, items.Payload));
         }
 
         var eventIsNew = delta.HasEvent && !IsSeen(delta.WriterSlot, delta.Last, delta.Last);
         TakeNew(delta.WriterSlot, delta.First, delta.Last);
-        if (eventIsNew) DropSuperseded(delta, tree, ref sorted);
-        Apply(delta.Key, tree, sorted);
+        if (eventIsNew) DropSuperseded(delta, tree);
+        Apply(delta.Key, tree);
         _gathering.LogEntries.Add(new LogEntry(delta.Key, delta, CollectionsMarshal.AsSpan(_newRanges)));
         _gathering.Add(new Record(RecordKind.Delta, delta.Bytes));
     }
 
-    private void DropSuperseded(Delta delta, ItemTree tree, ref bool sorted)
+    private void DropSuperseded(Delta delta, ItemTree tree)
     {
         var groups = delta.Groups;
         var isOnly = groups.Count == 1;
@@ -66,7 +65,7 @@ public sealed partial class Replica
                 }
 
                 // If two groups contain the same dot, remove its item, and subtract it from the audit tree, only once.
-                if (superseded && (isOnly || (dropped ??= []).Add((item.Slot, item.Counter)))) Edit(ItemEdit.Drop(item), ref sorted);
+                if (superseded && (isOnly || (dropped ??= []).Add((item.Slot, item.Counter)))) _edits.Add(ItemEdit.Drop(item));
             }
         }
     }
@@ -77,7 +76,6 @@ public sealed partial class Replica
         if (IsSeen(delta)) return;
         _edits.Clear();
         _newRanges.Clear();
-        var sorted = true;
         var dead = new DotSet.Builder();
         var pieces = delta.Pieces;
         while (pieces.MoveNext())
@@ -90,20 +88,20 @@ public sealed partial class Replica
 
             var (slot, counter) = (pieces.Slot, pieces.First);
             _table.Resolve(ref slot, ref counter);
-            if (!Seen(_table[slot], counter, counter)) Edit(ItemEdit.Add(pieces.Path, slot, counter, pieces.Payload), ref sorted);
+            if (!Seen(_table[slot], counter, counter)) _edits.Add(ItemEdit.Add(pieces.Path, slot, counter, pieces.Payload));
         }
 
         // An item that is live under its old name and dead under its new one is dead.
         if (_table.HasRenamings) _edits.RemoveAll(edit => dead.Contains(_table[edit.Slot], edit.Counter));
         var ranges = delta.Ranges;
         while (ranges.MoveNext()) TakeNew(ranges.Slot, ranges.First, ranges.Last);
-        if (!dead.IsEmpty) DropDead(delta, tree, dead, ref sorted);
-        Apply(delta.Key, tree, sorted);
+        if (!dead.IsEmpty) DropDead(delta, tree, dead);
+        Apply(delta.Key, tree);
         _gathering.LogEntries.Add(new LogEntry(delta.Key, delta, CollectionsMarshal.AsSpan(_newRanges)));
         _gathering.Add(delta.ToRecord());
     }
 
-    private void DropDead(JoinedDelta delta, ItemTree tree, DotSet.Builder dead, ref bool sorted)
+    private void DropDead(JoinedDelta delta, ItemTree tree, DotSet.Builder dead)
     {
         var places = delta.Places;
         var isOnly = places.Count == 1;
@@ -113,7 +111,7 @@ public sealed partial class Replica
             foreach (ref readonly var item in places.IsBelow ? tree.Below(places.Path.Span) : tree.At(places.Path.Span))
             {
                 // One place may be below another. Remove an item that is in both, and subtract it from the audit tree, only once.
-                if (dead.Contains(_table[item.Slot], item.Counter) && (isOnly || (dropped ??= []).Add((item.Slot, item.Counter)))) Edit(ItemEdit.Drop(item), ref sorted);
+                if (dead.Contains(_table[item.Slot], item.Counter) && (isOnly || (dropped ??= []).Add((item.Slot, item.Counter)))) _edits.Add(ItemEdit.Drop(item));
             }
         }
     }
@@ -139,27 +137,9 @@ public sealed partial class Replica
     {
         _edits.Clear();
         _newRanges.Clear();
-        var sorted = true;
         var tree = Staged(key);
-        HashSet<(int, long)>? liveThere = null;
-        foreach (ref readonly var item in tree)
-        {
-            if (!peerClock.Contains(_table[item.Slot], item.Counter)) continue;
-            if (liveThere is null)
-            {
-                liveThere = new HashSet<(int, long)>(peerItems.Length);
-                foreach (ref readonly var live in peerItems) liveThere.Add((live.Slot, live.Counter));
-            }
-
-            if (!liveThere.Contains((item.Slot, item.Counter))) Edit(ItemEdit.Drop(item), ref sorted);
-        }
-
-        foreach (ref readonly var item in peerItems)
-        {
-            if (!Seen(_table[item.Slot], item.Counter, item.Counter)) Edit(item, ref sorted);
-        }
-
-        Apply(key, tree, sorted);
+        KeyStates.AddEdits(tree, _stagedClock, peerItems, peerClock, _table, _edits);
+        Apply(key, tree);
         foreach (var range in dots) TakeNew(_table.SlotOf(range.Replica), range.First, range.Last);
         if (_newRanges.Count > 0) _gathering.LogEntries.Add(new LogEntry(key, null, CollectionsMarshal.AsSpan(_newRanges)));
         return _edits.Count > 0 || _newRanges.Count > 0;
@@ -192,22 +172,14 @@ public sealed partial class Replica
         return true;
     }
 
-    private void Edit(in ItemEdit edit, ref bool sorted)
-    {
-        if (sorted && _edits.Count > 0) sorted = _edits[^1].Path.Span.SequenceCompareTo(edit.Path.Span) <= 0;
-        _edits.Add(edit);
-    }
-
-    private void Apply(Key key, ItemTree tree, bool sorted)
+    private void Apply(Key key, ItemTree tree)
     {
         if (_edits.Count == 0) return;
-        var edits = CollectionsMarshal.AsSpan(_edits);
-        if (!sorted) edits.Sort(static (a, b) => a.Path.Span.SequenceCompareTo(b.Path.Span));
+        var edits = ItemEdit.Sorted(_edits);
         tree = _editor.Apply(tree, edits);
         _gathering.Trees[key] = tree;
-        AuditEdits(key, edits);
-        NoteIds(key, edits);
-        if (ItemPath.CanExpire(edits[0].Path.Span[0])) NoteEmpty(key, tree);
+        _gathering.Audit.Add((key.Hash, StateHash.OfEdits(key, edits, _table)));
+        NoteEdits(key, tree, edits);
     }
 
     /// <summary>Adds those of the dots that are new here to the staged clock, and remembers them.</summary>

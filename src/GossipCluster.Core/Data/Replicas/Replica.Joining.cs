@@ -32,7 +32,7 @@ public sealed partial class Replica
         return (_joiner.Build(first.Key, peer) ?? first).ToRecord();
     }
 
-    /// <summary>Adds the run as records that are sent together with a newer delta of the key: rule 8 (past travels along).</summary>
+    /// <summary>Adds the run as records that are sent together with a newer delta of the key: rule 8 (causal order).</summary>
     /// <remarks>
     /// The run is joined only if each write supersedes the previous one, as for counters, registers and flags, so that the result is hardly longer
     /// than its longest part. The receiver nearly always has most of the run already. It ignores single deltas that it knows, but it would have to

@@ -19,6 +19,9 @@ public sealed partial class Replica
     /// </summary>
     public UInt128 DigestOf(Key key) => StateHash.Of(key, _trees.GetValueOrDefault(key), _table);
 
+    /// <summary>True if a key is so large that it is read in slices.</summary>
+    internal bool IsLarge(Key key) => _trees.GetValueOrDefault(key).ByteCount >= _options.LargeKeyBytes;
+
     /// <summary>The state of a key for somebody who only wants its value. It cannot be joined with others.</summary>
     public Record ValueStateOf(Key key)
     {
@@ -28,9 +31,9 @@ public sealed partial class Replica
     }
 
     /// <summary>The items that count now. Notes about removes can name dots by names that only replicas know, so they are applied here.</summary>
-    internal ItemTree VisibleOf(ItemTree tree)
+    private ItemTree VisibleOf(ItemTree tree, ReplicaTable names, long now)
     {
-        if (KeyNotes.Of(tree, _table, Now()) is not { } notes) return tree;
+        if (KeyNotes.Of(tree, names, now) is not { } notes) return tree;
         var edits = new List<ItemEdit>();
         foreach (ref readonly var item in tree)
         {
@@ -78,41 +81,32 @@ public sealed partial class Replica
         public DataValue? Value => Known?.Value ?? ValueReader.Read(_tree, _replica._table, _replica.Now());
 
         /// <summary>When the key expires; null if it does not, or if it does not exist.</summary>
-        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, Known?.At ?? _replica.Now());
+        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, Known?.Now ?? _replica.Now());
 
         /// <summary>The size of the state in bytes.</summary>
         internal int ByteCount => _tree.ByteCount;
 
-        private ScanResult? Known { get; init; }
+        private KeyScan? Known { get; init; }
 
-        /// <summary>Computes the digest, and the value if wanted, in steps. Each step returns null; the last one returns this state with the results.</summary>
-        internal IEnumerable<KeySnapshot?> Scan(int stepBytes, bool withValue)
+        /// <summary>Computes the digest, and the value if wanted, in slices. Then passes on this state with the results.</summary>
+        internal IEnumerable<Pause> Scan(bool withValue, Action<KeySnapshot> then)
         {
-            // The notes must be read now, because a later compaction of ids would change their names.
-            var now = _replica.Now();
-            return Scan(stepBytes, withValue, KeyNotes.Of(_tree, _replica._table, now), now);
-        }
+            var (slicer, scanned) = (_replica.NewSlicer(), this with { Known = new KeyScan(Key, _tree, _replica._table, _replica.Now()) });
+            return Run();
 
-        private IEnumerable<KeySnapshot?> Scan(int stepBytes, bool withValue, KeyNotes? notes, long now)
-        {
-            var (digest, bytes, root) = (UInt128.Zero, 0, _tree.RootByte);
-            ValueBuilder? value = null;
-            foreach (var slice in _tree.Slices(stepBytes))
+            IEnumerable<Pause> Run()
             {
-                digest = unchecked(digest + StateHash.Of(Key, slice, _replica._table));
-                foreach (ref readonly var item in withValue ? slice : default)
-                {
-                    if (item.Path[0] == root && ItemPath.IsOfValue(item.Path)) ValueReader.Take(item, _replica._table, notes, ref value);
-                }
-
-                if ((bytes += slice.ByteCount) < stepBytes) continue;
-                bytes = 0;
-                yield return null;
+                foreach (var pause in scanned.Known!.Run(slicer, withValue)) yield return pause;
+                then(scanned);
             }
-
-            yield return this with { Known = new ScanResult(digest, ValueReader.ValueOf(value), now) };
         }
 
-        private sealed record ScanResult(UInt128 Digest, DataValue? Value, long At);
+        /// <summary>Encodes the <see cref="State"/> in slices.</summary>
+        internal IEnumerable<Pause> Encode(Slicer slicer, Action<Record> then)
+        {
+            var states = new KeyStates.Builder(_replica._table, Clock, DotSet.Empty);
+            foreach (var pause in states.Add(Key, _tree, slicer)) yield return pause;
+            then(states.Build());
+        }
     }
 }

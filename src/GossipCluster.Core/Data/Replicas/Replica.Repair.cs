@@ -115,7 +115,7 @@ public sealed partial class Replica
         // If a dot has two payloads under one path, it is removed and added at the same path. The editor removes the old item first.
         _edits.AddRange(wanted.Values);
         if (_edits.Count == 0) return;
-        Apply(key, tree, sorted: false);
+        Apply(key, tree);
         _gathering.Add(record);
     }
 

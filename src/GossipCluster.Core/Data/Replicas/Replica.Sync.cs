@@ -138,7 +138,7 @@ public sealed partial class Replica
 
     /// <summary>
     /// Finds what must be sent to a peer together with a delta: the earlier logged deltas of the key that the peer may lack, and before them the id
-    /// compactions that explain the names in both. See rule 8 (past travels along).
+    /// compactions that explain the names in both. See rule 8 (causal order).
     /// </summary>
     /// <param name="delta">A durable delta of this replica.</param>
     /// <param name="known">The dots that the peer is known to have, or that were sent before on the same ordered link.</param>

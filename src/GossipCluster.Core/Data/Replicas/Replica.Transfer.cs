@@ -17,13 +17,35 @@ public sealed partial class Replica
     /// <summary>The transfer that is being received, and the number of its keys that are durable here; null if there is none.</summary>
     public (ulong Transfer, int NextKey)? Incoming => _incoming is null ? null : (_incomingTransfer, _incomingNext);
 
-    /// <summary>Freezes the current durable state for a peer that needs a full transfer. O(n) in the keys; copies no items.</summary>
+    /// <summary>Freezes the current durable state for a peer that needs a full transfer. Copies neither keys nor items.</summary>
     /// <param name="transfer">A random number that identifies the transfer.</param>
-    public FrozenReplica Freeze(ulong transfer) => new(transfer, Clock, _table, _trees, AllCompactions());
+    public FrozenReplica Freeze(ulong transfer) => new(transfer, Clock, _table, _trees.Freeze(), AllCompactions());
 
-    /// <summary>Freezes the keys of some leaves of the hash tree (<see cref="HashTree"/>), for a backup.</summary>
-    public FrozenReplica Freeze(ulong transfer, IEnumerable<int> leaves) => new(
-        transfer, Clock, _table, leaves.SelectMany(KeysOfLeaf).Select(entry => KeyValuePair.Create(entry.Key, VisibleOf(entry.Value))).Where(entry => !entry.Value.IsEmpty), []);
+    /// <summary>For a backup: freezes what counts now in some leaves of the <see cref="HashTree"/>. The keys are selected in slices, before <paramref name="then"/> is called.</summary>
+    internal IEnumerable<Pause> Freeze(ulong transfer, IReadOnlySet<int> leaves, Action<FrozenReplica> then)
+    {
+        // Notes must be read with the names that the items have now.
+        var (clock, names, now, parts, slicer) = (Clock, new ReplicaTable(_table), Now(), leaves.Count > 0 ? _trees.Freeze() : [], NewSlicer());
+        return Select();
+
+        IEnumerable<Pause> Select()
+        {
+            List<FrozenKeys> selected = [];
+            foreach (var part in parts)
+            {
+                List<KeyValuePair<Key, ItemTree>> entries = [];
+                foreach (var (key, tree) in part.ToArray())
+                {
+                    if (leaves.Contains(MerkleTree.LeafOf(key.Hash)) && VisibleOf(tree, names, now) is { IsEmpty: false } visible) entries.Add(KeyValuePair.Create(key, visible));
+                    if (slicer.IsFullAfter(Slicer.KeyBytes)) yield return default;
+                }
+
+                selected.Add(new FrozenKeys(entries));
+            }
+
+            then(new FrozenReplica(transfer, clock, _table, selected, []));
+        }
+    }
 
     /// <summary>Returns the records that a new replica object must stage and commit, one record per batch, to get the same state. Large states are split into chunks.</summary>
     public IEnumerable<Record> Snapshot(int bytesMax)
@@ -89,40 +111,10 @@ public sealed partial class Replica
         _incomingRecords.Clear();
     }
 
-    private Action? ReadTransferEnd(ref WireReader reader)
+    /// <summary>Adds the whole clock of a transfer, after all keys were joined. It includes the events of the id compactions that the sender has.</summary>
+    private void AddTransferred(DotSet clock)
     {
-        var (transfer, keys, sent, idCompactions) = FrozenReplica.ReadEnd(ref reader);
-        var clock = _table.Resolve(sent);
-
-        // An empty partition has no chunks, even if those of another transfer are stored here. Otherwise, all keys must have arrived.
-        var incoming = _incoming is not null && _incomingTransfer == transfer ? _incoming : [];
-        if (keys != incoming.Count) reader.Fail("the end of a transfer whose chunks have all arrived");
-        if (!incoming.Values.SelectMany(items => items).All(item => clock.Contains(_table[item.Slot], item.Counter))) reader.Fail("a clock that has every dot of the transfer");
-        return () => CompleteTransfer(incoming, sent, idCompactions);
-    }
-
-    /// <summary>Joins every key, including those that the sender does not have, and only then adds the whole clock: rule 4 (key state).</summary>
-    private void CompleteTransfer(Dictionary<Key, ItemEdit[]> incoming, DotSet sent, List<IdCompaction> idCompactions)
-    {
-        // Learn the names while the transfer is still stored, because a new id compaction also renames its items. The events of the compactions are
-        // in the sender's clock, as far as the sender has them.
-        foreach (var idCompaction in idCompactions) Learn(idCompaction);
         AbandonTransfer();
-        var clock = _table.Resolve(sent);
-
-        // Use a separate batch, so that the keys are joined by the same code as single keys. Its log entries are discarded, because the dots of a
-        // transfer are not attributed to keys.
-        _gathering = new Batch(_gathering.Number, new BatchContents());
-        foreach (var key in _trees.Keys)
-        {
-            if (!incoming.ContainsKey(key)) JoinKey(key, [], clock, DotSet.Empty);
-        }
-
-        foreach (var (key, items) in incoming) JoinKey(key, items, clock, DotSet.Empty);
-        var done = _gathering;
-        _gathering = new Batch(done.Number, new BatchContents());
-        ApplyTrees(done);
-
         var added = clock.Except(Clock);
         _clock.Add(added);
         _stagedClock.Add(added);
@@ -132,35 +124,45 @@ public sealed partial class Replica
 
     /// <summary>The content of the log for a snapshot, in parts: version, stable dots, then entries, oldest first (0 key, 1 delta or 2 joined delta;
     /// its bytes; its dots).</summary>
-    private List<Record> LogState(int bytesMax)
+    private IEnumerable<Record> LogState(int bytesMax)
     {
-        var parts = new List<Record>();
-        var entry = _log.Oldest;
-        do
+        // Only references are copied now. They are encoded when their part is requested.
+        var (entries, ranges, stable) = (new List<(Key Key, LoggedDelta? Delta, int RangeCount)>(_log.EntryCount), new List<SlotRange>(_log.EntryCount), _stable.ToSet());
+        for (var entry = _log.Oldest; entry is not null; entry = entry.Newer)
         {
-            var count = 0;
-            var body = new WireWriter(1024);
-            for (; entry is not null && (count == 0 || body.Length < bytesMax); entry = entry.Newer)
-            {
-                // The snapshot contains the id compactions separately.
-                if (entry.IdCompaction is not null) continue;
-                count++;
-                body.WriteByte(entry.Delta switch { null => 0, Delta => 1, _ => 2 });
-                body.WritePrefixed(entry.Delta is null ? entry.Key.Flat : entry.Delta.Bytes.Span);
-                var dots = new DotSet.Builder();
-                foreach (var range in entry.Ranges) dots.Add(_table[range.Slot], range.First, range.Last);
-                dots.ToSet().Write(body);
-            }
-
-            var whole = new WireWriter(body.Length + 128);
-            whole.WriteByte(Version);
-            (parts.Count == 0 ? _stable.ToSet() : DotSet.Empty).Write(whole);
-            whole.WriteCount(count);
-            whole.WriteBytes(body.Written);
-            parts.Add(new Record(RecordKind.LogState, whole.ToArray()));
+            // The snapshot contains the id compactions separately.
+            if (entry.IdCompaction is not null) continue;
+            entries.Add((entry.Key, entry.Delta, entry.Ranges.Length));
+            ranges.AddRange(entry.Ranges);
         }
-        while (entry is not null);
-        return parts;
+
+        return Encode();
+
+        IEnumerable<Record> Encode()
+        {
+            var (next, nextRange) = (0, 0);
+            do
+            {
+                var (first, body) = (next, new WireWriter(1024));
+                for (; next < entries.Count && (next == first || body.Length < bytesMax); next++)
+                {
+                    var (key, delta, rangeCount) = entries[next];
+                    body.WriteByte(delta switch { null => 0, Delta => 1, _ => 2 });
+                    body.WritePrefixed(delta is null ? key.Flat : delta.Bytes.Span);
+                    var dots = new DotSet.Builder();
+                    for (var end = nextRange + rangeCount; nextRange < end; nextRange++) dots.Add(_table[ranges[nextRange].Slot], ranges[nextRange].First, ranges[nextRange].Last);
+                    dots.ToSet().Write(body);
+                }
+
+                var whole = new WireWriter(body.Length + 128);
+                whole.WriteByte(Version);
+                (first == 0 ? stable : DotSet.Empty).Write(whole);
+                whole.WriteCount(next - first);
+                whole.WriteBytes(body.Written);
+                yield return new Record(RecordKind.LogState, whole.ToArray());
+            }
+            while (next < entries.Count);
+        }
     }
 
     private LoggedDelta? ReadLogged(byte kind, byte[] bytes) => kind switch

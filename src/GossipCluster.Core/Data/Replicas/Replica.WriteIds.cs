@@ -77,6 +77,8 @@ public sealed partial class Replica
     /// <param name="keysMax">The most keys to look at. The others are looked at by later calls.</param>
     public void FindExpired(int keysMax)
     {
+        // The queue may already have keys that only the rewrite has. They would look deleted, and be forgotten.
+        if (_rewrite is not null) return;
         var now = Now();
         _indexes.DropIdle(now);
         for (; keysMax > 0 && _expiry.TryTake(now, out var key); keysMax--)
@@ -93,6 +95,12 @@ public sealed partial class Replica
     private void NoteKey(Key key)
     {
         if (_withNotes.Add(key)) _notesToCheck.Enqueue(key);
+    }
+
+    private void NoteEdits(Key key, ItemTree tree, ReadOnlySpan<ItemEdit> edits)
+    {
+        NoteIds(key, edits);
+        if (ItemPath.CanExpire(edits[0].Path.Span[0])) NoteEmpty(key, tree);
     }
 
     /// <summary>Notes a key that consists only of the record of when it exists: it was renewed here and deleted elsewhere.</summary>

@@ -29,14 +29,13 @@ public sealed partial class Replica
 
     private readonly ReplicaOptions _options;
     private readonly ReplicaTable _table = new();
-    private readonly KeyTable _trees = new();
     private readonly DotSet.Builder _clock = new();
     private readonly DeltaLog _log;
 
     // Dots of the clock that the log does not have. A peer that lacks one of them needs a full transfer.
     private readonly DotSet.Builder _unlogged = new();
 
-    // Dots that every primary is known to have had. A delta that builds on them can be sent without them: rule 8 (past travels along).
+    // Dots that every primary is known to have had. A delta that builds on them can be sent without them: rule 8 (causal order).
     private readonly DotSet.Builder _stable = new();
 
     private readonly DotSet.Builder _stagedClock = new();
@@ -52,6 +51,7 @@ public sealed partial class Replica
     private readonly List<SlotRange> _newRanges = [];
     private readonly List<SlotRange> _present = [];
     private readonly Func<ReadOnlyMemory<byte>, Key> _intern;
+    private KeyTable _trees = new();
     private Batch _gathering = new(1, new BatchContents());
     private Batch? _committed;
     private BatchContents? _spare;
@@ -121,8 +121,24 @@ public sealed partial class Replica
     /// <summary>Returns the durable value of a key; null if the key does not exist.</summary>
     public DataValue? Read(Key key) => _trees.TryGetValue(key, out var tree) ? ValueReader.Read(tree, _table, Now()) : null;
 
-    /// <summary>The keys that exist in the durable state, in no particular order. Do not change the replica while you enumerate them.</summary>
+    /// <summary>For tests: the keys that exist in the durable state, in no particular order. Do not change the replica while you enumerate them.</summary>
     public IEnumerable<Key> Keys => _trees.Where(entry => ValueReader.Exists(entry.Value, _table, Now())).Select(entry => entry.Key);
+
+    /// <summary>Passes each key that starts with a prefix to <paramref name="found"/>, in slices. Finds every key that exists during the whole time, some perhaps twice.</summary>
+    internal IEnumerable<Pause> FindKeys(byte[] prefix, Action<Key> found)
+    {
+        var slicer = NewSlicer();
+        for (var position = 0UL; position < KeyTable.WalkEnd;)
+        {
+            var (keys, now) = (_trees.Walk(position, out _, out position), Now());
+            foreach (var (key, tree) in keys)
+            {
+                if (key.Flat.StartsWith(prefix) && ValueReader.Exists(tree, _table, now)) found(key);
+            }
+
+            if (slicer.IsFullAfter(keys.Count * Slicer.KeyBytes)) yield return default;
+        }
+    }
 
     /// <summary>Stages an operation: validates it, assigns its dots and adds its delta to the batch being gathered.</summary>
     /// <exception cref="InvalidOperationException">A change of the whole replica is pending, which would discard anything staged now.</exception>
@@ -241,7 +257,7 @@ public sealed partial class Replica
         _stagedClock.Clear();
         _stagedClock.Add(_clock.ToSet());
         if (LastDurable + 1 < _next) _void = _void.Union(DotSet.Of(Self, LastDurable + 1, _next - 1));
-        _staged = Incoming ?? default;
+        (_staged, _rewrite) = (Incoming ?? default, null);
     }
 
     /// <summary>Adds up a limit, including what is staged. For the parameters see <see cref="LimitLedger.Of"/>.</summary>
@@ -250,6 +266,8 @@ public sealed partial class Replica
         var tree = Staged(key);
         return LimitLedger.Of(tree.GetEnumerator(), KeyNotes.Of(tree, _table, Now()), ring, withReceipts);
     }
+
+    internal Slicer NewSlicer() => new(_options.SliceBytes);
 
     internal ReplicaTable Table => _table;
 
@@ -272,19 +290,16 @@ public sealed partial class Replica
         foreach (var (keyHash, difference) in batch.Audit) _audit.Add(keyHash, difference);
     }
 
-    // 120 bytes for the key's place in the table and the object headers.
-    private static long BytesOf(Key key, ItemTree tree) => tree.ByteCount + key.Flat.Length + 120;
-
     private void Put(Key key, ItemTree tree)
     {
         if (tree.IsEmpty)
         {
-            if (_trees.Remove(key, out var last)) _treeBytes -= BytesOf(key, last);
+            if (_trees.Remove(key, out var last)) _treeBytes -= KeyTable.BytesOf(key, last);
             _indexes.Drop(key);
             return;
         }
 
-        _treeBytes += _trees.Set(key, tree, out var before) ? tree.ByteCount - before.ByteCount : BytesOf(key, tree);
+        _treeBytes += _trees.Set(key, tree, out var before) ? tree.ByteCount - before.ByteCount : KeyTable.BytesOf(key, tree);
     }
 
     private OperationError? Contradiction(ItemTree tree, DataType type, Operation operation)

@@ -16,6 +16,13 @@ public sealed record ReplicaOptions
     /// <value>At least 1. The log also has at most twice as many ranges of dots. Default: 100,000, about 12 MB, or up to 24 MB if many entries have several ranges.</value>
     public int LogEntriesMax { get; init; } = 100_000;
 
+    /// <summary>How much of a large key or of a partition is visited without a pause.</summary>
+    /// <value>Bytes, at least 1. Default: 64 KiB, about 2,000 small elements or 500 small keys.</value>
+    public int SliceBytes { get; init; } = 64 << 10;
+
+    /// <summary>From this size on, in bytes, a key is read in slices.</summary>
+    internal long LargeKeyBytes => 4L * SliceBytes;
+
     /// <summary>The limits of operations and keys.</summary>
     public OperationLimits Limits { get; init; } = OperationLimits.Default;
 }

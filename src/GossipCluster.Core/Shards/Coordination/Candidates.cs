@@ -14,9 +14,9 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// If the preference list is longer, the primaries, the coordinator itself, and then the first fallbacks are kept, reachable ones before
 /// others. The omitted nodes could matter only if more than 40 reachable nodes failed during one request.
 /// </para>
-/// Immutable: one value can serve all operations on a partition until reachability changes.
+/// Immutable: one object can serve all operations on a partition until reachability changes.
 /// </remarks>
-public readonly struct Candidates
+public sealed class Candidates
 {
     /// <summary>The most nodes that one operation considers.</summary>
     public const int CountMax = 64;

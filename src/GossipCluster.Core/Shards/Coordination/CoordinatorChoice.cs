@@ -2,7 +2,7 @@ namespace GossipCluster.Core.Shards.Coordination;
 
 /// <summary>Chooses who coordinates a write: this node if it is a primary, otherwise the first reachable primary, otherwise a fallback.</summary>
 /// <remarks>Each input returns what to do next: stage, forward or answer, or null to wait. Sets of nodes are bits, as in <see cref="Candidates"/>.</remarks>
-internal sealed class CoordinatorChoice(Candidates candidates, ReachableNodes reachable, WriteOptions options)
+internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachable, WriteOptions options)
 {
     // Nodes that were asked to coordinate and have not reported the outcome, and all that were ever asked.
     private ulong _forwarded;

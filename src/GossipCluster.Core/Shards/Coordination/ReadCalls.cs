@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// If no received state has a digest, that node's state is requested.
 /// Sets of nodes are bits, as in <see cref="Candidates"/>.
 /// </remarks>
-internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable, ReadOptions options)
+internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool hasToken)
 {
     // One for each node that was asked, in that order.
     private Call[] _calls = new Call[candidates.N];
@@ -20,6 +20,8 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
     private ulong _stateAsked;
     private ulong _late;
     private ulong _stated;
+
+    public ReachableNodes Reachable { get; } = new(candidates);
 
     /// <summary>Nodes that have sent a digest or a state.</summary>
     public ulong Replied { get; private set; }
@@ -44,7 +46,7 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
 
     /// <summary>The number of primaries that provide no evidence of absence. Each is replaced by a fallback.</summary>
     public int UpToDateLacking =>
-        Candidates.Count(candidates.Primaries) - Candidates.Count(candidates.Primaries & reachable.Now & ~(Behind | (Blocked & ~Replied)));
+        Candidates.Count(candidates.Primaries) - Candidates.Count(candidates.Primaries & Reachable.Now & ~(Behind | (Blocked & ~Replied)));
 
     /// <summary>
     /// Primaries whose answers count towards the quorum. A new primary may still lack what its predecessor has, so it does not count.
@@ -92,7 +94,7 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
     private ulong Waiting => (_asked & ~Replied) | (_stateAsked & ~_stated);
 
     /// <summary>Nodes that still owe an answer and are expected to give it.</summary>
-    private ulong Live => Waiting & reachable.Now & ~(Blocked | _late);
+    private ulong Live => Waiting & Reachable.Now & ~(Blocked | _late);
 
     /// <summary>A node has sent its digest or its state. Does nothing if the answer was not requested or has arrived before.</summary>
     public void Received(ulong node, in ReadInput input)
@@ -112,7 +114,7 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
     public void Refused(ulong node, RefusalReason reason)
     {
         if ((node & Waiting) == 0) return;
-        if (reason == RefusalReason.ConnectionRefused) reachable.Exclude(node);
+        if (reason == RefusalReason.ConnectionRefused) Reachable.Exclude(node);
         else Blocked |= node;
     }
 
@@ -132,7 +134,7 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
     public void Assess()
     {
         // If no key exists, all answers are equal whatever their clocks. Without a token, no state is needed.
-        Resolved = AllAbsent && !options.HasToken ? Replied : _stated;
+        Resolved = AllAbsent && !hasToken ? Replied : _stated;
         foreach (ref readonly var call in Calls)
         {
             if ((call.Node & Replied & ~Resolved) != 0 && IsAtHand(call.Digest)) Resolved |= call.Node;
@@ -155,7 +157,7 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
     {
         foreach (ref var call in Calls)
         {
-            var node = call.Node & Replied & reachable.Now & ~(Resolved | Pending | _stateAsked | Blocked);
+            var node = call.Node & Replied & Reachable.Now & ~(Resolved | Pending | _stateAsked | Blocked);
             if (node == 0 || IsOnItsWay(call.Digest)) continue;
             AskState(ref call, now, effects);
         }
@@ -166,7 +168,7 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
     /// <summary>Asks the first of these nodes that was not asked yet. Returns false if there is none.</summary>
     public bool AskNext(ulong among, TimeSpan now, List<ReadEffect> effects)
     {
-        var nodes = among & reachable.Now & ~_asked;
+        var nodes = among & Reachable.Now & ~_asked;
         if (nodes == 0) return false;
 
         var nearest = nodes & candidates.Self & candidates.Primaries;
@@ -257,7 +259,7 @@ internal sealed class ReadCalls(Candidates candidates, ReachableNodes reachable,
         effects.Add(ReadEffect.AskState(candidates.First(call.Node)));
     }
 
-    private TimeSpan LateAt(TimeSpan now) => now + LatencyEstimate.Doubled(options.HedgeDelay, _lateRounds);
+    private TimeSpan LateAt(TimeSpan now) => now + LatencyEstimate.Doubled(hedgeDelay, _lateRounds);
 
     private ref Call CallOf(ulong node)
     {

@@ -10,11 +10,12 @@ namespace GossipCluster.Core.Shards.Coordination;
 public sealed class ReadCoordination
 {
     private readonly Candidates _candidates;
-    private readonly ReadQuorum _quorum;
-    private readonly ReadOptions _options;
-    private readonly ReachableNodes _reachable;
+    private readonly TimeSpan _timeout;
+    private readonly TimeSpan _patience;
     private readonly ReadCalls _calls;
-    private readonly ReadDecision _decision;
+
+    // A struct, so that a read allocates less. Never copy it.
+    private ReadDecision _decision;
     private Phase _phase;
     private TimeSpan _deadline = TimeSpan.MaxValue;
     private TimeSpan _patientUntil = TimeSpan.MaxValue;
@@ -26,9 +27,9 @@ public sealed class ReadCoordination
         if (candidates.N != quorum.N) throw new ArgumentException("Candidates and quorum must have the same n.", nameof(quorum));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.HedgeDelay, TimeSpan.Zero, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.RequestTimeout, TimeSpan.Zero, nameof(options));
-        (_candidates, _quorum, _options, _reachable) = (candidates, quorum, options, new ReachableNodes(candidates));
-        _calls = new ReadCalls(candidates, _reachable, options);
-        _decision = new ReadDecision(candidates, _reachable, _calls, quorum, options.HasToken);
+        (_candidates, _timeout, _patience) = (candidates, options.RequestTimeout, options.Patience);
+        _calls = new ReadCalls(candidates, options.HedgeDelay, options.HasToken);
+        _decision = new ReadDecision(candidates, _calls, quorum, options.HasToken);
     }
 
     private enum Phase : byte
@@ -74,8 +75,8 @@ public sealed class ReadCoordination
         {
             case ReadInputKind.Start when _phase == Phase.New:
                 _phase = Phase.Reading;
-                _deadline = now + _options.RequestTimeout;
-                _patientUntil = now + _options.Patience;
+                _deadline = now + _timeout;
+                _patientUntil = now + _patience;
                 break;
             case ReadInputKind.StateRead or ReadInputKind.DigestRead:
                 _calls.Received(node, input);
@@ -84,7 +85,7 @@ public sealed class ReadCoordination
                 _calls.Refused(node, input.Reason);
                 break;
             case ReadInputKind.ReachabilityChanged when node != 0 && node != _candidates.Self:
-                _reachable.See(node, input.Yes);
+                _calls.Reachable.See(node, input.Yes);
                 break;
             case ReadInputKind.Covers:
                 _decision.Checked(input.Yes);
@@ -108,11 +109,11 @@ public sealed class ReadCoordination
     private void AskMore(TimeSpan now, List<ReadEffect> effects)
     {
         _calls.FetchDifferingStates(now, effects);
-        while (Candidates.Count(_calls.UpToDate | (_calls.Pending & _calls.Knowing & ~(_calls.Replied & _calls.Behind))) < _quorum.R && _calls.AskNext(_calls.Knowing, now, effects)) continue;
+        while (Candidates.Count(_calls.UpToDate | (_calls.Pending & _calls.Knowing & ~(_calls.Replied & _calls.Behind))) < _decision.Quorum.R && _calls.AskNext(_calls.Knowing, now, effects)) continue;
         while (Candidates.Count(_calls.Resolved | _calls.Pending) < _decision.Wanted && _calls.AskNext(_candidates.All, now, effects)) continue;
 
         var primaries = _candidates.Primaries;
-        while (Candidates.Count((_calls.Resolved | _calls.Pending) & primaries) < _quorum.Pr && _calls.AskNext(primaries, now, effects)) continue;
+        while (Candidates.Count((_calls.Resolved | _calls.Pending) & primaries) < _decision.Quorum.Pr && _calls.AskNext(primaries, now, effects)) continue;
 
         if (_calls.Replied == 0) return;
         if (_calls.AllAbsent)

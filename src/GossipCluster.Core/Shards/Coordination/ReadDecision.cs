@@ -13,18 +13,20 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// states are joined, and if one of the clocks includes a delete, the delete takes effect.
 /// </para>
 /// </remarks>
-internal sealed class ReadDecision(Candidates candidates, ReachableNodes reachable, ReadCalls calls, ReadQuorum quorum, bool hasToken)
+internal struct ReadDecision(Candidates candidates, ReadCalls calls, ReadQuorum quorum, bool hasToken)
 {
     // The comparison of the joined states with the client's token, and the nodes whose states it included.
     private bool _isChecking;
     private bool _isCovered = !hasToken;
     private ulong _checked;
 
+    public readonly ReadQuorum Quorum => quorum;
+
     /// <summary>How many nodes should be resolved or pending: R, and more while the result does not cover the client's token.</summary>
     public int Wanted { get; private set; } = quorum.R;
 
     /// <summary>Nodes that may still become resolved.</summary>
-    private ulong Open => reachable.Now & ~(calls.Resolved | calls.Blocked);
+    private ulong Open => calls.Reachable.Now & ~(calls.Resolved | calls.Blocked);
 
     private int Copies => Candidates.Count(calls.Resolved);
 
@@ -47,7 +49,7 @@ internal sealed class ReadDecision(Candidates candidates, ReachableNodes reachab
     {
         var copiesMost = Copies + Candidates.Count(Open);
         var primariesMost = Primaries + Candidates.Count(Open & candidates.Primaries);
-        var refused = Candidates.Count(calls.Blocked & reachable.Now & ~calls.Resolved);
+        var refused = Candidates.Count(calls.Blocked & calls.Reachable.Now & ~calls.Resolved);
         var r = Math.Max(1, Math.Min(quorum.R, copiesMost + refused));
 
         if (primariesMost < quorum.Pr) return new ReadOutcome.Unsatisfied(UnmetQuorum.Pr, primariesMost, quorum.Pr);
@@ -70,7 +72,7 @@ internal sealed class ReadDecision(Candidates candidates, ReachableNodes reachab
 
     private ReadOutcome? DecideAbsent(bool isOverdue, List<ReadEffect> effects)
     {
-        var silent = candidates.Primaries & reachable.Now & ~calls.Replied;
+        var silent = candidates.Primaries & calls.Reachable.Now & ~calls.Replied;
         if ((silent & ~calls.Blocked) != 0) return null;
 
         var fallbacks = Candidates.Count(calls.Replied & candidates.Fallbacks);
@@ -79,7 +81,7 @@ internal sealed class ReadDecision(Candidates candidates, ReachableNodes reachab
         if (silent != 0)
         {
             // A primary that is reachable but does not answer may have the key.
-            var wanted = Candidates.Count(candidates.Primaries & reachable.Now);
+            var wanted = Candidates.Count(candidates.Primaries & calls.Reachable.Now);
             return new ReadOutcome.Unsatisfied(UnmetQuorum.R, wanted - Candidates.Count(silent), wanted);
         }
 

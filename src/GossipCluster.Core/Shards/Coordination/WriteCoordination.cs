@@ -18,8 +18,10 @@ public sealed class WriteCoordination
     private readonly Candidates _candidates;
     private readonly TimeSpan _timeout;
     private readonly ReachableNodes _reachable;
-    private readonly CoordinatorChoice _coordinator;
-    private readonly WriteCopies _copies;
+
+    // Structs, so that a write allocates less. Never copy them.
+    private CoordinatorChoice _coordinator;
+    private WriteCopies _copies;
     private Phase _phase;
     private TimeSpan _deadline = TimeSpan.MaxValue;
 
@@ -32,7 +34,7 @@ public sealed class WriteCoordination
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.RequestTimeout, TimeSpan.Zero, nameof(options));
         (_candidates, _timeout, _reachable) = (candidates, options.RequestTimeout, new ReachableNodes(candidates));
         _coordinator = new CoordinatorChoice(candidates, _reachable, options);
-        _copies = new WriteCopies(candidates, _reachable, quorum, options);
+        _copies = new WriteCopies(candidates, _reachable, quorum, options.HedgeDelay, options.Patience);
     }
 
     private enum Phase : byte

@@ -15,7 +15,7 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// acknowledge: the remaining ones are unreachable, refuse, or have been silent for <see cref="WriteOptions.Patience"/>.
 /// </para>
 /// </remarks>
-internal sealed class WriteCopies(Candidates candidates, ReachableNodes reachable, WriteQuorum quorum, WriteOptions options)
+internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, WriteQuorum quorum, TimeSpan hedgeDelay, TimeSpan patience)
 {
     private readonly Slot[] _slots = new Slot[Candidates.Count(candidates.Primaries)];
     private TimeSpan _patientUntil = TimeSpan.MinValue;
@@ -90,7 +90,7 @@ internal sealed class WriteCopies(Candidates candidates, ReachableNodes reachabl
     public void Start(bool isContested, TimeSpan now)
     {
         if (isContested) _undisputed &= ~candidates.Self;
-        _patientUntil = now + options.Patience;
+        _patientUntil = now + patience;
         _asked = _acked = _durable = candidates.Self;
         foreach (ref var slot in _slots.AsSpan()) slot.HedgeAt = TimeSpan.MaxValue;
     }
@@ -161,7 +161,7 @@ internal sealed class WriteCopies(Candidates candidates, ReachableNodes reachabl
     private void SendCopy(ulong node, int slot, NodeName? onBehalfOf, TimeSpan now, List<WriteEffect> effects)
     {
         _asked |= node;
-        _slots[slot].HedgeAt = now + LatencyEstimate.Doubled(options.HedgeDelay, _slots[slot].Hedges);
+        _slots[slot].HedgeAt = now + LatencyEstimate.Doubled(hedgeDelay, _slots[slot].Hedges);
         effects.Add(WriteEffect.Replicate(candidates.First(node), onBehalfOf));
     }
 

@@ -64,7 +64,7 @@ public readonly record struct WriteInput
     /// <param name="node">The replica's node.</param>
     /// <param name="durable">Whether it is on that node's disk.</param>
     /// <param name="counts">
-    /// False if the replica may lack earlier writes to the key: rule 8 (past travels along). The delta is joined, but this is no
+    /// False if the replica may lack earlier writes to the key: rule 8 (causal order). The delta is joined, but this is no
     /// acknowledgement. One that counts may follow.
     /// </param>
     /// <param name="contested">

@@ -83,7 +83,7 @@ internal sealed class FullTransfers(Replica replica, ReplicaRole role, GroupComm
         else if (part.Record.Kind == RecordKind.TransferEnd)
         {
             EndFrom(from);
-            commit.TryStageAlone(later => StageEnd(from, part.Record, later), effects);
+            commit.TryStageAlone(idle => commit.Prepare(part.Record, later => StageEnd(from, part.Record, later), idle), effects);
         }
         else if (part.Record.Kind != RecordKind.TransferChunk) commit.RecordsRefused++;
         else if (commit.StageFromPeer([part.Record])) commit.WhenDurable(later => RequestNext(from, later), effects);

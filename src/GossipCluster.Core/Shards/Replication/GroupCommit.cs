@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Shards.Replication;
 /// <summary>Brings the changes of a replica to disk, one batch at a time, and holds answers back until then: rule 5 (durable before sent).</summary>
 /// <remarks>
 /// While one batch is written, the next one gathers. A record that changes the whole replica needs a batch of its own. It waits until nothing else is
-/// pending, and later inputs are deferred until it is durable.
+/// pending, and later inputs are deferred until it is durable. If it changes every key, it is prepared in slices first.
 /// </remarks>
 internal sealed class GroupCommit(Replica replica, ReplicaRole role, ReplicationOptions options)
 {
@@ -16,6 +16,10 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     private readonly Queue<Action<List<ReplicaEffect>>> _alone = new();
     private readonly Queue<Action<List<ReplicaEffect>>> _deferred = new();
     private Batch? _inFlight;
+
+    // A record that is being prepared: its remaining slices, and what stages it after the last one.
+    private IEnumerator<Pause>? _slices;
+    private Action<List<ReplicaEffect>>? _stagePrepared;
     private bool _isStaging;
     private bool _isRunningDeferred;
 
@@ -36,7 +40,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     public Stamp Stamp => new(replica.Clock, role.Watermarks.RingVersion, role.IsPrimary && _inFlight is not { IsAlone: true }, role.HasSynced, role.IsUpToDate, role.IsRingConfirmed);
 
     /// <summary>True if nothing may be staged now. Then call <see cref="TryDefer"/>.</summary>
-    public bool MustDefer => !_isRunningDeferred && (_alone.Count > 0 || _deferred.Count > 0 || _inFlight is { IsAlone: true });
+    public bool MustDefer => !_isRunningDeferred && (_alone.Count > 0 || _deferred.Count > 0 || _stagePrepared is not null || _inFlight is { IsAlone: true });
 
     /// <summary>Runs an input later. Returns false if it is dropped, because too many are waiting.</summary>
     public bool TryDefer(Action<List<ReplicaEffect>> input) => TryEnqueue(_deferred, input);
@@ -61,6 +65,21 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     {
         _alone.Enqueue(stage);
         Persist(effects);
+    }
+
+    /// <summary>Prepares a record that may change every key, then calls <paramref name="stage"/>. Only for the function given to <see cref="TryStageAlone"/>.</summary>
+    public void Prepare(Record record, Action<List<ReplicaEffect>> stage, List<ReplicaEffect> effects)
+    {
+        (_slices, _stagePrepared) = (replica.Prepare(record).GetEnumerator(), stage);
+        if (PrepareSlice()) effects.Add(new ReplicaEffect.Prepare());
+    }
+
+    /// <summary>Runs a slice of the preparation. Returns false if none is left.</summary>
+    public bool PrepareSlice()
+    {
+        if (_slices?.MoveNext() == true) return true;
+        _slices = null;
+        return false;
     }
 
     /// <summary>Stages records of a peer, except compactions of ids. Returns true if they contained anything new.</summary>
@@ -91,11 +110,17 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     {
         if (_isStaging) return;
         _isStaging = true;
-        while (_inFlight is null)
+        while (_inFlight is null && _slices is null)
         {
-            if (!replica.HasPending && _alone.TryDequeue(out var stage))
+            if (_stagePrepared is { } prepared)
+            {
+                _stagePrepared = null;
+                prepared(effects);
+            }
+            else if (!replica.HasPending && _alone.TryDequeue(out var stage))
             {
                 stage(effects);
+                if (_stagePrepared is not null) continue;
             }
             else if (_alone.Count == 0 && _deferred.TryDequeue(out var input))
             {
@@ -130,7 +155,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
         _answers.Clear();
         _alone.Clear();
         _deferred.Clear();
-        _inFlight = null;
+        (_inFlight, _slices, _stagePrepared) = (null, null, null);
     }
 
     // Other kinds are written only by a replica for itself. From a peer, they could make this replica forget data.

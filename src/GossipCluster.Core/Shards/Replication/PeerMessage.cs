@@ -36,7 +36,7 @@ public abstract record PeerMessage
     /// <param name="Op">The coordinator's number for the write.</param>
     /// <param name="Records">The earlier writes, oldest first, then the write's own delta, if it has one.</param>
     /// <param name="IsWhole">False if the coordinator cannot tell whether these are all earlier writes. Then the answer does not count as
-    /// an acknowledgement: rule 8 (past travels along).</param>
+    /// an acknowledgement: rule 8 (causal order).</param>
     public sealed record Replicate(ulong Op, IReadOnlyList<Record> Records, bool IsWhole) : PeerMessage;
 
     /// <summary>The write is joined and durable.</summary>

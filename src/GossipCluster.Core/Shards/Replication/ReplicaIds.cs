@@ -71,7 +71,7 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
         if (rules.MayCompact(role.OtherMembers.All(Agrees)))
         {
             (_compactAfter, _hasRequested) = (null, false);
-            commit.TryStageAlone(_ => StageOwn(retired), effects);
+            commit.TryStageAlone(later => StageOwn(retired, later), effects);
             return true;
         }
 
@@ -103,14 +103,16 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
     private bool TryLearn(Record compaction, List<ReplicaEffect> effects) => commit.TryStageAlone(
         later =>
         {
-            if (!replica.KnowsCompaction(compaction)) replica.Stage(compaction, out _);
+            if (!replica.KnowsCompaction(compaction)) Stage(compaction, later);
         },
         effects);
 
-    private void StageOwn(DotSet agreed)
+    private void StageOwn(DotSet agreed, List<ReplicaEffect> effects)
     {
-        if (RetiredDots(replica.Clock).Equals(agreed)) replica.TryStageCompaction();
+        if (RetiredDots(replica.Clock).Equals(agreed) && replica.CompactionOfRetiredIds() is { } compaction) Stage(compaction, effects);
     }
+
+    private void Stage(Record compaction, List<ReplicaEffect> effects) => commit.Prepare(compaction, later => replica.Stage(compaction, out _), effects);
 
     /// <summary>True if a member has reported the same changes of the retired ids, or, as a fallback, none.</summary>
     private bool Agrees(NodeName member)

@@ -27,7 +27,7 @@ internal class ReplicaRules
     /// <summary>Several writes to one key are sent as one record only to a peer that can read it.</summary>
     public virtual bool JoinsFor(NodeName peer, bool canRead) => canRead;
 
-    /// <summary>Collects the earlier writes that must travel with a delta: rule 8 (past travels along).</summary>
+    /// <summary>Collects the earlier writes that must travel with a delta: rule 8 (causal order).</summary>
     public virtual bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, bool joins, PastLimit? limit) => replica.TryPast(delta, known, past, joins, limit);
 
     /// <summary>Returns the state of a key with every change to it that a peer lacks: rule 4 (key state).</summary>

@@ -1,4 +1,6 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
@@ -11,9 +13,9 @@ public sealed class ScanTests
     [Theory]
     [InlineData(1)]
     [InlineData(5_000)]
-    public void A_scan_gives_the_digest_and_the_value_of_its_start_although_the_key_changes(int stepBytes)
+    public void A_scan_gives_the_digest_and_the_value_of_its_start_although_the_key_changes(int sliceBytes)
     {
-        var (replica, other) = (TestReplicas.New(0), TestReplicas.New(1));
+        var (replica, other) = (TestReplicas.New(0, new ReplicaOptions { SliceBytes = sliceBytes }), TestReplicas.New(1));
         replica.Stage(DataType.Set, Tags, Operation.AddToSet([.. Enumerable.Range(0, 3_000).Select(number => $"{number}")]), Now);
 
         // A note hides an element that arrives after its remove.
@@ -24,15 +26,60 @@ public sealed class ScanTests
         replica.Commit(replica.Seal());
         var (start, steps) = (replica.SnapshotOf(Tags), 0);
 
-        var scanned = start.Scan(stepBytes, withValue: true).Single(step =>
+        Replica.KeySnapshot scanned = default;
+        foreach (var _ in start.Scan(withValue: true, result => scanned = result))
         {
             replica.Stage(DataType.Set, Tags, Operation.RemoveFromSet($"{steps++}"), Now);
             replica.Commit(replica.Seal());
-            return step is not null;
-        })!.Value;
+        }
 
         Assert.InRange(steps, 3, 3_000);
         Assert.Equal(start.Digest, scanned.Digest);
         Assert.Equal(((DataValue.Elements)start.Value!).Texts, ((DataValue.Elements)scanned.Value!).Texts);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5_000)]
+    public void Different_copies_of_a_large_key_are_encoded_and_joined_in_slices(int sliceBytes)
+    {
+        var (a, b) = (TestReplicas.New(0), TestReplicas.New(1));
+        a.Write(DataType.Set, Tags, Operation.AddToSet([.. Enumerable.Range(0, 3_000).Select(number => $"{number}")]));
+        TestReplicas.Feed(b, TestReplicas.Everything(a, 1));
+        a.Write(DataType.Set, Tags, Operation.RemoveFromSet("7", "2000"));
+        b.Write(DataType.Set, Tags, Operation.RemoveFromSet("8", "2999"));
+        b.Write(DataType.Set, Tags, Operation.AddToSet("2000", "new"));
+        var (reader, slicer, pauses) = (new KeyReader(), new Slicer(sliceBytes), new List<int>());
+
+        foreach (var replica in (Replica[])[a, b])
+        {
+            var state = default(Record);
+            pauses.Add(replica.SnapshotOf(Tags).Encode(slicer, encoded => state = encoded).Count());
+            Assert.Equal(replica.StateOf(Tags).Bytes.ToArray(), state.Bytes.ToArray());
+            pauses.Add(reader.Join(state, DotSet.Empty, slicer).Count());
+        }
+
+        pauses.Add(reader.Scan(slicer).Count());
+
+        TestReplicas.Feed(a, TestReplicas.Everything(b, 2));
+        Assert.All(pauses, count => Assert.InRange(count, 3, 10_000));
+        Assert.Equal(a.DigestOf(Tags), reader.Digest);
+        Assert.Equal(((DataValue.Elements)a.Read(Tags)!).Texts, ((DataValue.Elements)reader.Value!).Texts);
+    }
+
+    [Fact]
+    public void A_state_that_ends_early_or_late_is_refused_and_changes_nothing()
+    {
+        var replica = TestReplicas.New(0);
+        replica.Write(DataType.Set, Tags, Operation.AddToSet("a", "b", "c"));
+        var bytes = replica.StateOf(Tags).Bytes.ToArray();
+
+        foreach (var broken in Enumerable.Range(0, bytes.Length).Select(length => bytes[..length]).Append([.. bytes, 0]))
+        {
+            var reader = new KeyReader();
+            Slicer.Finish(reader.Join(new(RecordKind.KeyStates, broken), DotSet.Empty, new Slicer(1)));
+            Assert.NotNull(reader.Error);
+            Assert.True(reader.Value is null && reader.Clock.IsEmpty);
+        }
     }
 }

@@ -118,6 +118,20 @@ public sealed class ReplicaProtocolTests
         }
     }
 
+    [Theory]
+    [InlineData(10, typeof(PeerMessage.Repair))]
+    [InlineData(30_000, typeof(PeerMessage.Offer))]
+    public void A_small_key_is_repaired_by_its_state_and_a_large_one_by_a_sync(int elements, Type message)
+    {
+        var effects = new List<ReplicaEffect>();
+        var protocol = new ReplicaProtocol(A, TestReplicas.New(0), () => 7);
+        protocol.Replica.Write(DataType.Set, Tags, Operation.AddToSet([.. Enumerable.Range(0, elements).Select(number => $"element-{number}")]));
+
+        protocol.RepairPeer(B, Tags, DotSet.Empty, effects);
+
+        Assert.IsType(message, Assert.IsType<ReplicaEffect.Send>(Assert.Single(effects)).Message);
+    }
+
     private static ReplicaProtocol FallbackWithHints(List<ReplicaEffect> effects)
     {
         var replica = TestReplicas.New(0);

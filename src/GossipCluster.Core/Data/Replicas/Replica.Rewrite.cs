@@ -1,0 +1,73 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Replicas;
+
+/// <summary>Records that may change every key: an id compaction, and the end of a full transfer.</summary>
+public sealed partial class Replica
+{
+    // From the start of its preparation until it is committed, refused or aborted.
+    private (Record Record, Rewrite Result)? _rewrite;
+
+    /// <summary>
+    /// Does the long part of such a record in slices, so that staging and committing it are short. Nothing may be pending, and nothing else may be staged
+    /// until this record is. Without this call, <see cref="Stage(Record, out WireError)"/> does all at once.
+    /// </summary>
+    internal IEnumerable<Pause> Prepare(Record record)
+    {
+        var reader = new WireReader(record.Bytes.Span);
+        return ReadRewrite(record, ref reader) is { } rewrite ? Begin(record, rewrite, NewSlicer()) : [];
+    }
+
+    private IEnumerable<Pause> Begin(Record record, Rewrite rewrite, Slicer slicer)
+    {
+        _rewrite = (record, rewrite);
+        return rewrite.Build(_trees, slicer);
+    }
+
+    /// <summary>Reads the whole record. Returns null if it is refused.</summary>
+    private Rewrite? ReadRewrite(Record record, ref WireReader reader)
+    {
+        var isTransfer = record.Kind == RecordKind.TransferEnd;
+        var (transfer, keys, sent, idCompactions) = isTransfer ? FrozenReplica.ReadEnd(ref reader) : (0, 0, DotSet.Empty, [IdCompaction.Read(ref reader)]);
+
+        // An empty partition has no chunks, even if those of another transfer are stored here. Otherwise, all keys must have arrived.
+        var incoming = isTransfer && _incoming is not null && _incomingTransfer == transfer ? _incoming : [];
+        if (keys != incoming.Count) reader.Fail("the end of a transfer whose chunks have all arrived");
+        if (!reader.Failed && reader.Remaining > 0) reader.Fail($"the end of a record of kind {record.Kind}");
+        if (reader.Failed) return null;
+        var names = new NewNames(_table, Clock);
+        idCompactions.ForEach(names.Learn);
+        return new Rewrite(names, NoteEdits) { Transfer = isTransfer ? (incoming, names.Table.Resolve(sent)) : null };
+    }
+
+    private Action? StageRewrite(Record record, ref WireReader reader)
+    {
+        if (_rewrite is { } prepared && prepared.Record.Bytes.Equals(record.Bytes)) reader.ReadBytes(reader.Remaining);
+        else if (ReadRewrite(record, ref reader) is { } unprepared) Slicer.Finish(Begin(record, unprepared, Slicer.Endless));
+        else return null;
+
+        var rewrite = _rewrite!.Value.Result;
+        if (!rewrite.HasUnknownDots) return () => Apply(record, rewrite);
+        _rewrite = null;
+        reader.Fail("a clock that has every dot of the transfer");
+        return null;
+    }
+
+    private void Apply(Record record, Rewrite rewrite)
+    {
+        _rewrite = null;
+        Learn(rewrite.Names);
+        if (rewrite.Changed.Count > 0)
+        {
+            (_trees, _treeBytes) = (rewrite.Keys, rewrite.Bytes);
+            for (var leaf = 0; leaf < MerkleTree.LeafCount; leaf++) _audit.Add((ulong)leaf, rewrite.Difference.Leaves[leaf]);
+            BreakViews();
+            foreach (var key in IsWatched ? rewrite.Changed : []) ReportChange(key, _trees.GetValueOrDefault(key));
+        }
+
+        if (rewrite.Transfer is { Clock: var clock }) AddTransferred(clock);
+        else AddEvent(record, rewrite.Names.Events[0].Here);
+    }
+}
