@@ -105,8 +105,8 @@ internal static partial class NodeHost
         builder.Services.AddSingleton(directory).AddSingleton<Actors.Store.ISchema>(directory);
         var watch = Actors.Configuration.HoconOptions.Read<Actors.Feeds.WatchOptions>(settings.Config, []);
         var store = new Actors.Store.NodeStore(directory, watch);
-        builder.Services.AddSingleton(store).AddSingleton(StoreFor(store, settings.Testing.Mutant)).AddSingleton<Actors.Store.IRepairs>(store).AddSingleton<Actors.Store.IAudits>(store).AddSingleton<Actors.Store.IExports>(store).AddSingleton<Actors.Store.IInvariantChecks>(store);
-        builder.Services.AddSingleton(watch).AddSingleton<Actors.Feeds.IFeeds>(store);
+        builder.Services.AddSingleton(store).AddSingleton(StoreFor(store, settings.Testing.Mutant)).AddSingleton(watch);
+        builder.Services.AddSingleton(store.Feeds).AddSingleton(store.Repairs).AddSingleton(store.Audits).AddSingleton(store.InvariantChecks).AddSingleton(store.Exports);
         var cluster = new Actors.Hosting.NodeCluster(directory, store);
         builder.Services.AddSingleton(cluster).AddSingleton<Actors.Hosting.ICluster>(cluster);
         builder.Services.AddSingleton<Http.Admin.ISelfSource, SelfSource>();

@@ -159,7 +159,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _metadata.Tell(new MembershipProtocol.Subscribe(Self));
         _metadata.Tell(new MembershipProtocol.Subscribe(_links));
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
-        StartPart(LoadActor.CreateProps(_self, _parts.Dissemination, disseminator, _parts.Directory, _parts.Loads, _parts.Store, TimeProvider.System), "load");
+        StartPart(LoadActor.CreateProps(_self, _parts.Dissemination, disseminator, _parts.Directory, _parts.Loads, _parts.Store.Repairs, TimeProvider.System), "load");
         StartPart(MembershipActor.CreateProps(_parts.Node, _parts.Membership, _metadata, _parts.History, TimeProvider.System), "membership");
     }
 

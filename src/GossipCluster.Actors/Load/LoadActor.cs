@@ -16,15 +16,15 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
     private readonly IActorRef _disseminator;
     private readonly ClusterDirectory _directory;
     private readonly ConcurrentDictionary<NodeName, ReceivedLoad> _loads;
-    private readonly NodeStore _store;
+    private readonly IRepairs _repairs;
     private readonly TimeProvider _clock;
     private TimeSpan _cpu;
     private long _cpuAt;
 
     public LoadActor(
-        NodeName self, DisseminationSettings options, IActorRef disseminator, ClusterDirectory directory, ConcurrentDictionary<NodeName, ReceivedLoad> loads, NodeStore store, TimeProvider clock)
+        NodeName self, DisseminationSettings options, IActorRef disseminator, ClusterDirectory directory, ConcurrentDictionary<NodeName, ReceivedLoad> loads, IRepairs repairs, TimeProvider clock)
     {
-        (_self, _options, _disseminator, _directory, _loads, _store, _clock) = (self, options, disseminator, directory, loads, store, clock);
+        (_self, _options, _disseminator, _directory, _loads, _repairs, _clock) = (self, options, disseminator, directory, loads, repairs, clock);
         (_cpu, _cpuAt) = (Environment.CpuUsage.TotalTime, clock.GetTimestamp());
 
         Receive<Measure>(_ => AskShards());
@@ -40,11 +40,11 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
     /// <param name="disseminator">Carries reports to and from other nodes.</param>
     /// <param name="directory">Only reports of ring members are kept.</param>
     /// <param name="loads">Written by this actor alone.</param>
-    /// <param name="store">Knows how far the replicas differ from those of other nodes.</param>
+    /// <param name="repairs">Knows how far the replicas differ from those of other nodes.</param>
     /// <param name="clock">For processor time per second, and the age of reports.</param>
     public static Props CreateProps(
-        NodeName self, DisseminationSettings options, IActorRef disseminator, ClusterDirectory directory, ConcurrentDictionary<NodeName, ReceivedLoad> loads, NodeStore store, TimeProvider clock) =>
-        Props.Create(() => new LoadActor(self, options, disseminator, directory, loads, store, clock));
+        NodeName self, DisseminationSettings options, IActorRef disseminator, ClusterDirectory directory, ConcurrentDictionary<NodeName, ReceivedLoad> loads, IRepairs repairs, TimeProvider clock) =>
+        Props.Create(() => new LoadActor(self, options, disseminator, directory, loads, repairs, clock));
 
     protected override void PreStart()
     {
@@ -57,7 +57,7 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
         _ = EntropyAsync().PipeTo(Self);
 
         // A question that fails or gets no answer is repeated at the next interval.
-        async Task<object> EntropyAsync() => await _store.EntropyAsync(CancellationToken.None) is { } entropy ? entropy : new Status.Failure(new TimeoutException("The shards did not answer."));
+        async Task<object> EntropyAsync() => await _repairs.EntropyAsync(CancellationToken.None) is { } entropy ? entropy : new Status.Failure(new TimeoutException("The shards did not answer."));
     }
 
     private void Report(NodeEntropy entropy)

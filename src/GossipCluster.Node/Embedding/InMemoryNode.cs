@@ -62,7 +62,7 @@ public sealed class InMemoryNode : IDisposable
             .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
             .AddSingleton<AuditLog>()
             .AddSingleton<Actors.Store.IStore>(_parts.Store)
-            .AddSingleton<Actors.Feeds.IFeeds>(_parts.Store)
+            .AddSingleton(_parts.Store.Feeds)
             .AddSingleton<Actors.Feeds.WatchOptions>()
             .AddSingleton<ICluster>(_ => new NodeCluster(new Actors.Metadata.ClusterDirectory(NodeName.Of(_parts.Store.Status.Name), 1), _parts.Store))
             .AddSingleton<IHostApplicationLifetime>(_ => new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance));

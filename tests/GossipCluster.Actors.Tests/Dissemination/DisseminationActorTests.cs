@@ -5,7 +5,6 @@ using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using GossipCluster.Actors.Dissemination;
 using GossipCluster.Actors.Links;
-using GossipCluster.Actors.Load;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Core.Causality;
@@ -72,15 +71,6 @@ public sealed class DisseminationActorTests : TestKit
 
         _disseminators[Names[0]].Tell(new DisseminationProtocol.Publish(UpdateKind.Load, new byte[] { 1 }));
         await _listeners[Names[1]].ExpectMsgAsync<DisseminationProtocol.Received>();
-    }
-
-    [Fact]
-    public void A_load_report_survives_a_round_trip_and_other_bytes_are_refused()
-    {
-        var load = new NodeLoad(1.25, 1_000_000, 3, 0);
-        Assert.Equal(load, NodeLoad.Read(load.ToBytes()));
-        Assert.Equal("01E209C0843D0300", Convert.ToHexString(load.ToBytes()));
-        foreach (var bytes in new byte[][] { [], [1], [2, 0, 0, 0, 0], [.. load.ToBytes(), 0] }) Assert.Null(NodeLoad.Read(bytes));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class NodeStoreTests
 
         var read = Assert.IsType<ReadReply.Found>(await stores.Nodes[1].ReadAsync(new ReadCommand(KeyOf("k1"), new ReadQuorum(3, 3, 0))));
         var buckets = await stores.Nodes[2].BucketsAsync("counters", Cancel);
-        var audits = await stores.Nodes[0].AuditNowAsync(TimeSpan.FromSeconds(30), Cancel);
+        var audits = await stores.Nodes[0].Audits.AuditNowAsync(TimeSpan.FromSeconds(30), Cancel);
 
         Assert.Equal(1, Assert.IsType<DataValue.Counter>(read.Value).Sum);
         Assert.Equal(["b"], buckets!);
@@ -118,7 +118,7 @@ public sealed class NodeStoreTests
         /// <summary>Starts a watch. Without a request, it waits until the feed would include the next change.</summary>
         public static async Task<Watcher> StartAsync(TestStores stores, int node, FeedRequest? request = null)
         {
-            var watcher = new Watcher(Assert.IsType<FeedReply.Opened>(stores.Nodes[node].Watch(request ?? new FeedRequest(Bucket, 3))).Watch);
+            var watcher = new Watcher(Assert.IsType<FeedReply.Opened>(stores.Nodes[node].Feeds.Watch(request ?? new FeedRequest(Bucket, 3))).Watch);
             if (request is null) await watcher.ReadAsync(0);
             return watcher;
         }

@@ -1,4 +1,5 @@
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Tests.Http.Admin;
 using GossipCluster.Node.Tests.Http.Data;
 using GossipCluster.Node.Tests.Http.Schema;
 using GossipCluster.Node.Tests.Http.Server;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.MultiNode.TestKit;
 
-namespace GossipCluster.Cli.Tests.Operating;
+namespace GossipCluster.Cli.Tests.Palettes;
 
 /// <summary>The shell on a real terminal: tmux shows the screen and presses the keys.</summary>
 [Collection(OperatedClusterTests.Name)]

@@ -1,22 +1,16 @@
-using Akka.Actor;
 using GossipCluster.Actors.Shards;
 
 namespace GossipCluster.Actors.Store;
 
-/// <content>Invariant checks of this node's replicas.</content>
-public sealed partial class NodeStore : IInvariantChecks
+/// <summary>Lets all shards check the invariants of their replicas.</summary>
+internal sealed class StoreInvariantChecks(RunningShards shards) : IInvariantChecks
 {
     /// <inheritdoc/>
     public async ValueTask<NodeInvariants?> CheckInvariantsAsync(TimeSpan wait, CancellationToken cancel)
     {
-        var state = _state;
+        var state = shards.Current;
         if (state.Shards.IsEmpty) return null;
-        var pending = state.Shards.Select(shard =>
-        {
-            var pending = new PendingInvariantCheck(wait);
-            shard.Tell(pending, ActorRefs.NoSender);
-            return pending.Task;
-        }).ToArray();
+        var pending = state.TellAll(() => new PendingInvariantCheck(wait)).Select(request => request.Task);
         var parts = await Task.WhenAll(pending).WaitAsync(wait, cancel);
         return Array.Exists(parts, part => part is null)
             ? throw new TimeoutException("Too many invariant checks are waiting.")

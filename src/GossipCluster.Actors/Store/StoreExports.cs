@@ -6,13 +6,13 @@ using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Actors.Store;
 
-/// <content>Copies of replicas for backups.</content>
-public sealed partial class NodeStore : IExports
+/// <summary>Fetches copies of replicas from the shards, for backups.</summary>
+internal sealed class StoreExports(RunningShards shards) : IExports
 {
     /// <inheritdoc/>
     public async IAsyncEnumerable<ExportPart?> ExportAsync(ReplicaAddress replica, ImmutableArray<UInt128> known, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var state = _state;
+        var state = shards.Current;
         var first = new PendingExport(replica, known);
         if (!state.TakesRequests)
         {
@@ -22,7 +22,7 @@ public sealed partial class NodeStore : IExports
 
         var shard = state.ShardOf(replica.Partition);
         shard.Tell(first, ActorRefs.NoSender);
-        if (HasLeft(state)) first.Abandon();
+        if (shards.HaveChanged(state)) first.Abandon();
         var part = await first.Task.WaitAsync(cancel);
         while (true)
         {
@@ -30,7 +30,7 @@ public sealed partial class NodeStore : IExports
             if (part is null || part.Next == part.KeyCount) yield break;
             var next = new PendingExportPart(part);
             shard.Tell(next, ActorRefs.NoSender);
-            if (HasLeft(state)) next.Abandon();
+            if (shards.HaveChanged(state)) next.Abandon();
             part = await next.Task.WaitAsync(cancel);
         }
     }

@@ -1,4 +1,4 @@
-namespace GossipCluster.Cli.Tests;
+namespace GossipCluster.Commands.Tests;
 
 public sealed class DurationsTests
 {

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Commands.Data;
 
-namespace GossipCluster.Cli.Tests.Data;
+namespace GossipCluster.Commands.Tests.Data;
 
 public sealed class MapFieldsTests
 {

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using GossipCluster.MultiNode.TestKit;
 
-namespace GossipCluster.Cli.Tests.Operating;
+namespace GossipCluster.Cli.Tests.Palettes;
 
 [Collection(OperatedClusterTests.Name)]
 public sealed class OperatorTests(OperatedCluster cluster)

@@ -1,4 +1,4 @@
-namespace GossipCluster.Client.Tests;
+namespace GossipCluster.Client.Tests.DataTypes;
 
 public sealed class OperationTests
 {

@@ -5,18 +5,16 @@ using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Actors.Store;
 
-/// <content>Audits of this node's replicas.</content>
-public sealed partial class NodeStore : IAudits
+/// <summary>Passes requests about audits to the shards.</summary>
+internal sealed class StoreAudits(RunningShards shards) : IAudits
 {
-    private static readonly TimeSpan AuditPatience = TimeSpan.FromSeconds(10);
-
     /// <inheritdoc/>
-    public ValueTask<NodeAudits?> AuditsAsync(CancellationToken cancel) => AskAsync(starts: false, waits: false, AuditPatience, cancel);
+    public ValueTask<NodeAudits?> AuditsAsync(CancellationToken cancel) => AskAsync(starts: false, waits: false, RunningShards.ReportTimeout, cancel);
 
     /// <inheritdoc/>
     public async ValueTask<NodeAudits?> AuditNowAsync(TimeSpan wait, CancellationToken cancel)
     {
-        if (wait <= TimeSpan.Zero) return await AskAsync(starts: true, waits: false, AuditPatience, cancel);
+        if (wait <= TimeSpan.Zero) return await AskAsync(starts: true, waits: false, RunningShards.ReportTimeout, cancel);
         try
         {
             return await AskAsync(starts: true, waits: true, wait, cancel);
@@ -30,7 +28,7 @@ public sealed partial class NodeStore : IAudits
     /// <inheritdoc/>
     public async ValueTask<bool> DamageAsync(Key key, int n, DamageKind? kind, bool onDisk)
     {
-        var state = _state;
+        var state = shards.Current;
         if (!state.TakesRequests) return false;
         var pending = new PendingDamage(state.AddressOf(key, n), key, kind, onDisk);
         state.ShardOf(pending.Address.Partition).Tell(pending, ActorRefs.NoSender);
@@ -39,14 +37,9 @@ public sealed partial class NodeStore : IAudits
 
     private async ValueTask<NodeAudits?> AskAsync(bool starts, bool waits, TimeSpan patience, CancellationToken cancel)
     {
-        var state = _state;
+        var state = shards.Current;
         if (state.Shards.IsEmpty) return null;
-        var pending = state.Shards.Select(shard =>
-        {
-            var pending = new PendingAudit(starts, waits);
-            shard.Tell(pending, ActorRefs.NoSender);
-            return pending.Task;
-        }).ToArray();
+        var pending = state.TellAll(() => new PendingAudit(starts, waits)).Select(request => request.Task);
         var parts = await Task.WhenAll(pending).WaitAsync(patience, cancel);
         return new NodeAudits(state.Status.Name, [.. parts.SelectMany(part => part).OrderBy(status => (status.N, status.Partition))]);
     }

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using GossipCluster.MultiNode.TestKit;
 
-namespace GossipCluster.Cli.Tests.Operating;
+namespace GossipCluster.Cli.Tests.Palettes;
 
 /// <summary>Three real nodes that the tests of this folder share. Each test leaves them as it found them.</summary>
 public sealed class OperatedCluster : IAsyncLifetime

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace GossipCluster.Cli.Tests;
+namespace GossipCluster.Commands.Tests;
 
 public sealed class GivenArgumentsTests
 {

@@ -1,30 +1,28 @@
 using System.Collections.Immutable;
-using Akka.Actor;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Actors.Store;
 
-/// <content>The change feed. Each watched scope has one hub, however many watchers it has.</content>
-public sealed partial class NodeStore : IFeeds
+/// <summary>Opens and closes watches of the change feed. Each watched scope has one hub, however many watchers it has.</summary>
+internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : IFeeds
 {
     private const string Ending = "The node is stopping, or a part of it is restarting. Continue from the last position, here or on another node.";
     private readonly Lock _hubsGate = new();
     private readonly Dictionary<(FeedScope Scope, int N), FeedHub> _hubs = [];
-    private readonly FeedPace _pace;
-    private readonly WatchOptions _watch;
+    private readonly FeedPace _pace = new(options);
 
     /// <inheritdoc/>
     public FeedReply Watch(FeedRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var state = _state;
-        if (!state.TakesRequests) return new FeedReply.Unavailable(state.Status.RecoveryProgress, RetryAfter);
+        var state = shards.Current;
+        if (!state.TakesRequests) return new FeedReply.Unavailable(state.Status.RecoveryProgress, RunningShards.RetryAfter);
         var ring = state.View!.Ring;
         if (request.From is { } other && other.PartitionCount != ring.PartitionCount) request = request with { From = null, IsForeign = true };
         if (request.From is { } from && (from.ScopeHash != request.Scope.Hash || from.N != request.N))
             return new FeedReply.BadPosition("The position belongs to a feed of another bucket or key. Send it to the address that it came from, or watch without a position and with snapshot=true.");
-        if (!_pace.TryEnter()) return new FeedReply.Unavailable($"This node has reached its limit of {_watch.WatchersMax} watchers. Use another node, or try again later.", RetryAfter);
+        if (!_pace.TryEnter()) return new FeedReply.Unavailable($"This node has reached its limit of {options.WatchersMax} watchers. Use another node, or try again later.", RunningShards.RetryAfter);
 
         FeedHub hub;
         FeedWatch watch;
@@ -33,7 +31,7 @@ public sealed partial class NodeStore : IFeeds
             if (!_hubs.TryGetValue((request.Scope, request.N), out hub!) || hub.Ended is not null || hub.Shards != state.Shards)
             {
                 ImmutableArray<int> partitions = request.Scope.IsKey ? [ring.PartitionOf(request.Scope.Key.Hash)] : [.. Enumerable.Range(0, ring.PartitionCount)];
-                hub = new FeedHub(request.Scope, request.N, ring.PartitionCount, partitions, state.Shards, _watch, _pace);
+                hub = new FeedHub(request.Scope, request.N, ring.PartitionCount, partitions, state.Shards, options, _pace);
                 if (_hubs.Remove((request.Scope, request.N))) FeedMetrics.Scopes.Add(-1);
                 _hubs.Add((request.Scope, request.N), hub);
                 FeedMetrics.Scopes.Add(1);
@@ -45,7 +43,7 @@ public sealed partial class NodeStore : IFeeds
         }
 
         hub.Tell(new FeedProtocol.Attach(watch, watch.Request));
-        if (HasLeft(state)) hub.End(Ending);
+        if (shards.HaveChanged(state)) hub.End(Ending);
         return new FeedReply.Opened(watch);
     }
 
@@ -60,7 +58,7 @@ public sealed partial class NodeStore : IFeeds
     /// <summary>Closes the hub after a delay, because a client that has lost its connection usually comes back.</summary>
     private async Task CloseLaterAsync(FeedHub hub)
     {
-        if (hub.Ended is null) await Task.Delay(_watch.Linger);
+        if (hub.Ended is null) await Task.Delay(options.Linger);
         lock (_hubsGate)
         {
             if (hub.WatchCount > 0 || !_hubs.TryGetValue((hub.Scope, hub.N), out var present) || present != hub) return;
@@ -72,11 +70,11 @@ public sealed partial class NodeStore : IFeeds
     }
 
     /// <summary>Ends the hubs of former shards.</summary>
-    private void EndFeeds(ImmutableArray<IActorRef> shards)
+    public void EndFormer()
     {
         lock (_hubsGate)
         {
-            foreach (var hub in _hubs.Values.Where(hub => hub.Shards != shards)) hub.End(Ending);
+            foreach (var hub in _hubs.Values.Where(hub => hub.Shards != shards.Current.Shards)) hub.End(Ending);
         }
     }
 }

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using GossipCluster.MultiNode.TestKit;
 
-namespace GossipCluster.Cli.Tests.Cluster;
+namespace GossipCluster.Cli.Tests.Palettes;
 
 public sealed class ClusterCommandTests : ClusterTest
 {

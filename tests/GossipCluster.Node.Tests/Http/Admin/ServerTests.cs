@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 
-namespace GossipCluster.Node.Tests.Http.Server;
+namespace GossipCluster.Node.Tests.Http.Admin;
 
 /// <summary>The endpoints that clients use before they use data, and the formats of responses.</summary>
 public class ServerTests(MemoryNode node) : ServerContract(node), IClassFixture<MemoryNode>;

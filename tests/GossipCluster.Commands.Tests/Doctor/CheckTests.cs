@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using GossipCluster.Commands.Doctor;
 using GossipCluster.Commands.Nodes;
 
-namespace GossipCluster.Cli.Tests.Doctor;
+namespace GossipCluster.Commands.Tests.Doctor;
 
 /// <summary>Snapshots written by hand. Each has one problem, and the doctor must find this problem and no other.</summary>
 public sealed class CheckTests
