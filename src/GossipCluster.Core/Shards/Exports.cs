@@ -132,7 +132,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
 
         public TimeSpan EndsAt { get; set; }
 
-        /// <summary>True once this replica has everything.</summary>
+        /// <summary>True once the state has been captured.</summary>
         public bool IsFreezing => !Leaves.IsDefault;
 
         /// <summary>The state; null until its keys are selected.</summary>
@@ -142,7 +142,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
 
         public ImmutableArray<int> Changed { get; private set; }
 
-        /// <summary>Fixes the state now, and selects its keys in slices.</summary>
+        /// <summary>Captures the state now, and selects its keys in slices.</summary>
         public IEnumerable<Pause> Freeze(Action then)
         {
             Leaves = [.. Hosted.Replica.HashTree.Leaves];

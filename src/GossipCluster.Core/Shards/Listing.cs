@@ -29,7 +29,7 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
 
     /// <summary>Another node requests the names in this node's replica.</summary>
     public void Answer(NodeName from, ReplicaAddress address, CoordinationMessage.ListNames question) =>
-        work.AddWalk(FindNames(address, question, answer => shard.Effects.Send(from, address, answer)), shard.Now + WalkTimeMax);
+        work.AddWalk(FindNames(address, question, shard.Now, answer => shard.Effects.Send(from, address, answer)), shard.Now + WalkTimeMax);
 
     public void Received(NodeName from, CoordinationMessage.NamesListed answer)
     {
@@ -68,7 +68,7 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         var question = new CoordinationMessage.ListNames(list.Call, list.Type, list.Bucket);
         foreach (var node in list.Open) shard.Effects.Send(node, list.Address, question);
         list.Open.Add(shard.Self);
-        work.AddWalk(FindNames(list.Address, question, answer => Received(shard.Self, answer)), shard.Now + WalkTimeMax);
+        work.AddWalk(FindNames(list.Address, question, shard.Now, answer => Received(shard.Self, answer)).TakeWhile(_ => list.Call == question.Call), shard.Now + WalkTimeMax);
     }
 
     private void Deliver(RunningList list, IEnumerable<string> names)
@@ -77,13 +77,13 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         if (fresh.Length > 0) shard.Effects.ReplyPart(list.Request, fresh);
     }
 
-    private IEnumerable<Pause> FindNames(ReplicaAddress address, CoordinationMessage.ListNames question, Action<CoordinationMessage.NamesListed> send)
+    private IEnumerable<Pause> FindNames(ReplicaAddress address, CoordinationMessage.ListNames question, TimeSpan requestedAt, Action<CoordinationMessage.NamesListed> send)
     {
         var prefix = new WireWriter(64);
         prefix.WritePrefixed(Encoding.UTF8.GetBytes(question.Type));
         if (question.Bucket is not null) prefix.WritePrefixed(Encoding.UTF8.GetBytes(question.Bucket));
         var buckets = new HashSet<string>(StringComparer.Ordinal);
-        var (part, bytes, sentAt) = (new List<string>(), 0, shard.Now);
+        var (part, bytes, sentAt) = (new List<string>(), 0, requestedAt);
         foreach (var pause in replicas.Find(address)?.Replica.FindKeys(prefix.ToArray(), Add) ?? [])
         {
             // Even an empty part shows that this node is still searching.

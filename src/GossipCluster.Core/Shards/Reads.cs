@@ -19,6 +19,8 @@ namespace GossipCluster.Core.Shards;
 /// </remarks>
 internal sealed class Reads(ShardContext shard, HostedReplicas replicas, ConvergenceWaits waits, RepairPacing pacing, SlicedWork work)
 {
+    private static readonly ReadReply Overloaded = new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", WriteReplies.RetryAfter);
+
     private readonly Dictionary<ulong, RunningRead> _running = [];
     private readonly Stack<List<ReadEffect>> _spare = new();
     private readonly LatencyEstimate _latency = new();
@@ -36,7 +38,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         if (isLarge && work.IsFull)
         {
             trace?.End(new ReadOutcome.Unsatisfied(UnmetQuorum.R, 0, command.Quorum.R));
-            shard.Effects.Reply(request, new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", WriteReplies.RetryAfter));
+            shard.Effects.Reply(request, Overloaded);
             return;
         }
 
@@ -169,7 +171,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     {
         if (read.Command.AtLeast is { } token && !Covers(read, read.ClockOf(states), token)) Feed(read, ReadInput.Covers(false));
         else if (read.Command.Quorum.Pr == 0 || states is [LocalState { Snapshot.IsInDoubt: false }]) Feed(read, ReadInput.Covers(true));
-        else Join(read, states, CheckJoined);
+        else Join(read, states, read.EndsAt, CheckJoined);
     }
 
     private void CheckJoined(RunningRead read, ImmutableArray<object> states, KeyReader reader) => Feed(read, ReadInput.Covers(reader.Error is not null || !reader.IsInDoubt));
@@ -239,7 +241,8 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private void AnswerFound(RunningRead read, ImmutableArray<object> states)
     {
         if (states is [LocalState alone]) Reply(read, ReplyOf(alone.Snapshot.Value, read.ClockOf(alone.Digest), alone.Snapshot.ExpiresAt));
-        else Join(read, states, AnswerJoined);
+        else if (work.IsFull && work.IsLarge(BytesOf(states))) Reply(read, Overloaded);
+        else Join(read, states, TimeSpan.MaxValue, AnswerJoined);
     }
 
     private void AnswerJoined(RunningRead read, ImmutableArray<object> states, KeyReader reader)
@@ -260,14 +263,15 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         else waits.AwaitRepair(read, reply);
     }
 
-    /// <summary>Joins states: at once if they are small, otherwise in slices.</summary>
-    private void Join(RunningRead read, ImmutableArray<object> states, Action<RunningRead, ImmutableArray<object>, KeyReader> then)
-    {
-        var bytes = states.Sum(state => (long)((state as LocalState)?.Snapshot.ByteCount ?? ((CoordinationMessage.StateRead)state).State.Bytes.Length));
+    private static long BytesOf(ImmutableArray<object> states) =>
+        states.Sum(state => (long)((state as LocalState)?.Snapshot.ByteCount ?? ((CoordinationMessage.StateRead)state).State.Bytes.Length));
 
+    /// <summary>Joins states: at once if they are small, otherwise in slices. Gives up at <paramref name="endsAt"/>.</summary>
+    private void Join(RunningRead read, ImmutableArray<object> states, TimeSpan endsAt, Action<RunningRead, ImmutableArray<object>, KeyReader> then)
+    {
         // The reader knows only the names in the answers so far, so the clocks of later answers must not be used.
         var (reader, slicer, clocks) = (ReaderOf(read), read.Hosted.Replica.NewSlicer(), states.Select(state => read.ClockOf([state])).ToArray());
-        if (work.IsLarge(bytes)) work.AddRead(Run(), bytes, TimeSpan.MaxValue);
+        if (BytesOf(states) is var bytes && work.IsLarge(bytes)) work.AddRead(Run(), bytes, endsAt);
         else Slicer.Finish(Run());
 
         IEnumerable<Pause> Run()

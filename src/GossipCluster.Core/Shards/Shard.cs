@@ -103,7 +103,7 @@ public sealed class Shard : IReplicaEvents
     /// <summary>True while a client of this node or of another one waits for an answer.</summary>
     public bool HasRequests => RequestCount > 0 || _lists.Count > 0;
 
-    /// <summary>True while long work is done in slices. Then <see cref="RunSlice"/> should be called between other inputs, without a pause.</summary>
+    /// <summary>True while long work is done in slices. Then <see cref="RunSlice"/> should be called between other inputs, without delay.</summary>
     public bool HasSlices => _work.IsBusy;
 
     /// <summary>True while something is being written to disk.</summary>

@@ -3,7 +3,10 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Shards;
 
 /// <summary>Runs long work in slices, so that other requests are served in between.</summary>
-/// <remarks>Each kind of work has a queue, so that none waits for another kind. Within a queue, one job runs after another.</remarks>
+/// <remarks>
+/// Each kind of work has a queue, so that none waits for another kind. Rewrites and reads run one after another, so that the first ones
+/// end early. Walks take turns, because each must show its peer that it is still running.
+/// </remarks>
 internal sealed class SlicedWork(ShardContext shard)
 {
     // A few seconds of work. In a longer queue, reads would time out before their turn.
@@ -16,7 +19,7 @@ internal sealed class SlicedWork(ShardContext shard)
 
     public bool IsBusy => RequestCount + _rewrites.Count > 0;
 
-    /// <summary>Jobs for which a client of this node or of another one waits.</summary>
+    /// <summary>The number of jobs that a client is waiting for.</summary>
     public int RequestCount => _reads.Count + _walks.Count;
 
     /// <summary>True if new reads of large keys must be refused.</summary>
@@ -42,14 +45,17 @@ internal sealed class SlicedWork(ShardContext shard)
     public void Step()
     {
         Step(_rewrites);
-        Step(_walks);
+        if (Step(_walks)) _walks.Enqueue(_walks.Dequeue());
         Step(_reads);
     }
 
-    private void Step(Queue<Job> jobs)
+    /// <summary>Runs a slice of the first job. Returns true if that job has more.</summary>
+    private bool Step(Queue<Job> jobs)
     {
-        if (!jobs.TryPeek(out var first) || (first.EndsAt > shard.Now && first.Slices.MoveNext())) return;
+        if (!jobs.TryPeek(out var first)) return false;
+        if (first.EndsAt > shard.Now && first.Slices.MoveNext()) return true;
         _readBytes -= jobs.Dequeue().Bytes;
+        return false;
     }
 
     private readonly record struct Job(IEnumerator<Pause> Slices, long Bytes, TimeSpan EndsAt);

@@ -2,7 +2,7 @@ using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Shards;
 
-/// <summary>Decides which replica syncs with which peer, and when.</summary>
+/// <summary>Decides which replica syncs with which peer, and when. The same check starts the upkeep of each primary: trimming its log, expiry, settling and compaction of ids.</summary>
 /// <remarks>
 /// Order: peers that were never compared, peers that are back after an outage, peers whose clocks differ, then peers whose last comparison
 /// is the oldest. A check is cheap if all replicas are equal.

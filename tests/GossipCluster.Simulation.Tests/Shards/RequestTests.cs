@@ -64,6 +64,35 @@ public sealed class RequestTests
     }
 
     [Fact]
+    public void Large_copies_that_differ_are_joined_and_repaired()
+    {
+        var world = new Scenario();
+        world.WriteBy(world[0], Set, Operation.AddToSet([.. Enumerable.Range(0, 40).Select(number => $"{number}".PadRight(10_000))]), w: 3);
+        var lost = world.Silence(world[2]);
+        world.WriteBy(world[0], Set, Operation.AddToSet("new"));
+        lost.Close();
+
+        var reply = world.Ask<ReadReply>(world[2], (shard, request, now) =>
+            shard.Read(request, new ReadCommand(Set, new(3, 3, 3)) { AwaitRepair = true }, new ReplicaAddress(3, 0), null, now));
+
+        Assert.Equal(41, ((DataValue.Elements)Assert.IsType<ReadReply.Found>(reply).Value).Items.Count);
+        Assert.Equal(world[0].ClockOf(0), world[2].ClockOf(0));
+    }
+
+    [Fact]
+    public void Listings_that_take_longer_together_than_their_timeout_are_all_complete()
+    {
+        var world = new Scenario(options: new ShardOptions { Replica = new() { SliceBytes = 1 } });
+        world.Fill(1_100);
+
+        // Each has two slices, and a simulated node runs one slice in 10 ms.
+        SimRequest[] listings = [.. Enumerable.Range(0, 300).Select(_ => world[0].Ask((shard, request, now) => shard.List(request, 3, "counters", "b", now)))];
+        world.Pass(20);
+
+        Assert.All(listings, listing => Assert.Equal(1_100, listing.Parts.Sum(part => part?.Count ?? -1)));
+    }
+
+    [Fact]
     public void A_token_from_before_a_restart_works_on_every_node_after_the_ids_were_compacted()
     {
         var world = new Scenario(nodes: 4);

@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Some keys with the items that they had at one moment. They are copied only when their table is about to change (copy on write).</summary>
+/// <summary>A snapshot of the keys in one table. They are copied only when the table is about to change (copy on write).</summary>
 internal sealed class FrozenKeys(IReadOnlyCollection<KeyValuePair<Key, ItemTree>> entries)
 {
     private IReadOnlyCollection<KeyValuePair<Key, ItemTree>> _entries = entries;

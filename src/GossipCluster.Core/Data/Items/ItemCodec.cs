@@ -14,7 +14,7 @@ internal static class ItemCodec
         WriteItems(writer, tree, ids);
     }
 
-    /// <summary>Writes items without their number, and returns it.</summary>
+    /// <summary>Writes items without their count, and returns it.</summary>
     public static int WriteItems(WireWriter writer, ItemTree tree, LocalIds ids)
     {
         var count = 0;

@@ -6,13 +6,13 @@ internal readonly struct Pause;
 /// <summary>Counts the bytes that long work has visited, and says when a slice is full. Work that fits into one slice never pauses.</summary>
 internal sealed class Slicer(int sliceBytes)
 {
-    /// <summary>What it costs to visit a key, besides its items: about as much as so many bytes of items.</summary>
+    /// <summary>The fixed cost of visiting a key, expressed in bytes of items.</summary>
     public const int KeyBytes = 64;
 
     private long _bytes;
 
     /// <summary>Never pauses.</summary>
-    public static Slicer Endless => new(int.MaxValue);
+    public static Slicer Unlimited => new(int.MaxValue);
 
     public int SliceBytes => sliceBytes;
 

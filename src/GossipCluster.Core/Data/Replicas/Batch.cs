@@ -50,6 +50,14 @@ public sealed class Batch
 
     private BatchContents Contents => _contents ?? throw new InvalidOperationException($"Batch {Number} can no longer be read: a later batch has been committed.");
 
+    /// <summary>Runs <see cref="Alone"/>, and releases what it holds: that may be a whole partition.</summary>
+    internal void RunAlone()
+    {
+        if (Alone is null) return;
+        Alone();
+        Alone = static () => { };
+    }
+
     internal void Add(Record record) => Contents.Records.Add(record);
 
     /// <summary>Takes the contents away for another batch. This batch can then no longer be read.</summary>

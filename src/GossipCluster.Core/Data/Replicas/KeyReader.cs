@@ -91,7 +91,7 @@ public sealed class KeyReader
     /// <param name="error">Why the state was refused.</param>
     public bool TryJoin(Record state, DotSet seen, out WireError error)
     {
-        Slicer.Finish(Join(state, seen, Slicer.Endless));
+        Slicer.Finish(Join(state, seen, Slicer.Unlimited));
         error = Error ?? default;
         return Error is null;
     }

@@ -6,7 +6,7 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>Computes the digest and the value of a large key in slices.</summary>
 internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long now)
 {
-    // Read at once, because a later compaction of ids would change their names.
+    // Read now, because a later id compaction would rename their dots.
     private readonly KeyNotes? _notes = KeyNotes.Of(tree, table, now);
 
     /// <summary>The time that decides what has expired.</summary>

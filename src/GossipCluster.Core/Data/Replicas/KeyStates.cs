@@ -78,7 +78,7 @@ internal sealed class KeyStates
         }
     }
 
-    /// <summary>Reads a record with the state of one key up to its items, and returns their number. <see cref="ItemCodec.ReadOne"/> reads them.</summary>
+    /// <summary>Reads a record with the state of one key up to its items, and returns their count. <see cref="ItemCodec.ReadOne"/> reads them.</summary>
     public static int ReadHeadOfOne(ref WireReader reader, ReplicaTable table, out int[] slots, out DotSet clock, out Key key)
     {
         slots = ReadHead(ref reader, table, out clock, out _);
@@ -133,7 +133,7 @@ internal sealed class KeyStates
         /// <summary>Adds a large key in slices, for a reader.</summary>
         public IEnumerable<Pause> Add(Key key, ItemTree tree, Slicer slicer)
         {
-            // With room for longer numbers of ids, so that the buffer does not grow.
+            // The index of an id may need more bytes than its slot, so reserve extra space.
             var (items, count) = (new WireWriter(tree.ByteCount + (tree.ByteCount / 8)), 0);
             foreach (var slice in tree.Slices(slicer.SliceBytes))
             {

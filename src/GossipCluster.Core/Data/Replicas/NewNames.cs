@@ -4,12 +4,12 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Works out what id compactions would change in a replica, without changing it.</summary>
-/// <param name="present">The replica's names of dots.</param>
+/// <param name="current">The replica's names of dots.</param>
 /// <param name="clock">The replica's clock.</param>
-internal sealed class NewNames(ReplicaTable present, DotSet clock)
+internal sealed class NewNames(ReplicaTable current, DotSet clock)
 {
     /// <summary>The names after the compactions.</summary>
-    public ReplicaTable Table { get; } = new(present);
+    public ReplicaTable Table { get; } = new(current);
 
     /// <summary>The clock with those names. It does not include the events of the compactions.</summary>
     public DotSet Clock { get; private set; } = clock;
@@ -24,8 +24,7 @@ internal sealed class NewNames(ReplicaTable present, DotSet clock)
     {
         var by = Table.SlotOf(idCompaction.By);
 
-        // Ids that are present names here come first. Older ids lead to them, and then lead on to the new names: taken first, they would look as if two incarnations
-        // had compacted them without knowing of each other (seed 545).
+        // Rename current ids first. Otherwise an older id would look as if two incarnations had compacted it independently (seed 545).
         foreach (var id in idCompaction.Ids.OrderBy(id => Table.Find(Table.SlotOf(id.Old), id.First) is not null))
         {
             // The compacting id may itself have been compacted since. Its new names then have newer ones, which need not be consecutive.
@@ -91,8 +90,8 @@ internal sealed record RenamingStep(Renaming Renaming, DotSet SeenOld, DotSet Se
             if (item.Slot != Renaming.From || !Renaming.Contains(item.Counter)) continue;
             (liveOld ??= []).Add(item.Counter);
             edits.Add(ItemEdit.Drop(item));
-            var present = Renaming.NewNameOf(item.Counter);
-            if (!SeenNew.Contains(table[Renaming.To], present)) edits.Add(ItemEdit.Add(item.PathMemory, Renaming.To, present, item.StoredPayload));
+            var renamed = Renaming.NewNameOf(item.Counter);
+            if (!SeenNew.Contains(table[Renaming.To], renamed)) edits.Add(ItemEdit.Add(item.PathMemory, Renaming.To, renamed, item.StoredPayload));
         }
 
         foreach (ref readonly var item in tree)

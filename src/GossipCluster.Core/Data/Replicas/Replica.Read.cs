@@ -64,7 +64,7 @@ public sealed partial class Replica
         internal bool IsInDoubt => KeyNotes.Of(_tree, _replica._table, _replica.Now())?.MayHideMore(Clock) == true;
 
         /// <summary>The digest of the state, see <see cref="DigestOf"/>.</summary>
-        public UInt128 Digest => Known?.Digest ?? StateHash.Of(Key, _tree, _replica._table);
+        public UInt128 Digest => CompletedScan?.Digest ?? StateHash.Of(Key, _tree, _replica._table);
 
         /// <summary>The state, see <see cref="StateOf"/>.</summary>
         public Record State
@@ -78,25 +78,25 @@ public sealed partial class Replica
         }
 
         /// <summary>The value; null if the key did not exist.</summary>
-        public DataValue? Value => Known?.Value ?? ValueReader.Read(_tree, _replica._table, _replica.Now());
+        public DataValue? Value => CompletedScan?.Value ?? ValueReader.Read(_tree, _replica._table, _replica.Now());
 
         /// <summary>When the key expires; null if it does not, or if it does not exist.</summary>
-        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, Known?.Now ?? _replica.Now());
+        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, CompletedScan?.Now ?? _replica.Now());
 
         /// <summary>The size of the state in bytes.</summary>
         internal int ByteCount => _tree.ByteCount;
 
-        private KeyScan? Known { get; init; }
+        private KeyScan? CompletedScan { get; init; }
 
         /// <summary>Computes the digest, and the value if wanted, in slices. Then passes on this state with the results.</summary>
         internal IEnumerable<Pause> Scan(bool withValue, Action<KeySnapshot> then)
         {
-            var (slicer, scanned) = (_replica.NewSlicer(), this with { Known = new KeyScan(Key, _tree, _replica._table, _replica.Now()) });
+            var (slicer, scanned) = (_replica.NewSlicer(), this with { CompletedScan = new KeyScan(Key, _tree, _replica._table, _replica.Now()) });
             return Run();
 
             IEnumerable<Pause> Run()
             {
-                foreach (var pause in scanned.Known!.Run(slicer, withValue)) yield return pause;
+                foreach (var pause in scanned.CompletedScan!.Run(slicer, withValue)) yield return pause;
                 then(scanned);
             }
         }

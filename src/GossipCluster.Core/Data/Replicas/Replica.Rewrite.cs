@@ -11,8 +11,8 @@ public sealed partial class Replica
     private (Record Record, Rewrite Result)? _rewrite;
 
     /// <summary>
-    /// Does the long part of such a record in slices, so that staging and committing it are short. Nothing may be pending, and nothing else may be staged
-    /// until this record is. Without this call, <see cref="Stage(Record, out WireError)"/> does all at once.
+    /// Does the long part of such a record in slices, so that staging and committing it are short. Nothing may be pending. Stage nothing else
+    /// before this record. Without this call, <see cref="Stage(Record, out WireError)"/> does all the work in one step.
     /// </summary>
     internal IEnumerable<Pause> Prepare(Record record)
     {
@@ -45,7 +45,7 @@ public sealed partial class Replica
     private Action? StageRewrite(Record record, ref WireReader reader)
     {
         if (_rewrite is { } prepared && prepared.Record.Bytes.Equals(record.Bytes)) reader.ReadBytes(reader.Remaining);
-        else if (ReadRewrite(record, ref reader) is { } unprepared) Slicer.Finish(Begin(record, unprepared, Slicer.Endless));
+        else if (ReadRewrite(record, ref reader) is { } unprepared) Slicer.Finish(Begin(record, unprepared, Slicer.Unlimited));
         else return null;
 
         var rewrite = _rewrite!.Value.Result;
@@ -63,6 +63,8 @@ public sealed partial class Replica
         {
             (_trees, _treeBytes) = (rewrite.Keys, rewrite.Bytes);
             for (var leaf = 0; leaf < MerkleTree.LeafCount; leaf++) _audit.Add((ulong)leaf, rewrite.Difference.Leaves[leaf]);
+
+            // Audits start again. Their views would need the old items of every changed key.
             BreakViews();
             foreach (var key in IsWatched ? rewrite.Changed : []) ReportChange(key, _trees.GetValueOrDefault(key));
         }

@@ -21,7 +21,7 @@ public sealed partial class Replica
     /// <param name="transfer">A random number that identifies the transfer.</param>
     public FrozenReplica Freeze(ulong transfer) => new(transfer, Clock, _table, _trees.Freeze(), AllCompactions());
 
-    /// <summary>For a backup: freezes what counts now in some leaves of the <see cref="HashTree"/>. The keys are selected in slices, before <paramref name="then"/> is called.</summary>
+    /// <summary>For a backup: freezes the visible items in some leaves of the <see cref="HashTree"/>. The keys are selected in slices, before <paramref name="then"/> is called.</summary>
     internal IEnumerable<Pause> Freeze(ulong transfer, IReadOnlySet<int> leaves, Action<FrozenReplica> then)
     {
         // Notes must be read with the names that the items have now.
@@ -37,7 +37,7 @@ public sealed partial class Replica
                 foreach (var (key, tree) in part.ToArray())
                 {
                     if (leaves.Contains(MerkleTree.LeafOf(key.Hash)) && VisibleOf(tree, names, now) is { IsEmpty: false } visible) entries.Add(KeyValuePair.Create(key, visible));
-                    if (slicer.IsFullAfter(Slicer.KeyBytes)) yield return default;
+                    if (slicer.IsFullAfter(Slicer.KeyBytes + tree.ByteCount)) yield return default;
                 }
 
                 selected.Add(new FrozenKeys(entries));

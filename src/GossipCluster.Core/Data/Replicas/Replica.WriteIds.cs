@@ -77,7 +77,7 @@ public sealed partial class Replica
     /// <param name="keysMax">The most keys to look at. The others are looked at by later calls.</param>
     public void FindExpired(int keysMax)
     {
-        // The queue may already have keys that only the rewrite has. They would look deleted, and be forgotten.
+        // A pending rewrite has queued keys that are not in the table yet. They would be dropped as deleted.
         if (_rewrite is not null) return;
         var now = Now();
         _indexes.DropIdle(now);

@@ -124,7 +124,7 @@ public sealed partial class Replica
     /// <summary>For tests: the keys that exist in the durable state, in no particular order. Do not change the replica while you enumerate them.</summary>
     public IEnumerable<Key> Keys => _trees.Where(entry => ValueReader.Exists(entry.Value, _table, Now())).Select(entry => entry.Key);
 
-    /// <summary>Passes each key that starts with a prefix to <paramref name="found"/>, in slices. Finds every key that exists during the whole time, some perhaps twice.</summary>
+    /// <summary>Passes each key that starts with a prefix to <paramref name="found"/>, in slices. Finds every key that exists throughout the walk. A key may be reported twice.</summary>
     internal IEnumerable<Pause> FindKeys(byte[] prefix, Action<Key> found)
     {
         var slicer = NewSlicer();
@@ -241,7 +241,7 @@ public sealed partial class Replica
         }
 
         foreach (var chunk in batch.Chunks) KeepChunk(chunk);
-        batch.Alone?.Invoke();
+        batch.RunAlone();
         _spare = _committed?.Release().Reused();
         _committed = batch;
     }

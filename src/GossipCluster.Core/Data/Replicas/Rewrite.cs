@@ -5,7 +5,7 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>
-/// The keys of a replica after a record that may change all of them: an id compaction, or the end of a full transfer. Built in slices beside the present
+/// The keys of a replica after a record that may change all of them: an id compaction, or the end of a full transfer. Built in slices beside the current
 /// keys, which the replica continues to read, and put in their place in one step.
 /// </summary>
 /// <param name="names">What the id compactions of the record change.</param>
@@ -23,7 +23,7 @@ internal sealed class Rewrite(NewNames names, Action<Key, ItemTree, ReadOnlySpan
     /// <summary>The keys of a full transfer, and the sender's clock with the new names; null for an id compaction.</summary>
     public (Dictionary<Key, ItemEdit[]> Keys, DotSet Clock)? Transfer { get; init; }
 
-    /// <summary>All keys afterwards. Use them only if some have <see cref="Changed"/>.</summary>
+    /// <summary>All keys after the rewrite. Use this table only if <see cref="Changed"/> is not empty.</summary>
     public KeyTable Keys { get; } = new();
 
     /// <summary>The memory that <see cref="Keys"/> take.</summary>
@@ -38,17 +38,17 @@ internal sealed class Rewrite(NewNames names, Action<Key, ItemTree, ReadOnlySpan
     public bool HasUnknownDots { get; private set; }
 
     /// <summary>Renames the items of every key. Then joins every key with the transfer, including those that the sender does not have: rule 4 (key state).</summary>
-    public IEnumerable<Pause> Build(KeyTable present, Slicer slicer)
+    public IEnumerable<Pause> Build(KeyTable current, Slicer slicer)
     {
         if (Transfer is null && _renamings.Length == 0) yield break;
-        foreach (var (key, tree) in present.Freeze().SelectMany(part => part.ToArray()))
+        foreach (var (key, tree) in current.Freeze().SelectMany(part => part.ToArray()))
         {
             if (slicer.IsFullAfter(Add(key, tree, Transfer?.Keys.GetValueOrDefault(key)))) yield return default;
         }
 
         foreach (var (key, items) in Transfer?.Keys ?? [])
         {
-            if (slicer.IsFullAfter(present.ContainsKey(key) ? Slicer.KeyBytes : Add(key, ItemTree.Empty, items))) yield return default;
+            if (slicer.IsFullAfter(current.ContainsKey(key) ? Slicer.KeyBytes : Add(key, ItemTree.Empty, items))) yield return default;
         }
     }
 

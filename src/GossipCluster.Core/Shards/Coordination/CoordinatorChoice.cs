@@ -23,7 +23,7 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
     /// <summary>When <see cref="Hedge"/> is due; <see cref="TimeSpan.MaxValue"/> if it is not.</summary>
     public TimeSpan HedgeAt { get; private set; } = TimeSpan.MaxValue;
 
-    private ulong NextPrimary => Candidates.FirstOf(candidates.Primaries & reachable.Now & ~_tried);
+    private ulong NextPrimary => Candidates.FirstOf(candidates.Primaries & reachable.Nodes & ~_tried);
 
     /// <summary>True if the write was forwarded to this node, which has not answered yet.</summary>
     public bool WaitsFor(ulong node) => (node & _forwarded) != 0;
@@ -100,7 +100,7 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
         if (NextPrimary != 0) return Forward(NextPrimary, now);
         if (options.NeedsState || _primaryIsBusy) return GiveUp(NoCoordinatorReason.NoPrimaryReachable);
         if (self != 0) return Stage();
-        var fallback = Candidates.FirstOf(candidates.Fallbacks & reachable.Now & ~_tried);
+        var fallback = Candidates.FirstOf(candidates.Fallbacks & reachable.Nodes & ~_tried);
         return fallback != 0 ? Forward(fallback, now) : GiveUp(NoCoordinatorReason.NoNodeReachable);
     }
 

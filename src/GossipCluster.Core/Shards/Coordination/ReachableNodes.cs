@@ -6,7 +6,7 @@ internal sealed class ReachableNodes(Candidates candidates)
     private ulong _up = candidates.All & ~candidates.Down;
     private ulong _refusing;
 
-    public ulong Now => _up & ~_refusing;
+    public ulong Nodes => _up & ~_refusing;
 
     /// <summary>The failure detector reports a change.</summary>
     public void See(ulong node, bool isReachable) => _up = isReachable ? _up | node : _up & ~node;

@@ -46,7 +46,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
 
     /// <summary>The number of primaries that provide no evidence of absence. Each is replaced by a fallback.</summary>
     public int UpToDateLacking =>
-        Candidates.Count(candidates.Primaries) - Candidates.Count(candidates.Primaries & Reachable.Now & ~(Behind | (Blocked & ~Replied)));
+        Candidates.Count(candidates.Primaries) - Candidates.Count(candidates.Primaries & Reachable.Nodes & ~(Behind | (Blocked & ~Replied)));
 
     /// <summary>
     /// Primaries whose answers count towards the quorum. A new primary may still lack what its predecessor has, so it does not count.
@@ -57,7 +57,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
     /// The nodes that together know what a quorum of up-to-date replicas would know: the primaries and, for each primary that is behind,
     /// one fallback. The first fallbacks in the list are the predecessors of new primaries, if they are still members.
     /// </summary>
-    public ulong Knowing
+    public ulong QuorumSources
     {
         get
         {
@@ -94,7 +94,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
     private ulong Waiting => (_asked & ~Replied) | (_stateAsked & ~_stated);
 
     /// <summary>Nodes that still owe an answer and are expected to give it.</summary>
-    private ulong Live => Waiting & Reachable.Now & ~(Blocked | _late);
+    private ulong Live => Waiting & Reachable.Nodes & ~(Blocked | _late);
 
     /// <summary>A node has sent its digest or its state. Does nothing if the answer was not requested or has arrived before.</summary>
     public void Received(ulong node, in ReadInput input)
@@ -119,7 +119,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
     }
 
     /// <summary>Stops waiting for nodes that are late. Their answers still count.</summary>
-    public void GiveUpOnTheLate(TimeSpan now)
+    public void MarkLateNodes(TimeSpan now)
     {
         var before = _late;
         foreach (ref readonly var call in Calls)
@@ -137,7 +137,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
         Resolved = AllAbsent && !hasToken ? Replied : _stated;
         foreach (ref readonly var call in Calls)
         {
-            if ((call.Node & Replied & ~Resolved) != 0 && IsAtHand(call.Digest)) Resolved |= call.Node;
+            if ((call.Node & Replied & ~Resolved) != 0 && HasStateWith(call.Digest)) Resolved |= call.Node;
         }
 
         var live = Live;
@@ -157,7 +157,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
     {
         foreach (ref var call in Calls)
         {
-            var node = call.Node & Replied & Reachable.Now & ~(Resolved | Pending | _stateAsked | Blocked);
+            var node = call.Node & Replied & Reachable.Nodes & ~(Resolved | Pending | _stateAsked | Blocked);
             if (node == 0 || IsOnItsWay(call.Digest)) continue;
             AskState(ref call, now, effects);
         }
@@ -168,7 +168,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
     /// <summary>Asks the first of these nodes that was not asked yet. Returns false if there is none.</summary>
     public bool AskNext(ulong among, TimeSpan now, List<ReadEffect> effects)
     {
-        var nodes = among & Reachable.Now & ~_asked;
+        var nodes = among & Reachable.Nodes & ~_asked;
         if (nodes == 0) return false;
 
         var nearest = nodes & candidates.Self & candidates.Primaries;
@@ -222,7 +222,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
         return differ ? lacking : 0;
     }
 
-    private bool IsAtHand(UInt128 digest)
+    private bool HasStateWith(UInt128 digest)
     {
         foreach (ref readonly var call in Calls)
         {

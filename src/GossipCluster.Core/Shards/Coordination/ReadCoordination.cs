@@ -98,7 +98,7 @@ public sealed class ReadCoordination
     private void Advance(TimeSpan now, List<ReadEffect> effects)
     {
         if (now >= _patientUntil) _patientUntil = TimeSpan.MinValue;
-        _calls.GiveUpOnTheLate(now);
+        _calls.MarkLateNodes(now);
         _calls.Assess();
         var isOverdue = now >= _deadline;
         if (_decision.Decide(IsPatient, isOverdue, effects) is { } outcome) Answer(outcome, effects);
@@ -109,7 +109,7 @@ public sealed class ReadCoordination
     private void AskMore(TimeSpan now, List<ReadEffect> effects)
     {
         _calls.FetchDifferingStates(now, effects);
-        while (Candidates.Count(_calls.UpToDate | (_calls.Pending & _calls.Knowing & ~(_calls.Replied & _calls.Behind))) < _decision.Quorum.R && _calls.AskNext(_calls.Knowing, now, effects)) continue;
+        while (Candidates.Count(_calls.UpToDate | (_calls.Pending & _calls.QuorumSources & ~(_calls.Replied & _calls.Behind))) < _decision.Quorum.R && _calls.AskNext(_calls.QuorumSources, now, effects)) continue;
         while (Candidates.Count(_calls.Resolved | _calls.Pending) < _decision.Wanted && _calls.AskNext(_candidates.All, now, effects)) continue;
 
         var primaries = _candidates.Primaries;

@@ -26,16 +26,16 @@ internal struct ReadDecision(Candidates candidates, ReadCalls calls, ReadQuorum 
     public int Wanted { get; private set; } = quorum.R;
 
     /// <summary>Nodes that may still become resolved.</summary>
-    private ulong Open => calls.Reachable.Now & ~(calls.Resolved | calls.Blocked);
+    private ulong Open => calls.Reachable.Nodes & ~(calls.Resolved | calls.Blocked);
 
     private int Copies => Candidates.Count(calls.Resolved);
 
     private int Primaries => Candidates.Count(calls.Resolved & candidates.Primaries);
 
-    /// <summary>The result of <see cref="ReadEffectKind.CheckCover"/>.</summary>
+    /// <summary>The result of <see cref="ReadEffectKind.CheckCover"/>. It does not count if another state has arrived since.</summary>
     public void Checked(bool isCovered)
     {
-        if (_isChecking) (_isChecking, _isCovered) = (false, isCovered);
+        if (_isChecking) (_isChecking, _isCovered) = (false, isCovered && _checked == calls.Resolved);
     }
 
     /// <summary>
@@ -49,7 +49,7 @@ internal struct ReadDecision(Candidates candidates, ReadCalls calls, ReadQuorum 
     {
         var copiesMost = Copies + Candidates.Count(Open);
         var primariesMost = Primaries + Candidates.Count(Open & candidates.Primaries);
-        var refused = Candidates.Count(calls.Blocked & calls.Reachable.Now & ~calls.Resolved);
+        var refused = Candidates.Count(calls.Blocked & calls.Reachable.Nodes & ~calls.Resolved);
         var r = Math.Max(1, Math.Min(quorum.R, copiesMost + refused));
 
         if (primariesMost < quorum.Pr) return new ReadOutcome.Unsatisfied(UnmetQuorum.Pr, primariesMost, quorum.Pr);
@@ -66,13 +66,13 @@ internal struct ReadDecision(Candidates candidates, ReadCalls calls, ReadQuorum 
 
         // Other nodes can replace an up-to-date replica that is unreachable, but not one that is slow.
         var upToDate = Candidates.Count(calls.UpToDate);
-        if (isPatient && !isOverdue && upToDate < quorum.R && (Open & calls.Knowing) != 0) return null;
+        if (isPatient && !isOverdue && upToDate < quorum.R && (Open & calls.QuorumSources) != 0) return null;
         return _isCovered ? new ReadOutcome.Found(calls.States(), Copies, Primaries, upToDate, Copies < quorum.R) : CoverToken(isOverdue, effects);
     }
 
     private ReadOutcome? DecideAbsent(bool isOverdue, List<ReadEffect> effects)
     {
-        var silent = candidates.Primaries & calls.Reachable.Now & ~calls.Replied;
+        var silent = candidates.Primaries & calls.Reachable.Nodes & ~calls.Replied;
         if ((silent & ~calls.Blocked) != 0) return null;
 
         var fallbacks = Candidates.Count(calls.Replied & candidates.Fallbacks);
@@ -81,7 +81,7 @@ internal struct ReadDecision(Candidates candidates, ReadCalls calls, ReadQuorum 
         if (silent != 0)
         {
             // A primary that is reachable but does not answer may have the key.
-            var wanted = Candidates.Count(candidates.Primaries & calls.Reachable.Now);
+            var wanted = Candidates.Count(candidates.Primaries & calls.Reachable.Nodes);
             return new ReadOutcome.Unsatisfied(UnmetQuorum.R, wanted - Candidates.Count(silent), wanted);
         }
 

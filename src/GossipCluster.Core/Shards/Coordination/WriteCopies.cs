@@ -53,13 +53,13 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
     }
 
     /// <summary>Reachable nodes that may still acknowledge.</summary>
-    private ulong Open => reachable.Now & ~(_acked | _blocked);
+    private ulong Open => reachable.Nodes & ~(_acked | _blocked);
 
     /// <summary>Nodes whose copy is complete: acknowledged, and durable while DW is not met.</summary>
     private ulong Complete => Candidates.Count(_durable) >= quorum.Dw ? _acked : _durable;
 
     /// <summary>Nodes that were asked and are expected to answer.</summary>
-    private ulong Live => _asked & reachable.Now & ~(_blocked | _late);
+    private ulong Live => _asked & reachable.Nodes & ~(_blocked | _late);
 
     /// <summary>True while copies on fallbacks may not yet replace those of primaries that are reachable but silent.</summary>
     private bool IsPatient => _patientUntil > TimeSpan.MinValue;
@@ -70,8 +70,8 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
     /// <summary>Checks the strict conditions before anything is applied, as far as possible. Returns null if they can be met.</summary>
     public WriteOutcome? CheckStrictQuorums()
     {
-        var primaries = Candidates.Count(candidates.Primaries & reachable.Now);
-        var nodes = Candidates.Count(reachable.Now);
+        var primaries = Candidates.Count(candidates.Primaries & reachable.Nodes);
+        var nodes = Candidates.Count(reachable.Nodes);
         if (primaries < quorum.Pw) return new WriteOutcome.Unsatisfied(UnmetQuorum.Pw, primaries, quorum.Pw);
         return nodes < quorum.NodeConfirms ? new WriteOutcome.Unsatisfied(UnmetQuorum.NodeConfirms, nodes, quorum.NodeConfirms) : null;
     }
@@ -79,7 +79,7 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
     /// <summary>A fallback that coordinates takes the slot of the first unreachable primary.</summary>
     public NodeName? StandInForTheFirstAbsent()
     {
-        var absent = candidates.Primaries & ~reachable.Now;
+        var absent = candidates.Primaries & ~reachable.Nodes;
         if ((candidates.Self & candidates.Primaries) != 0 || absent == 0) return null;
         var slot = BitOperations.TrailingZeroCount(absent);
         _slots[slot].StandIns |= candidates.Self;
@@ -112,7 +112,7 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
 
     public void Refused(ulong node, RefusalReason reason)
     {
-        // Late answers an earlier request to coordinate. The node may still accept its copy.
+        // The reason Late refers to an earlier request to coordinate. The node may still accept its copy.
         if ((node & _asked & ~_acked) == 0 || reason == RefusalReason.Late) return;
         if (reason == RefusalReason.ConnectionRefused) reachable.Exclude(node);
         else _blocked |= node;
@@ -123,12 +123,12 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
     public WriteOutcome? Advance(TimeSpan now, List<WriteEffect> effects)
     {
         if (now >= _patientUntil) _patientUntil = TimeSpan.MinValue;
-        if (!OnlyPrimariesAreMissing) GiveUpOnTheLate(now);
+        if (!OnlyPrimariesAreMissing) MarkLateNodes(now);
         FillSlots(now, effects);
         return Decide();
     }
 
-    private void GiveUpOnTheLate(TimeSpan now)
+    private void MarkLateNodes(TimeSpan now)
     {
         for (var slot = 0; slot < _slots.Length; slot++)
         {
@@ -142,7 +142,7 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
     /// <summary>Sends the write to every reachable primary once, and to the next fallback for each slot without a holder.</summary>
     private void FillSlots(TimeSpan now, List<WriteEffect> effects)
     {
-        for (var fresh = candidates.Primaries & reachable.Now & ~_asked; fresh != 0; fresh &= fresh - 1)
+        for (var fresh = candidates.Primaries & reachable.Nodes & ~_asked; fresh != 0; fresh &= fresh - 1)
         {
             var slot = BitOperations.TrailingZeroCount(fresh);
             SendCopy(Candidates.FirstOf(fresh), slot, null, now, effects);
@@ -151,7 +151,7 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
         for (var slot = 0; slot < _slots.Length; slot++)
         {
             if ((HoldersOf(slot) & (Live | Complete)) != 0) continue;
-            var fallback = Candidates.FirstOf(candidates.Fallbacks & reachable.Now & ~_asked);
+            var fallback = Candidates.FirstOf(candidates.Fallbacks & reachable.Nodes & ~_asked);
             if (fallback == 0) return;
             _slots[slot].StandIns |= fallback;
             SendCopy(fallback, slot, candidates.NodeAt(slot), now, effects);
@@ -176,9 +176,9 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
         var durable = Candidates.Count(_durable);
         var primaries = Candidates.Count(_acked & candidates.Primaries);
         var copiesMost = copies + Candidates.Count(open);
-        var durableMost = Candidates.Count(_durable | open | (_acked & reachable.Now));
+        var durableMost = Candidates.Count(_durable | open | (_acked & reachable.Nodes));
         var primariesMost = primaries + Candidates.Count(open & candidates.Primaries);
-        var refused = Candidates.Count(_blocked & reachable.Now);
+        var refused = Candidates.Count(_blocked & reachable.Nodes);
         var w = Math.Min(quorum.W, copiesMost + refused);
         var dw = Math.Min(quorum.Dw, durableMost + refused);
 

@@ -53,6 +53,8 @@ internal sealed class FullTransfers(Replica replica, ReplicaRole role, GroupComm
     /// <summary>Starts or resumes a transfer from a peer, unless another peer is sending one.</summary>
     public void StartFrom(NodeName peer, List<ReplicaEffect> effects)
     {
+        // The transfer that is ending may bring everything.
+        if (commit.IsPreparing) return;
         if (role.AcceptsData) _source ??= peer;
         ContinueFrom(peer, effects);
     }

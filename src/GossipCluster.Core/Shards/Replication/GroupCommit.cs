@@ -12,6 +12,9 @@ namespace GossipCluster.Core.Shards.Replication;
 /// </remarks>
 internal sealed class GroupCommit(Replica replica, ReplicaRole role, ReplicationOptions options)
 {
+    // A preparation can take seconds, far longer than a write to disk.
+    private const int DeferredFactorWhilePreparing = 16;
+
     private readonly List<Answer> _answers = [];
     private readonly Queue<Action<List<ReplicaEffect>>> _alone = new();
     private readonly Queue<Action<List<ReplicaEffect>>> _deferred = new();
@@ -39,8 +42,11 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     /// </remarks>
     public Stamp Stamp => new(replica.Clock, role.Watermarks.RingVersion, role.IsPrimary && _inFlight is not { IsAlone: true }, role.HasSynced, role.IsUpToDate, role.IsRingConfirmed);
 
+    /// <summary>True while a record that may change every key is prepared.</summary>
+    public bool IsPreparing => _stagePrepared is not null;
+
     /// <summary>True if nothing may be staged now. Then call <see cref="TryDefer"/>.</summary>
-    public bool MustDefer => !_isRunningDeferred && (_alone.Count > 0 || _deferred.Count > 0 || _stagePrepared is not null || _inFlight is { IsAlone: true });
+    public bool MustDefer => !_isRunningDeferred && (_alone.Count > 0 || _deferred.Count > 0 || IsPreparing || _inFlight is { IsAlone: true });
 
     /// <summary>Runs an input later. Returns false if it is dropped, because too many are waiting.</summary>
     public bool TryDefer(Action<List<ReplicaEffect>> input) => TryEnqueue(_deferred, input);
@@ -60,14 +66,14 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
         return hasRoom;
     }
 
-    /// <summary>Like <see cref="TryStageAlone"/>, for a record that nobody would send again.</summary>
+    /// <summary>Like <see cref="TryStageAlone"/>, but ignores the limit of the queue.</summary>
     public void StageAlone(Action<List<ReplicaEffect>> stage, List<ReplicaEffect> effects)
     {
         _alone.Enqueue(stage);
         Persist(effects);
     }
 
-    /// <summary>Prepares a record that may change every key, then calls <paramref name="stage"/>. Only for the function given to <see cref="TryStageAlone"/>.</summary>
+    /// <summary>Prepares a record that may change every key, then calls <paramref name="stage"/>. Call it only from a callback of <see cref="TryStageAlone"/>.</summary>
     public void Prepare(Record record, Action<List<ReplicaEffect>> stage, List<ReplicaEffect> effects)
     {
         (_slices, _stagePrepared) = (replica.Prepare(record).GetEnumerator(), stage);
@@ -120,7 +126,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
             else if (!replica.HasPending && _alone.TryDequeue(out var stage))
             {
                 stage(effects);
-                if (_stagePrepared is not null) continue;
+                if (IsPreparing) continue;
             }
             else if (_alone.Count == 0 && _deferred.TryDequeue(out var input))
             {
@@ -164,7 +170,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
 
     private bool TryEnqueue(Queue<Action<List<ReplicaEffect>>> queue, Action<List<ReplicaEffect>> input)
     {
-        var hasRoom = queue.Count < options.DeferredMax;
+        var hasRoom = queue.Count < options.DeferredMax * (IsPreparing ? DeferredFactorWhilePreparing : 1L);
         if (hasRoom) queue.Enqueue(input);
         else Overflowed++;
         return hasRoom;

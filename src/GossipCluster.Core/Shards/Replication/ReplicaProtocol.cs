@@ -136,9 +136,10 @@ public sealed class ReplicaProtocol
     /// <summary>Read repair: sends one key's state to a peer whose clock a reader has reported.</summary>
     public void RepairPeer(NodeName peer, Key key, DotSet peerClock, List<ReplicaEffect> effects)
     {
-        // The whole state of a large key would hold up both shards. A sync usually needs only a few deltas.
-        if (Replica.IsLarge(key)) Sync.Offer(peer, effects);
-        else if (_rules.RepairOf(Replica, key, peerClock) is { } state) effects.Add(new ReplicaEffect.Send(peer, new PeerMessage.Repair(state)));
+        // The whole state of a large key would hold up both shards. A sync usually needs only a few deltas. A fallback leaves it to its handoff.
+        var isLarge = Replica.IsLarge(key);
+        if (isLarge && IsPrimary) Sync.Offer(peer, effects);
+        if (!isLarge && _rules.RepairOf(Replica, key, peerClock) is { } state) effects.Add(new ReplicaEffect.Send(peer, new PeerMessage.Repair(state)));
     }
 
     /// <summary>

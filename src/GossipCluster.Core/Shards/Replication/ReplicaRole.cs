@@ -56,7 +56,7 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
     /// </summary>
     public bool IsRingConfirmed { get; private set; }
 
-    /// <summary>This node sees a new ring. Returns true if the replica starts again in its role, because it is or was a fallback.</summary>
+    /// <summary>This node sees a new ring. Returns true if the sync state was reset, because the replica is or was a fallback.</summary>
     /// <param name="ringVersion">Its version.</param>
     /// <param name="primaries">The partition's primaries in that ring.</param>
     /// <param name="members">All members of that ring.</param>

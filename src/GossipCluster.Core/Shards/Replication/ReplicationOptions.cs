@@ -15,7 +15,7 @@ public sealed record ReplicationOptions
     public int PartBytesMax { get; init; } = 64 << 10;
 
     /// <summary>The most inputs that wait while a record that needs a batch of its own is written. More are refused or dropped.</summary>
-    /// <value>Number of inputs. Default: 1,000, about what arrives during one slow fsync.</value>
+    /// <value>Number of inputs. Default: 1,000, about what arrives during one slow fsync. 16 times as many may wait while such a record is prepared.</value>
     public int DeferredMax { get; init; } = 1000;
 
     /// <summary>

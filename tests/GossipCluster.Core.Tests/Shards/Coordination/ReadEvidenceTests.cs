@@ -262,8 +262,10 @@ public sealed class ReadEvidenceTests
         Assert.Equal("not found by 3", read.Covers(true));
     }
 
-    [Fact]
-    public void States_that_arrive_during_a_comparison_are_compared_next()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void States_that_arrive_during_a_comparison_are_compared_next(bool wereEnough)
     {
         var read = new ReadRun(token: true);
         read.Start();
@@ -273,7 +275,7 @@ public sealed class ReadEvidenceTests
         Assert.Equal("check a1", read.Digest('c', 1));
         Assert.Equal("", read.State('b', 2));
 
-        Assert.Equal("check a1 b2", read.Covers(false));
+        Assert.Equal("check a1 b2", read.Covers(wereEnough));
     }
 
     [Fact]

@@ -125,11 +125,40 @@ public sealed class ReplicaProtocolTests
     {
         var effects = new List<ReplicaEffect>();
         var protocol = new ReplicaProtocol(A, TestReplicas.New(0), () => 7);
+        protocol.ChangeRing(1, [A, B], [A, B]);
         protocol.Replica.Write(DataType.Set, Tags, Operation.AddToSet([.. Enumerable.Range(0, elements).Select(number => $"element-{number}")]));
 
         protocol.RepairPeer(B, Tags, DotSet.Empty, effects);
 
         Assert.IsType(message, Assert.IsType<ReplicaEffect.Send>(Assert.Single(effects)).Message);
+    }
+
+    [Fact]
+    public void While_the_end_of_a_transfer_is_prepared_writes_wait_and_no_other_transfer_starts()
+    {
+        var (source, effects) = (TestReplicas.New(1), new List<ReplicaEffect>());
+        source.Write(DataType.Set, Tags, Operation.AddToSet("red"));
+        var stamp = new Stamp(source.Clock, 1, IsPrimary: true, HasSynced: true);
+        var protocol = new ReplicaProtocol(A, TestReplicas.New(0, new ReplicaOptions { SliceBytes = 1 }), () => 7, new ReplicationOptions { DeferredMax = 1 });
+        protocol.ChangeRing(1, [A, B], [A, B]);
+        protocol.Receive(B, new PeerMessage.TransferNeeded(stamp), effects);
+        var records = TestReplicas.Everything(source, 1);
+        TestReplicas.Feed(protocol.Replica, records[..^1]);
+        effects.Clear();
+
+        protocol.Receive(B, new PeerMessage.TransferPart(records[^1], stamp), effects);
+        protocol.Receive(B, new PeerMessage.TransferNeeded(stamp), effects);
+        for (ulong op = 1; op <= 3; op++) protocol.Write(op, DataType.Set, Tags, Operation.AddToSet($"{op}"), TestReplicas.Now, effects);
+        Assert.IsType<ReplicaEffect.Prepare>(Assert.Single(effects));
+
+        while (protocol.Commit.PrepareSlice()) Assert.Null(protocol.Replica.Read(Tags));
+        protocol.Commit.Persist(effects);
+        for (var i = 0; i < effects.Count; i++)
+        {
+            if (effects[i] is ReplicaEffect.Persist persist) protocol.Durable(persist.Batch, effects);
+        }
+
+        Assert.Equal(["1", "2", "3", "red"], ((DataValue.Elements)protocol.Replica.Read(Tags)!).Texts);
     }
 
     private static ReplicaProtocol FallbackWithHints(List<ReplicaEffect> effects)
