@@ -9,7 +9,7 @@ public sealed class InvariantCheckTests(ITestOutputHelper output)
     [InlineData(Mutant.SupersededForgotten, KernelRule.SupersededIsGone)]
     [InlineData(Mutant.OneDot, KernelRule.SupersededIsGone)]
     [InlineData(Mutant.ClockFirst, KernelRule.EqualClocksEqualItems)]
-    [InlineData(Mutant.GenIncrement, KernelRule.DurableBeforeTold)]
+    [InlineData(Mutant.GenIncrement, KernelRule.DurableBeforeSent)]
     [InlineData(Mutant.JoinedWithoutPlaces, KernelRule.SupersededIsGone)]
     public void A_cluster_detects_a_broken_rule_by_itself(Mutant mutant, KernelRule shown) =>
         Assert.Contains(Enumerable.Range(0, 200), seed => FoundIn(SimPlan.Of(seed, mutant)).Contains(shown));

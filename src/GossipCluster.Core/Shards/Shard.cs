@@ -313,15 +313,9 @@ public sealed class Shard : IReplicaEvents
     {
         _shard.Now = now;
         if (!Accepts(replica)) return;
-        var refusal = message is not PeerMessage.Replicate ? (RefusalReason?)null
-            // A node that left the ring accepts no more copies, because it may stop as soon as it has handed off its own data.
-            : _shard.View.HasLeft ? RefusalReason.NotAPrimary
-            : !_shard.DiskTakesWrites ? RefusalReason.StorageUnavailable
-            : _hints.Refuses(_replicas[replica], bytes) ? RefusalReason.HintsFull
-            : null;
-        if (refusal is { } reason)
+        if (message is PeerMessage.Replicate copy && _writes.ReasonToRefuseCopy(replica, bytes) is { } reason)
         {
-            _shard.Effects.Send(from, replica, new CoordinationMessage.NotTaken(((PeerMessage.Replicate)message).Op, reason));
+            _shard.Effects.Send(from, replica, new CoordinationMessage.NotTaken(copy.Op, reason));
             return;
         }
 

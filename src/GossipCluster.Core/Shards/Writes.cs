@@ -94,6 +94,14 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         });
     }
 
+    /// <summary>Why this node accepts no copy of another node's write; null if it does.</summary>
+    /// <remarks>A node that left the ring accepts none, because it may stop as soon as it has handed off its own data.</remarks>
+    public RefusalReason? ReasonToRefuseCopy(ReplicaAddress address, int bytes) =>
+        shard.View.HasLeft ? RefusalReason.NotAPrimary
+        : !shard.DiskTakesWrites ? RefusalReason.StorageUnavailable
+        : hints.Refuses(replicas[address], bytes) ? RefusalReason.HintsFull
+        : null;
+
     /// <summary>The write is durable in the coordinator's own replica.</summary>
     public void Committed(ReplicaEffect.Committed committed)
     {

@@ -29,7 +29,7 @@ public sealed class MemberList
     public static MemberList Of(IEnumerable<PeerId> peers)
     {
         ArgumentNullException.ThrowIfNull(peers);
-        return new MemberList([.. peers.GroupBy(peer => peer.Node).Select(lives => lives.Max()).Order()]);
+        return new MemberList([.. peers.GroupBy(peer => peer.Node).Select(incarnations => incarnations.Max()).Order()]);
     }
 
     /// <summary>Returns true if exactly this incarnation of a node is a member.</summary>

@@ -19,7 +19,7 @@ namespace GossipCluster.Core.Data.Types;
 internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, ItemTreeEditor editor, SettledItems settled)
 {
     // Increments of other nodes may come first. If there are many, only one write in 64 looks behind them.
-    private const int SettledExaminedMax = 64;
+    private const int SettledCheckedMax = 64;
     private const int TakesPerFullOne = 64;
 
     // How many adds of one element, or enables of one flag, are kept side by side until they are settled.
@@ -43,8 +43,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     private KeyNotes? _notes;
     private bool _hasReadNotes;
     private byte _root;
-    private Lifespan? _keyLife;
-    private Lifespan _itemLife;
+    private WriteExpiry _expiry;
     private int _self;
     private long _ownSince;
     private int _takes;
@@ -86,7 +85,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     public long SettledUpTo => settled.UpTo;
 
     /// <summary>When the items of this write exist, if the key can expire.</summary>
-    public Lifespan ItemLife => _itemLife;
+    public Lifespan ItemLife => _expiry.Items;
 
     /// <summary>True if there is a live item at this place.</summary>
     public bool Exists
@@ -161,8 +160,8 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         _removed.Clear();
         _hasReadNotes = false;
         _root = tree.IsEmpty ? ItemPath.RootOf(type, _context.TimeToLive is not null) : tree.RootByte;
-        _keyLife = null;
-        if (ItemPath.CanExpire(_root)) FindLife(_context.TimeToLive ?? new TimeToLive(TimeToLive.Never));
+        _expiry = !ItemPath.CanExpire(_root) ? default : WriteExpiry.Of(
+            tree, HasValue ? Notes : null, type, _deletesLimit, _context.TimeToLive ?? new TimeToLive(TimeToLive.Never), Notes?.Now ?? Now.ToUnixTimeMilliseconds());
         StartPayload();
         _path.Start(_root);
         if (Id is { } id)
@@ -178,7 +177,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
 
         // If a remove were repeated, it would find nothing to remove, or something that was added since.
         if (Id is not null && operation.Removes && context.Observed is null) NoteDone(_id);
-        if (_keyLife is { } life && operation is not Operation.Delete) StageLife(life);
+        if (_expiry.Key is { } life && operation is not Operation.Delete) StageLife(life);
         return null;
     }
 
@@ -307,7 +306,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     public bool TakeSettled(ref long sum)
     {
         var isTaken = false;
-        var left = ++_takes % TakesPerFullOne == 0 ? int.MaxValue : SettledExaminedMax;
+        var left = ++_takes % TakesPerFullOne == 0 ? int.MaxValue : SettledCheckedMax;
         var path = ReadOnlyMemory<byte>.Empty;
         using var increments = Enter(ItemPath.Write);
         foreach (ref readonly var item in _tree.Below(_path.Bytes))
@@ -488,51 +487,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     private void StartPayload()
     {
         Payload.Clear();
-        if (ItemPath.CanExpire(_root)) _itemLife.Write(Payload);
-    }
-
-    /// <summary>Decides when the key and the items of this write expire.</summary>
-    private void FindLife(TimeToLive timeToLive)
-    {
-        var now = Notes?.Now ?? Now.ToUnixTimeMilliseconds();
-        var before = HasValue ? Notes!.Life ?? LifeOfItems() : (Lifespan?)null;
-        var life = before ?? new Lifespan(now, Lifespan.After(now, timeToLive.Default));
-        if (timeToLive.Renewed is { } renewed) life = life with { Until = Lifespan.After(now, renewed) };
-        if (_deletesLimit) life = life with { Until = Math.Max(now, LastWrittenAt() + 1) };
-
-        // The items of a limit depend on each other. They end together, even those of a node that has not learned about the end yet.
-        _itemLife = Type == DataType.Limit ? life : new Lifespan(Math.Max(now, life.From), life.Until);
-        if (before is null || timeToLive.Renewed is not null || !IsRecorded(life)) _keyLife = life;
-    }
-
-    /// <summary>When the visible items exist. The record of the key was deleted while they were written elsewhere.</summary>
-    private Lifespan LifeOfItems()
-    {
-        var life = new Lifespan(long.MaxValue, 0);
-        foreach (ref readonly var item in _tree)
-        {
-            if (!ItemPath.IsOfValue(item.Path) || IsRemoved(item)) continue;
-            life = new Lifespan(Math.Min(life.From, item.Lifespan.From), Math.Max(life.Until, item.Lifespan.Until));
-        }
-
-        return life;
-    }
-
-    private long LastWrittenAt()
-    {
-        var last = 0L;
-        foreach (ref readonly var item in _tree) last = Math.Max(last, item.Lifespan.From);
-        return last;
-    }
-
-    private bool IsRecorded(Lifespan life)
-    {
-        foreach (ref readonly var record in _tree.At([_root, ItemPath.Life]))
-        {
-            if (record.Lifespan == life) return true;
-        }
-
-        return false;
+        if (ItemPath.CanExpire(_root)) _expiry.Items.Write(Payload);
     }
 
     /// <summary>Records when the key exists. A write that adds nothing does not create a key, and one that was done before does not renew it.</summary>

@@ -87,23 +87,23 @@ public sealed class InvariantCheck
     public void End() => Replica.Release(_view!);
 
     /// <summary>Compares a peer's report with this replica.</summary>
-    public void Receive(NodeName peer, PeerMessage.StampReply told)
+    public void Receive(NodeName peer, PeerMessage.StampReply reply)
     {
-        ArgumentNullException.ThrowIfNull(told);
+        ArgumentNullException.ThrowIfNull(reply);
         PeersAnswered++;
-        var clock = Replica.Resolve(told.Stamp.Clock);
+        var clock = Replica.Resolve(reply.Stamp.Clock);
         var beyond = clock.LastOf(Replica.Self);
-        if (_protocol.Ids.HasIdentity && beyond > Replica.LastDurable) Note(new Violation(KernelRule.DurableBeforeTold, DotSet.Of(Replica.Self, Replica.LastDurable + 1, beyond)) { Peer = peer });
+        if (_protocol.Ids.HasIdentity && beyond > Replica.LastDurable) Note(new Violation(KernelRule.DurableBeforeSent, DotSet.Of(Replica.Self, Replica.LastDurable + 1, beyond)) { Peer = peer });
 
         // A replica that has lost its disk has not synced, so its report does not count here.
-        var isSame = told.Stamp.RingVersion == _ringVersion && _protocol.Watermarks.RingVersion == _ringVersion && told.Stamp is { IsPrimary: true, HasSynced: true };
+        var isSame = reply.Stamp.RingVersion == _ringVersion && _protocol.Watermarks.RingVersion == _ringVersion && reply.Stamp is { IsPrimary: true, HasSynced: true };
         if (isSame && _counted.TryGetValue(peer, out var counted) && Lacking(clock, Replica.Resolve(counted)) is { IsEmpty: false } gone)
             Note(new Violation(KernelRule.CountedIsThere, gone) { Peer = peer });
 
         // The clock as it was sent: until a peer knows a compaction of retired ids, its items have the old names, and so has their hash.
-        if (!told.Stamp.Clock.Equals(Replica.Clock)) return;
+        if (!reply.Stamp.Clock.Equals(Replica.Clock)) return;
         PeersCompared++;
-        if (told.Items != Replica.HashTree.Root) Note(new Violation(KernelRule.EqualClocksEqualItems, DotSet.Empty) { Peer = peer });
+        if (reply.Items != Replica.HashTree.Root) Note(new Violation(KernelRule.EqualClocksEqualItems, DotSet.Empty) { Peer = peer });
     }
 
     /// <summary>Checks more of the replica.</summary>

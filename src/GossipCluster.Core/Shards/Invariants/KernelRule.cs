@@ -24,7 +24,7 @@ public enum KernelRule
     /// <summary>
     /// No other node has a write of this node that is not on this node's disk, so no dot is used twice: rule 5 (durable before sent).
     /// </summary>
-    DurableBeforeTold,
+    DurableBeforeSent,
 
     /// <summary>A primary has everything that it is known to have. Others may have deleted their copies because of that.</summary>
     CountedIsThere,

@@ -94,7 +94,7 @@ public sealed class InvariantCheckTests
 
         var violation = Assert.Single(Found(Told(beyond)));
 
-        Assert.Equal((KernelRule.DurableBeforeTold, B), (violation.Rule, violation.Peer));
+        Assert.Equal((KernelRule.DurableBeforeSent, B), (violation.Rule, violation.Peer));
         Assert.True(violation.Dots.Contains(Replica.Self, 1_000));
     }
 
