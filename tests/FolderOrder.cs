@@ -8,7 +8,7 @@ namespace GossipCluster.Tests;
 internal static class FolderOrder
 {
     /// <param name="assembly">The assembly, whose name is its root namespace.</param>
-    /// <param name="order">All folders with types in them, lowest first. A folder that is not named belongs to its parent.</param>
+    /// <param name="order">All folders with types in them, lowest first. A folder that is not named belongs to its parent. "." is the project's own folder.</param>
     /// <returns>One line for each use against the order: "folder uses folder: type uses type".</returns>
     public static IReadOnlyList<string> ViolationsIn(Assembly assembly, params string[] order)
     {
@@ -35,7 +35,7 @@ internal static class FolderOrder
             if (Array.IndexOf(order, name[(root.Length + 1)..]) is >= 0 and var place) return place;
         }
 
-        return -1;
+        return name == root ? Array.IndexOf(order, ".") : -1;
     }
 
     private static bool IsBelow(string root, [NotNullWhen(true)] string? name) => name?.StartsWith($"{root}.", StringComparison.Ordinal) == true;

@@ -1,24 +1,16 @@
 using System.CommandLine;
-using System.CommandLine.Invocation;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Bench;
 using GossipCluster.Cli.Dev;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Shell;
 using GossipCluster.Commands.Security;
-using Spectre.Console;
 
 namespace GossipCluster.Cli;
 
-/// <summary>The root command <c>gossip</c>. It adds the subcommands and turns failures into exit codes.</summary>
+/// <summary>The root command <c>gossip</c>. It adds the subcommands.</summary>
 internal static class GossipCommand
 {
-    // Dev and bench handle signals themselves. The parser's limit of two seconds would end them too early.
-    private static readonly InvocationConfiguration OwnTermination = new() { ProcessTerminationTimeout = null, EnableDefaultExceptionHandler = false };
-
-    /// <summary>True if the output is a terminal. Pipes and logs get plain lines without borders.</summary>
-    public static bool IsInteractive => AnsiConsole.Profile.Capabilities.Interactive && !Console.IsOutputRedirected;
-
     /// <summary>Creates the root command.</summary>
     /// <param name="node">The node that receives the commands without <c>--node</c>; null for the default.</param>
     /// <param name="isRemote">True to include only the commands that send requests to a node, and not those that work on this machine.</param>
@@ -26,7 +18,7 @@ internal static class GossipCommand
     {
         var target = NodeOption.Create(node);
         var root = new RootCommand("Runs, operates and benchmarks GossipCluster, a store for counters, sets, maps and other replicated data types. Without a command, it starts an interactive shell.") { target };
-        root.SetAction((parsed, _) => NodeShell.RunAsync(parsed.GetValue(target)!));
+        root.SetAction((parsed, _) => NodeShell.RunAsync(parsed.GetValue(target)!, other => Create(other, isRemote: true)));
         if (!isRemote)
         {
             root.Add(DevCommand.Create());
@@ -34,7 +26,7 @@ internal static class GossipCommand
             root.Add(CreateSecret());
         }
 
-        foreach (var command in Commands.Palettes.All.Append(BackupPalette.Create()).SelectMany(palette => PaletteCommand.Of(palette, target))) root.Add(command);
+        foreach (var command in Commands.Catalog.Palettes.All.Append(BackupPalette.Create()).SelectMany(palette => PaletteCommand.Of(palette, target))) root.Add(command);
         return root;
     }
 
@@ -49,29 +41,6 @@ internal static class GossipCommand
     public static Task<int> RunAsync(string[] args)
     {
         if (args is [var first, ..] && NodeOption.Parse(first) is not null) args = ["--node", .. args];
-        return RunAsync(Create(isRemote: args is ["--node", ..]), args, CancellationToken.None);
-    }
-
-    /// <summary>Runs one command. Error messages go to standard error.</summary>
-    public static async Task<int> RunAsync(RootCommand root, IReadOnlyList<string> words, CancellationToken cancel)
-    {
-        try
-        {
-            var parsed = root.Parse(words);
-            if (parsed.Action is not ParseErrorAction wrong) return await parsed.InvokeAsync(OwnTermination, cancel);
-            wrong.ShowHelp = false;
-            await parsed.InvokeAsync(OwnTermination, cancel);
-            await Console.Error.WriteLineAsync("To see what is possible, add --help.");
-            return ExitCode.Usage;
-        }
-        catch (Exception failed) when (failed is CommandException or IOException or UnauthorizedAccessException)
-        {
-            await Console.Error.WriteLineAsync($"gossip: {failed.Message}");
-            return failed is CommandException command ? command.ExitCode : ExitCode.Failed;
-        }
-        catch (OperationCanceledException)
-        {
-            return ExitCode.Interrupted;
-        }
+        return CommandRunner.RunAsync(Create(isRemote: args is ["--node", ..]), args, CancellationToken.None);
     }
 }

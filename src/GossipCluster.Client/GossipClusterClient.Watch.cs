@@ -33,11 +33,11 @@ public sealed partial class GossipClusterClient
             wasConnected = true;
             snapshot = true;
             using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-            while (await NextAsync(lines, options.SilenceMax, hanging, cancel) is { } told)
+            while (await NextAsync(lines, options.SilenceMax, hanging, cancel) is { } received)
             {
-                if (told is WatchEvent.Position { Id: { } id }) after = id;
+                if (received is WatchEvent.Position { Id: { } id }) after = id;
                 if (tried.Count > 1) tried.RemoveAll(other => other != node);
-                yield return told;
+                yield return received;
             }
 
             _nodes.Failed(node);
@@ -88,7 +88,7 @@ public sealed partial class GossipClusterClient
                 if (line is null || (line.Length == 0 && name == "end")) return null;
                 if (line.Length == 0)
                 {
-                    if (name is not null && data is not null && EventOf(id, name, data) is { } told) return told;
+                    if (name is not null && data is not null && EventOf(id, name, data) is { } received) return received;
                     (id, name, data) = (null, null, null);
                     continue;
                 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
 
@@ -13,16 +14,10 @@ namespace GossipCluster.Node;
 /// </remarks>
 internal static class HealthProbe
 {
-    /// <summary>If this is the only argument, the program runs the check instead of a node.</summary>
-    public const string Flag = "--health";
-
-    /// <summary>The environment variable with the node's HTTP address.</summary>
-    public const string Variable = "GOSSIPCLUSTER__HTTP";
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Returns 0 if the node reports that it is alive. Otherwise it returns 1 and writes the reason to standard error.</summary>
-    /// <param name="http">The value of <see cref="Variable"/>; null or empty for the default address.</param>
+    /// <param name="http">The value of <see cref="NodeSettings.HttpVariable"/>; null or empty for the default address.</param>
     public static async Task<int> RunAsync(string? http)
     {
         var address = new Uri(string.IsNullOrEmpty(http) ? new NodeOptions().Http : http);

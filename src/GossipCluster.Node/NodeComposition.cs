@@ -8,6 +8,7 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
 

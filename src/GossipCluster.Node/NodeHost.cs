@@ -10,6 +10,7 @@ using GossipCluster.Node.Http;
 using GossipCluster.Node.Logging;
 using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 using GossipCluster.Node.Telemetry;
 using GossipCluster.Node.Testing;
 using Microsoft.Extensions.Logging.Console;

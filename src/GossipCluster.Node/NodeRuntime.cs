@@ -12,6 +12,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Logging;
 using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 using GossipCluster.Node.Testing;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -295,13 +296,5 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
         {
             if (Host is IAsyncDisposable host) await host.DisposeAsync();
         }
-    }
-
-    /// <summary>Ignores signals. The host of the process handles them and stops the incarnations.</summary>
-    internal sealed class NoLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

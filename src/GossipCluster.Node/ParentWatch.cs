@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
 

@@ -1,6 +1,7 @@
 using GossipCluster.Node;
+using GossipCluster.Node.Settings;
 
-if (args is [HealthProbe.Flag]) return await HealthProbe.RunAsync(Environment.GetEnvironmentVariable(HealthProbe.Variable));
+if (args is [NodeSettings.HealthFlag]) return await HealthProbe.RunAsync(Environment.GetEnvironmentVariable(NodeSettings.HttpVariable));
 
 var command = NodeSettings.Command(async (parsed, cancel) =>
 {

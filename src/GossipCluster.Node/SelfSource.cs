@@ -1,9 +1,8 @@
-using System.Collections.Immutable;
-using GossipCluster.Actors.Configuration;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
-using GossipCluster.Commands;
+using GossipCluster.Commands.Catalog;
 using Petabridge.Cmd.Host;
 
 namespace GossipCluster.Pbm;

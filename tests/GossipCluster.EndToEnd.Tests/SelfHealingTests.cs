@@ -1,4 +1,3 @@
-using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests;

@@ -6,7 +6,7 @@ namespace GossipCluster.MultiNode.TestKit;
 /// <remarks>A permit is a file lock, which the system releases even if the process crashes. A test takes one permit for all its clusters, which prevents deadlocks.</remarks>
 public sealed class ClusterTurn : IDisposable
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
     private static long _givenBackAt = -1_000_000;
     private readonly FileStream _lock;
 
@@ -18,7 +18,7 @@ public sealed class ClusterTurn : IDisposable
         var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "gossip-test-turns")).FullName;
 
         // Waits after a release, so that other test processes get a permit.
-        if (Environment.TickCount64 - Interlocked.Read(ref _givenBackAt) < 3 * LookInterval.TotalMilliseconds) Thread.Sleep(3 * LookInterval);
+        if (Environment.TickCount64 - Interlocked.Read(ref _givenBackAt) < 3 * CheckInterval.TotalMilliseconds) Thread.Sleep(3 * CheckInterval);
         while (true)
         {
             for (var turn = 0; turn < Environment.ProcessorCount; turn++)
@@ -33,7 +33,7 @@ public sealed class ClusterTurn : IDisposable
                 }
             }
 
-            Thread.Sleep(LookInterval);
+            Thread.Sleep(CheckInterval);
         }
     }
 

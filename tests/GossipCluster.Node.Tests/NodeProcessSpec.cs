@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Tests;
 

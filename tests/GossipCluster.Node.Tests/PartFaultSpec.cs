@@ -2,10 +2,10 @@ using System.Collections;
 using Akka.Actor;
 using Akka.Event;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Settings;
 using GossipCluster.Node.Tests.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace GossipCluster.Node.Tests;
 

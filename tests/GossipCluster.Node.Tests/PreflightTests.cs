@@ -1,3 +1,5 @@
+using GossipCluster.Node.Settings;
+
 namespace GossipCluster.Node.Tests;
 
 public sealed class PreflightTests

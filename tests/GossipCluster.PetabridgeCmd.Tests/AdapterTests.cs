@@ -1,7 +1,7 @@
-using System.Collections.Immutable;
 using System.Threading.Channels;
 using Akka.Actor;
 using GossipCluster.Commands;
+using GossipCluster.Commands.Catalog;
 using Petabridge.Cmd;
 
 namespace GossipCluster.Pbm.Tests;

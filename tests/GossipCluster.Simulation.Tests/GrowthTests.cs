@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Simulation.Tests;

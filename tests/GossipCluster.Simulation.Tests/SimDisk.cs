@@ -1,8 +1,6 @@
 using Record = GossipCluster.Core.Data.Items.Record;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Simulation.Tests;
 

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Simulation.Tests;

@@ -1,4 +1,3 @@
-using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 
 namespace GossipCluster.Simulation.Tests;

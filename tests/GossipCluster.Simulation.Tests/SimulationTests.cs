@@ -42,6 +42,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(100_084_049)] // The checks did not know that an item belongs to a renewed key even if its own end is before its start.
     [InlineData(100_094_273)] // A watcher kept an expired key, because the expiry was reported before the shorter time to live was durable.
     [InlineData(101_034_994)] // The checks expected one node to have both dots of an earlier write. Each was superseded, and known to another node.
+    [InlineData(101_207_502)] // A read returned a large key that had expired while the read waited for other replicas.
     public void Seeds_that_once_failed(int seed) => Simulation.Run(SimPlan.Of(seed));
 
     [Fact]

@@ -21,7 +21,7 @@ public interface ICluster
     /// <summary>Changes the metadata. When the task ends, the change is durable on this node and on its way to the others.</summary>
     ValueTask<ChangeReply> ChangeAsync(MetadataProtocol.ICommand command, CancellationToken cancel);
 
-    /// <summary>How far this node is with moving data after the last change of the ring; null where it does not know yet.</summary>
+    /// <summary>How far this node is with moving data after the last change of the ring; null if it does not know yet.</summary>
     ValueTask<HandoffState?> HandoffAsync(CancellationToken cancel);
 }
 
@@ -32,7 +32,7 @@ public interface ICluster
 /// <param name="Nodes">Members of the ring and those that have left it, by name.</param>
 public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> NVals, ImmutableArray<NodeState> Nodes)
 {
-    /// <summary>The node of that name; null where it was never in the ring.</summary>
+    /// <summary>The node of that name; null if it was never in the ring.</summary>
     public NodeState? Find(NodeName name) => Nodes.FirstOrDefault(node => node.Member.Name == name);
 }
 
@@ -41,7 +41,7 @@ public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> 
 /// <param name="Standing">Whether it is in the ring or left it.</param>
 /// <param name="IsReachable">Whether links reach it; true for this node.</param>
 /// <param name="Facts">The facts that it last published about itself; null for none.</param>
-/// <param name="Akka">Its status in Akka.Cluster, in lower case, as in <c>weaklyup</c>; null where it is no member there.</param>
+/// <param name="Akka">Its status in Akka.Cluster, in lower case, as in <c>weaklyup</c>; null if it is no member there.</param>
 /// <param name="IsUnreachableInAkka">Whether Akka.Cluster considers it unreachable.</param>
 public sealed record NodeState(RingMember Member, RingStanding Standing, bool IsReachable, PeerFacts? Facts, string? Akka, bool IsUnreachableInAkka)
 {

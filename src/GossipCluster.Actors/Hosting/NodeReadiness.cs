@@ -23,7 +23,7 @@ internal sealed class NodeReadiness(LocalNode node)
     /// <summary>What the node is doing before its shards run, as a sentence; empty afterwards.</summary>
     public string Progress { get; set; } = string.Empty;
 
-    /// <summary>Why the disk accepts no writes, as a sentence; empty where it does.</summary>
+    /// <summary>Why the disk accepts no writes, as a sentence; empty if it does.</summary>
     public string DiskTrouble { get; set; } = string.Empty;
 
     /// <summary>True from the moment in which the node may accept requests. It stays true when peers become unreachable later.</summary>

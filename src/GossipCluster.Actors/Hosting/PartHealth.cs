@@ -15,7 +15,7 @@ public sealed class PartHealth
     private ImmutableArray<(IActorRef Part, object Question)> _questions = [];
     private Task<string?> _round = Task.FromResult<string?>(null);
 
-    /// <summary>The name of a part that did not answer within <see cref="Deadline"/>; null where all did.</summary>
+    /// <summary>The name of a part that did not answer within <see cref="Deadline"/>; null if all did.</summary>
     public Task<string?> FindSilentPartAsync()
     {
         lock (_turn) return _round = _round.IsCompleted ? AskAllAsync(_questions) : _round;

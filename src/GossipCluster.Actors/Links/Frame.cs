@@ -17,7 +17,7 @@ namespace GossipCluster.Actors.Links;
 /// <param name="AckedIncarnation">The receiver's incarnation as the sender knows it, 0 for none. The acknowledgement and the messages are for that incarnation only.</param>
 /// <param name="Acked">The last sequence that arrived from that incarnation.</param>
 /// <param name="SentAt">When the frame was sent, on the sender's monotonic clock; whole microseconds on the wire.</param>
-/// <param name="SentAtThere">The same moment on the receiver's clock, or earlier: the time in the receiver's last frame plus the time since. Zero where no frame has arrived in this incarnation.</param>
+/// <param name="SentAtThere">The same moment on the receiver's clock, or earlier: the time in the receiver's last frame plus the time since. Zero if no frame has arrived in this incarnation.</param>
 /// <param name="Address">Where the sender listens, so that the receiver finds a node that has moved.</param>
 public readonly record struct FrameHead(
     NodeName From, NodeName To, long Incarnation, long Sequence, long AckedIncarnation, long Acked, TimeSpan SentAt, TimeSpan SentAtThere, string Address)
@@ -87,7 +87,7 @@ public static class MessageRun
         writer.WritePrefixed(body);
     }
 
-    /// <summary>Takes the next message off the front. False at the end, and where the bytes are malformed.</summary>
+    /// <summary>Takes the next message off the front. False at the end, and if the bytes are malformed.</summary>
     internal static bool TryNext(ref ReadOnlyMemory<byte> rest, out byte kind, out ReadOnlyMemory<byte> body, out int headBytes)
     {
         (kind, body, headBytes) = (0, default, 0);

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Actors.Links;
@@ -47,7 +46,7 @@ public enum Lane : byte
 /// </remarks>
 public static class LinkProtocol
 {
-    /// <summary>To the links: send this to a node. It is dropped and counted where the queue is full or the address is unknown. No reply.</summary>
+    /// <summary>To the links: send this to a node. It is dropped and counted if the queue is full or the address is unknown. No reply.</summary>
     /// <param name="To">A ring member other than this node.</param>
     /// <param name="Kind">Selects the receiver on that node.</param>
     /// <param name="Lane">Its priority.</param>

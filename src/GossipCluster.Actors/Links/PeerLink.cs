@@ -65,8 +65,8 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
 
     public bool Enqueue(Lane lane, ReadOnlyMemory<byte> messageRun) => lane == Lane.Foreground ? _foreground.Add(messageRun) : _background.Add(messageRun);
 
-    /// <summary>Receives a frame's head. False where the frame is from an earlier incarnation, or a later frame came first on another connection: ignore it.</summary>
-    /// <remarks>The greater incarnation is the later one, except where the node's clock was set back. Then the greater one has stopped sending.</remarks>
+    /// <summary>Receives a frame's head. False if the frame is from an earlier incarnation, or a later frame came first on another connection: ignore it.</summary>
+    /// <remarks>The greater incarnation is the later one, except if the node's clock was set back. Then the greater one has stopped sending.</remarks>
     public bool Receive(in FrameHead head, TimeSpan now)
     {
         var isOld = head.Incarnation < PeerIncarnation || (head.Incarnation == PeerIncarnation && head.SentAt < _timeThere);
@@ -91,7 +91,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
         return true;
     }
 
-    /// <summary>Receives a fragment. True where it completes its message.</summary>
+    /// <summary>Receives a fragment. True if it completes its message.</summary>
     public bool TakeFragment(ReadOnlySpan<byte> body, out byte kind, out ReadOnlyMemory<byte> envelope) => _reassembly.Take(body, out kind, out envelope);
 
     /// <summary>The size of a message that was dropped because it is too large; null for none. The peer may send it again and again, so this reports one a minute.</summary>
@@ -102,7 +102,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
         return bytes;
     }
 
-    /// <summary>Decides whether the peer is reachable. True where that has changed.</summary>
+    /// <summary>Decides whether the peer is reachable. True if that has changed.</summary>
     public bool Judge(TimeSpan now)
     {
         if (_sent > _acked && now - _ackedAt > options.SilenceMax)
@@ -118,7 +118,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
         return true;
     }
 
-    /// <summary>The connection is refused or broken: the peer is unreachable until its next frame. True where it was reachable.</summary>
+    /// <summary>The connection is refused or broken: the peer is unreachable until its next frame. True if it was reachable.</summary>
     public bool Break()
     {
         (_receivedAt, _isDeaf) = (TimeSpan.MinValue, false);
@@ -131,7 +131,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
     /// <summary>Makes the next heartbeat due at once.</summary>
     public void Greet() => _sentAt = TimeSpan.MinValue;
 
-    /// <summary>Writes the next frame. False where there is nothing to send, or too much is unacknowledged.</summary>
+    /// <summary>Writes the next frame. False if there is nothing to send, or too much is unacknowledged.</summary>
     public bool TryNextFrame(string ownAddress, TimeSpan now, OutgoingFrame frame)
     {
         if (Address is null) return false;

@@ -20,7 +20,7 @@ internal sealed class Reassembly(int messageBytesMax, ReassemblyRoom room)
         foreach (ref var gathering in _lanes.AsSpan()) Drop(ref gathering);
     }
 
-    /// <summary>Receives a fragment. True where it completes its message.</summary>
+    /// <summary>Receives a fragment. True if it completes its message.</summary>
     public bool Take(ReadOnlySpan<byte> fragment, out byte kind, out ReadOnlyMemory<byte> body)
     {
         body = default;

@@ -52,7 +52,7 @@ internal sealed class SendQueue(Lane lane, int bytesMax)
         }
     }
 
-    /// <summary>Moves the next message to the frame, or begins to send it in fragments. False where it does not fit.</summary>
+    /// <summary>Moves the next message to the frame, or begins to send it in fragments. False if it does not fit.</summary>
     private bool TakeEnvelope(OutgoingFrame frame, int frameBytesMax)
     {
         while (_front.IsEmpty)

@@ -22,7 +22,7 @@ public sealed record NodeLoad(double Cores, long Keys, long Entropy, long Hints)
         return writer.ToArray();
     }
 
-    /// <summary>Reads the binary form; null where the bytes are anything else.</summary>
+    /// <summary>Reads the binary form; null if the bytes are anything else.</summary>
     public static NodeLoad? Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new WireReader(bytes);

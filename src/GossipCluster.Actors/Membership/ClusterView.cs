@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Event;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
@@ -25,13 +24,13 @@ public sealed record ClusterView(NodeName Self, Ring Ring, ImmutableDictionary<N
 /// <param name="Version">The version of the product.</param>
 public sealed record PeerFacts(long Incarnation, Address Remote, string Http, string Version)
 {
-    /// <summary>The uid of its ActorSystem. It distinguishes the present member of Akka.Cluster from earlier ones of the same node, which are certainly dead. 0 where unknown.</summary>
+    /// <summary>The uid of its ActorSystem. It distinguishes the present member of Akka.Cluster from earlier ones of the same node, which are certainly dead. 0 if unknown.</summary>
     public int Uid { get; init; }
 
     /// <summary>What it supports beyond what every node does.</summary>
     public Capabilities Capabilities { get; init; }
 
-    /// <summary>The incarnation that links and dissemination use, see <see cref="LocalNode.Start"/>; 0 where unknown.</summary>
+    /// <summary>The incarnation that links and dissemination use, see <see cref="LocalNode.Start"/>; 0 if unknown.</summary>
     public long Start { get; init; }
 }
 

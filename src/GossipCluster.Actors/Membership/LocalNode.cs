@@ -33,7 +33,7 @@ public sealed record LocalNode(NodeName Name, ClusterIdentity Cluster, Address R
     /// <summary>All seeds except this node.</summary>
     public IEnumerable<Address> OtherSeeds => Seeds.Where(seed => !IsHere(seed));
 
-    /// <summary>True where this node forms the cluster if no other seed knows one: it is the first seed, or there are no seeds.</summary>
+    /// <summary>True if this node forms the cluster if no other seed knows one: it is the first seed, or there are no seeds.</summary>
     public bool IsFirstSeed => Seeds.IsEmpty || IsHere(Seeds[0]);
 
     /// <summary>This node as a member of the ring.</summary>

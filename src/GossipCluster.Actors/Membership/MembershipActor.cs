@@ -241,7 +241,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Publish(new RestartWanted("This node is rejoining its cluster and is back in some seconds.", verdict.Nodes));
     }
 
-    /// <summary>True where the node's present ActorSystem is a member on this side; where its uid is unknown, any of its ActorSystems.</summary>
+    /// <summary>True if the node's present ActorSystem is a member on this side; where its uid is unknown, any of its ActorSystems.</summary>
     private bool IsMember(NodeName node)
     {
         var uid = _view!.Peers.GetValueOrDefault(node)?.Uid ?? 0;

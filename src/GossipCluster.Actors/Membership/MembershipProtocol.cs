@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 

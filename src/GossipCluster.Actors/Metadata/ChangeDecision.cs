@@ -9,7 +9,7 @@ namespace GossipCluster.Actors.Metadata;
 /// <summary>Decides whether a change that an operator or client asks for is allowed, and which entry makes it.</summary>
 internal static class ChangeDecision
 {
-    /// <summary>The entry that makes the change, or why it is refused. Neither where nothing would change.</summary>
+    /// <summary>The entry that makes the change, or why it is refused. Neither if nothing would change.</summary>
     /// <param name="table">The table with all changes before this one.</param>
     /// <param name="command">The change.</param>
     /// <param name="view">Names this node, which is the author, and lists what the other nodes support.</param>
@@ -55,7 +55,7 @@ internal static class ChangeDecision
             : null;
     }
 
-    /// <summary>Null where every member of the ring supports all that the type uses.</summary>
+    /// <summary>Null if every member of the ring supports all that the type uses.</summary>
     private static MetadataError.OlderNodes? RefuseForOlderNodes(BucketType type, ClusterView view)
     {
         if (SchemaValue.NeedOf(type) is not { } need) return null;

@@ -10,7 +10,7 @@ public abstract record ChangeReply : INoSerializationVerificationNeeded
     {
     }
 
-    /// <summary>The change is on this node's disk and on its way to the others. Also the reply where nothing had to change.</summary>
+    /// <summary>The change is on this node's disk and on its way to the others. Also the reply if nothing had to change.</summary>
     /// <param name="Nodes">How many nodes are known to have it on disk, this one included. Only a change of the schema waits for others.</param>
     public sealed record Done(int Nodes) : ChangeReply;
 

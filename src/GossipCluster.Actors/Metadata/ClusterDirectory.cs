@@ -107,7 +107,7 @@ public sealed class ClusterDirectory : ISchema
     /// <param name="table">What is on disk.</param>
     /// <param name="changed">The entry.</param>
     /// <param name="hasName">This process is the node of its name.</param>
-    /// <returns>False where the view is still the same.</returns>
+    /// <returns>False if the view is still the same.</returns>
     internal bool Publish(MetadataTable table, MetadataEntry changed, bool hasName)
     {
         var schema = _state.Schema.With(changed);

@@ -20,7 +20,7 @@ namespace GossipCluster.Actors.Metadata;
 ///   change, peer's entry --> StagedTable --PutFact--> storage --FactPut--> durable --> directory, subscribers, peers
 /// </code>
 /// It decides little itself: <see cref="ChangeDecision"/> and <see cref="PendingChanges"/> handle changes and their callers, <see cref="PeerExchange"/> knows the peers,
-/// <see cref="NodeStart"/> brings the node into the ring.
+/// <see cref="EntryAdmission"/> checks their entries, and <see cref="NodeStart"/> brings the node into the ring.
 /// Metadata updates travel by three routes: at once through dissemination, by digests of the whole table (after a change and at an interval), and through
 /// Akka.DistributedData. A node without a ring sends to the metadata actors of its seeds directly, because links need the addresses that it is about to learn.
 /// </remarks>
@@ -31,9 +31,6 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
     // Akka.Remote keeps only the text of the socket's error.
     private static readonly string ConnectionRefused = new SocketException((int)SocketError.ConnectionRefused).Message;
-
-    // Far more changes than a node can miss. An entry with the greatest epoch could never be changed again.
-    private const long EpochStepMax = 1L << 20;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LocalNode _node;
@@ -49,6 +46,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private readonly PendingChanges _changes;
     private readonly PeerExchange _peers;
     private readonly NodeStart _start;
+    private readonly EntryAdmission _admission;
+    private readonly ViewSubscribers _subscribers;
 
     /// <summary>See <see cref="CreateProps"/>.</summary>
     public MetadataActor(
@@ -72,6 +71,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         _table = new StagedTable(Recovered(facts).Merge(directory.Table));
         _changes = new PendingChanges(node.Name, options.SpreadWait);
         _peers = new PeerExchange(node);
+        _admission = new EntryAdmission(node.Cluster, _table, _log);
+        _subscribers = new ViewSubscribers(directory, _peers, _log);
         _start = new NodeStart(node, options, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), directory.HadName);
 
         Receive<MetadataProtocol.ICommand>(Change);
@@ -125,7 +126,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         IActorRef disseminator) =>
         Props.Create(() => new MetadataActor(node, options, storage, links, facts, directory, replicator, clock, disseminator));
 
-    /// <summary>Why a node must not start on these facts: its data directory belongs to another cluster. Null where it may start.</summary>
+    /// <summary>Why a node must not start on these facts: its data directory belongs to another cluster. Null if it may start.</summary>
     public static string? RefusalOf(ImmutableDictionary<string, ReadOnlyMemory<byte>> facts, ClusterIdentity cluster)
     {
         ArgumentNullException.ThrowIfNull(facts);
@@ -232,7 +233,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void Publish(MetadataEntry entry)
     {
         var before = _directory.View;
-        if (_directory.Publish(_table.Durable, entry, _start.HasName)) ShowView(before);
+        if (_directory.Publish(_table.Durable, entry, _start.HasName)) _subscribers.ShowView(before);
         _bridge.Tell(new ReplicatorBridgeActor.Publish([entry]));
 
         if (entry.Author == _node.Name) Disseminate(new MetadataMessage.Entries([entry]));
@@ -260,7 +261,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
     /// <param name="bytes">A <see cref="MetadataEnvelope"/>, or what a peer sent in its place.</param>
     /// <param name="answer">Sends to where the message came from.</param>
-    /// <param name="contact">The sender's address, where the message came without a link.</param>
+    /// <param name="contact">The sender's address, if the message came without a link.</param>
     private void Receive(ReadOnlyMemory<byte> bytes, Action<MetadataMessage> answer, Address? contact)
     {
         if (_start.IsRefused) return;
@@ -279,7 +280,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         }
 
         if (envelope.From == _node.Name) StartIf(contact is not null && _start.HolderAnswered(contact));
-        else if (_peers.SetSide(envelope.From, envelope.ClusterSide)) ShowPeer(envelope.From);
+        else if (_peers.SetSide(envelope.From, envelope.ClusterSide)) _subscribers.ShowPeer(envelope.From);
         if (_start.IsRefused) return;
 
         var outcome = MetadataExchange.Receive(_table.Durable, envelope.Message);
@@ -291,7 +292,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         StartIf(_start.SeedAnswered(contact, envelope.KnowsCluster, isLevel));
     }
 
-    /// <summary>A node that looks for its cluster gives up where a seed belongs to another one. Nodes that it did not ask do not stop it.</summary>
+    /// <summary>A starting node gives up if one of its seeds belongs to another cluster. Nodes that it did not ask do not stop it.</summary>
     private void ReceiveFromOtherCluster(string refusal, MetadataEnvelope envelope, Address? contact)
     {
         _log.Error("{Sentence}", refusal);
@@ -302,25 +303,13 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void Learn(IEnumerable<MetadataEntry> entries)
     {
         if (_start.IsRefused) return;
-        foreach (var entry in entries)
-        {
-            if (entry.Epoch - (_table.Staged.Find(entry.Name)?.Epoch ?? 0) > EpochStepMax)
-            {
-                _log.Warning("Ignored a metadata entry of {Node}: '{Name}' cannot have been changed {Epoch} times", entry.Author, entry.Name, entry.Epoch);
-                continue;
-            }
-
-            if (entry.Name == MetadataName.Cluster && ClusterFacts.FromValue(entry.Value.Span)?.Identity != _node.Cluster) continue;
-            if (entry.Name == MetadataName.Cluster && _table.Durable.Find(MetadataName.Cluster) is not null && entry.Beats(_table.Staged.Find(entry.Name)))
-                _log.Warning("Two clusters named {Cluster} have met and are one now. If you did not want that, give each its own cluster-name and restore one of them from a backup", _node.Cluster.Name);
-            Stage(entry);
-        }
+        foreach (var entry in entries.Where(_admission.Admits)) Stage(entry);
     }
 
     private void SetReachable(NodeName peer, bool isReachable)
     {
         if (!_peers.SetReachable(peer, isReachable)) return;
-        ShowPeer(peer);
+        _subscribers.ShowPeer(peer);
         if (isReachable) SendTo(peer, new MetadataMessage.Digest(_table.Durable.Digest, WantsAnswer: true));
         else Reply(_changes.Lost(peer));
         if (_peers.Reachable.Count > 0) return;
@@ -379,7 +368,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
             case StartEffect.ShowRing:
                 var before = _directory.View;
                 _directory.ShowRing(_start.HasName);
-                ShowView(before);
+                _subscribers.ShowView(before);
                 break;
             case StartEffect.Refuse refuse:
                 _directory.WaitingFor = refuse.Sentence;
@@ -401,34 +390,16 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void AddressFailed(Address address, Exception cause) =>
         StartIf(cause.ToString().Contains(ConnectionRefused, StringComparison.Ordinal) && _start.HolderIsGone(address));
 
-    // ---- Subscribers ----
-
     private void Subscribe(MembershipProtocol.Subscribe subscribe)
     {
         Context.Watch(subscribe.Subscriber);
-        _directory.Subscriptions[subscribe.Subscriber] = subscribe;
-        subscribe.Subscriber.Tell(new ViewChanged(_directory.View));
-        if (!subscribe.Peers) return;
-        foreach (var state in _peers.States) subscribe.Subscriber.Tell(state);
-    }
-
-    private void ShowView(ClusterView before)
-    {
-        var view = _directory.View;
-        if (before.Ring.Version != view.Ring.Version && view.HasRing)
-            _log.Info("The ring has {Members} members: {Names}", view.Ring.Members.Length, string.Join(' ', view.Ring.Members.Select(member => member.Name)));
-        foreach (var subscriber in _directory.Subscriptions.Keys) subscriber.Tell(new ViewChanged(view));
-    }
-
-    private void ShowPeer(NodeName peer)
-    {
-        foreach (var subscription in _directory.Subscriptions.Values.Where(subscription => subscription.Peers)) subscription.Subscriber.Tell(_peers.StateOf(peer));
+        _subscribers.Add(subscribe);
     }
 
     private void Ended(IActorRef actor)
     {
         if (actor.Equals(_bridge)) throw new InvalidOperationException("The bridge to Akka.DistributedData has ended. This actor restarts, and with it the bridge.");
-        _directory.Subscriptions.TryRemove(actor, out _);
+        _subscribers.Remove(actor);
     }
 
     private sealed record ContinueStart : INotInfluenceReceiveTimeout, IDeadLetterSuppression, INoSerializationVerificationNeeded

@@ -39,6 +39,6 @@ public sealed record MetadataOptions
     public TimeSpan SpreadWait { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Whether metadata also travels through Akka.DistributedData.</summary>
-    /// <value>Default: on. It is a second route, useful where two nodes have no link.</value>
+    /// <value>Default: on. It is a second route, useful if two nodes have no link.</value>
     public bool DistributedData { get; init; } = true;
 }

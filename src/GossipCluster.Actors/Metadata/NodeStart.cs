@@ -42,7 +42,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
     /// <summary>True while this process is the node of its name.</summary>
     public bool HasName => _ownFacts is not null;
 
-    /// <summary>True where this node cannot take part in the cluster. It does nothing more.</summary>
+    /// <summary>True if this node cannot take part in the cluster. It does nothing more.</summary>
     public bool IsRefused { get; private set; }
 
     /// <summary>What keeps this node out of the ring, as a sentence for the operator.</summary>
@@ -96,7 +96,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         return effects;
     }
 
-    /// <summary>True where a durable entry concerns the start: call <see cref="Next"/>.</summary>
+    /// <summary>True if a durable entry concerns the start: call <see cref="Next"/>.</summary>
     public bool Saved(MetadataEntry entry)
     {
         // Another process has, or had, this node's name.
@@ -108,7 +108,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         return true;
     }
 
-    /// <summary>A seed has answered. True where that may let this node go on: call <see cref="Next"/>.</summary>
+    /// <summary>A seed has answered. True if that may let this node go on: call <see cref="Next"/>.</summary>
     /// <param name="seed">Its address.</param>
     /// <param name="knowsCluster">It has joined or formed the cluster.</param>
     /// <param name="isLevel">It has the same metadata as this node, which is in the ring.</param>
@@ -121,7 +121,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
     /// <summary>No peer is reachable any more. This node may have missed that the others moved, or that another process took its name: call <see cref="Next"/>.</summary>
     public void LostAllPeers() => (_isLevelWithSeed, _seedInterval) = (false, options.ContactInterval);
 
-    /// <summary>A process at this address answers under this node's name. True where it is the one that was asked: call <see cref="Next"/>.</summary>
+    /// <summary>A process at this address answers under this node's name. True if it is the one that was asked: call <see cref="Next"/>.</summary>
     public bool HolderAnswered(Address address)
     {
         if (_holder?.Remote != address) return false;
@@ -129,7 +129,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         return true;
     }
 
-    /// <summary>Nothing listens at this address. True where the process that was asked had it: call <see cref="Next"/>.</summary>
+    /// <summary>Nothing listens at this address. True if the process that was asked had it: call <see cref="Next"/>.</summary>
     public bool HolderIsGone(Address address)
     {
         if (_holder?.Remote != address || _isHolderGone) return false;
@@ -164,7 +164,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         effects.Add(new StartEffect.TryAgain(wait));
     }
 
-    /// <summary>True where this process has the name, as far as is known.</summary>
+    /// <summary>True if this process has the name, as far as is known.</summary>
     private bool TakesName(MetadataTable staged, TimeSpan now, List<StartEffect> effects)
     {
         var entry = staged.Find(MetadataName.Node(node.Name));

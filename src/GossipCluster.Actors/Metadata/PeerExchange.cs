@@ -23,10 +23,10 @@ internal sealed class PeerExchange(LocalNode node)
     /// <summary>The state of one peer.</summary>
     public MembershipProtocol.PeerState StateOf(NodeName peer) => new(peer, _reachable.Contains(peer), _sides.GetValueOrDefault(peer));
 
-    /// <summary>True where this changes the peer's state.</summary>
+    /// <summary>True if this changes the peer's state.</summary>
     public bool SetReachable(NodeName peer, bool isReachable) => isReachable ? _reachable.Add(peer) : _reachable.Remove(peer);
 
-    /// <summary>True where this changes the peer's state.</summary>
+    /// <summary>True if this changes the peer's state.</summary>
     public bool SetSide(NodeName peer, ClusterSide side)
     {
         if (_sides.TryGetValue(peer, out var known) && known == side) return false;

@@ -30,7 +30,7 @@ internal static class PeerFactsValue
         return writer.ToArray();
     }
 
-    /// <summary>Reads the binary form; null where the bytes are anything else.</summary>
+    /// <summary>Reads the binary form; null if the bytes are anything else.</summary>
     public static PeerFacts? Read(ReadOnlySpan<byte> value)
     {
         var reader = new WireReader(value);

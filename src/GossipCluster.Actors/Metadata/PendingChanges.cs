@@ -15,7 +15,7 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
 {
     private readonly List<Change> _all = [];
 
-    /// <summary>When to call <see cref="Expire"/>; null where nothing waits for other nodes.</summary>
+    /// <summary>When to call <see cref="Expire"/>; null if nothing waits for other nodes.</summary>
     public TimeSpan? NextDeadline => _all.Min(change => change.Missing is null ? (TimeSpan?)null : change.Deadline);
 
     /// <summary>The caller waits for this entry.</summary>
@@ -63,7 +63,7 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
     private static bool NeedsOtherNodes(MetadataEntry entry) =>
         new[] { MetadataName.TypePrefix, MetadataName.BucketPrefix, MetadataName.TokenPrefix }.Any(prefix => entry.Name.StartsWith(prefix, StringComparison.Ordinal));
 
-    /// <summary>True where another node changed the same type, bucket or token at the same time, and its change wins.</summary>
+    /// <summary>True if another node changed the same type, bucket or token at the same time, and its change wins.</summary>
     private bool IsOvertaken(MetadataEntry own, MetadataEntry known) =>
         NeedsOtherNodes(known) && known.Author != self && known.Beats(own) && !known.Value.Span.SequenceEqual(own.Value.Span);
 

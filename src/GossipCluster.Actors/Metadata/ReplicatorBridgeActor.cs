@@ -2,7 +2,6 @@ using System.IO.Hashing;
 using System.Text;
 using Akka.Actor;
 using Akka.DistributedData;
-using Akka.Event;
 using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Metadata;

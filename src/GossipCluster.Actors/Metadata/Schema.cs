@@ -28,7 +28,7 @@ internal sealed record Schema
     /// <summary>The schema that a table defines.</summary>
     public static Schema Of(MetadataTable table) => table.Entries.Aggregate(Initial, (schema, entry) => schema.With(entry));
 
-    /// <summary>The schema after a change of this entry. The same schema where the entry does not belong to it or cannot be read.</summary>
+    /// <summary>The schema after a change of this entry. The same schema if the entry does not belong to it or cannot be read.</summary>
     public Schema With(MetadataEntry entry)
     {
         if (entry.Name.StartsWith(MetadataName.TypePrefix, StringComparison.Ordinal))
@@ -55,7 +55,7 @@ internal sealed record Schema
             : new MetadataError.Schema($"Node '{known.Author}' changed the type '{name}' at the same time, and its change wins. This node cannot read it: upgrade this node.");
     }
 
-    /// <summary>Why a type cannot be created or changed like this; null where it can.</summary>
+    /// <summary>Why a type cannot be created or changed like this; null if it can.</summary>
     public MetadataError? Refuse(BucketType type)
     {
         if (type.Name.Length is 0 or > 128) return new MetadataError.Schema("The name of a bucket type must have 1 to 128 bytes.");
@@ -73,7 +73,7 @@ internal sealed record Schema
             : null;
     }
 
-    /// <summary>Why a bucket cannot have these properties; null where it can.</summary>
+    /// <summary>Why a bucket cannot have these properties; null if it can.</summary>
     public MetadataError? Refuse(string type, BucketProperties? properties)
     {
         if (!Types.TryGetValue(type, out var known)) return new MetadataError.Schema($"There is no bucket type '{type}'.");

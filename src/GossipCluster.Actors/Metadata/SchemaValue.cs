@@ -58,7 +58,7 @@ internal static class SchemaValue
         return writer.ToArray();
     }
 
-    /// <summary>Reads a type; null where the bytes are anything else.</summary>
+    /// <summary>Reads a type; null if the bytes are anything else.</summary>
     public static BucketType? ReadType(string name, ReadOnlySpan<byte> value)
     {
         var reader = new WireReader(value);
@@ -76,7 +76,7 @@ internal static class SchemaValue
         return reader.AtEnd && properties.Quorums.Validate(n).Count == 0 ? new BucketType(name, dataType, n, properties) : null;
     }
 
-    /// <summary>Reads a bucket's properties, null for a bucket that has none of its own. False where the bytes are anything else.</summary>
+    /// <summary>Reads a bucket's properties, null for a bucket that has none of its own. False if the bytes are anything else.</summary>
     public static bool TryReadBucket(ReadOnlySpan<byte> value, out BucketProperties? properties)
     {
         var reader = Begin(value);

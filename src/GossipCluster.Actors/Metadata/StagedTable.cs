@@ -20,10 +20,10 @@ internal sealed class StagedTable(MetadataTable recovered)
     /// <summary>Entries that storage has not confirmed yet.</summary>
     public IReadOnlyCollection<MetadataEntry> Writing => _writing.Values;
 
-    /// <summary>True where storage has not confirmed the last entry of this name yet.</summary>
+    /// <summary>True if storage has not confirmed the last entry of this name yet.</summary>
     public bool IsWriting(string name) => _writing.ContainsKey(MetadataName.FactOf(name));
 
-    /// <summary>Adds an entry. True where the caller must write it to disk now.</summary>
+    /// <summary>Adds an entry. True if the caller must write it to disk now.</summary>
     public bool Stage(MetadataEntry entry)
     {
         var staged = Staged.Merge(entry);
@@ -34,8 +34,8 @@ internal sealed class StagedTable(MetadataTable recovered)
 
     /// <summary>Storage has written a fact.</summary>
     /// <param name="fact">Its name.</param>
-    /// <param name="next">A newer entry of the same name, to write now; null where there is none.</param>
-    /// <returns>The entry that is durable now; null where no write of this fact was under way.</returns>
+    /// <param name="next">A newer entry of the same name, to write now; null if there is none.</param>
+    /// <returns>The entry that is durable now; null if no write of this fact was under way.</returns>
     public MetadataEntry? Confirm(string fact, out MetadataEntry? next)
     {
         next = null;

@@ -6,7 +6,7 @@ namespace GossipCluster.Actors.Runtime;
 internal static class ActorWalk
 {
     /// <summary>Lists actors level by level, so that a limit leaves out the deepest ones.</summary>
-    /// <returns>Null where no actor has this path.</returns>
+    /// <returns>Null if no actor has this path.</returns>
     public static ActorTree? Of(ActorSystem system, string path, int depth, int countMax)
     {
         var root = (ActorRefWithCell)((ExtendedActorSystem)system).Provider.RootGuardian;

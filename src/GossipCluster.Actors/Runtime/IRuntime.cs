@@ -17,7 +17,7 @@ public interface IRuntime
     /// <param name="path">As in <c>/user/gossip</c>; <c>/</c> for all.</param>
     /// <param name="depth">How many levels below it. At least 1.</param>
     /// <param name="countMax">The maximum number of actors.</param>
-    /// <returns>Null where no actor has this path.</returns>
+    /// <returns>Null if no actor has this path.</returns>
     ActorTree? Actors(string path, int depth, int countMax);
 
     /// <summary>Downs members: Akka.Cluster removes them for good. Ring and data do not change. A downed node that still runs restarts its ActorSystem and joins again.</summary>
@@ -25,7 +25,7 @@ public interface IRuntime
     /// <param name="isForced">Down a reachable member too.</param>
     DownReply Down(string? member, bool isForced);
 
-    /// <summary>Events of Akka.Cluster; first one for each present member. The sequence ends with the ActorSystem, or where the reader is too slow.</summary>
+    /// <summary>Events of Akka.Cluster; first one for each present member. The sequence ends with the ActorSystem, or if the reader is too slow.</summary>
     IAsyncEnumerable<MembershipEvent> EventsAsync(CancellationToken cancel);
 }
 
@@ -34,7 +34,8 @@ public interface IRuntime
 /// <param name="Address">Where other nodes reach it.</param>
 /// <param name="Uptime">Time since its start.</param>
 /// <param name="AkkaVersion">The version of Akka.NET.</param>
-public sealed record SystemState(string Name, Address Address, TimeSpan Uptime, string AkkaVersion);
+/// <param name="Restarts">How many ActorSystems this process had before it.</param>
+public sealed record SystemState(string Name, Address Address, TimeSpan Uptime, string AkkaVersion, int Restarts);
 
 /// <summary>A list of actors.</summary>
 /// <param name="Paths">Without the address, parents before their children.</param>
@@ -43,12 +44,12 @@ public sealed record ActorTree(ImmutableArray<string> Paths, int LeftOut);
 
 /// <summary>Akka.Cluster as one node sees it.</summary>
 /// <param name="Self">The address of that node.</param>
-/// <param name="Leader">Null where the node has not joined.</param>
+/// <param name="Leader">Null if the node has not joined.</param>
 /// <param name="Members">Ordered by address.</param>
 public sealed record MembershipState(Address Self, Address? Leader, ImmutableArray<MemberState> Members);
 
 /// <summary>A member of Akka.Cluster: one incarnation of a node.</summary>
-/// <param name="Node">The name of the node; null where the member has no such role.</param>
+/// <param name="Node">The name of the node; null if the member has no such role.</param>
 /// <param name="Address">The address of its ActorSystem.</param>
 /// <param name="Roles">All its roles.</param>
 /// <param name="Status">Its status in lower case, as in <c>weaklyup</c>.</param>
@@ -59,13 +60,13 @@ public sealed record MemberState(NodeName? Node, Address Address, ImmutableArray
 /// <summary>An event of Akka.Cluster.</summary>
 /// <param name="At">When this node received it.</param>
 /// <param name="Name">The event in lower case with hyphens, as in <c>member-up</c>.</param>
-/// <param name="Member">The member concerned; null where there is no leader any more.</param>
+/// <param name="Member">The member concerned; null if there is no leader any more.</param>
 public sealed record MembershipEvent(DateTimeOffset At, string Name, MemberState? Member);
 
 /// <summary>The result of downing members.</summary>
 public abstract record DownReply
 {
-    /// <summary>Akka.Cluster will remove these members. Empty where none was unreachable.</summary>
+    /// <summary>Akka.Cluster will remove these members. Empty if none was unreachable.</summary>
     public sealed record Asked(ImmutableArray<MemberState> Members) : DownReply;
 
     /// <summary>No member has this name or address.</summary>

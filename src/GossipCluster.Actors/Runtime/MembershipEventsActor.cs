@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Cluster;
-using GossipCluster.Actors.Membership;
 
 namespace GossipCluster.Actors.Runtime;
 

@@ -15,9 +15,10 @@ public sealed class NodeRuntimeView(TimeProvider clock) : IRuntime
 
     private static readonly string AkkaVersion = typeof(ActorSystem).Assembly.GetName().Version!.ToString(3);
     private volatile ActorSystem? _system;
+    private int _attached;
 
     /// <inheritdoc/>
-    public SystemState? System => Present is { } system ? new SystemState(system.Name, Akka.Cluster.Cluster.Get(system).SelfAddress, system.Uptime, AkkaVersion) : null;
+    public SystemState? System => Present is { } system ? new SystemState(system.Name, Akka.Cluster.Cluster.Get(system).SelfAddress, system.Uptime, AkkaVersion, _attached - 1) : null;
 
     /// <inheritdoc/>
     public MembershipState? Membership
@@ -73,8 +74,12 @@ public sealed class NodeRuntimeView(TimeProvider clock) : IRuntime
         }
     }
 
-    /// <summary>From the host, when an ActorSystem runs.</summary>
-    public void Attach(ActorSystem system) => _system = system;
+    /// <summary>Called by the host when an ActorSystem has started.</summary>
+    public void Attach(ActorSystem system)
+    {
+        _attached++;
+        _system = system;
+    }
 
     internal static MemberState StateOf(Member member, bool isReachable) => new(
         MemberRoles.TryNodeOf(member, out var node) ? node : null,

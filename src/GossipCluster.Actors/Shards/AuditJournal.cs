@@ -70,7 +70,7 @@ internal sealed class AuditJournal(ILoggingAdapter log, NodeName self) : IAuditJ
             }
 
             log.Error(
-                "Partition {Partition} on {Node}: the rule {Rule} is broken (dots {Dots}, key {Key}, reported by {Peer}). Run gossip doctor to see what this means and what to do",
+                "Partition {Partition} on {Node}: the rule {Rule} is broken (changes {Changes}, key {Key}, reported by {Peer}). Run gossip doctor to see what this means and what to do",
                 replica.Partition, self, violation.Rule, violation.Dots, violation.Key?.ToString() ?? "none", violation.Peer?.Text ?? "this replica");
         }
     }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Shards;
-using GossipCluster.Core.Shards.Invariants;
 
 namespace GossipCluster.Actors.Store;
 

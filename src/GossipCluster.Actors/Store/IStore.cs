@@ -1,9 +1,5 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
-using GossipCluster.Core.Shards.Coordination;
 
 namespace GossipCluster.Actors.Store;
 

@@ -16,7 +16,7 @@ internal static class BackupPalette
     private static readonly CommandArgument Put = new("--put", "Write the values back: adds missing elements and fields, and sets registers and flags. Later additions stay, and counters do not change.") { Kind = ArgumentKind.Flag };
 
     /// <summary>Creates the palette.</summary>
-    public static CommandPalette Create() => Commands.Palettes.WithAdvice(new CommandPalette("backup", "Backs up a cluster into a folder on this machine, and restores it.",
+    public static CommandPalette Create() => Commands.Catalog.Palettes.WithAdvice(new CommandPalette("backup", "Backs up a cluster into a folder on this machine, and restores it.",
     [
         new("create", "Makes a backup while the cluster serves its clients.", CreateAsync, Folder, Full),
         new("list", "Lists the backups.", ListAsync, Folder),

@@ -1,3 +1,5 @@
+using GossipCluster.Cli.Palettes;
+
 namespace GossipCluster.Cli.Bench;
 
 /// <summary>The checked options of <c>gossip bench</c>.</summary>

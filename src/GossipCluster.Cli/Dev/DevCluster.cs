@@ -129,7 +129,7 @@ internal sealed class DevCluster : IAsyncDisposable
         deadline.CancelAfter(_settings.ReadyTimeout);
         while (true)
         {
-            await Task.WhenAll(_nodes.Select(node => node.LookAsync(node.IsCutOff ? 1 : _nodes.Count(other => !other.IsCutOff), stop)));
+            await Task.WhenAll(_nodes.Select(node => node.CheckAsync(node.IsCutOff ? 1 : _nodes.Count(other => !other.IsCutOff), stop)));
             if (_nodes.All(node => node.IsComplete)) return true;
             if (_nodes.Where(node => node.Process.HasExited).ToArray() is { Length: > 0 } ended)
             {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
+using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Processes;
 
 namespace GossipCluster.Cli.Dev;

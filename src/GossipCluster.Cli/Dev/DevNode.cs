@@ -79,7 +79,7 @@ internal sealed class DevNode(NodeProcess process) : IAsyncDisposable
     }
 
     /// <summary>Updates the status from the node's answers.</summary>
-    public async Task LookAsync(int memberCount, CancellationToken cancel)
+    public async Task CheckAsync(int memberCount, CancellationToken cancel)
     {
         IsComplete = false;
         if (Process.HasExited)

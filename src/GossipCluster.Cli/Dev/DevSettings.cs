@@ -1,4 +1,5 @@
 using System.Globalization;
+using GossipCluster.Cli.Palettes;
 
 namespace GossipCluster.Cli.Dev;
 

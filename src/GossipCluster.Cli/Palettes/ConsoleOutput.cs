@@ -5,13 +5,16 @@ namespace GossipCluster.Cli.Palettes;
 /// <summary>Writes to the console. Tables have borders in a terminal and are plain columns in pipes and logs. Progress goes to standard error.</summary>
 internal sealed class ConsoleOutput : ICommandOutput
 {
+    /// <summary>True if the output is a terminal. Pipes and logs get plain lines without borders.</summary>
+    public static bool IsInteractive => AnsiConsole.Profile.Capabilities.Interactive && !Console.IsOutputRedirected;
+
     private bool _isDrawn;
 
     public void Line(string text) => Console.WriteLine(text);
 
     public void Table(IReadOnlyList<string> headers, IReadOnlyList<IReadOnlyList<string>> rows)
     {
-        if (!GossipCommand.IsInteractive)
+        if (!IsInteractive)
         {
             foreach (var line in PlainTable.Lines(headers, rows)) Console.WriteLine(line);
             return;
@@ -27,7 +30,7 @@ internal sealed class ConsoleOutput : ICommandOutput
 
     public bool TryRedraw()
     {
-        if (!GossipCommand.IsInteractive) return false;
+        if (!IsInteractive) return false;
 
         // Moves the cursor home and erases from there. Console.Clear would flicker.
         Console.Write(_isDrawn ? "\u001b[H\u001b[J" : "\u001b[2J\u001b[H");

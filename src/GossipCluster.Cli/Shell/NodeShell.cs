@@ -7,15 +7,15 @@ using PrettyPrompt.Consoles;
 namespace GossipCluster.Cli.Shell;
 
 /// <summary>The shell that <c>gossip</c> starts without a command. It reads commands from a terminal or from standard input.</summary>
-internal sealed class NodeShell(Uri node)
+internal sealed class NodeShell(Uri node, Func<Uri, RootCommand> commandsFor)
 {
     private Uri _node = node;
     private bool _isOver;
 
     /// <summary>Runs the shell until the user leaves it or the input ends.</summary>
-    public static Task<int> RunAsync(Uri node)
+    public static Task<int> RunAsync(Uri node, Func<Uri, RootCommand> commandsFor)
     {
-        var shell = new NodeShell(node);
+        var shell = new NodeShell(node, commandsFor);
         return Console.IsInputRedirected || Console.IsOutputRedirected ? shell.ReadLinesAsync(Console.In) : shell.PromptAsync();
     }
 
@@ -61,14 +61,14 @@ internal sealed class NodeShell(Uri node)
     private async Task<int> RunLineAsync(string line, CancellationToken cancel) => CommandLineParser.SplitCommandLine(line).ToArray() switch
     {
         [] or [['#', ..], ..] => ExitCode.Done,
-        ["help", .. var command] => await GossipCommand.RunAsync(CreateRoot(), [.. command, "--help"], cancel),
-        var words => await GossipCommand.RunAsync(CreateRoot(), words, cancel),
+        ["help", .. var command] => await CommandRunner.RunAsync(CreateRoot(), [.. command, "--help"], cancel),
+        var words => await CommandRunner.RunAsync(CreateRoot(), words, cancel),
     };
 
     /// <summary>The commands for a node, and those of the shell itself.</summary>
     private RootCommand CreateRoot()
     {
-        var root = GossipCommand.Create(_node, isRemote: true);
+        var root = commandsFor(_node);
         var address = new Argument<Uri>("HOST:PORT") { Description = "The address of the node.", CustomParser = NodeOption.Parse };
         var change = new Command("node", "Sends the next commands to another node.") { address };
         change.SetAction(parsed => _node = parsed.GetValue(address)!);

@@ -49,7 +49,7 @@ public static class ClusterPalette
         var isWhole = reachable == cluster.Members.Length && progress.IsDone;
         if (run.IsJson)
         {
-            var handoff = progress.Told.ToDictionary(node => node.Node, node => node.Error is null ? (object)node.Answer : new { error = node.Error }, StringComparer.Ordinal);
+            var handoff = progress.Replies.ToDictionary(node => node.Node, node => node.Error is null ? (object)node.Answer : new { error = node.Error }, StringComparer.Ordinal);
             run.JsonLine(new { whole = isWhole, cluster = json, handoff });
         }
         else

@@ -3,20 +3,20 @@ using GossipCluster.Commands.Nodes;
 namespace GossipCluster.Commands.Cluster;
 
 /// <summary>How much data still has to move after a change of the ring, according to some nodes.</summary>
-internal sealed record HandoffProgress(ToldByNode[] Told)
+internal sealed record HandoffProgress(NodeReply[] Replies)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>The answers by node. Nodes that did not answer are missing.</summary>
     public Dictionary<string, HandoffAnswer> Answers { get; } =
-        Told.Where(node => node.Error is null).ToDictionary(node => node.Node, node => node.Answer.As<HandoffAnswer>(), StringComparer.Ordinal);
+        Replies.Where(node => node.Error is null).ToDictionary(node => node.Node, node => node.Answer.As<HandoffAnswer>(), StringComparer.Ordinal);
 
     /// <summary>True if no data has to move any more and all nodes use the same ring.</summary>
-    public bool IsDone => Answers.Count == Told.Length && IsSameRing && Answers.Values.All(node => node is { Outgoing.Replicas: 0, Incoming.Replicas: 0 });
+    public bool IsDone => Answers.Count == Replies.Length && IsSameRing && Answers.Values.All(node => node is { Outgoing.Replicas: 0, Incoming.Replicas: 0 });
 
     /// <summary>The progress as a sentence.</summary>
     public string Sentence =>
-        Told.FirstOrDefault(node => node.Error is not null) is { } silent ? $"The state of {silent.Node} is unknown: {silent.Error}"
+        Replies.FirstOrDefault(node => node.Error is not null) is { } silent ? $"The state of {silent.Node} is unknown: {silent.Error}"
         : !IsSameRing ? "Some nodes do not have the current ring yet."
         : IsDone ? "All data is where it belongs."
         : $"To hand off: {Answers.Values.Sum(node => node.Outgoing.Replicas)} replicas with {Answers.Values.Sum(node => node.Outgoing.Keys)} keys. "

@@ -11,7 +11,7 @@ internal static class RingChange
     private static readonly CommandArgument Wait = new("--wait", "Wait until the data has moved. Progress goes to standard error.", ArgumentKind.Flag);
     private static readonly CommandArgument Timeout = new("--timeout", "Time limit for the wait; implies --wait. [default: 10m]", ArgumentKind.Duration);
     private static readonly TimeSpan PatienceStandard = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The arguments of every command that changes the ring.</summary>
     public static CommandArgument[] WaitArguments => [Wait, Timeout];
@@ -39,11 +39,11 @@ internal static class RingChange
         var last = string.Empty;
         while (true)
         {
-            var (isDone, progress) = await LookAsync(run, name, accepted.TextOf("standing"), cancel);
+            var (isDone, progress) = await CheckAsync(run, name, accepted.TextOf("standing"), cancel);
             if (progress != last) run.Output.Progress(last = progress);
             if (isDone) break;
             if (watch.Elapsed >= patience) throw new CommandException($"The ring is changed, but after {watch.Elapsed.TotalSeconds:0} s some data still has to move. {progress}", ExitCode.NotYet);
-            await Task.Delay(LookInterval, cancel);
+            await Task.Delay(CheckInterval, cancel);
         }
 
         if (run.IsJson) run.JsonLine(new { node = name, done = true, seconds = Math.Round(watch.Elapsed.TotalSeconds, 1) });
@@ -55,7 +55,7 @@ internal static class RingChange
     /// A node that leaves is empty only when its successors have all of its data, so asking that node is enough. If it is down, and for every other change, all
     /// members are asked.
     /// </summary>
-    private static async Task<(bool IsDone, string Progress)> LookAsync(CommandRun run, string name, string standing, CancellationToken cancel)
+    private static async Task<(bool IsDone, string Progress)> CheckAsync(CommandRun run, string name, string standing, CancellationToken cancel)
     {
         try
         {

@@ -26,19 +26,19 @@ internal static class WatchVerb
 
         // The first position means that all later writes are reported. Scripts wait for this line before they write.
         var isFirst = true;
-        await foreach (var told in run.Node.WatchAsync(key, options, cancel))
+        await foreach (var received in run.Node.WatchAsync(key, options, cancel))
         {
-            if (isFirst && told is WatchEvent.Position && !run.IsJson) run.Output.Progress($"Watching {key.BucketType}/{key.Bucket}{(key.Key is null ? string.Empty : $"/{key.Key}")}.");
-            isFirst &= told is not WatchEvent.Position;
-            if (run.IsJson) run.JsonLine(JsonOf(told));
-            else if (TextOf(told) is { } line) run.Output.Line(line);
-            if (told is WatchEvent.Changed or WatchEvent.Deleted && --left == 0) return ExitCode.Done;
+            if (isFirst && received is WatchEvent.Position && !run.IsJson) run.Output.Progress($"Watching {key.BucketType}/{key.Bucket}{(key.Key is null ? string.Empty : $"/{key.Key}")}.");
+            isFirst &= received is not WatchEvent.Position;
+            if (run.IsJson) run.JsonLine(JsonOf(received));
+            else if (TextOf(received) is { } line) run.Output.Line(line);
+            if (received is WatchEvent.Changed or WatchEvent.Deleted && --left == 0) return ExitCode.Done;
         }
 
         return ExitCode.Done;
     }
 
-    private static string? TextOf(WatchEvent told) => told switch
+    private static string? TextOf(WatchEvent received) => received switch
     {
         WatchEvent.Changed changed => $"{ValueText.Printable(changed.Key)} = {ValueText.Of(changed.Value)}",
         WatchEvent.Deleted deleted => $"{ValueText.Printable(deleted.Key)} {(deleted.HasExpired ? "expired" : "deleted")}",
@@ -47,13 +47,13 @@ internal static class WatchVerb
         _ => null,
     };
 
-    private static object JsonOf(WatchEvent told) => told switch
+    private static object JsonOf(WatchEvent received) => received switch
     {
         WatchEvent.Changed changed => new { @event = "change", key = changed.Key, type = changed.Type, value = changed.Value, context = changed.Context },
         WatchEvent.Deleted deleted => new { @event = deleted.HasExpired ? "expired" : "deleted", key = deleted.Key, context = deleted.Context },
         WatchEvent.Position position => new { @event = "position", id = position.Id },
         WatchEvent.Missed missed => new { @event = "missed", keys = missed.Keys },
         WatchEvent.Reset => new { @event = "reset" },
-        _ => throw new System.Diagnostics.UnreachableException(told.GetType().Name),
+        _ => throw new System.Diagnostics.UnreachableException(received.GetType().Name),
     };
 }

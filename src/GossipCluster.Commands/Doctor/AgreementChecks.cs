@@ -38,24 +38,24 @@ internal static class AgreementChecks
 
     private static IEnumerable<Finding> Version(ClusterSnapshot snapshot)
     {
-        var told = snapshot.Answering.Where(node => node.Member.Version is not null).ToArray();
-        var all = told.SelectMany(node => node.Member.Capabilities).Distinct(StringComparer.Ordinal).ToArray();
-        var lacking = all.Where(able => told.Any(node => !node.Member.Capabilities.Contains(able, StringComparer.Ordinal))).ToArray();
-        var versions = Difference(told.Select(node => (node.Name, node.Member.Version!)));
+        var replies = snapshot.Answering.Where(node => node.Member.Version is not null).ToArray();
+        var all = replies.SelectMany(node => node.Member.Capabilities).Distinct(StringComparer.Ordinal).ToArray();
+        var lacking = all.Where(able => replies.Any(node => !node.Member.Capabilities.Contains(able, StringComparer.Ordinal))).ToArray();
+        var versions = Difference(replies.Select(node => (node.Name, node.Member.Version!)));
         if (versions is null && lacking.Length == 0) yield break;
         yield return new Finding(
-            "version-differs", Gravity.Care, Names(told.Select(node => node.Name)), $"Nodes run different versions: {versions ?? "the version number is the same, but the features differ"}.",
+            "version-differs", Gravity.Care, Names(replies.Select(node => node.Name)), $"Nodes run different versions: {versions ?? "the version number is the same, but the features differ"}.",
             $"This is normal during a rolling upgrade: the nodes work together. {(lacking.Length == 0 ? "All of them support the same features." : $"Features that are off until all nodes support them: {List(lacking)}.")}",
             "Finish the upgrade: stop, upgrade and start one node after another. Before each next node, wait until gossip cluster status exits with 0.");
     }
 
     private static IEnumerable<Finding> Types(ClusterSnapshot snapshot)
     {
-        var told = snapshot.Answering.Where(node => !node.Types.IsEmpty).ToArray();
-        var known = told.Aggregate(ImmutableSortedSet<string>.Empty, (all, node) => all.Union(node.Types));
+        var replies = snapshot.Answering.Where(node => !node.Types.IsEmpty).ToArray();
+        var known = replies.Aggregate(ImmutableSortedSet<string>.Empty, (all, node) => all.Union(node.Types));
         foreach (var type in known)
         {
-            var lacking = told.Where(node => !node.Types.Contains(type)).Select(node => node.Name).ToArray();
+            var lacking = replies.Where(node => !node.Types.Contains(type)).Select(node => node.Name).ToArray();
             if (lacking.Length == 0) continue;
             yield return new Finding(
                 "types-differ", Gravity.Service, Names(lacking), $"{List(lacking)} {(lacking.Length == 1 ? "does" : "do")} not have the bucket type {type}, or it is defined differently there.",
@@ -84,7 +84,7 @@ internal static class AgreementChecks
 
     private static IEnumerable<Finding> Differing(ClusterSnapshot snapshot, string id, Gravity gravity, Func<SelfAnswer, string?> of, string what, string means, params ImmutableArray<string> remedy)
     {
-        var told = snapshot.Answering.Where(node => of(node.Self!) is not null).Select(node => (node.Name, of(node.Self!)!)).ToArray();
-        if (Difference(told) is { } difference) yield return new Finding(id, gravity, Names(Odd(told)), string.Create(CultureInfo.InvariantCulture, $"{what}: {difference}."), means, remedy);
+        var replies = snapshot.Answering.Where(node => of(node.Self!) is not null).Select(node => (node.Name, of(node.Self!)!)).ToArray();
+        if (Difference(replies) is { } difference) yield return new Finding(id, gravity, Names(Odd(replies)), string.Create(CultureInfo.InvariantCulture, $"{what}: {difference}."), means, remedy);
     }
 }

@@ -42,7 +42,7 @@ internal static class DoctorCommand
     private static object JsonOf(ClusterSnapshot snapshot, ImmutableArray<Finding> findings) => new
     {
         clean = findings.IsEmpty,
-        nodes = snapshot.Nodes.Select(node => new { node = node.Name, member = node.IsMember, answers = node.Self is not null, error = node.Error, items_examined = node.Rules?.Items }),
+        nodes = snapshot.Nodes.Select(node => new { node = node.Name, member = node.IsMember, answers = node.Self is not null, error = node.Error, items_checked = node.Rules?.Items }),
         findings = findings.Select(finding => new
         {
             id = finding.Id,

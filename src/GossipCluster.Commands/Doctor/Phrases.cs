@@ -12,16 +12,16 @@ internal static class Phrases
     public static string List(IEnumerable<string> names) => Names(names) is var each && each.Length > 1 ? $"{string.Join(", ", each[..^1])} and {each[^1]}" : string.Concat(each);
 
     /// <summary>The nodes that report something other than the majority; all nodes if there is no majority.</summary>
-    public static IEnumerable<string> Odd(IReadOnlyCollection<(string Node, string Says)> told)
+    public static IEnumerable<string> Odd(IReadOnlyCollection<(string Node, string Says)> replies)
     {
-        var groups = told.GroupBy(one => one.Says, one => one.Node, StringComparer.Ordinal).OrderByDescending(group => group.Count()).ToArray();
+        var groups = replies.GroupBy(one => one.Says, one => one.Node, StringComparer.Ordinal).OrderByDescending(group => group.Count()).ToArray();
         return groups.Skip(groups.Length > 1 && groups[0].Count() > groups[1].Count() ? 1 : 0).SelectMany(group => group);
     }
 
     /// <summary>The different values with their nodes: <c>a on n1 and n2; b on n3</c>. Null if all values are equal.</summary>
-    public static string? Difference(IEnumerable<(string Node, string Says)> told)
+    public static string? Difference(IEnumerable<(string Node, string Says)> replies)
     {
-        var groups = told.GroupBy(one => one.Says, one => one.Node, StringComparer.Ordinal).OrderByDescending(group => group.Count()).ThenBy(group => group.Key, StringComparer.Ordinal).ToArray();
+        var groups = replies.GroupBy(one => one.Says, one => one.Node, StringComparer.Ordinal).OrderByDescending(group => group.Count()).ThenBy(group => group.Key, StringComparer.Ordinal).ToArray();
         return groups.Length < 2 ? null : string.Join("; ", groups.Select(group => $"{group.Key} on {List(group)}"));
     }
 }

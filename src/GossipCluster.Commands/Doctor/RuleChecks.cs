@@ -24,11 +24,11 @@ internal static class RuleChecks
             "items-changed", "items-as-written", "Replicas hold exactly the data that was written.", "On NODES there is data that differs from what was written",
             $"Clients may see wrong values. {Fault}", Repair, "Check the memory of the machine: journalctl -k | grep -i 'hardware error'", Report),
         Broken(
-            "told-too-early", "durable-before-told", "A write is on the disk of the node that made it before other nodes get it.", "Other nodes have writes made by NODES that are missing on its disk",
+            "sent-too-early", "durable-before-sent", "A write is on the disk of the node that made it before other nodes get it.", "Other nodes have writes made by NODES that are missing on its disk",
             "The machine or disk was restored to an earlier state while the node was running, or the disk lost data that it had confirmed. New writes may be mistaken for the missing ones, and one of the two may be lost.",
             "Stop this node now, and start it with an empty data directory. It gets its data from the other nodes.", "If nobody restored it, do not trust its disk: smartctl -a /dev/DISK"),
         Broken(
-            "dot-twice", "one-item-a-dot", "Every write has a unique id.", "On NODES two items have the same id",
+            "id-used-twice", "one-item-a-dot", "Every write has a unique id.", "On NODES two items have the same id",
             $"If one of them is removed, the other may disappear too. {Fault}", Repair, Report),
         Broken(
             "clock-lacks", "clock-has-all", "Every replica has a record of all writes that it holds.", "On NODES there is data without a record of its write",

@@ -14,7 +14,7 @@ internal static class SnapshotReader
     private static readonly TimeSpan InvariantCheckPatience = TimeSpan.FromMinutes(2);
 
     // Differences that are normal under load are gone in a second sample after this time.
-    private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RecheckAfter = TimeSpan.FromSeconds(2);
 
     // Longer than a node takes to notice that another one is gone (links.silence-max).
     private static readonly TimeSpan Noticing = TimeSpan.FromSeconds(3);
@@ -27,18 +27,18 @@ internal static class SnapshotReader
 
         // The slowest request comes first, so that the other answers are from about the same moment.
         var rules = skipsData ? new InvariantsAnswer?[nodes.All.Length] : await Task.WhenAll(nodes.All.Select(node => RulesAsync(node, cancel)));
-        var snapshots = await LookAsync();
+        var snapshots = await CheckAsync();
         if (snapshots.Any(node => node.Self is null && snapshots.Any(other => other.Reaches(node.Name))))
         {
             await Task.Delay(Noticing, cancel);
-            snapshots = await LookAsync();
+            snapshots = await CheckAsync();
         }
 
         var types = await run.Node.GetAsync<TypesAnswer>("/types", cancel);
         snapshots = [.. snapshots.Zip(rules, (snapshot, found) => snapshot with { Rules = found })];
         return new ClusterSnapshot([.. snapshots], [.. types.Types.Where(type => !type.Retired)]) { At = DateTimeOffset.UtcNow };
 
-        Task<NodeSnapshot[]> LookAsync() => Task.WhenAll(nodes.All.Select(node => NodeAsync(node, cancel)));
+        Task<NodeSnapshot[]> CheckAsync() => Task.WhenAll(nodes.All.Select(node => NodeAsync(node, cancel)));
     }
 
     private static async Task<NodeSnapshot> NodeAsync(NodeInSet node, CancellationToken cancel)
@@ -72,17 +72,17 @@ internal static class SnapshotReader
     /// <summary>Reads the replicas of a node; null if it cannot report them yet. If differences last longer than a moment, a second sample shows whether they shrink.</summary>
     private static async Task<ReplicasSnapshot?> ReplicasAsync(NodeInSet node, CancellationToken cancel)
     {
-        var first = await LookAsync();
-        if (first is null || first.Lacking.All(peer => peer.Age < SecondLook)) return first;
-        await Task.Delay(SecondLook, cancel);
-        return await LookAsync() is not { } second ? null : second with
+        var first = await CheckAsync();
+        if (first is null || first.Lacking.All(peer => peer.Age < RecheckAfter)) return first;
+        await Task.Delay(RecheckAfter, cancel);
+        return await CheckAsync() is not { } second ? null : second with
         {
             Lacking = [.. second.Lacking.Select(peer => peer with { Dots = (first.Lacking.FirstOrDefault(before => before.Name == peer.Name)?.Dots.Now ?? 0, peer.Dots.Now) })],
             TransferKeys = (first.TransferKeys.Now, second.TransferKeys.Now),
         };
 
-        async Task<ReplicasSnapshot?> LookAsync() =>
-            await node.AskAsync(client => client.GetAsync("/cluster/entropy", cancel)) is { Error: null } told ? ReplicasOf(told.Answer.As<EntropyAnswer>()) : null;
+        async Task<ReplicasSnapshot?> CheckAsync() =>
+            await node.AskAsync(client => client.GetAsync("/cluster/entropy", cancel)) is { Error: null } reply ? ReplicasOf(reply.Answer.As<EntropyAnswer>()) : null;
     }
 
     private static ReplicasSnapshot ReplicasOf(EntropyAnswer entropy)
@@ -106,8 +106,8 @@ internal static class SnapshotReader
 
     private static async Task<(int Repaired, int Differing)> AuditsAsync(NodeInSet node, CancellationToken cancel)
     {
-        if (await node.AskAsync(client => client.GetAsync("/cluster/audit", cancel)) is not { Error: null } told) return default;
-        var partitions = told.Answer.As<AuditAnswer>().Partitions;
+        if (await node.AskAsync(client => client.GetAsync("/cluster/audit", cancel)) is not { Error: null } reply) return default;
+        var partitions = reply.Answer.As<AuditAnswer>().Partitions;
         return (partitions.Count(partition => partition.Result == "repaired"), partitions.Count(partition => partition.Result == "differs"));
     }
 
@@ -116,8 +116,8 @@ internal static class SnapshotReader
         // This request has a short time limit, so that a node that hangs is skipped early.
         if (node.Client is not { } client || await node.AskAsync(one => one.GetAsync("/cluster/self", cancel)) is not { Error: null }) return null;
         using var patient = client.ForOther(client.Nodes[0], InvariantCheckPatience);
-        var told = await (node with { Client = patient }).AskAsync(one => one.PostAsync($"/cluster/invariants?wait={(int)InvariantCheckPatience.TotalSeconds - 5}s", cancel));
-        return told.Error is null ? told.Answer.As<InvariantsAnswer>() : null;
+        var reply = await (node with { Client = patient }).AskAsync(one => one.PostAsync($"/cluster/invariants?wait={(int)InvariantCheckPatience.TotalSeconds - 5}s", cancel));
+        return reply.Error is null ? reply.Answer.As<InvariantsAnswer>() : null;
     }
 
     private sealed record TypesAnswer(TypeAnswer[] Types);

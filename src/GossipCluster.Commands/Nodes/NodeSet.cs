@@ -22,10 +22,10 @@ internal sealed class NodeSet(CommandRun run, IEnumerable<Member> members, TimeS
         new(run, (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).All.Where(node => isAll || node.Self), patience);
 
     /// <summary>Sends the same GET request to all nodes at once.</summary>
-    public Task<ToldByNode[]> GetAsync(string path, CancellationToken cancel) => Task.WhenAll(All.Select(node => node.AskAsync(client => client.GetAsync(path, cancel))));
+    public Task<NodeReply[]> GetAsync(string path, CancellationToken cancel) => Task.WhenAll(All.Select(node => node.AskAsync(client => client.GetAsync(path, cancel))));
 
     /// <summary>Sends the same POST request to all nodes at once.</summary>
-    public Task<ToldByNode[]> PostAsync(string path, CancellationToken cancel) => Task.WhenAll(All.Select(node => node.AskAsync(client => client.PostAsync(path, cancel))));
+    public Task<NodeReply[]> PostAsync(string path, CancellationToken cancel) => Task.WhenAll(All.Select(node => node.AskAsync(client => client.PostAsync(path, cancel))));
 
     /// <inheritdoc/>
     public void Dispose()
@@ -40,16 +40,16 @@ internal sealed class NodeSet(CommandRun run, IEnumerable<Member> members, TimeS
 internal sealed record NodeInSet(Member Member, GossipClusterClient? Client)
 {
     /// <summary>Sends a request. If the node does not answer, the result says why.</summary>
-    public async Task<ToldByNode> AskAsync(Func<GossipClusterClient, Task<JsonElement>> ask)
+    public async Task<NodeReply> AskAsync(Func<GossipClusterClient, Task<JsonElement>> ask)
     {
-        if (Client is null) return new ToldByNode(Member.Name, default, "Its HTTP address is not known.");
+        if (Client is null) return new NodeReply(Member.Name, default, "Its HTTP address is not known.");
         try
         {
-            return new ToldByNode(Member.Name, await ask(Client), null);
+            return new NodeReply(Member.Name, await ask(Client), null);
         }
         catch (GossipClusterException failed)
         {
-            return new ToldByNode(Member.Name, default, failed.Sentence);
+            return new NodeReply(Member.Name, default, failed.Sentence);
         }
     }
 }
@@ -58,7 +58,7 @@ internal sealed record NodeInSet(Member Member, GossipClusterClient? Client)
 /// <param name="Node">The name of the node.</param>
 /// <param name="Answer">Undefined if it did not answer.</param>
 /// <param name="Error">Why it did not answer; null if it did.</param>
-internal sealed record ToldByNode(string Node, JsonElement Answer, string? Error)
+internal sealed record NodeReply(string Node, JsonElement Answer, string? Error)
 {
     /// <summary>Its entry in the output as JSON: the answer itself, or whether the node did what was asked.</summary>
     public object Json => Answer.ValueKind == JsonValueKind.Object ? Answer : new { node = Node, done = Error is null, error = Error };
@@ -69,37 +69,37 @@ internal static class NodeReports
 {
     /// <summary>Writes a table with a row for each node, or all answers unchanged in one JSON object. Returns exit code 3 if a node did not answer.</summary>
     /// <param name="run">The command.</param>
-    /// <param name="told">The answers.</param>
+    /// <param name="replies">The answers.</param>
     /// <param name="headers">The columns after the name of the node.</param>
     /// <param name="row">Makes the cells of these columns from an answer.</param>
-    public static int Report<T>(this CommandRun run, ToldByNode[] told, string[] headers, Func<T, string[]> row)
+    public static int Report<T>(this CommandRun run, NodeReply[] replies, string[] headers, Func<T, string[]> row)
     {
         if (!run.IsJson)
         {
-            var rows = told.Select(node => (string[])[node.Node, .. node.Error is null ? row(node.Answer.As<T>()) : headers.Select(_ => "?")]);
+            var rows = replies.Select(node => (string[])[node.Node, .. node.Error is null ? row(node.Answer.As<T>()) : headers.Select(_ => "?")]);
             run.Output.Table(["node", .. headers], [.. rows]);
-            foreach (var silent in told.Where(node => node.Error is not null)) run.Output.Line($"{silent.Node}: {silent.Error}");
+            foreach (var silent in replies.Where(node => node.Error is not null)) run.Output.Line($"{silent.Node}: {silent.Error}");
         }
 
-        return run.Report(told);
+        return run.Report(replies);
     }
 
     /// <summary>Lists the nodes that did what was asked, and those that did not. Returns exit code 3 if some did not.</summary>
-    public static int Report(this CommandRun run, ToldByNode[] told, string done)
+    public static int Report(this CommandRun run, NodeReply[] replies, string done)
     {
-        var taken = told.Where(node => node.Error is null).Select(node => node.Node).ToArray();
+        var taken = replies.Where(node => node.Error is null).Select(node => node.Node).ToArray();
         if (!run.IsJson)
         {
             if (taken.Length > 0) run.Output.Line($"{done} on {string.Join(", ", taken)}.");
-            foreach (var silent in told.Where(node => node.Error is not null)) run.Output.Line($"Not on {silent.Node}: {silent.Error}");
+            foreach (var silent in replies.Where(node => node.Error is not null)) run.Output.Line($"Not on {silent.Node}: {silent.Error}");
         }
 
-        return run.Report(told);
+        return run.Report(replies);
     }
 
-    private static int Report(this CommandRun run, ToldByNode[] told)
+    private static int Report(this CommandRun run, NodeReply[] replies)
     {
-        if (run.IsJson) run.JsonLine(new { nodes = told.Select(node => node.Json) });
-        return told.All(node => node.Error is null) ? ExitCode.Done : ExitCode.WithFailures;
+        if (run.IsJson) run.JsonLine(new { nodes = replies.Select(node => node.Json) });
+        return replies.All(node => node.Error is null) ? ExitCode.Done : ExitCode.WithFailures;
     }
 }

@@ -14,29 +14,29 @@ internal static class AuditCommand
         "audit", "Compares replicas item by item and repairs differences. Exit code 3: replicas differed or could not be compared.", RunAsync, All, Status, Wait);
 
     /// <summary>Audits one node after another, because each audit also involves all other primaries.</summary>
-    public static async Task<ToldByNode[]> AuditAsync(CommandRun run, bool isAll, bool isWait, CancellationToken cancel)
+    public static async Task<NodeReply[]> AuditAsync(CommandRun run, bool isAll, bool isWait, CancellationToken cancel)
     {
         using var nodes = await NodeSet.FindAsync(run, isAll, Patience, cancel);
-        var told = new List<ToldByNode>();
+        var replies = new List<NodeReply>();
         foreach (var node in nodes.All)
         {
             if (isWait) run.Output.Progress($"Comparing the replicas of {node.Member.Name} with those of the other nodes.");
-            told.Add(await node.AskAsync(client => client.PostAsync(isWait ? $"/cluster/audit?wait={(int)Patience.TotalSeconds - 5}s" : "/cluster/audit", cancel)));
+            replies.Add(await node.AskAsync(client => client.PostAsync(isWait ? $"/cluster/audit?wait={(int)Patience.TotalSeconds - 5}s" : "/cluster/audit", cancel)));
         }
 
-        return [.. told];
+        return [.. replies];
     }
 
     private static async Task<int> RunAsync(CommandRun run, CancellationToken cancel)
     {
         using var nodes = await NodeSet.FindAsync(run, run.Has(All), Patience, cancel);
-        var told = run.Has(Status) ? await nodes.GetAsync("/cluster/audit", cancel) : await AuditAsync(run, run.Has(All), run.Has(Wait), cancel);
-        var code = run.Report<AuditAnswer>(told, ["partitions", "keys", "differences", "repaired"], answer =>
+        var replies = run.Has(Status) ? await nodes.GetAsync("/cluster/audit", cancel) : await AuditAsync(run, run.Has(All), run.Has(Wait), cancel);
+        var code = run.Report<AuditAnswer>(replies, ["partitions", "keys", "differences", "repaired"], answer =>
         [
             string.Join(", ", answer.Partitions.GroupBy(partition => partition.State, StringComparer.Ordinal).Select(state => $"{state.Count()} {state.Key}")),
             $"{answer.Partitions.Sum(partition => partition.Keys)}", $"{answer.Partitions.Sum(partition => partition.Differences)}", $"{answer.Partitions.Sum(partition => partition.Repaired)}",
         ]);
-        return code == ExitCode.Done && told.SelectMany(node => node.Answer.As<AuditAnswer>().Partitions).All(partition => partition.State is "equal" or "running" or "never")
+        return code == ExitCode.Done && replies.SelectMany(node => node.Answer.As<AuditAnswer>().Partitions).All(partition => partition.State is "equal" or "running" or "never")
             ? ExitCode.Done
             : ExitCode.WithFailures;
     }

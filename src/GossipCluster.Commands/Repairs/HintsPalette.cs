@@ -42,14 +42,14 @@ public static class HintsPalette
     {
         var wait = run.DurationOf(Timeout) is { } wanted && wanted < WaitMax ? wanted : WaitMax;
         using var nodes = await NodeSet.FindAsync(run, run.Has(All), wait + Patience, cancel);
-        var told = await nodes.GetAsync($"/cluster/hints?wait={(long)wait.TotalMilliseconds}ms", cancel);
-        var late = told.Where(node => node.Error is not null || !node.Answer.As<HintsAnswer>().Done).ToArray();
-        run.Report(run.IsJson ? told : [.. told.Except(late)], "All hints were delivered");
+        var replies = await nodes.GetAsync($"/cluster/hints?wait={(long)wait.TotalMilliseconds}ms", cancel);
+        var late = replies.Where(node => node.Error is not null || !node.Answer.As<HintsAnswer>().Done).ToArray();
+        run.Report(run.IsJson ? replies : [.. replies.Except(late)], "All hints were delivered");
         return late.Length == 0 ? ExitCode.Done : throw new CommandException(
             $"Some hints were not delivered: {string.Join("; ", late.Select(WhyLate))}. To see which nodes are away: gossip cluster show", ExitCode.NotYet);
     }
 
-    private static string WhyLate(ToldByNode node) =>
+    private static string WhyLate(NodeReply node) =>
         node.Error is not null ? $"{node.Node}: {node.Error.TrimEnd('.')}"
         : node.Answer.As<HintsAnswer>().Hints.Paused ? $"delivery is paused on {node.Node} (to resume it: gossip hints resume)"
         : $"{node.Node} still has hints for {node.Answer.As<HintsAnswer>().Left} replicas";

@@ -1,5 +1,4 @@
 using System.Collections;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Causality;
 

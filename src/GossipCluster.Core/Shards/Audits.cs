@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Replication;
 

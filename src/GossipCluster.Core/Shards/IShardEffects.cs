@@ -2,7 +2,6 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Feeds;
 using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards;

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
 

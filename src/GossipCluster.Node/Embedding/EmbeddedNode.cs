@@ -2,7 +2,8 @@ using System.Net;
 using GossipCluster.Actors.Store;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Settings;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
 

@@ -1,3 +1,4 @@
+using GossipCluster.Node.Network;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace GossipCluster.Node.Embedding;
@@ -14,7 +15,7 @@ internal sealed class Embedder(ILoggerFactory loggers, Action<RequestDelegate> r
         // Otherwise the node would listen on the addresses in the application's settings.
         node.Configuration.Sources.Clear();
         node.Configuration.AddInMemoryCollection();
-        node.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NodeRuntime.NoLifetime>());
+        node.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NoLifetime>());
         node.Logging.ClearProviders().AddProvider(this);
     }
 

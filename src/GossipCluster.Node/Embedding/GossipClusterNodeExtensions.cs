@@ -2,7 +2,7 @@ using GossipCluster.Client;
 using GossipCluster.Node;
 using GossipCluster.Node.Dashboard;
 using GossipCluster.Node.Embedding;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -6,9 +6,11 @@ using GossipCluster.Node.Embedding;
 using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Schema;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging.Abstractions;
 

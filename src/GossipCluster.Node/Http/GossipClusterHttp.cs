@@ -5,6 +5,7 @@ using GossipCluster.Node.Dashboard;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Overview;
 using GossipCluster.Node.Http.Schema;
 using GossipCluster.Node.Http.Server;
@@ -14,6 +15,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Scalar.AspNetCore;
+using HttpOptions = GossipCluster.Node.Settings.HttpOptions;
 
 namespace GossipCluster.Node.Http;
 

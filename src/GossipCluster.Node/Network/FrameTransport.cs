@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using GossipCluster.Actors.Links;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Network;
 

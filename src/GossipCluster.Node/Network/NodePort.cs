@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -32,7 +33,7 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
     {
         // Not the server for HTTP: that one stops first, while the node still hands off its data.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, EnvironmentName = Environments.Production });
-        builder.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NodeRuntime.NoLifetime>());
+        builder.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NoLifetime>());
         ListenOptions? bound = null;
         builder.WebHost.UseKestrelCore().UseSockets(sockets => (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (true, false));
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(endpoint, port =>

@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Network;
 

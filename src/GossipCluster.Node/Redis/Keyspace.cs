@@ -9,8 +9,8 @@ using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Redis;
 

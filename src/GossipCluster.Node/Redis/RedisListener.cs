@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

@@ -1,5 +1,5 @@
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 using Microsoft.AspNetCore.Authorization;
 
 namespace GossipCluster.Node.Security;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Runtime.InteropServices;
-using GossipCluster.Node.Http;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections;
 
 namespace GossipCluster.Node.Security;

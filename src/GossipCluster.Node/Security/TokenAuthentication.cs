@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.Extensions.Options;
 

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using GossipCluster.Actors.Links;
-using GossipCluster.Actors.Testing;
+using GossipCluster.Node.Settings;
 using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
 
 namespace GossipCluster.Node.Testing;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.TestKit.Xunit;
-using GossipCluster.Actors.Configuration;
 
 namespace GossipCluster.Actors.Tests.Configuration;
 

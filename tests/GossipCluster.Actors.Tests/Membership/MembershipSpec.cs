@@ -1,4 +1,3 @@
-using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Dissemination;
 using GossipCluster.Core.Cluster.Membership;

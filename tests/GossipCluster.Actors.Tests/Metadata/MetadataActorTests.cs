@@ -5,7 +5,6 @@ using Akka.Event;
 using Akka.Remote;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
-using GossipCluster.Actors.Configuration;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;

@@ -6,7 +6,6 @@ using Akka.Persistence.Sql.Config;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.AkkaPersistence;
 using GossipCluster.Actors.Storage.Sqlite;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using LinqToDB;

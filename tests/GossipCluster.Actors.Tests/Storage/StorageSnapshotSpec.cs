@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Actor;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;

@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Actor;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Core.Shards;

@@ -1,4 +1,5 @@
 using GossipCluster.Cli.Dev;
+using GossipCluster.Cli.Palettes;
 
 namespace GossipCluster.Cli.Tests.Dev;
 

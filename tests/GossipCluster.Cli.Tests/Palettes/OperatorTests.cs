@@ -86,7 +86,7 @@ public sealed class OperatorTests(OperatedCluster cluster)
     public async Task A_node_can_be_operated_with_curl_alone()
     {
         using var list = JsonDocument.Parse(await cluster.GetAsync("/commands"));
-        Assert.Equal(Commands.Palettes.All.Select(palette => palette.Name), list.RootElement.GetProperty("palettes").EnumerateArray().Select(palette => palette.GetProperty("name").GetString()));
+        Assert.Equal(Commands.Catalog.Palettes.All.Select(palette => palette.Name), list.RootElement.GetProperty("palettes").EnumerateArray().Select(palette => palette.GetProperty("name").GetString()));
 
         var (status, text) = await cluster.PostAsync("/commands/cluster/show");
         Assert.Equal(200, status);

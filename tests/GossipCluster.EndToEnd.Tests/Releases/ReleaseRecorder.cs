@@ -3,8 +3,8 @@ using System.Net;
 using System.Text;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.MultiNode.TestKit;
-using GossipCluster.Node;
 using GossipCluster.Node.Network;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 

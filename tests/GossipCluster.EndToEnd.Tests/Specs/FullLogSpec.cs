@@ -73,7 +73,7 @@ public sealed class FullLogSpec : MultiNodeSpec
     private static async Task FillAsync(ProcessCluster cluster, Func<Task<bool>> isEnough, ConcurrentDictionary<string, string> written)
     {
         using var enough = new CancellationTokenSource();
-        await Task.WhenAll(Enumerable.Range(0, Writers).Select(WriteAsync).Append(LookAsync()));
+        await Task.WhenAll(Enumerable.Range(0, Writers).Select(WriteAsync).Append(CheckAsync()));
 
         async Task WriteAsync(int writer)
         {
@@ -93,7 +93,7 @@ public sealed class FullLogSpec : MultiNodeSpec
             }
         }
 
-        async Task LookAsync()
+        async Task CheckAsync()
         {
             try
             {

@@ -1,7 +1,7 @@
 using GossipCluster.Commands.Security;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Overview;
-using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Telemetry;
 using GossipCluster.Node.Tests.Embedding;
 using GossipCluster.Node.Tests.Http;

@@ -13,6 +13,7 @@ using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 using GossipCluster.Node.Tests.Http.Cluster;
 using GossipCluster.Node.Tests.Http.Data;
 using Microsoft.AspNetCore.Builder;

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using GossipCluster.Commands.Security;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Tests.Redis;
 

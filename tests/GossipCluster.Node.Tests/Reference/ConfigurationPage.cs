@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Text;
 using GossipCluster.Actors.Configuration;
 using GossipCluster.Core.Shards;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Tests.Reference;
 

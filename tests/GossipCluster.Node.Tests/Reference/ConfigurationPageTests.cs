@@ -1,4 +1,5 @@
 using System.Collections;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Tests.Reference;
 

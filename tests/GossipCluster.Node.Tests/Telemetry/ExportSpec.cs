@@ -3,7 +3,6 @@ using System.Text;
 using GossipCluster.MultiNode.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace GossipCluster.Node.Tests.Telemetry;

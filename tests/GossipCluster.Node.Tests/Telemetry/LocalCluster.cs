@@ -1,5 +1,6 @@
 using System.Collections;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Settings;
 using GossipCluster.Node.Tests.Http;
 using Microsoft.AspNetCore.Builder;
 

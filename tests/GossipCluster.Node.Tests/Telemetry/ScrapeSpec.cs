@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Node.Tests.Telemetry;

@@ -11,7 +11,7 @@ namespace GossipCluster.Actors.Storage.Service;
 /// <summary>The node's storage, see <see cref="StorageProtocol"/>. It passes messages to its parts, and decides nothing that one of them can decide.</summary>
 /// <remarks>
 /// <code>
-///   StorageSession    the way to the database: opening, ready, lost, closing
+///   StorageSession    the connection to the database: opening, ready, lost, closing
 ///   LogWriter         the queue, group commit, the one event under way         Facts
 ///   SnapshotWriter    snapshots, one replica at a time                         LogCutter       cuts the log behind them
 ///   RecoveryQueue     reads everything back, or one shard's replicas           DiskHealth      whether the node takes writes
@@ -290,7 +290,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     // The node starts the storage again, which reads everything back.
     private void StopForOtherWriter()
     {
-        _log.Error("Another process has written to the log behind position {Known}. The storage reads everything back from disk. Stop the other process, or give it its own data directory and name", _writer.LastPosition);
+        _log.Error("Another process has written to the log after position {Known}. The storage reads everything back from disk. Stop the other process, or give it its own data directory and name", _writer.LastPosition);
         Context.Stop(Self);
     }
 

@@ -1,4 +1,3 @@
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;

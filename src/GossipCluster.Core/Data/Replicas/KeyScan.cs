@@ -9,12 +9,15 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
     // Read now, because a later id compaction would rename their dots.
     private readonly KeyNotes? _notes = KeyNotes.Of(tree, table, now);
 
-    /// <summary>The time that decides what has expired.</summary>
-    public long Now => now;
+    // When the first item of the value expires.
+    private long _validUntil = Lifespan.Never;
 
     public UInt128 Digest { get; private set; }
 
     public DataValue? Value { get; private set; }
+
+    /// <summary>True if <see cref="Value"/> is also the value at another time, because no item of it has expired since.</summary>
+    public bool IsValidAt(long time) => time < _validUntil;
 
     public IEnumerable<Pause> Run(Slicer slicer, bool withValue)
     {
@@ -26,7 +29,9 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
             Digest = unchecked(Digest + StateHash.Of(key, slice, table));
             foreach (ref readonly var item in withValue ? slice : default)
             {
-                if (item.Path[0] == root && ItemPath.IsOfValue(item.Path)) ValueReader.Take(item, table, _notes, ref value);
+                if (item.Path[0] != root || !ItemPath.IsOfValue(item.Path)) continue;
+                ValueReader.Take(item, table, _notes, ref value);
+                if (item.CanExpire && !_notes!.HasExpired(item)) _validUntil = Math.Min(_validUntil, _notes.EndOf(item));
             }
 
             if (slicer.IsFullAfter(slice.ByteCount)) yield return default;

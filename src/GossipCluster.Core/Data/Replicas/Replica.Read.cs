@@ -78,10 +78,10 @@ public sealed partial class Replica
         }
 
         /// <summary>The value; null if the key did not exist.</summary>
-        public DataValue? Value => CompletedScan?.Value ?? ValueReader.Read(_tree, _replica._table, _replica.Now());
+        public DataValue? Value => CompletedScan is { Value: { } value } scan && scan.IsValidAt(_replica.Now()) ? value : ValueReader.Read(_tree, _replica._table, _replica.Now());
 
         /// <summary>When the key expires; null if it does not, or if it does not exist.</summary>
-        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, CompletedScan?.Now ?? _replica.Now());
+        public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, _replica.Now());
 
         /// <summary>The size of the state in bytes.</summary>
         internal int ByteCount => _tree.ByteCount;

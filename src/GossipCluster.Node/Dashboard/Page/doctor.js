@@ -44,9 +44,9 @@ byId('check-data').onclick = async ({ target: button }) => {
   button.ariaDisabled = 'true';
   await attempt('data-findings', async () => {
     const { nodes, findings } = await run({});
-    const examined = nodes.filter(node => node.items_examined != null).length;
-    if (!examined) throw new Error('No node has checked its data. This needs the permission admin.');
-    return report(findings, `${examined} of ${nodes.length} nodes checked their data`);
+    const checked = nodes.filter(node => node.items_checked != null).length;
+    if (!checked) throw new Error('No node has checked its data. This needs the permission admin.');
+    return report(findings, `${checked} of ${nodes.length} nodes checked their data`);
   });
   button.ariaDisabled = null;
 };

@@ -40,7 +40,7 @@ function draw() {
     : nodes.flatMap(node => node.report?.receiving ?? []);
 
   render('partitions',
-    picture(held, primaries[0].length, marked, members.find(({ name }) => name === (pointed ?? pinned))),
+    drawRing(held, primaries[0].length, marked, members.find(({ name }) => name === (pointed ?? pinned))),
     marked.length > 0 && h('p', { class: 'muted' }, `The outer marks show the partitions that ${plan ? 'would move' : 'a node is waiting for'}.`));
   render('shares', [...held].map(([name, copies]) => share(name, copies.length / (primaries.length * primaries[0].length))));
   render('members', nodes.map(({ name }) => h('option', { value: name })));
@@ -52,7 +52,7 @@ const nodeOf = name => nodes.find(node => node.name === name);
 const isAway = name => nodeOf(name)?.running === false;
 const point = name => () => { pointed = name; draw(); };
 
-function picture(held, copies, marked, chosen) {
+function drawRing(held, copies, marked, chosen) {
   const width = (radius.outer - radius.inner) / copies;
   const lines = chosen
     ? [chosen.name, `${count(held.get(chosen.name).length)} of ${count(ring.partitions)} partitions`, `weight ${chosen.weight}`, chosen.zone]

@@ -5,9 +5,12 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using GossipCluster.Client;
 using GossipCluster.Commands;
+using GossipCluster.Commands.Catalog;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Http.Admin;
 

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Threading.Channels;
 using GossipCluster.Commands;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Logging;
 
 namespace GossipCluster.Node.Http.Admin;

@@ -8,8 +8,10 @@ using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Cluster;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Http.Admin;
 

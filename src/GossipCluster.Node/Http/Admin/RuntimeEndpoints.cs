@@ -1,5 +1,6 @@
 using GossipCluster.Actors.Runtime;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
 
@@ -27,14 +28,14 @@ internal static class RuntimeEndpoints
 
     /// <summary>Show the ActorSystem</summary>
     /// <remarks>The name, address and uptime of the Akka.NET ActorSystem in which the node runs.</remarks>
-    internal static IResult ShowSystem(IRuntime runtime, IServiceProvider services) => runtime.System is not { } system ? NoSystem : Answer.Json(new
+    internal static IResult ShowSystem(IRuntime runtime) => runtime.System is not { } system ? NoSystem : Answer.Json(new
     {
         system.Name,
         Address = system.Address.ToString(),
         UptimeSeconds = (long)system.Uptime.TotalSeconds,
         Version,
         system.AkkaVersion,
-        Restarts = services.GetService<NodeRuntime>()?.RestartCount ?? 0,
+        system.Restarts,
         Process = Environment.ProcessId,
     });
 

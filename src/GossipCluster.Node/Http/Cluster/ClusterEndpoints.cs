@@ -3,6 +3,7 @@ using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 
 namespace GossipCluster.Node.Http.Cluster;

@@ -1,10 +1,10 @@
 using System.Text.Json.Serialization;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Metadata;
-using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
 using Microsoft.AspNetCore.Mvc;

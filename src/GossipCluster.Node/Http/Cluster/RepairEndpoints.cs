@@ -1,8 +1,7 @@
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Shards;
-using GossipCluster.Core.Shards.Audit;
-using GossipCluster.Core.Shards.Invariants;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
 
@@ -123,7 +122,7 @@ internal static class RepairEndpoints
                 found.Node,
                 Replicas = found.Replicas.Length,
                 Items = found.Replicas.Sum(replica => replica.Items),
-                PeersHeard = found.Replicas.Sum(replica => replica.PeersAnswered),
+                PeersAnswered = found.Replicas.Sum(replica => replica.PeersAnswered),
                 PeersCompared = found.Replicas.Sum(replica => replica.PeersCompared),
                 BreachCount = found.Replicas.Sum(replica => replica.ViolationCount),
                 Breaches = found.Replicas.SelectMany(replica => replica.Violations.Select(violation => new

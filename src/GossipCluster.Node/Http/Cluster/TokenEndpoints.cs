@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
 

@@ -1,5 +1,5 @@
 using GossipCluster.Commands;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Cluster;
 

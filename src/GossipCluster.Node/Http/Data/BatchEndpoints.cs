@@ -1,6 +1,7 @@
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Node.Http.Data.Types;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Logging;
 using GossipCluster.Node.Security;

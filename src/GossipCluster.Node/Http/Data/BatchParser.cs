@@ -8,7 +8,8 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Data.Types;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Security;
 
 namespace GossipCluster.Node.Http.Data;
@@ -101,7 +102,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             context = inner ?? context;
         }
 
-        if (gateway.Decode(key, context, out var clock) is { } badContext && (given.Op is null || StoreGateway.LooksAtContext(target.Type))) return new BatchEntry(badContext);
+        if (gateway.Decode(key, context, out var clock) is { } badContext && (given.Op is null || StoreGateway.UsesContext(target.Type))) return new BatchEntry(badContext);
         WriteId? id = null;
         if (target.BucketType is { } bucketType && gateway.ReadId(given.IdempotencyKey, bucketType, out id) is { } badId) return new BatchEntry(badId);
         TimeToLive? timeToLive = null;

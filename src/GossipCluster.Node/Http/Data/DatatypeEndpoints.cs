@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text;
 using GossipCluster.Actors.Loop;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Node.Http.Data.Types;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -138,7 +138,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         Operation operation = Operation.Touch.Instance;
         string? context = null;
         if (!isTouch && OperationParser.Parse(type, body.Bytes, gateway.Options.Limits, out operation, out context, place.Type.IsRedis) is { } badOperation) return badOperation;
-        if (gateway.Decode(key, context ?? StoreGateway.TokenHeader(http.Request), out var observed) is { } badToken && StoreGateway.LooksAtContext(type)) return badToken;
+        if (gateway.Decode(key, context ?? StoreGateway.TokenHeader(http.Request), out var observed) is { } badToken && StoreGateway.UsesContext(type)) return badToken;
 
         var command = new WriteCommand(key, type, operation, quorum)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 
 namespace GossipCluster.Node.Http.Data;

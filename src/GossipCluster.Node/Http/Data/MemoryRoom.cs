@@ -9,10 +9,10 @@ internal sealed class MemoryRoom(Func<(long Free, long Total)> measure)
 
     // A quarter of the memory is reserved for snapshots, repairs, reads and messages from other nodes.
     private const int KeptPart = 4;
-    private const long LookIntervalMs = 100;
+    private const long CheckIntervalMs = 100;
     private const long CollectIntervalMs = 10_000;
 
-    private long _lookedAt = -LookIntervalMs;
+    private long _checkedAt = -CheckIntervalMs;
     private long _collectedAt = -CollectIntervalMs;
     private long _room;
 
@@ -25,11 +25,11 @@ internal sealed class MemoryRoom(Func<(long Free, long Total)> measure)
     public bool Has(long bodyBytes)
     {
         var now = Environment.TickCount64;
-        if (now - Volatile.Read(ref _lookedAt) >= LookIntervalMs)
+        if (now - Volatile.Read(ref _checkedAt) >= CheckIntervalMs)
         {
             var (free, total) = measure();
             Volatile.Write(ref _room, free - (total / KeptPart));
-            Volatile.Write(ref _lookedAt, now);
+            Volatile.Write(ref _checkedAt, now);
         }
 
         if (CopiesOfBody * bodyBytes <= Volatile.Read(ref _room)) return true;

@@ -1,5 +1,6 @@
 using System.Buffers;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Http.Data;
 

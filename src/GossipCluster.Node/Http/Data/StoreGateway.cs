@@ -3,7 +3,8 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Data.Types;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Http.Data;
 
@@ -96,7 +97,7 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     }
 
     /// <summary>True if operations on this type use a context. For other types, a valid context only goes into the token of the answer, and an invalid one is ignored.</summary>
-    public static bool LooksAtContext(DataType type) => TypeJson.Of(type).HasContext;
+    public static bool UsesContext(DataType type) => TypeJson.Of(type).HasContext;
 }
 
 /// <summary>A bucket's type and properties.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Node.Http.Data.Types;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data;
 

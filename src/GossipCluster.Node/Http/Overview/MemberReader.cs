@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Commands.Nodes;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 
 namespace GossipCluster.Node.Http.Overview;

@@ -3,6 +3,7 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Telemetry;
 using GossipCluster.Node.Testing;

@@ -5,6 +5,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Data.Types;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 
 namespace GossipCluster.Node.Http.Overview;

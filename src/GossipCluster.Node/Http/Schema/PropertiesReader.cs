@@ -6,7 +6,6 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Data.Types;
 
 namespace GossipCluster.Node.Http.Schema;

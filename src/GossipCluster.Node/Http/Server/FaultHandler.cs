@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Node.Http.Messages;
 using Microsoft.AspNetCore.Diagnostics;
 
 namespace GossipCluster.Node.Http.Server;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using GossipCluster.Node.Http.Messages;
 using Microsoft.OpenApi;
 
 namespace GossipCluster.Node.Http.Server;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections;
 
 namespace GossipCluster.Node.Http.Server;

@@ -1,5 +1,7 @@
 using System.Net;
+using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Http.Server;
 

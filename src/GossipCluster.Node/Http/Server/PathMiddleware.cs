@@ -1,3 +1,4 @@
+using GossipCluster.Node.Http.Messages;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace GossipCluster.Node.Http.Server;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.Actors.Store;
-using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
 

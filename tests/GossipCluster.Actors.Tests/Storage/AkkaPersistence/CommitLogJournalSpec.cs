@@ -7,7 +7,6 @@ using Akka.Persistence;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.AkkaPersistence;
 using GossipCluster.Actors.Storage.Service;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using Microsoft.Data.Sqlite;

@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using Akka.Actor;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Shards;
-using Npgsql;
 
 namespace GossipCluster.Actors.Tests.Storage.Postgres;
 

@@ -1,4 +1,3 @@
-using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Recovery;
 using GossipCluster.Actors.Tests.Storage.Format;

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using CsCheck;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Tests.Cluster.Metadata;
 

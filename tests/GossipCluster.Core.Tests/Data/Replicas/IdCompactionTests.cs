@@ -2,7 +2,6 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
 

@@ -1,4 +1,3 @@
-using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
 
 namespace GossipCluster.Core.Tests.Shards.Coordination;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
 
 namespace GossipCluster.Node.Tests.Http.Cluster;

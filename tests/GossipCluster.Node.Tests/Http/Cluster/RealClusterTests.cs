@@ -1,8 +1,8 @@
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Tests.Http.Admin;
 using GossipCluster.Node.Tests.Http.Data;
+using GossipCluster.Node.Tests.Http.Messages;
 using GossipCluster.Node.Tests.Http.Schema;
-using GossipCluster.Node.Tests.Http.Server;
 
 namespace GossipCluster.Node.Tests.Http.Cluster;
 

@@ -1,6 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data.Types;
 

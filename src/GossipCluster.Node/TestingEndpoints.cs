@@ -2,11 +2,13 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Settings;
+using GossipCluster.Node.Testing;
 using Microsoft.AspNetCore.Mvc;
 using Direction = Akka.Remote.Transport.ThrottleTransportAdapter.Direction;
 
-namespace GossipCluster.Node.Testing;
+namespace GossipCluster.Node;
 
 /// <summary>Endpoints for tests. They exist only if the settings in <c>gossip-cluster.testing</c> enable them. They are not part of the API and may change at any time.</summary>
 internal static class TestingEndpoints

@@ -3,11 +3,9 @@ using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
-using GossipCluster.Node.Http.Data;
-using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Logging;
 
-namespace GossipCluster.Node.Http.Server;
+namespace GossipCluster.Node.Http.Messages;
 
 /// <summary>An error that answers a request: one line of text, or problem details (RFC 9457) if the client accepts them.</summary>
 /// <param name="Status">The HTTP status.</param>
@@ -48,7 +46,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
 
     public static Refusal BadJson(string why) => new(400, "bad-json", $"Couldn't decode JSON: {why}");
 
-    public static Refusal BadOperation(DataType type, string operation) => new(400, "bad-operation", $"Invalid operation on datatype '{TypeJson.Of(type).Name}': {Cut(operation)}");
+    public static Refusal BadOperation(DataType type, string operation) => new(400, "bad-operation", $"Invalid operation on datatype '{NameOf(type)}': {Cut(operation)}");
 
     public static Refusal BadField(string name) => new(400, "bad-field", $"Invalid map field name '{Cut(name)}'");
 
@@ -115,10 +113,12 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
             httpContext.RequestServices?.GetService<Telemetry.TrafficHistory>()?.Count(!HttpMethods.IsGet(httpContext.Request.Method), seconds: 0, hasFailed: true);
         if (RetryAfter is { } wait) httpContext.Response.Headers.RetryAfter = Math.Max(1, (long)Math.Ceiling(wait.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
         var (contentType, body) = Negotiation.WantsProblem(httpContext.Request) ? (Negotiation.Problem, Problem())
-            : Missing is { } type ? (Negotiation.Json, $$"""{"type":"{{TypeJson.Of(type).Name}}","error":"notfound"}""")
+            : Missing is { } type ? (Negotiation.Json, $$"""{"type":"{{NameOf(type)}}","error":"notfound"}""")
             : ("text/plain", (IsVerbatim ? Sentence : LogLine.OneLine(Sentence)) + "\n");
         return new Answer(Status, contentType, Encoding.UTF8.GetBytes(body)).ExecuteAsync(httpContext);
     }
+
+    private static string NameOf(DataType type) => type.ToString().ToLowerInvariant();
 
     private static Refusal Of(OperationError error) => error.Problem switch
     {
@@ -127,7 +127,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         OperationProblem.TooDeep => new Refusal(400, "too-deep", error.Sentence),
         OperationProblem.BadField => new Refusal(400, "bad-field", error.Sentence),
         OperationProblem.CounterOverflow => new Refusal(400, "counter-overflow", error.Sentence),
-        OperationProblem.WrongType or OperationProblem.BadRegisters => new Refusal(400, "bad-operation", $"Invalid operation on datatype '{TypeJson.Of(error.Type).Name}': {error.Sentence}"),
+        OperationProblem.WrongType or OperationProblem.BadRegisters => new Refusal(400, "bad-operation", $"Invalid operation on datatype '{NameOf(error.Type)}': {error.Sentence}"),
         OperationProblem.ContextNotSeen => Again("context-not-seen", error.Sentence),
         OperationProblem.NeedsState => Again("no-primary", error.Sentence),
         OperationProblem.Expired => IdempotencyKeyExpired($"{error.Sentence} {ExpiredAdvice}"),
@@ -142,7 +142,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     {
         using var json = new JsonBuffer();
         json.Raw("{"u8).Name("title"u8).String(Title).Name("status"u8).Number(Status).Name("detail"u8).String(LogLine.OneLine(Sentence));
-        if (Missing is { } type) json.Name("datatype"u8).String(TypeJson.Of(type).Name);
+        if (Missing is { } type) json.Name("datatype"u8).String(NameOf(type));
         return Encoding.UTF8.GetString(json.Raw("}"u8).Written.Span);
     }
 }

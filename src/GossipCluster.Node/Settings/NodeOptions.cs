@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 
-namespace GossipCluster.Node;
+namespace GossipCluster.Node.Settings;
 
 /// <summary>The settings of a node. <c>hocon/reference.conf</c> explains each of them.</summary>
 internal sealed record NodeOptions

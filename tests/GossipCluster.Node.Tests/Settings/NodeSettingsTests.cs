@@ -1,9 +1,9 @@
 using System.Collections;
 using GossipCluster.Actors.Configuration;
 using GossipCluster.Commands.Security;
-using GossipCluster.Node.Http;
+using GossipCluster.Node.Settings;
 
-namespace GossipCluster.Node.Tests;
+namespace GossipCluster.Node.Tests.Settings;
 
 public sealed class NodeSettingsTests : IDisposable
 {

@@ -1,9 +1,11 @@
 using System.ComponentModel.DataAnnotations;
 using GossipCluster.Core.Causality;
 using GossipCluster.Node.Http;
+using GossipCluster.Node.Settings;
+using GossipCluster.Node.Tests.Http;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace GossipCluster.Node.Tests.Http;
+namespace GossipCluster.Node.Tests.Settings;
 
 public sealed class HttpOptionsTests
 {

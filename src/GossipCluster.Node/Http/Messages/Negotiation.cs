@@ -1,6 +1,6 @@
 using Microsoft.Net.Http.Headers;
 
-namespace GossipCluster.Node.Http.Server;
+namespace GossipCluster.Node.Http.Messages;
 
 /// <summary>Reads which formats a client accepts. Headers that cannot be parsed exclude nothing.</summary>
 internal static class Negotiation

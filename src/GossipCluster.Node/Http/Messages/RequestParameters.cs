@@ -1,9 +1,9 @@
 using System.Globalization;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Settings;
 
-namespace GossipCluster.Node.Http.Data;
+namespace GossipCluster.Node.Http.Messages;
 
 /// <summary>The query parameters of reads and writes.</summary>
 internal readonly record struct RequestParameters

@@ -1,7 +1,7 @@
-using GossipCluster.Commands.Doctor;
 using GossipCluster.Commands.Nodes;
+using GossipCluster.Commands.Repairs;
 
-namespace GossipCluster.Commands.Repairs;
+namespace GossipCluster.Commands.Doctor;
 
 /// <summary>The commands that check the health of the cluster and compare replicas.</summary>
 public static class HealthPalette
@@ -25,13 +25,13 @@ public static class HealthPalette
         {
             // The list of members is read each time, because nodes may join or leave.
             using var nodes = await NodeSet.FindAsync(run, isAll: true, Patience, cancel);
-            var told = await nodes.GetAsync("/cluster/entropy", cancel);
-            var isEqual = told.All(node => node.Error is null && node.Answer.As<EntropyAnswer>() is { Dots: 0, Synced: true });
-            if (run.IsJson) run.JsonLine(new { converged = isEqual, nodes = told.Select(node => node.Json) });
+            var replies = await nodes.GetAsync("/cluster/entropy", cancel);
+            var isEqual = replies.All(node => node.Error is null && node.Answer.As<EntropyAnswer>() is { Dots: 0, Synced: true });
+            if (run.IsJson) run.JsonLine(new { converged = isEqual, nodes = replies.Select(node => node.Json) });
             else
             {
                 if (run.Has(Watch)) run.Output.TryRedraw();
-                run.Report<EntropyAnswer>(told, ["changes", "oldest", "differs from", "synced", "hints", "syncs", "receives"], RowOf);
+                run.Report<EntropyAnswer>(replies, ["changes", "oldest", "differs from", "synced", "hints", "syncs", "receives"], RowOf);
                 run.Output.Line(isEqual ? "All replicas are equal." : "'changes' counts changes that some replicas do not have yet. Under load there are always some. The number falls to 0 within seconds after the last write.");
             }
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 
-namespace GossipCluster.Node.Http.Server;
+namespace GossipCluster.Node.Http.Messages;
 
 /// <summary>Builds JSON in pooled memory, so that its length is known before the answer starts.</summary>
 /// <remarks>Strings are written as ASCII, like in Riak: <c>ü</c> becomes <c>\u00fc</c>. Riak's Erlang client fails on lists of keys that contain raw UTF-8.</remarks>

@@ -4,7 +4,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 
-namespace GossipCluster.Node;
+namespace GossipCluster.Node.Settings;
 
 /// <summary>Validates the options and returns one message for each error. The messages use the names of the command line.</summary>
 internal static class NodeOptionsRules

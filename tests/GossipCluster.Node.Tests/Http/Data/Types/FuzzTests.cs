@@ -3,11 +3,10 @@ using System.Text.Json;
 using CsCheck;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Data.Types;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 
-namespace GossipCluster.Node.Tests.Http.Data;
+namespace GossipCluster.Node.Tests.Http.Data.Types;
 
 /// <summary>Tests with generated input: the node must answer whatever it receives.</summary>
 public sealed class FuzzTests(MemoryNode node) : IClassFixture<MemoryNode>

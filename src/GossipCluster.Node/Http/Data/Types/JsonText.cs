@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace GossipCluster.Node.Http.Data;
+namespace GossipCluster.Node.Http.Data.Types;
 
 /// <summary>Helpers for JSON strings: decoding without exceptions, and showing a client what it sent.</summary>
 internal static class JsonText

@@ -1,6 +1,6 @@
 using GossipCluster.Client;
 
-namespace GossipCluster.Cli.Shell;
+namespace GossipCluster.Cli.Palettes;
 
 /// <summary>Loads names from a node for completion.</summary>
 internal static class NodeNames

@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace GossipCluster.Cli;
+namespace GossipCluster.Cli.Palettes;
 
 /// <summary>The format of the output.</summary>
 internal enum OutputFormat

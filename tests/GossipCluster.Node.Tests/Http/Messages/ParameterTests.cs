@@ -1,7 +1,7 @@
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 
-namespace GossipCluster.Node.Tests.Http.Data;
+namespace GossipCluster.Node.Tests.Http.Messages;
 
 /// <summary>Query parameters: which ones the node refuses, and which values reach the store.</summary>
 public sealed class ParameterTests(MemoryNode node) : IClassFixture<MemoryNode>

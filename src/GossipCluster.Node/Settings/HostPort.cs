@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 
-namespace GossipCluster.Node;
+namespace GossipCluster.Node.Settings;
 
 /// <summary>An address given as HOST:PORT.</summary>
 /// <param name="Host">A name or an IP address. An IPv6 address is in brackets and in its shortest form, because Akka compares addresses as text.</param>

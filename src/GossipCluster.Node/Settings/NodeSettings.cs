@@ -11,15 +11,20 @@ using GossipCluster.Actors.Testing;
 using GossipCluster.Commands.Security;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
-using GossipCluster.Node.Http;
 
-namespace GossipCluster.Node;
+namespace GossipCluster.Node.Settings;
 
 /// <summary>All settings of a node. Later sources win: defaults, profile, file, environment, command line.</summary>
 /// <param name="Options">The validated options.</param>
 /// <param name="Config">The whole configuration, which contains the options and the settings of all other areas.</param>
 internal sealed record NodeSettings(NodeOptions Options, Config Config)
 {
+    /// <summary>If this is the only argument, the program checks the health of a node instead of running one.</summary>
+    public const string HealthFlag = "--health";
+
+    /// <summary>The environment variable with the node's HTTP address.</summary>
+    public const string HttpVariable = "GOSSIPCLUSTER__HTTP";
+
     private const string EnvironmentPrefix = "GOSSIPCLUSTER__";
     private const string FileSuffix = "_FILE";
 
@@ -59,7 +64,7 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
         command.Options.Add(new Option<string>("--config") { Description = "A HOCON file with settings for gossip-cluster and akka." });
 
         // Program checks for this flag before it parses anything. It is here only for the help.
-        command.Options.Add(new Option<bool>(HealthProbe.Flag) { Description = $"Checks whether the node at the address in {HealthProbe.Variable} is alive and exits with 0 or 1. Use it without other options." });
+        command.Options.Add(new Option<bool>(HealthFlag) { Description = $"Checks whether the node at the address in {HttpVariable} is alive and exits with 0 or 1. Use it without other options." });
         command.SetAction(run);
         return command;
     }

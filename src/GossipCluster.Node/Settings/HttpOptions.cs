@@ -4,7 +4,7 @@ using System.ComponentModel.DataAnnotations;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 
-namespace GossipCluster.Node.Http;
+namespace GossipCluster.Node.Settings;
 
 /// <summary>Settings of this node's HTTP server. Only <see cref="TokenKeys"/> must be the same on all nodes of a cluster.</summary>
 internal sealed record HttpOptions

@@ -3,10 +3,9 @@ using System.Text.Json;
 using System.Text.Unicode;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Node.Http.Data.Types;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Http.Messages;
 
-namespace GossipCluster.Node.Http.Data;
+namespace GossipCluster.Node.Http.Data.Types;
 
 /// <summary>Parses an operation from a request body. Anything that is not exactly an operation is refused, and the error shows the innermost invalid part.</summary>
 /// <remarks>

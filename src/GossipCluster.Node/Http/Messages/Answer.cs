@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Primitives;
 
-namespace GossipCluster.Node.Http.Server;
+namespace GossipCluster.Node.Http.Messages;
 
 /// <summary>An answer whose body is complete before it is sent, so that its length is known. It is compressed if the client accepts that.</summary>
 internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte> body) : IResult

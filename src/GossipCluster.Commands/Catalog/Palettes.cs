@@ -4,11 +4,12 @@ using GossipCluster.Client;
 using GossipCluster.Commands.Actors;
 using GossipCluster.Commands.Cluster;
 using GossipCluster.Commands.Data;
+using GossipCluster.Commands.Doctor;
 using GossipCluster.Commands.Repairs;
 using GossipCluster.Commands.Security;
 using GossipCluster.Commands.Types;
 
-namespace GossipCluster.Commands;
+namespace GossipCluster.Commands.Catalog;
 
 /// <summary>All commands for operators, available through every interface.</summary>
 public static class Palettes

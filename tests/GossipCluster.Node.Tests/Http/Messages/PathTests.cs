@@ -1,4 +1,4 @@
-namespace GossipCluster.Node.Tests.Http.Server;
+namespace GossipCluster.Node.Tests.Http.Messages;
 
 /// <summary>Names in paths. The tests write to a socket, because client libraries normalize paths.</summary>
 public class PathTests(MemoryNode node) : PathContract(node), IClassFixture<MemoryNode>;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 
-namespace GossipCluster.Cli;
+namespace GossipCluster.Cli.Palettes;
 
 /// <summary>Creates options with a duration as parsed by <see cref="Durations"/>.</summary>
 internal static class DurationOptions

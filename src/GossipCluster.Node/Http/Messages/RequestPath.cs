@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 
-namespace GossipCluster.Node.Http.Server;
+namespace GossipCluster.Node.Http.Messages;
 
 /// <summary>The decoded names in the path of a request. Routing sees placeholders in their place.</summary>
 /// <remarks>

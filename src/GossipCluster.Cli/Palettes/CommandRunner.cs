@@ -1,0 +1,34 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+
+namespace GossipCluster.Cli.Palettes;
+
+/// <summary>Runs command lines, and turns failures into exit codes.</summary>
+internal static class CommandRunner
+{
+    // Dev and bench handle signals themselves. The parser's limit of two seconds would end them too early.
+    private static readonly InvocationConfiguration OwnTermination = new() { ProcessTerminationTimeout = null, EnableDefaultExceptionHandler = false };
+
+    /// <summary>Runs one command. Error messages go to standard error.</summary>
+    public static async Task<int> RunAsync(RootCommand root, IReadOnlyList<string> words, CancellationToken cancel)
+    {
+        try
+        {
+            var parsed = root.Parse(words);
+            if (parsed.Action is not ParseErrorAction wrong) return await parsed.InvokeAsync(OwnTermination, cancel);
+            wrong.ShowHelp = false;
+            await parsed.InvokeAsync(OwnTermination, cancel);
+            await Console.Error.WriteLineAsync("To see what is possible, add --help.");
+            return ExitCode.Usage;
+        }
+        catch (Exception failed) when (failed is CommandException or IOException or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"gossip: {failed.Message}");
+            return failed is CommandException command ? command.ExitCode : ExitCode.Failed;
+        }
+        catch (OperationCanceledException)
+        {
+            return ExitCode.Interrupted;
+        }
+    }
+}

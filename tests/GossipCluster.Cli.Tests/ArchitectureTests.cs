@@ -1,0 +1,18 @@
+using GossipCluster.Tests;
+
+namespace GossipCluster.Cli.Tests;
+
+public sealed class ArchitectureTests
+{
+    [Fact(DisplayName = "Each folder of Cli uses only those before it")]
+    public void Folders_are_in_order() =>
+        Assert.Empty(FolderOrder.ViolationsIn(
+            typeof(GossipCommand).Assembly,
+            "Processes",
+            "Palettes",
+            "Backup",
+            "Bench",
+            "Dev",
+            "Shell",
+            "."));
+}
