@@ -30,7 +30,7 @@ internal static class Pauses
         var (source, empty) = (New("a"), New("b"));
         for (var i = 0; i < keys; i++) Write(source, DataType.Counter, Key.Of("counters", "b", Invariant($"key-{i}")), new Operation.Increment(1));
         Measure(output, "listing", () => source.FindKeys([], key => _ = key.Name));
-        Measure(output, "snapshot, with a full log", () => source.Snapshot(PartBytes));
+        Measure(output, "snapshot, with a full log", () => source.SnapshotInSlices(PartBytes));
         Measure(output, "start of a backup", () => source.Freeze(1, Enumerable.Range(0, MerkleTree.LeafCount).ToHashSet(), _ => { }));
         var frozen = source.Freeze(1);
         for (var next = 0; next < frozen.KeyCount;) Apply(empty, frozen.Chunk(next, PartBytes, out next));
@@ -48,6 +48,8 @@ internal static class Pauses
         Measure(output, "adds of 100,000 elements each", () => adds.Select(add => Write(a, DataType.Set, Large, add)));
         Measure(output, "join of the whole key from a peer", () => Enumerable.Range(0, 1).Select(_ => Apply(b, StateOf(a))));
         Write(b, DataType.Set, Large, Operation.AddToSet("other"));
+        Measure(output, "snapshot of the key", () => a.SnapshotInSlices(PartBytes));
+        Measure(output, "audit of the key", () => Audit(a.View()!));
         Measure(output, "read of equal copies", () => a.SnapshotOf(Large).Scan(withValue: true, _ => { }));
         Measure(output, "read of different copies", () => Join(a, b));
     }
@@ -75,6 +77,11 @@ internal static class Pauses
     {
         foreach (var pause in replica.Prepare(record)) yield return pause;
         Apply(replica, record);
+    }
+
+    private static IEnumerable<int> Audit(AuditView view)
+    {
+        while (!view.IsWalked) yield return view.Walk(new Core.Shards.AuditOptions().KeysPerStep);
     }
 
     private static IEnumerable<Pause> Join(params Replica[] replicas)

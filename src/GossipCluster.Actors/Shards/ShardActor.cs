@@ -280,7 +280,9 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     private void Save(ReplicaAddress replica, long set, SnapshotPart? part)
     {
-        if (part is not null) _storage.Tell(new StorageProtocol.SnapshotChunk(replica, set, part.Index, part.Records, part.Position, part.IsLast));
+        // An unfinished part is requested again in the same way as the storage requested it.
+        if (part is { IsUnfinished: true }) Self.Tell(new StorageProtocol.SnapshotChunkSaved(replica, set, part.Index - 1));
+        else if (part is not null) _storage.Tell(new StorageProtocol.SnapshotChunk(replica, set, part.Index, part.Records, part.Position, part.IsLast));
     }
 
     void IOutboxSink.Append(ImmutableArray<StagedBatch> batches) => _storage.Tell(new StorageProtocol.Append(batches, _notDurableSeen));

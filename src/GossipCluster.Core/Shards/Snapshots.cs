@@ -8,7 +8,11 @@ namespace GossipCluster.Core.Shards;
 /// <param name="Records">Its content.</param>
 /// <param name="Position">The last position of the log whose effect the snapshot includes.</param>
 /// <param name="IsLast">True if no more parts follow.</param>
-public sealed record SnapshotPart(int Index, ImmutableArray<Record> Records, long Position, bool IsLast);
+public sealed record SnapshotPart(int Index, ImmutableArray<Record> Records, long Position, bool IsLast)
+{
+    /// <summary>True if the part has no content yet, because a large key is being encoded. Request it again after other inputs.</summary>
+    public bool IsUnfinished => Records.IsEmpty;
+}
 
 /// <summary>
 /// Snapshots of replicas for the disk. The content is fixed when a snapshot starts; later changes of the replica do not affect it.
@@ -26,8 +30,7 @@ internal sealed class Snapshots(HostedReplicas replicas)
     public SnapshotPart? Begin(ReplicaAddress address, long set, int partBytesMax)
     {
         if (replicas.Find(address) is not { } hosted) return null;
-        var records = hosted.Replica.Snapshot(partBytesMax).GetEnumerator();
-        hosted.Snapshot = new RunningSnapshot(set, partBytesMax, records, Position) { Next = records.MoveNext() ? records.Current : null };
+        hosted.Snapshot = new RunningSnapshot(set, partBytesMax, hosted.Replica.SnapshotInSlices(partBytesMax).GetEnumerator(), Position);
         return NextPart(hosted);
     }
 
@@ -43,26 +46,39 @@ internal sealed class Snapshots(HostedReplicas replicas)
     private static SnapshotPart NextPart(HostedReplica hosted)
     {
         var running = hosted.Snapshot!;
-        var records = ImmutableArray.CreateBuilder<Record>();
-        var bytes = 0;
-        while (running.Next is { } record && (records.Count == 0 || bytes + record.WireBytes <= running.PartBytesMax))
+        while (running.Records.MoveNext())
         {
-            records.Add(record);
-            bytes += record.WireBytes;
-            running.Next = running.Records.MoveNext() ? running.Records.Current : null;
+            if (running.Records.Current is not { } record) return new SnapshotPart(running.Index, [], running.Position, IsLast: false);
+            var full = running.HasRoomFor(record) ? null : running.Take(isLast: false);
+            running.Add(record);
+            if (full is not null) return full;
         }
 
-        var isLast = running.Next is null;
-        if (isLast) hosted.Snapshot = null;
-        return new SnapshotPart(running.Index++, records.ToImmutable(), running.Position, isLast);
+        hosted.Snapshot = null;
+        return running.Take(isLast: true);
     }
 }
 
-/// <summary>A snapshot that is being written to disk.</summary>
-internal sealed record RunningSnapshot(long Set, int PartBytesMax, IEnumerator<Record> Records, long Position)
+/// <summary>A snapshot that is being written to disk, and the records of its next part.</summary>
+internal sealed record RunningSnapshot(long Set, int PartBytesMax, IEnumerator<Record?> Records, long Position)
 {
-    public int Index { get; set; }
+    private readonly ImmutableArray<Record>.Builder _part = ImmutableArray.CreateBuilder<Record>();
+    private int _bytes;
 
-    /// <summary>The first record of the next part.</summary>
-    public Record? Next { get; set; }
+    /// <summary>The number of the next part.</summary>
+    public int Index { get; private set; }
+
+    public bool HasRoomFor(Record record) => _part.Count == 0 || _bytes + record.WireBytes <= PartBytesMax;
+
+    public void Add(Record record)
+    {
+        _part.Add(record);
+        _bytes += record.WireBytes;
+    }
+
+    public SnapshotPart Take(bool isLast)
+    {
+        _bytes = 0;
+        return new SnapshotPart(Index++, _part.DrainToImmutable(), Position, isLast);
+    }
 }

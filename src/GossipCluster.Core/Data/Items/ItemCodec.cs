@@ -14,8 +14,23 @@ internal static class ItemCodec
         WriteItems(writer, tree, ids);
     }
 
+    /// <summary>Writes a large key in slices.</summary>
+    public static IEnumerable<Pause> Write(WireWriter writer, ItemTree tree, LocalIds ids, Slicer slicer)
+    {
+        // The index of an id may need more bytes than its slot, so reserve extra space.
+        var (items, count) = (new WireWriter(tree.ByteCount + (tree.ByteCount / 8)), 0);
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
+        {
+            count += WriteItems(items, slice, ids);
+            if (slicer.IsFullAfter(slice.ByteCount)) yield return default;
+        }
+
+        writer.WriteCount(count);
+        writer.WriteBytes(items.Written);
+    }
+
     /// <summary>Writes items without their count, and returns it.</summary>
-    public static int WriteItems(WireWriter writer, ItemTree tree, LocalIds ids)
+    private static int WriteItems(WireWriter writer, ItemTree tree, LocalIds ids)
     {
         var count = 0;
         foreach (ref readonly var item in tree)

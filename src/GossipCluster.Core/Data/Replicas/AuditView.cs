@@ -19,10 +19,16 @@ public sealed class AuditView
     /// <summary>The most keys whose old items a view keeps. An old version of a key takes about 500 bytes, so this is 50 MB.</summary>
     public const int KeptKeysMax = 100_000;
 
+    // For the size of a step, so many bytes of a large key count as one key.
+    private const int BytesPerKey = 16;
+
     private readonly Replica _replica;
     private readonly Dictionary<Key, ItemTree> _kept = new(Key.Comparer.Instance);
     private readonly UInt128[] _written;
     private readonly Action<Key, ItemTree>? _visit;
+
+    // The slices of large keys that were found and are not read yet.
+    private readonly Queue<(Key Key, IEnumerator<ItemTree> Slices)> _large = new();
     private ulong _position;
 
     internal AuditView(Replica replica, UInt128[] written, Action<Key, ItemTree>? visit)
@@ -44,7 +50,7 @@ public sealed class AuditView
     public MerkleTree Tree { get; } = new();
 
     /// <summary>True if all items have been read.</summary>
-    public bool IsWalked => _position == KeyTable.WalkEnd;
+    public bool IsWalked => _position == KeyTable.WalkEnd && _large.Count == 0;
 
     /// <summary>True if the view can no longer be used, because the replica replaced its whole state or changed too many keys.</summary>
     public bool IsBroken { get; private set; }
@@ -60,13 +66,20 @@ public sealed class AuditView
     }
 
     /// <summary>Reads more items, until the given number of keys is reached or all have been read.</summary>
-    /// <param name="keysMax">The number of keys. One table of at most <see cref="KeyTable.BucketKeysMax"/> keys may go beyond it.</param>
+    /// <param name="keysMax">The number of keys. One table of at most <see cref="KeyTable.BucketKeysMax"/> keys may go beyond it. A large key counts as many.</param>
     /// <returns>The number of keys read.</returns>
     public int Walk(int keysMax)
     {
         var keys = 0;
         while (!IsWalked && keys < keysMax)
         {
+            if (_large.TryPeek(out var large))
+            {
+                if (large.Slices.MoveNext()) keys += 1 + (Read(large.Key, large.Slices.Current) / BytesPerKey);
+                else _large.Dequeue();
+                continue;
+            }
+
             var step = _replica.WalkStep(_position, out var range, out _position);
             foreach (var (key, tree) in step)
             {
@@ -131,8 +144,16 @@ public sealed class AuditView
     private void Take(Key key, ItemTree tree)
     {
         if (tree.IsEmpty) return;
-        _visit?.Invoke(key, tree);
-        Tree.Add(key.Hash, StateHash.Of(key, tree, _replica.Table));
         KeysWalked++;
+        if (tree.ByteCount < _replica.Options.LargeKeyBytes) Read(key, tree);
+        else _large.Enqueue((key, tree.Slices(_replica.Options.SliceBytes).GetEnumerator()));
+    }
+
+    /// <summary>Reads some or all items of a key, and returns their size.</summary>
+    private int Read(Key key, ItemTree items)
+    {
+        _visit?.Invoke(key, items);
+        Tree.Add(key.Hash, StateHash.Of(key, items, _replica.Table));
+        return items.ByteCount;
     }
 }

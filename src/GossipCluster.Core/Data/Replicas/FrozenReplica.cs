@@ -44,14 +44,27 @@ public sealed class FrozenReplica
     /// <param name="next">The index where the next chunk starts; <see cref="KeyCount"/> after the last chunk.</param>
     public Record Chunk(int from, int bytesMax, out int next)
     {
-        var ids = new LocalIds(_table);
-        var body = new WireWriter(Math.Min(bytesMax, 1 << 16));
-        next = from;
+        (Record Chunk, int Next) built = default;
+        Slicer.Finish(Chunk(from, bytesMax, Slicer.Unlimited, (chunk, after) => built = (chunk, after)));
+        next = built.Next;
+        return built.Chunk;
+    }
+
+    /// <summary>Builds a chunk, with pauses inside keys that are larger than a slice. Passes it on together with the index of the next one.</summary>
+    internal IEnumerable<Pause> Chunk(int from, int bytesMax, Slicer slicer, Action<Record, int> then)
+    {
+        var (ids, body, next) = (new LocalIds(_table), new WireWriter(Math.Min(bytesMax, 1 << 16)), from);
         while (next < KeyCount && (next == from || body.Length < bytesMax))
         {
             var (key, tree) = EntryAt(next++);
             body.WritePrefixed(key.Flat);
-            ItemCodec.Write(body, tree, ids);
+            if (tree.ByteCount <= slicer.SliceBytes)
+            {
+                ItemCodec.Write(body, tree, ids);
+                continue;
+            }
+
+            foreach (var pause in ItemCodec.Write(body, tree, ids, slicer)) yield return pause;
         }
 
         var whole = new WireWriter(body.Length + 64);
@@ -61,7 +74,7 @@ public sealed class FrozenReplica
         ids.Write(whole);
         whole.WriteCount(next - from);
         whole.WriteBytes(body.Written);
-        return new Record(RecordKind.TransferChunk, whole.ToArray());
+        then(new Record(RecordKind.TransferChunk, whole.ToArray()), next);
     }
 
     /// <summary>Builds the last record of the transfer, which puts all chunks into effect at once.</summary>

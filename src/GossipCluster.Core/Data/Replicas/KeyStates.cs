@@ -133,19 +133,10 @@ internal sealed class KeyStates
         /// <summary>Adds a large key in slices, for a reader.</summary>
         public IEnumerable<Pause> Add(Key key, ItemTree tree, Slicer slicer)
         {
-            // The index of an id may need more bytes than its slot, so reserve extra space.
-            var (items, count) = (new WireWriter(tree.ByteCount + (tree.ByteCount / 8)), 0);
-            foreach (var slice in tree.Slices(slicer.SliceBytes))
-            {
-                count += ItemCodec.WriteItems(items, slice, _ids);
-                if (slicer.IsFullAfter(slice.ByteCount)) yield return default;
-            }
-
             _body.WritePrefixed(key.Flat);
             _ids.WriteDots(_body, DotSet.Empty);
-            _body.WriteCount(count);
-            _body.WriteBytes(items.Written);
             _count++;
+            return ItemCodec.Write(_body, tree, _ids, slicer);
         }
 
         public Record Build()

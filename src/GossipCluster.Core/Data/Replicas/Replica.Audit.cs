@@ -19,7 +19,7 @@ public sealed partial class Replica
     /// <see cref="Release"/>.</summary>
     public AuditView? View() => View(visit: null);
 
-    /// <summary>Creates a view that passes each key with its items to <paramref name="visit"/> when it reads them.</summary>
+    /// <summary>Creates a view that passes each key with its items to <paramref name="visit"/> when it reads them. A large key comes in several calls.</summary>
     internal AuditView? View(Action<Key, ItemTree>? visit)
     {
         if (_views.Count >= ViewsMax) return null;

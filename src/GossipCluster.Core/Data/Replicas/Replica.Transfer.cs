@@ -48,7 +48,10 @@ public sealed partial class Replica
     }
 
     /// <summary>Returns the records that a new replica object must stage and commit, one record per batch, to get the same state. Large states are split into chunks.</summary>
-    public IEnumerable<Record> Snapshot(int bytesMax)
+    public IEnumerable<Record> Snapshot(int bytesMax) => SnapshotInSlices(bytesMax).OfType<Record>();
+
+    /// <summary>Like <see cref="Snapshot"/>, with a null for each pause inside a large key.</summary>
+    internal IEnumerable<Record?> SnapshotInSlices(int bytesMax)
     {
         var frozen = Freeze(transfer: 1);
         var log = LogState(bytesMax);
@@ -70,7 +73,13 @@ public sealed partial class Replica
         // end of the transfer says which events were seen.
         foreach (var idCompaction in frozen.IdCompactions) yield return idCompaction;
         yield return new Record(RecordKind.Emptied, counter.ToArray());
-        for (var next = 0; next < frozen.KeyCount;) yield return frozen.Chunk(next, bytesMax, out next);
+        for (var next = 0; next < frozen.KeyCount;)
+        {
+            Record? chunk = null;
+            foreach (var _ in frozen.Chunk(next, bytesMax, NewSlicer(), (built, after) => (chunk, next) = (built, after))) yield return null;
+            yield return chunk;
+        }
+
         yield return frozen.End();
         foreach (var record in incoming) yield return record;
         foreach (var part in log) yield return part;

@@ -268,6 +268,8 @@ public sealed partial class Replica
 
     internal Slicer NewSlicer() => new(_options.SliceBytes);
 
+    internal ReplicaOptions Options => _options;
+
     internal ReplicaTable Table => _table;
 
     internal IReadOnlyDictionary<Key, ItemTree> Trees => _trees;

@@ -68,6 +68,19 @@ public sealed class ScanTests
     }
 
     [Fact]
+    public void An_audit_reads_a_large_key_in_steps_and_sees_the_state_of_its_start()
+    {
+        var replica = TestReplicas.New(0, new ReplicaOptions { SliceBytes = 1_000 });
+        replica.Write(DataType.Set, Tags, Operation.AddToSet([.. Enumerable.Range(0, 3_000).Select(number => $"{number}")]));
+        var (view, root, steps) = (replica.View()!, replica.HashTree.Root, 0);
+
+        for (; !view.IsWalked; view.Walk(100)) replica.Write(DataType.Set, Tags, Operation.RemoveFromSet($"{steps++}"));
+
+        Assert.InRange(steps, 10, 100);
+        Assert.Equal((root, 1), (view.Tree.Root, view.KeysWalked));
+    }
+
+    [Fact]
     public void A_state_that_ends_early_or_late_is_refused_and_changes_nothing()
     {
         var replica = TestReplicas.New(0);
