@@ -45,6 +45,7 @@ public sealed class ArchitectureTests
     public void Folders_are_in_order() =>
         Assert.Empty(FolderOrder.ViolationsIn(
             typeof(Replica).Assembly,
+            "Slicing",
             "Wire",
             "Causality",
             "Cluster.Placement",

@@ -41,9 +41,10 @@ internal sealed class LimitRun
             HintBytesMax = 512 << 20,
             PaceMax = 64 << 20,
             EventsMax = 300_000,
+            SliceInterval = TimeSpan.FromMilliseconds(.1),
 
             // The log must hold at least the writes of one round. Otherwise no decrement can be sent with its past.
-            Replica = Pick([ReplicaOptions.Default, new ReplicaOptions { LogDeltaBytesMax = 1500, LogEntriesMax = 20 }]),
+            Replica = Pick([ReplicaOptions.Default, new ReplicaOptions { LogDeltaBytesMax = 1500, LogEntriesMax = 20 }]) with { SliceBytes = SimPlan.SliceBytesOf(seed) },
         };
         _world = new Simulation(plan, trace);
         _victim = _world.Node(_world.Rings[0].PreferenceList(0).Members[0]);

@@ -47,8 +47,9 @@ internal sealed class RedisRun
             DelayMax = Pick([3, 10, 60]),
             RetryWindow = TimeSpan.FromSeconds(2),
             EventsMax = 300_000,
+            SliceInterval = TimeSpan.FromMilliseconds(.1),
         };
-        _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new(), Replication = new() }, trace);
+        _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new() }, trace);
     }
 
     public string TraceText => _world.TraceText;

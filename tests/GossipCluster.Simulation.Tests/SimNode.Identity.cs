@@ -71,6 +71,6 @@ internal sealed partial class SimNode
         _requests.Clear();
         _unreachable.Clear();
         _looks.Clear();
-        (_isDying, _isTicking) = (false, false);
+        (_isDying, _isTicking, _isSlicing) = (false, false, false);
     }
 }

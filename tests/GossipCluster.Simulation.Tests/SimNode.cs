@@ -22,6 +22,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     private long _hintBytes;
     private int _fullChecks;
     private bool _isTicking;
+    private bool _isSlicing;
 
     public NodeName Name { get; } = name;
 
@@ -141,9 +142,23 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         input(Shard);
         if (_isDying) Crash("crashes between two effects");
         else TickSoon();
+        if (IsAlive) SliceSoon();
     }
 
     private ReplicaAddress AddressOf(int partition) => new(world.Plan.N, partition);
+
+    private void SliceSoon()
+    {
+        if (_isSlicing || !Shard.HasSlices || world.Plan.SliceInterval is not { } interval) return;
+        _isSlicing = true;
+        var incarnation = Incarnation;
+        world.After(interval, () =>
+        {
+            if (Incarnation != incarnation) return;
+            _isSlicing = false;
+            Do(shard => shard.RunSlice(world.Now));
+        });
+    }
 
     private void TickSoon()
     {
@@ -175,7 +190,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
     /// <summary>
     /// A node that has reached its limit of hints accepts no more until it has dropped some. Hints that it accepted earlier may become durable
-    /// after the next check.
+    /// after the next check, or later if they are joined in slices.
     /// </summary>
     private void CheckHints()
     {
@@ -185,7 +200,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
         // A compaction of retired ids takes some bytes, and is never refused.
         Check.That(_fullChecks < 2 || bytes <= _hintBytes + 500, $"{Name} has no room for hints, but they grew from {_hintBytes} to {bytes} bytes");
-        (_hintBytes, _fullChecks) = (bytes, bytes < world.Plan.Shard.Repair.HintBytesMax ? 0 : _fullChecks + 1);
+        (_hintBytes, _fullChecks) = (bytes, bytes < world.Plan.Shard.Repair.HintBytesMax || Protocols.Any(protocol => protocol.Commit.IsPaused) ? 0 : _fullChecks + 1);
     }
 
     private sealed record SimView(Simulation World, NodeName Self, Ring Ring) : ShardView(Self, Ring)

@@ -77,6 +77,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>How long clients repeat writes that have an id; null if they use no ids.</summary>
     public TimeSpan? RetryWindow { get; init; }
 
+    /// <summary>The time between two slices of long work; null if a node runs one slice at each tick.</summary>
+    public TimeSpan? SliceInterval { get; init; }
+
     /// <summary>True if one of the sets expires. Only in runs with a <see cref="RetryWindow"/>, where the clocks differ little.</summary>
     public bool Expires { get; init; }
 
@@ -93,6 +96,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
         init;
     }
 
+    /// <summary>How long a node may need to encode a part of a sync, in milliseconds. Without small slices it takes no simulated time.</summary>
+    private int EncodingMax => Replica.SliceBytes < ReplicaOptions.Default.SliceBytes ? 500 : 0;
+
     private ShardOptions DefaultOptions => new()
     {
         Replica = Replica,
@@ -101,9 +107,12 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
         Audit = new AuditOptions { Enabled = false },
         Feeds = new FeedLimits { PartBytesMax = 1 },
         Repair = IsAutomatic
-            ? new RepairOptions { SyncInterval = TimeSpan.FromMilliseconds(50), SyncQuietInterval = TimeSpan.FromMilliseconds(200), SyncPatience = TimeSpan.FromMilliseconds(4 * DelayMax), HandoffRetry = TimeSpan.FromMilliseconds(20), BytesPerSecondMax = PaceMax, BytesPerSecondMin = Math.Min(PaceMax, 1000), HintBytesMax = HintBytesMax }
+            ? new RepairOptions { SyncInterval = TimeSpan.FromMilliseconds(50), SyncQuietInterval = TimeSpan.FromMilliseconds(200), SyncPatience = TimeSpan.FromMilliseconds((4 * DelayMax) + EncodingMax), HandoffRetry = TimeSpan.FromMilliseconds(20), BytesPerSecondMax = PaceMax, BytesPerSecondMin = Math.Min(PaceMax, 1000), HintBytesMax = HintBytesMax }
             : new RepairOptions { SyncInterval = TimeSpan.FromHours(1), SyncSessionsMax = 0, HandoffsMax = 0 },
     };
+
+    /// <summary>In one run of five, slices are so small that writes, syncs and reads pause, and other inputs come in between.</summary>
+    public static int SliceBytesOf(int seed) => seed % 5 == 2 ? 60 : ReplicaOptions.Default.SliceBytes;
 
     public static SimPlan Of(int seed, Mutant mutant = Mutant.None)
     {
@@ -128,11 +137,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             WriteFailure = random.Next(4) == 0 ? .03 : 0,
             CrashBetweenEffects = random.Next(3) == 0 ? .01 : 0,
             Lean = lean,
-            Replica = (small ? new ReplicaOptions { LogDeltaBytesMax = random.Next(100, 1500), LogEntriesMax = random.Next(3, 40) } : ReplicaOptions.Default) with
-            {
-                // So small that transfers, compactions and reads pause, and other inputs come in between.
-                SliceBytes = seed % 5 == 2 ? 60 : ReplicaOptions.Default.SliceBytes,
-            },
+            Replica = (small ? new ReplicaOptions { LogDeltaBytesMax = random.Next(100, 1500), LogEntriesMax = random.Next(3, 40) } : ReplicaOptions.Default) with { SliceBytes = SliceBytesOf(seed) },
             Replication = new ReplicationOptions
             {
                 PartBytesMax = partBytesMax,
@@ -144,6 +149,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             PaceMax = partBytesMax <= 200 && random.Next(3) == 0 ? 5_000 : 64 << 20,
             HintBytesMax = random.Next(3) == 0 ? 2_000 : 512 << 20,
             RetryWindow = (seed / 16 % 4) switch { 0 => TimeSpan.FromMilliseconds(100), 1 => TimeSpan.FromSeconds(1), _ => null },
+            SliceInterval = seed % 10 == 7 ? TimeSpan.FromMilliseconds(1) : null,
             Expires = seed / 16 % 4 < 2 && seed / 64 % 2 == 1,
         };
     }

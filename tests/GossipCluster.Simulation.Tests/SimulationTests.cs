@@ -43,6 +43,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(100_094_273)] // A watcher kept an expired key, because the expiry was reported before the shorter time to live was durable.
     [InlineData(101_034_994)] // The checks expected one node to have both dots of an earlier write. Each was superseded, and known to another node.
     [InlineData(101_207_502)] // A read returned a large key that had expired while the read waited for other replicas.
+    [InlineData(101_598_784)] // A removed element came back, because a node outside the ring forwarded its add for longer than the time for retries.
+    [InlineData(1_112)] // A replica that works in slices fell further and further behind, because it handled every repetition of a sync.
+    [InlineData(101_634_772)] // Hints grew beyond their limit, because copies that had waited for long work were not checked again.
+    [InlineData(101_635_922)] // A full transfer never ended, because the slices of each chunk took longer than the simulated sync-patience allowed.
     public void Seeds_that_once_failed(int seed) => Simulation.Run(SimPlan.Of(seed));
 
     [Fact]

@@ -7,7 +7,7 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards;
 
 /// <summary>Audits replicas periodically and on request: decides when, and carries out the effects of each <see cref="Auditor"/>.</summary>
-internal sealed class Audits(ShardContext shard, HostedReplicas replicas, IAuditJournal journal)
+internal sealed class Audits(ShardContext shard, HostedReplicas replicas, SlicedWork work, IAuditJournal journal)
 {
     private const int RunningMax = 2;
     private const int StepsPerTick = 4;
@@ -97,7 +97,7 @@ internal sealed class Audits(ShardContext shard, HostedReplicas replicas, IAudit
 
     // The first audit starts at a random time within the interval, so that not all start at once.
     private ReplicaAudit AuditOf(HostedReplica hosted) => hosted.Audit ??= new ReplicaAudit(
-        hosted.Address, new Auditor(hosted.Protocol, shard.Random, _options.KeysPerStep), shard.Now + (_options.Interval * ((shard.Random() % 1000) / 1000.0)));
+        hosted.Address, new Auditor(hosted.Protocol, shard.Random, _options.KeysPerStep) { StartWork = work.StartWalk }, shard.Now + (_options.Interval * ((shard.Random() % 1000) / 1000.0)));
 
     private void Start(HostedReplica hosted)
     {

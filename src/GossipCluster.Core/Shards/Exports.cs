@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards;
 
@@ -57,7 +58,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     /// <summary>Replies with the next part of an export; null if it has ended.</summary>
     public void Continue(ulong request, ulong number, int from)
     {
-        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.KeyCount) Reply(export, request, from);
+        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.KeyCount) work.StartWalk(slicer => Reply(export, request, from, slicer));
         else shard.Effects.Reply(request, null);
     }
 
@@ -81,7 +82,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
             FreezeIfComplete(export);
             if (shard.Now < export.EndsAt) continue;
             _exports.Remove(export.Number);
-            if (export.Frozen is null) shard.Effects.Reply(export.Request, null);
+            if (!export.HasReplied) shard.Effects.Reply(export.Request, null);
         }
     }
 
@@ -96,14 +97,20 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     {
         if (export.IsFreezing || export.Open.Count > 0 || !export.IsCovered) return;
         export.EndsAt = shard.Now + ReaderPatience;
-        work.AddWalk(export.Freeze(() => Reply(export, export.Request, from: 0)), export.EndsAt);
+        work.StartWalk(
+            async slicer =>
+            {
+                await export.Freeze(slicer);
+                await Reply(export, export.Request, from: 0, slicer);
+            },
+            export.EndsAt);
     }
 
-    private void Reply(Export export, ulong request, int from)
+    private async Sliced Reply(Export export, ulong request, int from, Slicer slicer)
     {
-        var (frozen, next) = (export.Frozen!, from);
-        var chunk = from < frozen.KeyCount ? frozen.Chunk(from, PartBytesMax, out next) : (Record?)null;
-        export.EndsAt = shard.Now + ReaderPatience;
+        var (frozen, chunk, next) = (export.Frozen!, default(Record?), from);
+        if (from < frozen.KeyCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
+        (export.EndsAt, export.HasReplied) = (shard.Now + ReaderPatience, true);
         if (next == frozen.KeyCount) _exports.Remove(export.Number);
         shard.Effects.Reply(request, new ExportPart(export.Number, export.Leaves, export.Changed, frozen.KeyCount, chunk, next));
     }
@@ -132,6 +139,9 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
 
         public TimeSpan EndsAt { get; set; }
 
+        /// <summary>True once the first part was sent.</summary>
+        public bool HasReplied { get; set; }
+
         /// <summary>True once the state has been captured.</summary>
         public bool IsFreezing => !Leaves.IsDefault;
 
@@ -143,15 +153,11 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         public ImmutableArray<int> Changed { get; private set; }
 
         /// <summary>Captures the state now, and selects its keys in slices.</summary>
-        public IEnumerable<Pause> Freeze(Action then)
+        public async Sliced Freeze(Slicer slicer)
         {
             Leaves = [.. Hosted.Replica.HashTree.Leaves];
             Changed = [.. Enumerable.Range(0, Leaves.Length).Where(leaf => known.IsEmpty ? Leaves[leaf] != 0 : Leaves[leaf] != known[leaf])];
-            return Hosted.Replica.Freeze(Number, Changed.ToHashSet(), frozen =>
-            {
-                Frozen = frozen;
-                then();
-            });
+            Frozen = await Hosted.Replica.Freeze(Number, Changed.ToHashSet(), slicer);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Shards;
 /// <summary>
 /// The replicas of this shard as sources of change feeds, for readers on this node and on others. See <see cref="FeedSource"/>.
 /// </summary>
-internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas)
+internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas, SlicedWork work)
 {
     private readonly List<HostedReplica> _sources = [];
     private readonly List<FeedDelivery> _deliveries = [];
@@ -40,7 +40,7 @@ internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas)
         var hosted = replicas[address];
         if (hosted.Feed is null)
         {
-            hosted.Feed = new FeedSource(hosted.Replica, shard.Options.Feeds);
+            hosted.Feed = new FeedSource(hosted.Replica, shard.Options.Feeds) { StartWork = work.StartWalk };
             _sources.Add(hosted);
         }
 

@@ -162,7 +162,7 @@ internal sealed class FeedSubscriptions
                 continue;
             }
 
-            // A catch-up has no heartbeats and no later part that would show a gap. If nothing follows a part that was consumed, a message was lost.
+            // A catch-up sends nothing before its last part is acknowledged, so no later part shows a gap. If nothing follows a part that was consumed, a message was lost.
             var isCatchUpLost = subscription.Running.Any(catchUp => catchUp.Consumed == catchUp.Number && _shard.Now - catchUp.ReceivedAt > SilenceMax);
             if (_shard.Now - subscription.ReceivedAt <= SilenceMax && !isCatchUpLost) continue;
             if (!isCatchUpLost) subscription.Avoid(subscription.Source.Value, _shard.Now + AvoidFor);

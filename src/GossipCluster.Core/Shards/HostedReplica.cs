@@ -69,7 +69,7 @@ public sealed class HostedReplica
     }
 
     /// <summary>True if the replica holds data, durable or still being written.</summary>
-    internal bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending;
+    internal bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending || Protocol.Commit.IsPaused;
 
     /// <summary>True if the replica keeps writes for unreachable primaries, or data from when it was a primary.</summary>
     internal bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;

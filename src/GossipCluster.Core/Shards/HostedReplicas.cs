@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards;
 
@@ -16,6 +17,9 @@ internal interface IReplicaEvents
 
     /// <inheritdoc cref="Settling.OldestRunningId"/>
     long OldestRunningId { get; }
+
+    /// <inheritdoc cref="Hints.Refuses"/>
+    bool RefusesHints(HostedReplica hosted);
 
     void Committed(ReplicaEffect.Committed committed);
 
@@ -117,8 +121,8 @@ internal sealed class HostedReplicas(ShardContext shard, SlicedWork work)
                 case ReplicaEffect.Persist persist:
                     shard.Effects.Persist(hosted.Address, persist.Batch);
                     break;
-                case ReplicaEffect.Prepare:
-                    work.AddRewrite(Prepare(hosted));
+                case ReplicaEffect.RunSlices:
+                    QueueSlices(hosted);
                     break;
                 case ReplicaEffect.Committed committed:
                     Events.Committed(committed);
@@ -144,9 +148,11 @@ internal sealed class HostedReplicas(ShardContext shard, SlicedWork work)
         _spare.Push(effects);
     }
 
-    private IEnumerable<Pause> Prepare(HostedReplica hosted)
+    private void QueueSlices(HostedReplica hosted) => work.AddChange(slicer => RunSlices(hosted, slicer), hosted.Replica.IsRewriting);
+
+    private async Sliced RunSlices(HostedReplica hosted, Slicer slicer)
     {
-        while (hosted.Protocol.Commit.PrepareSlice()) yield return default;
+        while (hosted.Replica.Staging.RunSlice()) await slicer.EndSlice();
         var effects = Rent();
         hosted.Protocol.Commit.Persist(effects);
         Carry(hosted, effects);
@@ -179,7 +185,9 @@ internal sealed class HostedReplicas(ShardContext shard, SlicedWork work)
         protocol.Commit.JoinsAcksFor = peer => shard.View.Can(peer, Capability.JoinedAcks);
         protocol.Settling.FindDeparted = shard.FindDeparted;
         protocol.Settling.IsLongAway = shard.IsLongAway;
-        return _all[address] = new HostedReplica(address, protocol);
+        var hosted = _all[address] = new HostedReplica(address, protocol);
+        protocol.Fallback.IsFull = () => Events.RefusesHints(hosted);
+        return hosted;
     }
 
     /// <summary>Returns the repair priority of a key; null if all bucket types have the same priority.</summary>

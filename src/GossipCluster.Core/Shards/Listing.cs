@@ -2,6 +2,7 @@ using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards;
@@ -29,7 +30,7 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
 
     /// <summary>Another node requests the names in this node's replica.</summary>
     public void Answer(NodeName from, ReplicaAddress address, CoordinationMessage.ListNames question) =>
-        work.AddWalk(FindNames(address, question, shard.Now, answer => shard.Effects.Send(from, address, answer)), shard.Now + WalkTimeMax);
+        FindNames(address, question, answer => shard.Effects.Send(from, address, answer), isWanted: () => true);
 
     public void Received(NodeName from, CoordinationMessage.NamesListed answer)
     {
@@ -68,7 +69,7 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         var question = new CoordinationMessage.ListNames(list.Call, list.Type, list.Bucket);
         foreach (var node in list.Open) shard.Effects.Send(node, list.Address, question);
         list.Open.Add(shard.Self);
-        work.AddWalk(FindNames(list.Address, question, shard.Now, answer => Received(shard.Self, answer)).TakeWhile(_ => list.Call == question.Call), shard.Now + WalkTimeMax);
+        FindNames(list.Address, question, answer => Received(shard.Self, answer), isWanted: () => list.Call == question.Call);
     }
 
     private void Deliver(RunningList list, IEnumerable<string> names)
@@ -77,21 +78,27 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         if (fresh.Length > 0) shard.Effects.ReplyPart(list.Request, fresh);
     }
 
-    private IEnumerable<Pause> FindNames(ReplicaAddress address, CoordinationMessage.ListNames question, TimeSpan requestedAt, Action<CoordinationMessage.NamesListed> send)
+    private void FindNames(ReplicaAddress address, CoordinationMessage.ListNames question, Action<CoordinationMessage.NamesListed> send, Func<bool> isWanted)
     {
         var prefix = new WireWriter(64);
         prefix.WritePrefixed(Encoding.UTF8.GetBytes(question.Type));
         if (question.Bucket is not null) prefix.WritePrefixed(Encoding.UTF8.GetBytes(question.Bucket));
         var buckets = new HashSet<string>(StringComparer.Ordinal);
-        var (part, bytes, sentAt) = (new List<string>(), 0, requestedAt);
-        foreach (var pause in replicas.Find(address)?.Replica.FindKeys(prefix.ToArray(), Add) ?? [])
+        var (part, bytes, sentAt) = (new List<string>(), 0, shard.Now);
+        work.AddWalk(Walk, shard.Now + WalkTimeMax);
+
+        async Sliced Walk(Slicer slicer)
+        {
+            if (replicas.Find(address) is { } hosted) await hosted.Replica.FindKeys(prefix.ToArray(), Add, GoesOn, slicer);
+            Send(isLast: true);
+        }
+
+        bool GoesOn()
         {
             // Even an empty part shows that this node is still searching.
             if (shard.Now - sentAt >= Patience / 5) Send(isLast: false);
-            yield return pause;
+            return isWanted();
         }
-
-        Send(isLast: true);
 
         void Add(Key key)
         {

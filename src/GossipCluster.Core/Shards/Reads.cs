@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards;
 
@@ -98,8 +99,11 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         else AnswerAfterScan(from, hosted.Address, snapshot, answer);
     }
 
-    private void AnswerAfterScan(NodeName to, ReplicaAddress address, in Replica.KeySnapshot snapshot, CoordinationMessage.DigestRead answer) =>
-        work.AddRead(snapshot.Scan(withValue: false, scanned => shard.Effects.Send(to, address, answer with { Digest = shard.Rules.DigestOf(scanned) })), snapshot.ByteCount, TimeSpan.MaxValue);
+    private void AnswerAfterScan(NodeName to, ReplicaAddress address, in Replica.KeySnapshot snapshot, CoordinationMessage.DigestRead answer)
+    {
+        var scan = snapshot.PrepareScan(withValue: false);
+        work.AddRead(async slicer => shard.Effects.Send(to, address, answer with { Digest = shard.Rules.DigestOf(await scan(slicer)) }), snapshot.ByteCount, TimeSpan.MaxValue);
+    }
 
     /// <summary>Another coordinator requests this replica's state of a key.</summary>
     public void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.ReadState question)
@@ -116,9 +120,14 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     private void AnswerAfterScan(NodeName to, HostedReplica hosted, in Replica.KeySnapshot snapshot, CoordinationMessage.StateRead answer)
     {
-        var digest = snapshot.Scan(withValue: false, scanned => answer = answer with { Digest = shard.Rules.DigestOf(scanned) });
-        var state = snapshot.Encode(hosted.Replica.NewSlicer(), encoded => shard.Effects.Send(to, hosted.Address, answer with { State = encoded }));
-        work.AddRead(digest.Concat(state), snapshot.ByteCount, TimeSpan.MaxValue);
+        var scan = snapshot.PrepareScan(withValue: false);
+        work.AddRead(Run, snapshot.ByteCount, TimeSpan.MaxValue);
+
+        async Sliced Run(Slicer slicer)
+        {
+            var scanned = await scan(slicer);
+            shard.Effects.Send(to, hosted.Address, answer with { Digest = shard.Rules.DigestOf(scanned), State = await scanned.Encode(slicer) });
+        }
     }
 
     /// <summary>
@@ -193,14 +202,17 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         else AnswerOwn(read, snapshot, isBehind);
     }
 
-    private void AnswerOwnAfterScan(RunningRead read, in Replica.KeySnapshot snapshot, bool isBehind) =>
-        work.AddRead(
-            snapshot.Scan(withValue: true, scanned =>
-            {
-                if (!read.Machine.IsAnswered) AnswerOwn(read, scanned, isBehind);
-            }),
-            snapshot.ByteCount,
-            read.EndsAt);
+    private void AnswerOwnAfterScan(RunningRead read, in Replica.KeySnapshot snapshot, bool isBehind)
+    {
+        var scan = snapshot.PrepareScan(withValue: true);
+        work.AddRead(Run, snapshot.ByteCount, read.EndsAt);
+
+        async Sliced Run(Slicer slicer)
+        {
+            var scanned = await scan(slicer);
+            if (!read.Machine.IsAnswered) AnswerOwn(read, scanned, isBehind);
+        }
+    }
 
     private void AnswerOwn(RunningRead read, in Replica.KeySnapshot snapshot, bool isBehind)
     {
@@ -270,21 +282,19 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private void Join(RunningRead read, ImmutableArray<object> states, TimeSpan endsAt, Action<RunningRead, ImmutableArray<object>, KeyReader> then)
     {
         // The reader knows only the names in the answers so far, so the clocks of later answers must not be used.
-        var (reader, slicer, clocks) = (ReaderOf(read), read.Hosted.Replica.NewSlicer(), states.Select(state => read.ClockOf([state])).ToArray());
-        if (BytesOf(states) is var bytes && work.IsLarge(bytes)) work.AddRead(Run(), bytes, endsAt);
-        else Slicer.Finish(Run());
+        var (reader, clocks) = (ReaderOf(read), states.Select(state => read.ClockOf([state])).ToArray());
+        if (BytesOf(states) is var bytes && work.IsLarge(bytes)) work.AddRead(Run, bytes, endsAt);
+        else Run(Slicer.Unlimited).GetResult();
 
-        IEnumerable<Pause> Run()
+        async Sliced Run(Slicer slicer)
         {
             foreach (var (state, clock) in states.Zip(clocks))
             {
-                var record = (state as CoordinationMessage.StateRead)?.State ?? default;
-                foreach (var pause in (state as LocalState)?.Snapshot.Encode(slicer, own => record = own) ?? []) yield return pause;
-                foreach (var pause in reader.Join(record, clock, slicer)) yield return pause;
+                await reader.Join(state is LocalState local ? await local.Snapshot.Encode(slicer) : ((CoordinationMessage.StateRead)state).State, clock, slicer);
                 if (reader.Error is not null) break;
             }
 
-            foreach (var pause in reader.Scan(slicer)) yield return pause;
+            await reader.Scan(slicer);
             then(read, states, reader);
         }
     }

@@ -77,16 +77,16 @@ public sealed class Shard : IReplicaEvents
         _waits = new ConvergenceWaits(shard, _replicas);
         _census = new Census(shard, _replicas);
         _escrow = new Escrow(shard, _replicas, _census, _pacing);
-        _writes = new Writes(shard, _replicas, _hints, _pacing, _census, _escrow);
+        _writes = new Writes(shard, _replicas, _hints, _pacing, _census, _escrow, _work);
         _escrow.Resume = _writes.Resume;
         _reads = new Reads(shard, _replicas, _waits, _pacing, _work);
         _lists = new Listing(shard, _replicas, _work);
         _exports = new Exports(shard, _replicas, _work);
         _snapshots = new Snapshots(_replicas);
         _invariants = new InvariantChecks(shard, _replicas, journal);
-        _audits = new Audits(shard, _replicas, journal) { Started = _invariants.Add };
+        _audits = new Audits(shard, _replicas, _work, journal) { Started = _invariants.Add };
         _damage = new DamageInjection(_replicas);
-        _feedSources = new FeedSources(shard, _replicas);
+        _feedSources = new FeedSources(shard, _replicas, _work);
         _feedSubscriptions = new FeedSubscriptions(shard, _replicas, _feedSources);
         _divergence = new Divergence(shard, _replicas, _syncs, _pacing, _hints);
     }
@@ -107,7 +107,7 @@ public sealed class Shard : IReplicaEvents
     public bool HasSlices => _work.IsBusy;
 
     /// <summary>True while something is being written to disk.</summary>
-    public bool HasPending => _replicas.All.Any(hosted => hosted.Replica.HasPending);
+    public bool HasPending => _replicas.All.Any(hosted => hosted.Protocol.Commit.IsWriting);
 
     /// <summary>True while replicas are handed off after a change of the ring.</summary>
     public bool IsHandingOff => _handoff.IsBusy;
@@ -594,6 +594,8 @@ public sealed class Shard : IReplicaEvents
     }
 
     long IReplicaEvents.OldestRunningId => _writes.OldestRunningId;
+
+    bool IReplicaEvents.RefusesHints(HostedReplica hosted) => _hints.Refuses(hosted, 0);
 
     bool IReplicaEvents.HoldsBack(HostedReplica hosted, ReplicaEffect.Send send) => _pacing.HoldsBack(hosted, send);
 

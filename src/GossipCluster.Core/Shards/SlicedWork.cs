@@ -1,11 +1,11 @@
-using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards;
 
 /// <summary>Runs long work in slices, so that other requests are served in between.</summary>
 /// <remarks>
 /// Each kind of work has a queue, so that none waits for another kind. Rewrites and reads run one after another, so that the first ones
-/// end early. Walks take turns, because each must show its peer that it is still running.
+/// end early. Changes take turns, so that a short one does not wait for a long one. So do walks, because each must show its peer that it is still running.
 /// </remarks>
 internal sealed class SlicedWork(ShardContext shard)
 {
@@ -13,13 +13,14 @@ internal sealed class SlicedWork(ShardContext shard)
     private const long ReadBytesMax = 512 << 20;
 
     private readonly Queue<Job> _rewrites = new();
+    private readonly Queue<Job> _changes = new();
     private readonly Queue<Job> _walks = new();
     private readonly Queue<Job> _reads = new();
     private long _readBytes;
 
-    public bool IsBusy => RequestCount + _rewrites.Count > 0;
+    public bool IsBusy => RequestCount + _rewrites.Count + _changes.Count > 0;
 
-    /// <summary>The number of jobs that a client is waiting for.</summary>
+    /// <summary>The number of jobs that only read. Usually a client is waiting for them.</summary>
     public int RequestCount => _reads.Count + _walks.Count;
 
     /// <summary>True if new reads of large keys must be refused.</summary>
@@ -28,23 +29,29 @@ internal sealed class SlicedWork(ShardContext shard)
     /// <summary>True if a state of this size is read in slices.</summary>
     public bool IsLarge(long bytes) => bytes >= shard.Options.Replica.LargeKeyBytes;
 
-    /// <summary>Adds work on a large key of this size. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
-    public void AddRead(IEnumerable<Pause> work, long bytes, TimeSpan endsAt)
-    {
-        _reads.Enqueue(new Job(work.GetEnumerator(), bytes, endsAt));
-        _readBytes += bytes;
-    }
+    /// <summary>Queues work on a large key of this size. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
+    public void AddRead(Func<Slicer, Sliced> work, long bytes, TimeSpan endsAt) => Add(_reads, new Job(Waiting(work), bytes, endsAt));
 
-    /// <summary>Adds work that reads all keys of a partition. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
-    public void AddWalk(IEnumerable<Pause> work, TimeSpan endsAt) => _walks.Enqueue(new Job(work.GetEnumerator(), 0, endsAt));
+    /// <summary>Starts work on a key that may be large, and queues what remains after the first slice.</summary>
+    public void StartRead(Func<Slicer, Sliced> work, long bytes) => Start(_reads, work, bytes, TimeSpan.MaxValue);
 
-    /// <summary>Adds work that changes all keys of a partition. Writes to the partition wait for it.</summary>
-    public void AddRewrite(IEnumerable<Pause> work) => _rewrites.Enqueue(new Job(work.GetEnumerator(), 0, TimeSpan.MaxValue));
+    /// <summary>Queues work that reads all keys of a partition. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
+    public void AddWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Add(_walks, new Job(Waiting(work), 0, endsAt));
+
+    /// <summary>Starts work that takes turns with the walks and has no deadline.</summary>
+    public void StartWalk(Func<Slicer, Sliced> work) => StartWalk(work, TimeSpan.MaxValue);
+
+    /// <summary>Like <see cref="AddWalk"/>, but runs the first slice now.</summary>
+    public void StartWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Start(_walks, work, 0, endsAt);
+
+    /// <summary>Queues work for which the writes to a partition wait. A rewrite may change all of its keys.</summary>
+    public void AddChange(Func<Slicer, Sliced> work, bool isRewrite) => Add(isRewrite ? _rewrites : _changes, new Job(Waiting(work), 0, TimeSpan.MaxValue));
 
     /// <summary>Runs one slice of each kind.</summary>
     public void Step()
     {
         Step(_rewrites);
+        if (Step(_changes)) _changes.Enqueue(_changes.Dequeue());
         if (Step(_walks)) _walks.Enqueue(_walks.Dequeue());
         Step(_reads);
     }
@@ -53,10 +60,30 @@ internal sealed class SlicedWork(ShardContext shard)
     private bool Step(Queue<Job> jobs)
     {
         if (!jobs.TryPeek(out var first)) return false;
-        if (first.EndsAt > shard.Now && first.Slices.MoveNext()) return true;
+        if (first.EndsAt > shard.Now && first.Slicer.RunSlice()) return true;
         _readBytes -= jobs.Dequeue().Bytes;
         return false;
     }
 
-    private readonly record struct Job(IEnumerator<Pause> Slices, long Bytes, TimeSpan EndsAt);
+    private void Start(Queue<Job> jobs, Func<Slicer, Sliced> work, long bytes, TimeSpan endsAt)
+    {
+        var slicer = new Slicer(shard.Options.Replica.SliceBytes).Reset(shard.Options.Replica.LargeKeyBytes);
+        if (!work(slicer).IsCompleted) Add(jobs, new Job(slicer, bytes, endsAt));
+    }
+
+    private void Add(Queue<Job> jobs, Job job)
+    {
+        jobs.Enqueue(job);
+        _readBytes += job.Bytes;
+    }
+
+    /// <summary>Returns a slicer whose next slice starts the work.</summary>
+    private Slicer Waiting(Func<Slicer, Sliced> work)
+    {
+        var slicer = new Slicer(shard.Options.Replica.SliceBytes);
+        slicer.EndSlice().OnCompleted(() => _ = work(slicer));
+        return slicer;
+    }
+
+    private readonly record struct Job(Slicer Slicer, long Bytes, TimeSpan EndsAt);
 }

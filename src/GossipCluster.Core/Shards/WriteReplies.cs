@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards;
 
@@ -12,9 +13,10 @@ internal static class WriteReplies
     /// <summary>When a client may try again.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    /// <summary>The reply, without the value of the key.</summary>
     public static WriteReply For(RunningWrite write, WriteOutcome outcome, ShardContext shard) => outcome switch
     {
-        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), ValueAfter(write)) { IsShort = written.Short, Replies = write.Replies },
+        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), null) { IsShort = written.Short, Replies = write.Replies },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
@@ -27,12 +29,16 @@ internal static class WriteReplies
         _ => throw new UnreachableException(outcome.GetType().Name),
     };
 
-    private static DataValue? ValueAfter(RunningWrite write)
+    /// <summary>The value of the key now, for a client that asked for it.</summary>
+    public static async Sliced<DataValue?> ValueAfter(RunningWrite write, Slicer slicer)
     {
-        if (!write.ReturnsState) return null;
-        if (write.Relayed is null) return write.Hosted.Replica.Read(write.Key);
+        var replica = write.Hosted.Replica;
+        if (write.Relayed is null) return replica.IsLarge(write.Key) ? (await replica.SnapshotOf(write.Key).PrepareScan(withValue: true)(slicer)).Value : replica.Read(write.Key);
+        if (write.Relayed.State is not { } state) return null;
         var reader = new KeyReader();
-        return write.Relayed.State is { } state && reader.TryJoin(state, out _) ? reader.Value : null;
+        await reader.Join(state, DotSet.Empty, slicer);
+        await reader.Scan(slicer);
+        return reader.Value;
     }
 
     /// <summary>

@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards;
 
@@ -16,7 +17,7 @@ namespace GossipCluster.Core.Shards;
 /// </code>
 /// Redis commands pass a <see cref="ReadBarrier"/> before they are staged.
 /// </remarks>
-internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints hints, RepairPacing pacing, Census census, Escrow escrow)
+internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints hints, RepairPacing pacing, Census census, Escrow escrow, SlicedWork work)
 {
     // Writes that other nodes forward; more are refused as busy.
     private const int ForwardedMax = 16_384;
@@ -36,6 +37,9 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     /// <inheritdoc cref="Settling.OldestRunningId"/>
     public long OldestRunningId => _running.Values.Min(write => write.Id is { IsOfNode: true } id ? id.MadeAt : (long?)null) ?? long.MaxValue;
 
+    // A replica drops a waiting write that has timed out, so that it does not delay those behind it.
+    private Func<ulong, bool> IsRunning => field ??= _running.ContainsKey;
+
     private ContextPulls Pulls => field ??= new ContextPulls(shard, replicas, pacing, Resume);
 
     /// <summary>Starts a write for a client of this node.</summary>
@@ -48,6 +52,12 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         }
 
         var hosted = replicas[address];
+        if (command.ReturnValue && work.IsFull && hosted.Replica.IsLarge(command.Key))
+        {
+            shard.Effects.Reply(request, new WriteReply.Unavailable("This node is reading too many large keys. Try again later, or write without returnbody.", WriteReplies.RetryAfter));
+            return;
+        }
+
         var machine = Coordinate(hosted, command.Type, command.Quorum, command.Operation, command.Timeout, command.Id, command.Observed, isForwarded: false);
         Begin(new RunningWrite(request, hosted, machine, command.Key, command.Type, command.Operation)
         {
@@ -67,7 +77,8 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     public void BeginForwarded(NodeName from, ReplicaAddress address, CoordinationMessage.Forward forward, TimeSpan clockAhead, IWriteTrace? trace)
     {
         if (_forwardedCount >= ForwardedMax || !shard.View.IsRingKnown || forward.Quorum.N != address.N
-            || shard.View.Ring.PartitionOf(forward.Key.Hash) != address.Partition)
+            || shard.View.Ring.PartitionOf(forward.Key.Hash) != address.Partition || HasExpired(forward.Id, from)
+            || (forward.ReturnsState && work.IsFull && replicas[address].Replica.IsLarge(forward.Key)))
         {
             // Nodes that do not know yet that this one left the ring still ask it. After this refusal they ask the next node.
             shard.Effects.Send(from, address, new CoordinationMessage.NotTaken(forward.Call, shard.View.HasLeft ? RefusalReason.NotAPrimary : RefusalReason.Busy));
@@ -255,6 +266,11 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
     private static bool IsRepeatable(Operation operation, WriteId? id, DotSet? observed) =>
         operation.IsRepeatable || (id is not null && operation.Takes == 0 && (!operation.Removes || observed is not null));
 
+    /// <summary>True if a node outside the ring forwards a write whose id is older than the time for retries.</summary>
+    /// <remarks><see cref="Settling"/> asks members and removed nodes which of their writes still run. It does not ask this node, so it may have settled the id.</remarks>
+    private bool HasExpired(WriteId? id, NodeName from) =>
+        id is { IsOfNode: true } given && !shard.View.Ring.Contains(from) && given.MadeAt <= shard.RefusedUpTo && !shard.FindDeparted().Contains(from);
+
     private WriteCoordination Coordinate(HostedReplica hosted, DataType type, WriteQuorum quorum, Operation operation, TimeSpan timeout, WriteId? id, DotSet? observed, bool isForwarded) =>
         new(replicas.CandidatesOf(hosted), type == DataType.Limit ? QuorumOfLimit(quorum, operation) : quorum, shard.Rules.OptionsFor(new WriteOptions
         {
@@ -339,7 +355,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
             RightsRing = write.RightsRing,
             IsValidated = write.Origin is null,
         };
-        write.Hosted.Protocol.Write(write.Number, write.Type, write.Key, write.Operation, context, effects);
+        write.Hosted.Protocol.Write(write.Number, write.Type, write.Key, write.Operation, context, effects, IsRunning);
         replicas.Carry(write.Hosted, effects);
         if (shard.Rules.IsCommittedWhenStaged) Feed(write, WriteInput.Committed());
     }
@@ -389,16 +405,30 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         // The write may have been waiting for the disk, so it is unknown whether it was stored.
         if (outcome is WriteOutcome.TimedOut late && !shard.DiskTakesWrites) outcome = new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, late.Copies, write.Quorum.W);
         Forget(write, outcome);
-        if (write.Origin is not { } origin)
-        {
-            Reply(write, WriteReplies.For(write, outcome, shard));
-            return;
-        }
+        if (write.ReturnsState && write.Replies is null && outcome is WriteOutcome.Written) AnswerWithState(write, outcome);
+        else if (write.Origin is not { } origin) Reply(write, WriteReplies.For(write, outcome, shard));
+        else if (write.Replies is { } replies) shard.Effects.Send(origin.Node, write.Hosted.Address, new CoordinationMessage.RelayedReplies(origin.Call, outcome, write.Hosted.Replica.Clock, replies));
+        else shard.Effects.Send(origin.Node, write.Hosted.Address, new CoordinationMessage.Relayed(origin.Call, outcome, write.Hosted.Replica.Clock, null));
+    }
 
+    /// <summary>The clock and the state are those of this moment, although a large key is read in slices.</summary>
+    private void AnswerWithState(RunningWrite write, WriteOutcome outcome)
+    {
         var replica = write.Hosted.Replica;
-        shard.Effects.Send(origin.Node, write.Hosted.Address, write.Replies is { } replies
-            ? new CoordinationMessage.RelayedReplies(origin.Call, outcome, replica.Clock, replies)
-            : new CoordinationMessage.Relayed(origin.Call, outcome, replica.Clock, write.ReturnsState ? replica.ValueStateOf(write.Key) : null));
+        work.StartRead(Run, write.Relayed?.State?.Bytes.Length ?? replica.SnapshotOf(write.Key).ByteCount);
+
+        async Sliced Run(Slicer slicer)
+        {
+            if (write.Origin is { } origin)
+            {
+                var clock = replica.Clock;
+                shard.Effects.Send(origin.Node, write.Hosted.Address, new CoordinationMessage.Relayed(origin.Call, outcome, clock, await replica.ValueStateOf(write.Key, slicer)));
+                return;
+            }
+
+            var reply = WriteReplies.For(write, outcome, shard);
+            Reply(write, reply is WriteReply.Written written ? written with { Value = await WriteReplies.ValueAfter(write, slicer) } : reply);
+        }
     }
 
     /// <summary>The operation itself was refused and changed nothing.</summary>

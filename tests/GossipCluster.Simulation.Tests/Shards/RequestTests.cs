@@ -63,6 +63,35 @@ public sealed class RequestTests
     }
 
     [Fact]
+    public void A_write_returns_the_value_of_a_large_key_on_every_node()
+    {
+        var (world, count) = (new Scenario(nodes: 4), 40);
+        world.WriteBy(world[0], Set, Operation.AddToSet([.. Enumerable.Range(0, count).Select(number => $"{number}".PadRight(10_000))]), w: 3);
+
+        foreach (var node in world.Nodes)
+        {
+            var reply = world.WriteBy(node, Set, Operation.AddToSet($"{node.Name}"), w: 3);
+
+            Assert.Equal(++count, ((DataValue.Elements)Assert.IsType<WriteReply.Written>(reply).Value!).Items.Count);
+        }
+    }
+
+    [Fact]
+    public void A_write_that_returns_a_large_value_is_refused_while_too_many_are_read()
+    {
+        var world = new Scenario();
+        world.WriteBy(world[0], Set, Operation.AddToSet([.. Enumerable.Range(0, 40).Select(number => $"{number}".PadRight(10_000))]), w: 3);
+        var clock = world[0].ClockOf(0);
+        world[0].Do(shard =>
+        {
+            for (var call = 1UL; call < 2_000; call++) shard.Receive(world[1].Name, new ReplicaAddress(3, 0), new Core.Shards.Coordination.CoordinationMessage.ReadDigest(call, Set, 1), TimeSpan.Zero, null, world.Now);
+        });
+
+        Assert.IsType<WriteReply.Unavailable>(world.WriteBy(world[0], Set, Operation.AddToSet("new"), w: 3));
+        Assert.Equal(clock, world[0].ClockOf(0));
+    }
+
+    [Fact]
     public void Large_copies_that_differ_are_joined_and_repaired()
     {
         var world = new Scenario();

@@ -19,6 +19,10 @@ namespace GossipCluster.Core.Data.Items;
 public sealed class Delta : LoggedDelta
 {
     internal const byte Version = 1;
+
+    /// <summary>What a range of superseded dots counts for the size of a slice.</summary>
+    internal const int RangeBytes = 8;
+
     private readonly int _itemsOffset;
     private readonly int _groupsOffset;
 
@@ -47,6 +51,9 @@ public sealed class Delta : LoggedDelta
     internal override RecordKind Kind => RecordKind.Delta;
 
     internal override int BodyBytes => Raw.Length - _itemsOffset;
+
+    /// <summary>The number of added items and of groups.</summary>
+    internal int PlaceCount => ItemCount + Groups.Count;
 
     internal int WriterSlot => Slots[0];
 
@@ -141,20 +148,17 @@ public sealed class Delta : LoggedDelta
     }
 
     /// <summary>Enumerates the groups of superseded dots, and the runs of each group.</summary>
-    internal ref struct GroupReader
+    internal struct GroupReader
     {
         private readonly byte[] _bytes;
-        private readonly int _offset;
-        private WireReader _reader;
+        private int _offset;
         private int _groups;
         private int _runs;
-        private int _pathEnd;
 
         public GroupReader(byte[] bytes, int offset)
         {
             (_bytes, _offset) = (bytes, offset);
-            _reader = new WireReader(bytes.AsSpan(offset));
-            Count = _groups = (int)_reader.ReadVarint();
+            Count = _groups = (int)Varint();
         }
 
         /// <summary>The number of groups.</summary>
@@ -162,19 +166,20 @@ public sealed class Delta : LoggedDelta
 
         public bool IsBelow { get; private set; }
 
-        public ReadOnlySpan<byte> Path { get; private set; }
+        public readonly ReadOnlySpan<byte> Path => PathMemory.Span;
 
         /// <summary>The path, in the memory of the delta.</summary>
-        public readonly ReadOnlyMemory<byte> PathMemory => _bytes.AsMemory(_pathEnd - Path.Length, Path.Length);
+        public ReadOnlyMemory<byte> PathMemory { get; private set; }
 
         /// <summary>Moves to the next group. All runs of the current group must have been read.</summary>
         public bool MoveNext()
         {
             if (_groups-- <= 0) return false;
-            IsBelow = _reader.ReadByte() == 1;
-            Path = _reader.ReadPrefixed();
-            _pathEnd = _offset + _reader.Position;
-            _runs = (int)_reader.ReadVarint();
+            IsBelow = _bytes[_offset++] == 1;
+            var length = (int)Varint();
+            PathMemory = _bytes.AsMemory(_offset, length);
+            _offset += length;
+            _runs = (int)Varint();
             return true;
         }
 
@@ -183,17 +188,19 @@ public sealed class Delta : LoggedDelta
         {
             (index, ranges) = (0, 0);
             if (_runs-- <= 0) return false;
-            index = (int)_reader.ReadVarint();
-            ranges = (int)_reader.ReadVarint();
+            index = (int)Varint();
+            ranges = (int)Varint();
             return true;
         }
 
         /// <summary>Reads the next range of the run.</summary>
         public CounterRange ReadRange(ref long previous)
         {
-            var first = previous + 2 + (long)_reader.ReadVarint();
-            previous = first + (long)_reader.ReadVarint();
+            var first = previous + 2 + (long)Varint();
+            previous = first + (long)Varint();
             return new CounterRange(first, previous);
         }
+
+        private ulong Varint() => ItemView.ReadVarint(_bytes, ref _offset);
     }
 }

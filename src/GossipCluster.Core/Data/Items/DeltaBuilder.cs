@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
@@ -38,7 +39,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
         _itemCount++;
     }
 
-    /// <summary>Adds a superseded dot to the group that <see cref="EndGroup"/> completes.</summary>
+    /// <summary>Adds a superseded dot to the group that <see cref="EndGroup(ReadOnlySpan{byte}, bool)"/> completes.</summary>
     public void Supersede(int slot, long counter) => _dots.Add((_ids.IndexOf(slot), counter));
 
     /// <summary>True if dots were added since the last group.</summary>
@@ -47,17 +48,28 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     /// <summary>Discards the dots added since the last group.</summary>
     public void ForgetGroup() => _dots.Clear();
 
+    /// <summary>Like <see cref="EndGroup(ReadOnlySpan{byte}, bool)"/>, for a group that may be large. The path must not change until the work has ended.</summary>
+    public async Sliced<int> EndGroup(ReadOnlyMemory<byte> path, bool isBelow, Slicer slicer)
+    {
+        if (_dots.Count > 1) await slicer.Sort(_dots, Comparer<(int, long)>.Default);
+        return WriteGroup(path.Span, isBelow);
+    }
+
     /// <summary>Completes a group of superseded dots and returns their number. Writes no group if there are none.</summary>
     public int EndGroup(ReadOnlySpan<byte> path, bool isBelow)
+    {
+        if (_dots.Count > 1) _dots.Sort();
+        return WriteGroup(path, isBelow);
+    }
+
+    private int WriteGroup(ReadOnlySpan<byte> path, bool isBelow)
     {
         var count = _dots.Count;
         if (count == 0) return 0;
         _groupCount++;
         _groups.WriteByte(isBelow ? (byte)1 : (byte)0);
         _groups.WritePrefixed(path);
-        var dots = CollectionsMarshal.AsSpan(_dots);
-        if (count > 1) dots.Sort();
-        WriteRuns(dots);
+        WriteRuns(CollectionsMarshal.AsSpan(_dots));
         _dots.Clear();
         return count;
     }

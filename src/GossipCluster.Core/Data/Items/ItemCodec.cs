@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
@@ -6,55 +7,59 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>The wire form of a key's items: varint count, then for each item its path, the number of its replica id, its counter and its payload.</summary>
 internal static class ItemCodec
 {
-    public static void Write(WireWriter writer, ItemTree tree, LocalIds ids)
+    /// <summary>Writes the items. Pauses only inside a key that is larger than a slice.</summary>
+    public static async Sliced Write(WireWriter writer, ItemTree tree, LocalIds ids, Slicer slicer)
     {
+        if (tree.ByteCount <= slicer.SliceBytes) slicer = Slicer.Unlimited;
         var count = 0;
-        foreach (ref readonly var _ in tree) count++;
-        writer.WriteCount(count);
-        WriteItems(writer, tree, ids);
-    }
-
-    /// <summary>Writes a large key in slices.</summary>
-    public static IEnumerable<Pause> Write(WireWriter writer, ItemTree tree, LocalIds ids, Slicer slicer)
-    {
-        // The index of an id may need more bytes than its slot, so reserve extra space.
-        var (items, count) = (new WireWriter(tree.ByteCount + (tree.ByteCount / 8)), 0);
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
-            count += WriteItems(items, slice, ids);
-            if (slicer.IsFullAfter(slice.ByteCount)) yield return default;
+            foreach (ref readonly var _ in slice) count++;
+            await slicer.Visit(slice.ByteCount / 4);
         }
 
+        // Grow the buffer only once. The number of an id may need one byte more than its slot.
         writer.WriteCount(count);
-        writer.WriteBytes(items.Written);
+        writer.GetSpan(tree.ByteCount + count + 16);
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
+        {
+            foreach (ref readonly var item in slice)
+            {
+                writer.WritePrefixed(item.Path);
+                writer.WriteCount(ids.IndexOf(item.Slot));
+                writer.WriteVarint((ulong)item.Counter);
+                writer.WritePrefixed(item.StoredPayload.Span);
+            }
+
+            await slicer.Visit(slice.ByteCount);
+        }
     }
 
-    /// <summary>Writes items without their count, and returns it.</summary>
-    private static int WriteItems(WireWriter writer, ItemTree tree, LocalIds ids)
+    /// <summary>Reads items, with the current names of their dots. If the input is malformed, the result is incomplete and the cursor has the error.</summary>
+    public static async Sliced<ItemTree> Read(WireCursor input, int[] slots, ReplicaTable table, KeyEditor editor, Slicer slicer)
     {
-        var count = 0;
-        foreach (ref readonly var item in tree)
+        editor.Start(ItemTree.Empty, slicer);
+        var (left, last) = (-1, default(ItemEdit));
+        while (left != 0 && input.Error is null)
         {
-            count++;
-            writer.WritePrefixed(item.Path);
-            writer.WriteCount(ids.IndexOf(item.Slot));
-            writer.WriteVarint((ulong)item.Counter);
-            writer.WritePrefixed(item.StoredPayload.Span);
+            var reader = input.Open();
+            var start = reader.Position;
+            if (left < 0) left = reader.ReadCount(4);
+            for (; left > 0 && !reader.Failed && reader.Position - start <= slicer.SliceBytes; left--)
+            {
+                last = ReadOne(ref reader, input.Bytes, slots, table, last.Path.Span);
+                if (!reader.Failed) editor.Add(last);
+            }
+
+            var bytes = input.Save(ref reader);
+            await editor.Visit(bytes);
         }
 
-        return count;
-    }
-
-    /// <summary>Reads items as edits that add them, sorted by path, with the current names of their dots. The edits share the memory of the input.</summary>
-    public static ItemEdit[] Read(ref WireReader reader, ReadOnlyMemory<byte> input, int[] slots, ReplicaTable table)
-    {
-        var items = new ItemEdit[reader.ReadCount(4)];
-        for (var i = 0; i < items.Length && !reader.Failed; i++) items[i] = ReadOne(ref reader, input, slots, table, i == 0 ? [] : items[i - 1].Path.Span);
-        return reader.Failed ? [] : items;
+        return editor.Apply();
     }
 
     /// <summary>Reads the item after the one with the path <paramref name="before"/>.</summary>
-    public static ItemEdit ReadOne(ref WireReader reader, ReadOnlyMemory<byte> input, int[] slots, ReplicaTable table, scoped ReadOnlySpan<byte> before)
+    private static ItemEdit ReadOne(ref WireReader reader, ReadOnlyMemory<byte> input, int[] slots, ReplicaTable table, scoped ReadOnlySpan<byte> before)
     {
         var path = Slice(input, reader.ReadPrefixed(OperationLimits.PathBytesMax).Length, reader.Position);
         var slot = slots.Length == 0 ? -1 : slots[reader.ReadInt(slots.Length - 1, "the number of a replica id of this message")];

@@ -57,8 +57,15 @@ internal readonly struct ItemTree
     public Enumerator GetEnumerator() => new(_root, [], isPrefix: true);
 
     /// <summary>Divides the items into trees of at most this size, in order. A single leaf may be larger.</summary>
-    public IEnumerable<ItemTree> Slices(int bytesMax) =>
-        _root is Branch branch && branch.Bytes > bytesMax ? branch.Children.SelectMany(child => new ItemTree(child).Slices(bytesMax)) : [this];
+    /// <param name="bytesMax">The size.</param>
+    /// <param name="prefix">Trees that cannot have a path with this prefix are left out. The others may also have other paths.</param>
+    public SliceEnumerator Slices(int bytesMax, ReadOnlySpan<byte> prefix = default)
+    {
+        if (_root is not Branch branch || branch.Bytes <= bytesMax) return new SliceEnumerator(this, null);
+        List<ItemTree> slices = [];
+        AddSlices(branch, bytesMax, prefix, slices);
+        return new SliceEnumerator(default, slices);
+    }
 
     /// <summary>Enumerates the items that have exactly this path.</summary>
     public Enumerator At(ReadOnlySpan<byte> path) => new(_root, path, isPrefix: false);
@@ -101,6 +108,28 @@ internal readonly struct ItemTree
         Branch branch => branch.Bytes,
         _ => throw new System.Diagnostics.UnreachableException(),
     };
+
+    private static void AddSlices(Branch branch, int bytesMax, ReadOnlySpan<byte> prefix, List<ItemTree> slices)
+    {
+        var first = branch.FirstFor(prefix);
+        for (var i = first; i < branch.Children.Length && (i == first || branch.Separators[i].AsSpan().StartsWith(prefix)); i++)
+        {
+            if (branch.Children[i] is Branch child && child.Bytes > bytesMax) AddSlices(child, bytesMax, prefix, slices);
+            else slices.Add(new ItemTree(branch.Children[i]));
+        }
+    }
+
+    /// <summary>Enumerates the slices of a tree. For a small tree it allocates nothing.</summary>
+    internal struct SliceEnumerator(ItemTree only, List<ItemTree>? several)
+    {
+        private int _count;
+
+        public readonly ItemTree Current => several?[_count - 1] ?? only;
+
+        public readonly SliceEnumerator GetEnumerator() => this;
+
+        public bool MoveNext() => ++_count <= (several?.Count ?? 1);
+    }
 
     /// <summary>An inner node. <c>Separators[0]</c> is null, because the first child needs no lower bound.</summary>
     internal sealed class Branch

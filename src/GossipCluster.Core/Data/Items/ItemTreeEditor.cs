@@ -15,6 +15,7 @@ internal sealed class ItemTreeEditor
     private readonly List<List<Node>> _levels = [];
     private readonly List<Node> _children = [];
     private WireWriter _leaf = new(ItemTree.LeafBytesMax * 2);
+    private bool _hasDrops;
 
     /// <summary>Returns the tree after the edits.</summary>
     /// <param name="tree">The old tree, which does not change.</param>
@@ -22,6 +23,8 @@ internal sealed class ItemTreeEditor
     public ItemTree Apply(ItemTree tree, ReadOnlySpan<ItemEdit> edits)
     {
         if (edits.IsEmpty) return tree;
+        _hasDrops = false;
+        foreach (ref readonly var edit in edits) _hasDrops |= !edit.IsAdd;
         var top = Level(0);
         Edit(tree.Root ?? Array.Empty<byte>(), edits, null, null, 0, top);
         while (top.Count > 1) Group(top);
@@ -113,7 +116,7 @@ internal sealed class ItemTreeEditor
                 if (++next == edits.Length) break;
             }
 
-            if (order != 0) continue;
+            if (order != 0 || !_hasDrops) continue;
             for (var i = next; i < edits.Length && (i == next || edits[i].Path.Span.SequenceEqual(path)); i++)
             {
                 if (edits[i].IsAdd || edits[i].Slot != item.Slot || edits[i].Counter != item.Counter) continue;

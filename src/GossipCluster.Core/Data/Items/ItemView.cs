@@ -45,6 +45,9 @@ internal readonly struct ItemView
     /// <summary>When the item exists. Only if the key can expire.</summary>
     public Lifespan Lifespan => Lifespan.Read(_leaf.AsSpan(_payloadOffset));
 
+    /// <summary>The size of path and payload, in bytes.</summary>
+    public int ByteCount => _pathLength + _payloadLength;
+
     private int LifespanBytes => CanExpire ? Lifespan.ByteCount : 0;
 
     /// <summary>Reads the item at an offset of a leaf and moves the offset behind it. Does not check the bytes, because this replica wrote them.</summary>
@@ -60,7 +63,8 @@ internal readonly struct ItemView
         offset += payloadLength;
     }
 
-    private static ulong ReadVarint(byte[] leaf, ref int offset)
+    /// <summary>Reads a varint that is known to be valid.</summary>
+    public static ulong ReadVarint(byte[] leaf, ref int offset)
     {
         ulong value = leaf[offset++];
         if (value < 0x80) return value;
@@ -116,6 +120,9 @@ internal readonly struct ItemEdit
 
     /// <summary>Adds an item whose dot is not in the tree.</summary>
     public static ItemEdit Add(ReadOnlyMemory<byte> path, int slot, long counter, ReadOnlyMemory<byte> payload) => new(true, path, slot, counter, payload);
+
+    /// <summary>Adds an item of another tree.</summary>
+    public static ItemEdit Add(in ItemView item) => new(true, item.PathMemory, item.Slot, item.Counter, item.StoredPayload);
 
     /// <summary>Removes an item that is in the tree.</summary>
     public static ItemEdit Drop(in ItemView item) => new(false, item.PathMemory, item.Slot, item.Counter, item.StoredPayload);

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Items;
 
@@ -9,6 +10,19 @@ internal static class StateHash
     {
         UInt128 sum = 0;
         foreach (ref readonly var item in tree) sum = unchecked(sum + OfItem(key, item.Path, table[item.Slot], item.Counter, item.StoredPayload.Span));
+        return sum;
+    }
+
+    /// <summary>The same in slices.</summary>
+    public static async Sliced<UInt128> Of(Key key, ItemTree tree, ReplicaTable table, Slicer slicer)
+    {
+        UInt128 sum = 0;
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
+        {
+            sum = unchecked(sum + Of(key, slice, table));
+            await slicer.Visit(slice.ByteCount);
+        }
+
         return sum;
     }
 

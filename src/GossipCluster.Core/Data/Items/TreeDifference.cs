@@ -16,12 +16,14 @@ internal static class TreeDifference
             left.RemoveAll(node => !onlyLeft.Contains(node));
         }
 
-        var (before, after) = (ItemsOf(left), ItemsOf(right));
-        for (int i = 0, j = 0; i < before.Count || j < after.Count;)
+        using IEnumerator<ItemView> before = ItemsOf(left), after = ItemsOf(right);
+        for (var (hasBefore, hasAfter) = (before.MoveNext(), after.MoveNext()); hasBefore || hasAfter;)
         {
-            var order = i == before.Count ? 1 : j == after.Count ? -1 : before[i].Path.SequenceCompareTo(after[j].Path);
-            if (order == 0 && before[i].StoredPayload.Span.SequenceEqual(after[j].StoredPayload.Span)) (i, j) = (i + 1, j + 1);
-            else yield return order <= 0 ? before[i++] : after[j++];
+            var order = !hasBefore ? 1 : !hasAfter ? -1 : before.Current.Path.SequenceCompareTo(after.Current.Path);
+            var isEqual = order == 0 && before.Current.StoredPayload.Span.SequenceEqual(after.Current.StoredPayload.Span);
+            if (!isEqual) yield return order <= 0 ? before.Current : after.Current;
+            if (order <= 0) hasBefore = before.MoveNext();
+            if (order > 0 || isEqual) hasAfter = after.MoveNext();
         }
     }
 
@@ -34,14 +36,15 @@ internal static class TreeDifference
 
     private static List<object> ChildrenOf(List<object> branches) => [.. branches.SelectMany(branch => ((ItemTree.Branch)branch).Children)];
 
-    private static List<ItemView> ItemsOf(List<object> leaves)
+    private static IEnumerator<ItemView> ItemsOf(List<object> leaves)
     {
-        var items = new List<ItemView>(16 * leaves.Count);
-        foreach (var leaf in leaves)
+        foreach (var leaf in leaves.Cast<byte[]>())
         {
-            foreach (ref readonly var item in new ItemTree(leaf)) items.Add(item);
+            for (var offset = 0; offset < leaf.Length;)
+            {
+                ItemView.Read(leaf, ref offset, out var item);
+                yield return item;
+            }
         }
-
-        return items;
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Redis;
 
@@ -13,70 +14,75 @@ internal static class Collections
     private const int RepeatsMax = 100_000;
 
     /// <summary>The members with these ranks, without <c>To</c>.</summary>
-    public static ScoredMember[] Slice(this ImmutableSortedSet<ScoredMember> members, (int From, int To) ranks, bool fromEnd = false) =>
-        [.. Enumerable.Range(ranks.From, Math.Max(0, Math.Min(ranks.To, members.Count) - ranks.From)).Select(rank => members[fromEnd ? members.Count - 1 - rank : rank])];
+    public static IEnumerable<ScoredMember> Between(this ImmutableSortedSet<ScoredMember> members, (int From, int To) ranks, bool fromEnd = false) =>
+        Enumerable.Range(ranks.From, Math.Max(0, Math.Min(ranks.To, members.Count) - ranks.From)).Select(rank => members[fromEnd ? members.Count - 1 - rank : rank]);
 
-    /// <summary>The members among the remaining arguments, each once.</summary>
-    public static ScoredMember[] Named(KeyDraft key, DataType type, Arguments args) => [.. ElementList.Distinct(args.Rest()).Select(name => key.Find(type, name)).OfType<ScoredMember>()];
+    public static async Sliced<RedisReply> Count(KeyDraft key, DataType type) => RedisReply.Of((await key.Members(type)).Count);
 
-    /// <summary>Removes members from a set, sorted set or list, and returns their number.</summary>
-    public static RedisReply Remove(KeyDraft key, DataType type, ScoredMember[] members)
+    /// <summary>Looks up each remaining argument once. Null stands for one that is no member.</summary>
+    public static IEnumerable<ScoredMember?> Named(KeyDraft key, DataType type, Arguments args) => ElementList.Distinct(args.Rest()).Select(name => key.Find(type, name));
+
+    /// <summary>Removes members from a set, sorted set or list, and returns their number. Nulls are ignored.</summary>
+    public static async Sliced<RedisReply> Remove(KeyDraft key, DataType type, IEnumerable<ScoredMember?> members)
     {
-        var names = Array.ConvertAll(members, member => member.Name);
-        if (names.Length == 0) return RedisReply.Of(0);
-        key.Update(type switch
+        var names = (await key.Slicer.ToList(members)).ConvertAll(member => member.Name);
+        if (names.Count == 0) return RedisReply.Of(0);
+        await key.Update(type switch
         {
             DataType.Set => new Operation.UpdateSet([], names),
             DataType.List => new Operation.UpdateList([], []) { RemoveAt = names },
             _ => new Operation.UpdateSortedSet([], names),
         });
-        return RedisReply.Of(names.Length);
+        return RedisReply.Of(names.Count);
     }
 
     /// <summary>Chooses distinct members at random (Floyd's algorithm). With a negative count, members may repeat.</summary>
-    public static ScoredMember[] Sample(KeyDraft key, DataType type, long count)
+    public static async Sliced<List<ScoredMember>> Sample(KeyDraft key, DataType type, long count)
     {
         if (count < -RepeatsMax) throw new RedisCommandException("ERR value is out of range");
-        var members = key.Members(type);
-        if (count >= members.Count || members.IsEmpty) return [.. members];
-        if (count < 0) return [.. Enumerable.Range(0, (int)-count).Select(_ => members[key.Random(members.Count)])];
+        var members = await key.Members(type);
+        if (count >= members.Count || members.IsEmpty) return await key.Slicer.ToList(members);
+        if (count < 0) return await key.Slicer.ToList(Enumerable.Range(0, (int)-count).Select(_ => members[key.Random(members.Count)]));
         var ranks = new HashSet<int>();
         for (var last = members.Count - (int)count; last < members.Count; last++)
         {
             if (!ranks.Add(key.Random(last + 1))) ranks.Add(last);
+            await key.Slicer.Visit(sizeof(long));
         }
 
-        return [.. ranks.Select(rank => members[rank])];
+        return await key.Slicer.ToList(ranks.Select(rank => members[rank]));
     }
 
     /// <summary>SRANDMEMBER and its relatives. <paramref name="withValues"/> is the name of the option that adds values.</summary>
-    public static RedisReply Random(KeyDraft key, DataType type, Arguments args, string? withValues)
+    public static async Sliced<RedisReply> Random(KeyDraft key, DataType type, Arguments args, string? withValues)
     {
-        if (args.Left == 0) return Sample(key, type, 1) is [var one] ? NameOf(type, one) : RedisReply.Nil;
+        if (args.Left == 0) return await Sample(key, type, 1) is [var one] ? NameOf(type, one) : RedisReply.Nil;
         var (count, hasValues) = (args.NextInteger(), withValues is not null && args.Take(withValues));
         args.End();
-        var members = Sample(key, type, count);
-        return hasValues ? Pairs(key, type, members, ReplyShape.Pairs) : Names(type, members);
+        var members = await Sample(key, type, count);
+        return await (hasValues ? Pairs(key, type, members, ReplyShape.Pairs) : Names(key, type, members));
     }
 
-    public static RedisReply Scan(KeyDraft key, DataType type, Arguments args)
+    public static async Sliced<RedisReply> Scan(KeyDraft key, DataType type, Arguments args)
     {
         var match = ScanOptions.Read(args).Match;
-        var members = key.Search(type).Where(member => match?.Matches(NameOf(type, member).Bytes.Span) != false);
-        return RedisReply.Many([RedisReply.Of("0"), type switch
+        var members = await key.Slicer.ToList((await key.Search(type)).Select(member => match?.Matches(NameOf(type, member).Bytes.Span) == false ? null : member));
+        var found = await (type switch
         {
-            DataType.Set => Names(type, members),
+            DataType.Set => Names(key, type, members),
             DataType.Map => Pairs(key, type, members, ReplyShape.List),
-            _ => RedisReply.Many(members.SelectMany(member => new[] { NameOf(type, member), RedisReply.Of(RedisText.Format(member.Score)) })),
-        }]);
+            _ => key.Many(members.SelectMany(member => new[] { NameOf(type, member), RedisReply.Of(RedisText.Format(member.Score)) })),
+        });
+        return RedisReply.Many([RedisReply.Of("0"), found]);
     }
 
-    public static RedisReply Names(DataType type, IEnumerable<ScoredMember> members, ReplyShape shape = ReplyShape.List) => RedisReply.Many(members.Select(member => NameOf(type, member)), shape);
+    public static Sliced<RedisReply> Names(KeyDraft key, DataType type, IEnumerable<ScoredMember> members, ReplyShape shape = ReplyShape.List) =>
+        key.Many(members.Select(member => NameOf(type, member)), shape);
 
-    public static RedisReply Values(KeyDraft key, DataType type, IEnumerable<ScoredMember> members) => RedisReply.Many(members.Select(member => ValueOf(key, type, member)));
+    public static Sliced<RedisReply> Values(KeyDraft key, DataType type, IEnumerable<ScoredMember> members) => key.Many(members.Select(member => ValueOf(key, type, member)));
 
-    public static RedisReply Pairs(KeyDraft key, DataType type, IEnumerable<ScoredMember> members, ReplyShape shape) =>
-        RedisReply.Many(members.SelectMany(member => new[] { NameOf(type, member), ValueOf(key, type, member) }), shape);
+    public static Sliced<RedisReply> Pairs(KeyDraft key, DataType type, IEnumerable<ScoredMember> members, ReplyShape shape) =>
+        key.Many(members.SelectMany(member => new[] { NameOf(type, member), ValueOf(key, type, member) }), shape);
 
     /// <summary>The value of a field, the element at a position, or the score of a member.</summary>
     public static RedisReply ValueOf(KeyDraft key, DataType type, ScoredMember? member) => member is null ? RedisReply.Nil : type switch

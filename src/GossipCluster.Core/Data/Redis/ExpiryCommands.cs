@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -17,12 +18,12 @@ internal static class ExpiryCommands
     [
         new("EXISTS", 2, Read, (key, _) => Of(key.Exists)),
         new("TYPE", 2, Read, (key, _) => new Status(NameOf(key.View.Type))),
-        new("DEL", 2, Edit, (key, _) => Of(key.Delete())),
+        new("DEL", 2, Edit, async (key, _) => Of(await key.Delete())),
         new("EXPIRE", -3, Write, (key, args) => Expire(key, args, Second, key.Now)) { Grows = false },
         new("PEXPIRE", -3, Write, (key, args) => Expire(key, args, 1, key.Now)) { Grows = false },
         new("EXPIREAT", -3, Write, (key, args) => Expire(key, args, Second, 0)) { Grows = false },
         new("PEXPIREAT", -3, Write, (key, args) => Expire(key, args, 1, 0)) { Grows = false },
-        new("PERSIST", 2, Edit, (key, _) => Of(key.View.End is not null && Renew(key, TimeToLive.Never))),
+        new("PERSIST", 2, Edit, async (key, _) => Of(key.View.End is not null && await Renew(key, TimeToLive.Never))),
         new("TTL", 2, Read, (key, _) => EndOf(key, Second, key.Now)),
         new("PTTL", 2, Read, (key, _) => EndOf(key, 1, key.Now)),
         new("EXPIRETIME", 2, Read, (key, _) => EndOf(key, Second, 0)),
@@ -35,10 +36,10 @@ internal static class ExpiryCommands
         : throw RedisCommandException.Syntax;
 
     /// <summary>Returns false if the key does not exist.</summary>
-    public static bool Renew(KeyDraft key, TimeSpan timeToLive)
+    public static async Sliced<bool> Renew(KeyDraft key, TimeSpan timeToLive)
     {
         if (!key.Exists) return false;
-        key.Apply(timeToLive > TimeSpan.Zero ? Operation.Touch.Instance : Operation.Delete.Instance, timeToLive);
+        await key.Apply(timeToLive > TimeSpan.Zero ? Operation.Touch.Instance : Operation.Delete.Instance, timeToLive);
         return true;
     }
 
@@ -61,7 +62,7 @@ internal static class ExpiryCommands
         return TimeSpan.FromMilliseconds(Math.Clamp(origin + (number * unit), key.Now, MillisecondsMax) - key.Now);
     }
 
-    private static RedisReply Expire(KeyDraft key, Arguments args, int unit, long origin)
+    private static async Sliced<RedisReply> Expire(KeyDraft key, Arguments args, int unit, long origin)
     {
         var time = ReadTime(key, args, unit, origin, long.MinValue / unit);
         var before = key.View.End is { } end ? TimeSpan.FromMilliseconds(end - key.Now) : TimeToLive.Never;
@@ -83,6 +84,6 @@ internal static class ExpiryCommands
         if (conditions.Contains("NX") && conditions.Count > 1) throw new RedisCommandException("ERR NX and XX, GT or LT options at the same time are not compatible");
         if (conditions.Contains("GT") && conditions.Contains("LT")) throw new RedisCommandException("ERR GT and LT options at the same time are not compatible");
         if (!key.Exists || time == TimeSpan.Zero) key.RequireWholeKey();
-        return Of(holds && Renew(key, time));
+        return Of(holds && await Renew(key, time));
     }
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -19,13 +20,13 @@ internal static class HashCommands
         new("HINCRBYFLOAT", 4, Write, (key, args) => PlaceOf(args.Next()).Increment(key, args.NextReal()), StringCommands.Rounded),
         new("HDEL", -3, Edit, Delete),
         new("HGET", 3, Read, (key, args) => Of(Get(key, args.Next()))),
-        new("HMGET", -3, Read, (key, args) => Many(args.Rest().Select(name => Of(Get(key, name))))),
+        new("HMGET", -3, Read, (key, args) => key.Many(args.Rest().Select(name => Of(Get(key, name))))),
         new("HEXISTS", 3, Read, (key, args) => Of(Get(key, args.Next()) is not null)),
         new("HSTRLEN", 3, Read, (key, args) => Of(Get(key, args.Next())?.Length ?? 0)),
-        new("HLEN", 2, Read, (key, _) => Of(key.Members(Hash).Count)),
-        new("HKEYS", 2, Read, (key, _) => Collections.Names(Hash, key.Members(Hash)), ByName),
-        new("HVALS", 2, Read, (key, _) => Collections.Values(key, Hash, key.Members(Hash)), ByName),
-        new("HGETALL", 2, Read, (key, _) => Collections.Pairs(key, Hash, key.Members(Hash), ReplyShape.Map), ByName),
+        new("HLEN", 2, Read, (key, _) => Collections.Count(key, Hash)),
+        new("HKEYS", 2, Read, async (key, _) => await Collections.Names(key, Hash, await key.Members(Hash)), ByName),
+        new("HVALS", 2, Read, async (key, _) => await Collections.Values(key, Hash, await key.Members(Hash)), ByName),
+        new("HGETALL", 2, Read, async (key, _) => await Collections.Pairs(key, Hash, await key.Members(Hash), ReplyShape.Map), ByName),
         new("HRANDFIELD", -2, Read, (key, args) => Collections.Random(key, Hash, args, "WITHVALUES")),
         new("HSCAN", -3, Read, (key, args) => Collections.Scan(key, Hash, args), Collections.WholeScan),
     ];
@@ -34,7 +35,7 @@ internal static class HashCommands
 
     private static ReadOnlyMemory<byte>? Get(KeyDraft key, ReadOnlyMemory<byte> name) => PlaceOf(name).Read(key.As(Hash));
 
-    private static RedisReply Set(KeyDraft key, Arguments args, RedisReply? reply)
+    private static async Sliced<RedisReply> Set(KeyDraft key, Arguments args, RedisReply? reply)
     {
         var (updates, increments, added) = (new List<FieldUpdate>(), new List<FieldName>(), 0);
         foreach (var (name, value) in args.Pairs().Reverse().DistinctBy(pair => pair.Name, ElementList.ByContent))
@@ -44,16 +45,25 @@ internal static class HashCommands
             if (used.Length == 0) added++;
             increments.AddRange(used.Where(field => field.Type != DataType.Register));
             updates.Add(place.Assign(value));
+            await key.Slicer.Visit(Slicer.LookupBytes);
         }
 
-        key.Update(new Operation.UpdateMap(updates, increments));
+        await key.Update(new Operation.UpdateMap(updates, increments));
         return reply ?? Of(added);
     }
 
-    private static RedisReply Delete(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Delete(KeyDraft key, Arguments args)
     {
-        FieldName[] used = [.. args.Rest().SelectMany(name => PlaceOf(name).UsedFields(key.As(Hash)))];
-        if (used.Length > 0) key.Update(new Operation.UpdateMap([], used));
-        return Of(used.DistinctBy(field => field.Bytes, ElementList.ByContent).Count());
+        var (used, count) = (new List<FieldName>(), 0);
+        foreach (var name in ElementList.Distinct(args.Rest()))
+        {
+            var before = used.Count;
+            used.AddRange(PlaceOf(name).UsedFields(key.As(Hash)));
+            if (used.Count > before) count++;
+            await key.Slicer.Visit(Slicer.LookupBytes);
+        }
+
+        if (count > 0) await key.Update(new Operation.UpdateMap([], used));
+        return Of(count);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Redis;
 
@@ -23,12 +24,12 @@ public sealed class KeyCommand
     // The replies may have to travel to another node in one message.
     private const long ReplyBytesMax = 32 << 20;
 
-    // Other keys wait while commands run. See KeyDraft.Work.
+    // Other keys of the partition wait while commands run. See KeyDraft.Work.
     private const long PipelineWorkMax = 1 << 20;
 
-    private readonly Func<KeyDraft, Arguments, RedisReply> _run;
+    private readonly Func<KeyDraft, Arguments, Sliced<RedisReply>> _run;
 
-    internal KeyCommand(string name, int arity, KeyUse use, Func<KeyDraft, Arguments, RedisReply> run, string? difference = null) =>
+    internal KeyCommand(string name, int arity, KeyUse use, Func<KeyDraft, Arguments, Sliced<RedisReply>> run, string? difference = null) =>
         (Name, Arity, Use, _run, Difference, Grows) = (name, arity, use, run, difference, use == KeyUse.Write);
 
     /// <summary>All commands by name, in any case. Names with a dot are parts of commands on several keys, and not for clients.</summary>
@@ -54,16 +55,16 @@ public sealed class KeyCommand
     /// <summary>Runs commands in order. One that fails does not stop the others, as in Redis.</summary>
     /// <param name="key">The key.</param>
     /// <param name="run">The commands.</param>
-    /// <param name="replies">The replies. If a pipeline is much work, only its first commands run, and the caller sends the others again.</param>
+    /// <param name="replies">Receives the replies. If a pipeline is much work, only its first commands run, and the caller sends the others again.</param>
     /// <returns>Null, or why a transaction cannot run as a whole. The draft must then be discarded.</returns>
-    internal static OperationError? Run(KeyDraft key, Operation.RunCommands run, out List<RedisReply> replies)
+    internal static async Sliced<OperationError?> Run(KeyDraft key, Operation.RunCommands run, List<RedisReply> replies)
     {
-        replies = new List<RedisReply>(run.Commands.Count);
         while (replies.Count < run.Commands.Count && key.Work <= (run.IsAtomic ? ReplyBytesMax : PipelineWorkMax))
         {
+            await key.Slicer.Visit(Slicer.LookupBytes);
             try
             {
-                replies.Add(Run(key, new Arguments(run.Commands[replies.Count]), run.OnlyReads));
+                replies.Add(await Run(key, new Arguments(run.Commands[replies.Count]), run.OnlyReads));
             }
             catch (RedisCommandException error)
             {
@@ -77,13 +78,14 @@ public sealed class KeyCommand
             : null;
     }
 
-    private static RedisReply Run(KeyDraft key, Arguments args, bool onlyReads)
+    private static async Sliced<RedisReply> Run(KeyDraft key, Arguments args, bool onlyReads)
     {
         if (!All.TryGetValue(args.Name, out var command) || (onlyReads && command.Use != KeyUse.Read))
             throw new RedisCommandException($"ERR The node that has this key does not know '{args.Name}'. Upgrade all nodes.");
         args.CheckArity(command.Arity - Math.Sign(command.Arity));
+        await key.Refresh();
         if (command.Use == KeyUse.Edit || (command.Use == KeyUse.Read && !key.Exists)) key.RequireWholeKey();
-        var reply = command._run(key, args);
+        var reply = await command._run(key, args);
         key.Work += reply.Size;
         return command.Use != KeyUse.Read || reply.Size <= ReplyBytesMax ? reply : throw new RedisCommandException($"ERR The reply exceeds {ReplyBytesMax} bytes. Read a part of the key.");
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Redis;
 
@@ -19,6 +20,8 @@ internal sealed class KeyDraft(Key key, OperationSequence steps, MemberIndexes i
 
     public KeyView View => _view ??= new KeyView(steps.Tree, steps.Table, Now);
 
+    public Slicer Slicer => steps.Slicer;
+
     public bool Exists => View.Type is not null;
 
     /// <summary>The bytes that commands have replied, rewritten or searched so far.</summary>
@@ -35,14 +38,20 @@ internal sealed class KeyDraft(Key key, OperationSequence steps, MemberIndexes i
 
     public ScoredMember? Find(DataType type, ReadOnlyMemory<byte> name) => As(type).Find(type, name);
 
-    public ImmutableSortedSet<ScoredMember> Members(DataType type) => (_index ??= indexes.Of(key, As(type).Tree)).Of(type, As(type));
+    public Sliced<ImmutableSortedSet<ScoredMember>> Members(DataType type) => (_index ??= indexes.Of(key, As(type).Tree)).Of(type, As(type), Slicer);
 
     /// <summary>The members, for a command that visits all of them.</summary>
-    public ImmutableSortedSet<ScoredMember> Search(DataType type)
+    public Sliced<ImmutableSortedSet<ScoredMember>> Search(DataType type)
     {
         Work += View.Tree.ByteCount;
         return Members(type);
     }
+
+    /// <summary>Builds a reply that may have many items.</summary>
+    public async Sliced<RedisReply> Many(IEnumerable<RedisReply> items, ReplyShape shape = ReplyShape.List) => new RedisReply.Aggregate(await Slicer.ToList(items), shape);
+
+    /// <summary>Applies the last operation in slices. Otherwise the next use of <see cref="View"/> does it in one step.</summary>
+    public Sliced Refresh() => steps.ApplyStep();
 
     /// <summary>Throws on a fallback, which has only the writes that it got while no primary was reachable.</summary>
     public void RequireWholeKey()
@@ -55,27 +64,29 @@ internal sealed class KeyDraft(Key key, OperationSequence steps, MemberIndexes i
     public int Random(int count) => (int)((_random = XxHash3.HashToUInt64([], unchecked((long)_random))) % (ulong)count);
 
     /// <summary>Applies an operation to the whole key. Without a time to live, an existing key keeps its own.</summary>
-    public void Apply(Operation operation, TimeSpan? timeToLive = null)
+    public async Sliced Apply(Operation operation, TimeSpan? timeToLive = null)
     {
         var step = new WriteContext(context.Now, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive)) { OmitsPresence = true };
-        if (steps.Add(operation, step) is { } error) throw new RedisCommandException($"ERR {error.Sentence}");
+        if (await steps.Add(operation, step) is { } error) throw new RedisCommandException($"ERR {error.Sentence}");
         _view = null;
     }
 
     /// <summary>Applies an operation to the collection in the key.</summary>
-    public void Update(Operation operation)
+    public async Sliced Update(Operation operation)
     {
         // A map that was written over HTTP, or restored from a backup, would still exist when it is empty.
         var staysEmpty = As(operation.Type!.Value).Tree.AnyAt([KeyView.Root, ItemPath.Presence]);
-        Apply(new Operation.UpdateMap([new FieldUpdate(new FieldName(operation.Type.Value, KeyView.Value), operation)], []));
-        if (staysEmpty && !Exists) Delete();
+        await Apply(new Operation.UpdateMap([new FieldUpdate(new FieldName(operation.Type.Value, KeyView.Value), operation)], []));
+        if (!staysEmpty) return;
+        await Refresh();
+        if (!Exists) await Delete();
     }
 
     /// <summary>Deletes the key. Returns false if it did not exist.</summary>
-    public bool Delete()
+    public async Sliced<bool> Delete()
     {
         var existed = Exists;
-        if (existed || ValueReader.Exists(View.Tree, steps.Table, Now)) Apply(Operation.Delete.Instance);
+        if (existed || ValueReader.Exists(View.Tree, steps.Table, Now)) await Apply(Operation.Delete.Instance);
         return existed;
     }
 }

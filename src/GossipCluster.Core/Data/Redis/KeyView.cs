@@ -25,6 +25,8 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
 
     public ItemTree Tree => tree;
 
+    public ReplicaTable Table => table;
+
     /// <summary>In milliseconds since 1970 UTC.</summary>
     public long Now => now;
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -20,46 +21,59 @@ internal static class ListCommands
         new("RPOP", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice),
         new("LTRIM", 4, Edit, Trim),
         new("LREM", 4, Edit, Remove),
-        new("LLEN", 2, Read, (key, _) => Of(key.Members(List).Count)),
+        new("LLEN", 2, Read, (key, _) => Collections.Count(key, List)),
         new("LINDEX", 3, Read, At),
-        new("LRANGE", 4, Read, (key, args) => Collections.Values(key, List, key.Members(List).Slice(args.NextRange(key.Members(List).Count)))),
+        new("LRANGE", 4, Read, Range),
     ];
 
-    private static RedisReply Push(KeyDraft key, Arguments args, bool atEnd)
+    private static async Sliced<RedisReply> Push(KeyDraft key, Arguments args, bool atEnd)
     {
-        var (values, length) = (args.Rest(), key.Members(List).Count);
-        key.Update(atEnd ? new Operation.UpdateList([], values) : new Operation.UpdateList([.. Enumerable.Reverse(values)], []));
+        var (values, length) = (args.Rest(), (await key.Members(List)).Count);
+        await key.Update(atEnd ? new Operation.UpdateList([], values) : new Operation.UpdateList([.. Enumerable.Reverse(values)], []));
         return Of(length + values.Length);
     }
 
-    private static RedisReply Pop(KeyDraft key, Arguments args, bool fromEnd)
+    private static async Sliced<RedisReply> Pop(KeyDraft key, Arguments args, bool fromEnd)
     {
         var count = args.LastCount();
         if (!key.Exists) return new Absent(IsArray: count is not null);
-        var taken = key.Members(List).Slice((0, count ?? 1), fromEnd);
-        var reply = count is null ? Collections.ValueOf(key, List, taken.FirstOrDefault()) : Collections.Values(key, List, taken);
-        Collections.Remove(key, List, taken);
+        var taken = await key.Slicer.ToList((await key.Members(List)).Between((0, count ?? 1), fromEnd));
+        var reply = count is null ? Collections.ValueOf(key, List, taken.FirstOrDefault()) : await Collections.Values(key, List, taken);
+        await Collections.Remove(key, List, taken);
         return reply;
     }
 
-    private static RedisReply Trim(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Trim(KeyDraft key, Arguments args)
     {
-        var members = key.Members(List);
+        var members = await key.Members(List);
         var (from, to) = args.NextRange(members.Count);
-        Collections.Remove(key, List, [.. members.Slice((0, from)), .. members.Slice((to, members.Count))]);
+        await Collections.Remove(key, List, members.Between((0, from)).Concat(members.Between((to, members.Count))));
         return Ok;
     }
 
-    private static RedisReply Remove(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Remove(KeyDraft key, Arguments args)
     {
-        var (count, value, members) = (args.NextInteger(), args.Next(), key.Search(List));
-        var equal = (count < 0 ? members.Reverse() : members).Where(member => Collections.ValueOf(key, List, member) is Bulk element && element.Bytes.Span.SequenceEqual(value.Span));
-        return Collections.Remove(key, List, [.. count == 0 ? equal : equal.Take(int.CreateSaturating(Int128.Abs(count)))]);
+        var (count, value, members) = (args.NextInteger(), args.Next(), await key.Search(List));
+        var left = count == 0 ? Int128.MaxValue : Int128.Abs(count);
+        return await Collections.Remove(key, List, (count < 0 ? members.Reverse() : members).TakeWhile(_ => left > 0).Select(TakeIfEqual));
+
+        ScoredMember? TakeIfEqual(ScoredMember member)
+        {
+            if (Collections.ValueOf(key, List, member) is not Bulk element || !element.Bytes.Span.SequenceEqual(value.Span)) return null;
+            left--;
+            return member;
+        }
     }
 
-    private static RedisReply At(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args)
     {
-        var (members, index) = (key.Members(List), args.NextInteger());
+        var members = await key.Members(List);
+        return await Collections.Values(key, List, members.Between(args.NextRange(members.Count)));
+    }
+
+    private static async Sliced<RedisReply> At(KeyDraft key, Arguments args)
+    {
+        var (members, index) = (await key.Members(List), args.NextInteger());
         if (index < 0) index += members.Count;
         return index >= 0 && index < members.Count ? Collections.ValueOf(key, List, members[(int)index]) : Nil;
     }

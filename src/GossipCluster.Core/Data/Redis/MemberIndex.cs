@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Redis;
 
@@ -19,21 +20,24 @@ internal sealed class MemberIndex
     /// <summary>When it was last used, in milliseconds since 1970 UTC.</summary>
     public long UsedAt => _view?.Now ?? 0;
 
-    public ImmutableSortedSet<ScoredMember> Of(DataType type, KeyView view)
+    public async Sliced<ImmutableSortedSet<ScoredMember>> Of(DataType type, KeyView view, Slicer slicer)
     {
-        if (type != _type || !TryFollow(_view!, view)) Build(type, view);
+        // If the work is cancelled during a pause, the next use must build the index again.
+        (var before, _view) = (_view, null);
+        if (before is null || type != _type || !await TryFollow(before, view, slicer)) await Build(type, view, slicer);
         _view = view;
         return _members;
     }
 
     /// <summary>Returns false if items that have not changed may have expired, or may count again.</summary>
-    private bool TryFollow(KeyView before, KeyView view)
+    private async Sliced<bool> TryFollow(KeyView before, KeyView view, Slicer slicer)
     {
         var (was, life) = (before.Notes?.Life, view.Notes?.Life);
         if (view.Now < before.Now || view.Now >= _validUntil || was?.From != life?.From || (was != life && _lastWrittenAt >= life?.Until)) return false;
         if (before.Tree.IsSameAs(view.Tree)) return true;
         foreach (var item in TreeDifference.Of(before.Tree, view.Tree))
         {
+            await slicer.Visit(4 * Slicer.LookupBytes);
             if (!ItemPath.IsOfValue(item.Path) && (item.Path[1] != ItemPath.Life || item.Lifespan.From != life?.From)) return false;
             if (KeyView.MemberOf(_type, item) is not { } name) continue;
             if (before.Find(_type, name) is { } old) _members = _members.Remove(old);
@@ -46,19 +50,34 @@ internal sealed class MemberIndex
         return true;
     }
 
-    private void Build(DataType type, KeyView view)
+    private async Sliced Build(DataType type, KeyView view, Slicer slicer)
     {
         (_type, _lastWrittenAt, _validUntil) = (type, 0, Lifespan.Never);
-        var (path, life) = (KeyView.PathOf(type), view.Notes?.Life);
-        List<ScoredMember> members = type == DataType.SortedSet && view.Read(type, path) is DataValue.Scores scores ? [.. scores.Members] : [];
-        foreach (ref readonly var item in view.Tree.Below(path))
+        var (path, life, scores, names) = (KeyView.PathOf(type), view.Notes?.Life, new SortedSetBuilder(), new List<ScoredMember>());
+        foreach (var slice in view.Tree.Slices(slicer.SliceBytes, path))
         {
-            if (!view.Counts(item) || KeyView.MemberOf(type, item) is not { } name) continue;
-            NoteTimes(item, view.Notes!, life);
-            if (type != DataType.SortedSet) members.Add(new ScoredMember(name, 0));
+            foreach (ref readonly var item in slice.Below(path))
+            {
+                if (!view.Counts(item) || KeyView.MemberOf(type, item) is not { } name) continue;
+                NoteTimes(item, view.Notes!, life);
+                if (type == DataType.SortedSet) scores.Take(item.Path[path.Length..], item, view.Table);
+                else names.Add(new ScoredMember(name, 0));
+            }
+
+            await slicer.Visit(slice.ByteCount);
         }
 
-        _members = members.ToImmutableSortedSet(ScoredMember.Order);
+        var members = ImmutableSortedSet.CreateBuilder(ScoredMember.Order);
+        foreach (var member in type == DataType.SortedSet ? ((DataValue.Scores)await scores.ToValue(slicer)).Members : names)
+        {
+            members.Add(member);
+
+            // ToImmutable visits each node that is new since its last call.
+            if (members.Count % 1024 == 0) _members = members.ToImmutable();
+            await slicer.Visit(Slicer.LookupBytes);
+        }
+
+        _members = members.ToImmutable();
     }
 
     private void NoteTimes(in ItemView item, KeyNotes notes, Lifespan? life)

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -16,9 +17,9 @@ internal static class SetCommands
         new("SREM", -3, Edit, (key, args) => Collections.Remove(key, Set, Collections.Named(key, Set, args))),
         new("SPOP", -2, Edit, Pop, Collections.TakenTwice),
         new("SISMEMBER", 3, Read, (key, args) => Of(key.Find(Set, args.Next()) is not null)),
-        new("SMISMEMBER", -3, Read, (key, args) => Many(args.Rest().Select(name => Of(key.Find(Set, name) is not null)))),
-        new("SCARD", 2, Read, (key, _) => Of(key.Members(Set).Count)),
-        new("SMEMBERS", 2, Read, (key, _) => Collections.Names(Set, key.Members(Set), ReplyShape.Set)),
+        new("SMISMEMBER", -3, Read, (key, args) => key.Many(args.Rest().Select(name => Of(key.Find(Set, name) is not null)))),
+        new("SCARD", 2, Read, (key, _) => Collections.Count(key, Set)),
+        new("SMEMBERS", 2, Read, async (key, _) => await Collections.Names(key, Set, await key.Members(Set), ReplyShape.Set)),
         new("SRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Set, args, null)),
         new("SSCAN", -3, Read, (key, args) => Collections.Scan(key, Set, args), Collections.WholeScan),
         new("S.STORE", -2, Edit, (key, args) => Store(key, args.Rest())) { Grows = true },
@@ -27,35 +28,35 @@ internal static class SetCommands
         new("PF.GET", 2, Read, (key, _) => new Bulk((key.As(DataType.Hll).Read(DataType.Hll, KeyView.PathOf(DataType.Hll)) as DataValue.Hll ?? DataValue.Hll.Union([])).ToRegisters())),
     ];
 
-    private static RedisReply Add(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Add(KeyDraft key, Arguments args)
     {
         var names = args.Rest();
-        var added = ElementList.Distinct(names).Count(name => key.Find(Set, name) is null);
+        var added = (await key.Slicer.ToList(ElementList.Distinct(names).Select(name => key.Find(Set, name) is null))).Count(isNew => isNew);
 
         // Existing members are added again, so that they survive a concurrent remove.
-        key.Update(new Operation.UpdateSet(names, []));
+        await key.Update(new Operation.UpdateSet(names, []));
         return Of(added);
     }
 
-    private static RedisReply Pop(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Pop(KeyDraft key, Arguments args)
     {
         var count = args.LastCount();
-        var members = Collections.Sample(key, Set, count ?? 1);
-        Collections.Remove(key, Set, members);
-        return count is null ? Of(members.FirstOrDefault()?.Name) : Collections.Names(Set, members, ReplyShape.Set);
+        var members = await Collections.Sample(key, Set, count ?? 1);
+        await Collections.Remove(key, Set, members);
+        return count is null ? Of(members.FirstOrDefault()?.Name) : await Collections.Names(key, Set, members, ReplyShape.Set);
     }
 
-    private static RedisReply Store(KeyDraft key, ReadOnlyMemory<byte>[] names)
+    private static async Sliced<RedisReply> Store(KeyDraft key, ReadOnlyMemory<byte>[] names)
     {
-        if (names.Length == 0) key.Delete();
-        else key.Apply(new Operation.UpdateMap([new FieldUpdate(new FieldName(Set, KeyView.Value), new Operation.UpdateSet(names, []))], [.. key.View.UsedFields]), key.DefaultTimeToLive);
+        if (names.Length == 0) await key.Delete();
+        else await key.Apply(new Operation.UpdateMap([new FieldUpdate(new FieldName(Set, KeyView.Value), new Operation.UpdateSet(names, []))], [.. key.View.UsedFields]), key.DefaultTimeToLive);
         return Of(names.Length);
     }
 
-    private static RedisReply Count(KeyDraft key, Operation.AddToHll operation)
+    private static async Sliced<RedisReply> Count(KeyDraft key, Operation.AddToHll operation)
     {
         var before = key.View.Tree;
-        key.Update(operation);
+        await key.Update(operation);
         return Of(!key.View.Tree.IsSameAs(before));
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -31,8 +32,8 @@ internal static class SortedSetCommands
         new("ZPOPMIN", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice),
         new("ZPOPMAX", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice),
         new("ZSCORE", 3, Read, (key, args) => ScoreOf(key, args.Next())),
-        new("ZMSCORE", -3, Read, (key, args) => Many(args.Rest().Select(name => ScoreOf(key, name)))),
-        new("ZCARD", 2, Read, (key, _) => Of(key.Members(Sorted).Count)),
+        new("ZMSCORE", -3, Read, (key, args) => key.Many(args.Rest().Select(name => ScoreOf(key, name)))),
+        new("ZCARD", 2, Read, (key, _) => Collections.Count(key, Sorted)),
         new("ZCOUNT", 4, Read, (key, args) => Count(key, args, By.Score)),
         new("ZLEXCOUNT", 4, Read, (key, args) => Count(key, args, By.Name)),
         new("ZRANK", 3, Read, (key, args) => RankOf(key, args, fromEnd: false)),
@@ -51,14 +52,15 @@ internal static class SortedSetCommands
 
     private static RedisReply ScoreOf(KeyDraft key, ReadOnlyMemory<byte> name) => Collections.ValueOf(key, Sorted, key.Find(Sorted, name));
 
-    private static RedisReply Add(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Add(KeyDraft key, Arguments args)
     {
         var options = ReadAddOptions(args);
         if (options.Any(option => option is not ("CH" or "INCR"))) key.RequireWholeKey();
-        if (options.Contains("INCR")) return Increment(key, ReadMember(args), options);
+        if (options.Contains("INCR")) return await Increment(key, ReadMember(args), options);
         var (members, count) = (new Dictionary<ReadOnlyMemory<byte>, ScoredMember>(ElementList.ByContent), 0);
         while (args.Left > 0)
         {
+            await key.Slicer.Visit(Slicer.LookupBytes);
             var member = ReadMember(args);
             var before = (members.GetValueOrDefault(member.Name) ?? key.Find(Sorted, member.Name))?.Score;
             if (!Allows(options, before, member.Score)) continue;
@@ -66,7 +68,7 @@ internal static class SortedSetCommands
             if (before is null || (options.Contains("CH") && before != member.Score)) count++;
         }
 
-        if (members.Count > 0) key.Update(new Operation.UpdateSortedSet([.. members.Values], []));
+        if (members.Count > 0) await key.Update(new Operation.UpdateSortedSet([.. members.Values], []));
         return Of(count);
     }
 
@@ -84,42 +86,45 @@ internal static class SortedSetCommands
     private static bool Allows(HashSet<string> options, double? before, double after) => before is null ? !options.Contains("XX")
         : !options.Contains("NX") && !(options.Contains("GT") && after <= before) && !(options.Contains("LT") && after >= before);
 
-    private static RedisReply Increment(KeyDraft key, ScoredMember by, HashSet<string> options)
+    private static async Sliced<RedisReply> Increment(KeyDraft key, ScoredMember by, HashSet<string> options)
     {
         var before = key.Find(Sorted, by.Name)?.Score;
         var after = (before ?? 0) + by.Score;
         if (!Allows(options, before, after)) return Nil;
         if (double.IsNaN(after)) throw new RedisCommandException("ERR resulting score is not a number (NaN)");
-        key.Update(new Operation.UpdateSortedSet([by], []) { IsIncrement = true });
+        await key.Update(new Operation.UpdateSortedSet([by], []) { IsIncrement = true });
         return ScoreOf(key, by.Name);
     }
 
-    private static RedisReply Pop(KeyDraft key, Arguments args, bool fromEnd)
+    private static async Sliced<RedisReply> Pop(KeyDraft key, Arguments args, bool fromEnd)
     {
         var count = args.LastCount();
-        var taken = key.Members(Sorted).Slice((0, count ?? 1), fromEnd);
-        Collections.Remove(key, Sorted, taken);
-        return Collections.Pairs(key, Sorted, taken, count is null ? ReplyShape.List : ReplyShape.Pairs);
+        var taken = await key.Slicer.ToList((await key.Members(Sorted)).Between((0, count ?? 1), fromEnd));
+        await Collections.Remove(key, Sorted, taken);
+        return await Collections.Pairs(key, Sorted, taken, count is null ? ReplyShape.List : ReplyShape.Pairs);
     }
 
-    private static RedisReply RankOf(KeyDraft key, Arguments args, bool fromEnd)
+    private static async Sliced<RedisReply> RankOf(KeyDraft key, Arguments args, bool fromEnd)
     {
         if (key.Find(Sorted, args.Next()) is not { } member) return Nil;
-        var members = key.Members(Sorted);
+        var members = await key.Members(Sorted);
         return Of(fromEnd ? members.Count - 1 - members.IndexOf(member) : members.IndexOf(member));
     }
 
-    private static RedisReply Count(KeyDraft key, Arguments args, By by)
+    private static async Sliced<RedisReply> Count(KeyDraft key, Arguments args, By by)
     {
-        var (from, to) = RanksOf(key.Members(Sorted), args, by, fromEnd: false);
+        var (from, to) = RanksOf(await key.Members(Sorted), args, by, fromEnd: false);
         return Of(to - from);
     }
 
-    private static RedisReply RemoveRange(KeyDraft key, Arguments args, By by) =>
-        Collections.Remove(key, Sorted, key.Members(Sorted).Slice(RanksOf(key.Members(Sorted), args, by, fromEnd: false)));
+    private static async Sliced<RedisReply> RemoveRange(KeyDraft key, Arguments args, By by)
+    {
+        var members = await key.Members(Sorted);
+        return await Collections.Remove(key, Sorted, members.Between(RanksOf(members, args, by, fromEnd: false)));
+    }
 
     /// <summary>What the name of the command does not say is null, and may come from an option.</summary>
-    private static RedisReply Range(KeyDraft key, Arguments args, By? by, bool? fromEnd)
+    private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args, By? by, bool? fromEnd)
     {
         var bounds = new Arguments([default, args.Next(), args.Next()]);
         var (withScores, offset, count) = (false, 0L, -1L);
@@ -135,11 +140,11 @@ internal static class SortedSetCommands
 
         by ??= By.Rank;
         if ((by == By.Rank && count != -1) || (by == By.Name && withScores)) throw RedisCommandException.Syntax;
-        var members = key.Members(Sorted);
+        var members = await key.Members(Sorted);
         var (from, to) = RanksOf(members, bounds, by.Value, fromEnd == true);
         if (by != By.Rank) from = offset < 0 || offset > to - from ? to : from + (int)offset;
-        var found = members.Slice((from, count < 0 || count > to - from ? to : from + (int)count), fromEnd == true);
-        return withScores ? Collections.Pairs(key, Sorted, found, ReplyShape.Pairs) : Collections.Names(Sorted, found);
+        var found = members.Between((from, count < 0 || count > to - from ? to : from + (int)count), fromEnd == true);
+        return await (withScores ? Collections.Pairs(key, Sorted, found, ReplyShape.Pairs) : Collections.Names(key, Sorted, found));
     }
 
     /// <summary>Reads two bounds, and returns the ranks between them.</summary>

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -16,12 +17,12 @@ internal static class StringCommands
     [
         new("GET", 2, Read, (key, _) => Of(Get(key))),
         new("STRLEN", 2, Read, (key, _) => Of(Get(key)?.Length ?? 0)),
-        new("GETRANGE", 4, Read, GetRange),
+        new("GETRANGE", 4, Read, (key, args) => GetRange(key, args)),
         new("SET", -3, Write, Set, "`NX` is refused, like `SETNX`."),
         new("SETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "EX"), args.Next())),
         new("PSETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "PX"), args.Next())),
         new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice) { Grows = true },
-        new("GETDEL", 2, Edit, (key, _) => GetThen(key, () => key.Delete()), Collections.TakenTwice),
+        new("GETDEL", 2, Edit, (key, _) => GetThen(key, key.Delete), Collections.TakenTwice),
         new("GETEX", -2, Edit, GetAndExpire),
         new("APPEND", 3, Edit, (key, args) => Overwrite(key, Get(key)?.Length ?? 0, args.Next()), Rewrites) { Grows = true },
         new("SETRANGE", 4, Edit, SetRange, Rewrites) { Grows = true },
@@ -36,10 +37,10 @@ internal static class StringCommands
 
     private static long Negate(long number) => number > long.MinValue ? -number : throw new RedisCommandException("ERR decrement would overflow");
 
-    private static RedisReply GetThen(KeyDraft key, Action change)
+    private static async Sliced<RedisReply> GetThen<T>(KeyDraft key, Func<Sliced<T>> change)
     {
         var before = Get(key);
-        change();
+        await change();
         return Of(before);
     }
 
@@ -53,7 +54,7 @@ internal static class StringCommands
         return new Bulk(from > to || (last < first && first < 0) ? default : text[(int)from..((int)to + 1)]);
     }
 
-    private static RedisReply Set(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Set(KeyDraft key, Arguments args)
     {
         var (value, mustExist, returnsOld, hasTime) = (args.Next(), false, false, false);
         TimeSpan? timeToLive = key.DefaultTimeToLive;
@@ -69,20 +70,20 @@ internal static class StringCommands
         if (mustExist || returnsOld || timeToLive is null) key.RequireWholeKey();
         var old = returnsOld ? Of(Get(key)) : null;
         if (mustExist && !key.Exists) return Nil;
-        Replace(key, timeToLive, value);
+        await Replace(key, timeToLive, value);
         return old ?? Ok;
     }
 
     /// <summary>Replaces whatever the key contains. Without a time to live, it keeps its own.</summary>
-    private static RedisReply Replace(KeyDraft key, TimeSpan? timeToLive, ReadOnlyMemory<byte> value)
+    private static async Sliced<RedisReply> Replace(KeyDraft key, TimeSpan? timeToLive, ReadOnlyMemory<byte> value)
     {
         if (timeToLive == TimeToLive.Never && key.View.End is null && key.DefaultTimeToLive == TimeToLive.Never) timeToLive = null;
-        if (timeToLive <= TimeSpan.Zero) key.Delete();
-        else key.Apply(new Operation.UpdateMap([StringPlace.OfKey.Assign(value)], [.. key.View.UsedFields.Where(field => field.Type != DataType.Register)]), timeToLive);
+        if (timeToLive <= TimeSpan.Zero) await key.Delete();
+        else await key.Apply(new Operation.UpdateMap([StringPlace.OfKey.Assign(value)], [.. key.View.UsedFields.Where(field => field.Type != DataType.Register)]), timeToLive);
         return Ok;
     }
 
-    private static RedisReply GetAndExpire(KeyDraft key, Arguments args)
+    private static Sliced<RedisReply> GetAndExpire(KeyDraft key, Arguments args)
     {
         if (args.Left == 0) return Of(Get(key));
         var timeToLive = args.Take("PERSIST") ? TimeToLive.Never : ExpiryCommands.ReadOption(key, args, args.NextWord());
@@ -90,14 +91,14 @@ internal static class StringCommands
         return GetThen(key, () => ExpiryCommands.Renew(key, timeToLive));
     }
 
-    private static RedisReply SetRange(KeyDraft key, Arguments args)
+    private static Sliced<RedisReply> SetRange(KeyDraft key, Arguments args)
     {
         var (offset, part) = (args.NextInteger(), args.Next());
         if (offset < 0) throw new RedisCommandException("ERR offset is out of range");
         return part.IsEmpty ? Of(Get(key)?.Length ?? 0) : Overwrite(key, offset, part);
     }
 
-    private static RedisReply Overwrite(KeyDraft key, long offset, ReadOnlyMemory<byte> part)
+    private static async Sliced<RedisReply> Overwrite(KeyDraft key, long offset, ReadOnlyMemory<byte> part)
     {
         var (before, bytesMax) = (Get(key) ?? default, OperationLimits.Default.RegisterBytesMax);
         if (offset > bytesMax - part.Length) throw new RedisCommandException($"ERR string exceeds maximum allowed size ({bytesMax} bytes)");
@@ -105,7 +106,7 @@ internal static class StringCommands
         key.Work += after.Length;
         before.CopyTo(after);
         part.CopyTo(after.AsMemory((int)offset));
-        Replace(key, null, after);
+        await Replace(key, null, after);
         return Of(after.Length);
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Redis;
 
@@ -36,31 +37,30 @@ internal sealed class StringPlace
 
     public FieldUpdate Assign(ReadOnlyMemory<byte> value) => new(_fields[0], new Operation.Assign(value));
 
-    public RedisReply Increment(KeyDraft key, long by)
+    public async Sliced<RedisReply> Increment(KeyDraft key, long by)
     {
         var before = Read(ViewOf(key)) is { } text ? RedisText.IntegerOf(text.Span) : 0;
         if (before is null) throw new RedisCommandException(this == OfKey ? Arguments.NotInteger : "ERR hash value is not an integer");
         if (!Operation.Increment.TryAdd(before.Value, by, out var after)) throw new RedisCommandException("ERR increment or decrement would overflow");
-        Apply(key, _fields[1], new Operation.Increment(by));
+        await Apply(key, _fields[1], new Operation.Increment(by));
         return RedisReply.Of(after);
     }
 
-    public RedisReply Increment(KeyDraft key, double by)
+    public async Sliced<RedisReply> Increment(KeyDraft key, double by)
     {
         var before = Read(ViewOf(key)) is { } text ? RedisText.RealOf(text.Span) : 0;
         if (before is null) throw new RedisCommandException(this == OfKey ? Arguments.NotFloat : "ERR hash value is not a float");
         if (this != OfKey && !double.IsFinite(by)) throw new RedisCommandException("ERR value is NaN or Infinity");
         if (!double.IsFinite(before.Value + by)) throw new RedisCommandException("ERR increment would produce NaN or Infinity");
-        Apply(key, _fields[2], new Operation.UpdateSortedSet([new ScoredMember(default, by)], []) { IsIncrement = true });
+        await Apply(key, _fields[2], new Operation.UpdateSortedSet([new ScoredMember(default, by)], []) { IsIncrement = true });
         return RedisReply.Of(Read(key.View));
     }
 
     private KeyView ViewOf(KeyDraft key) => key.As(this == OfKey ? DataType.Register : DataType.Map);
 
-    private void Apply(KeyDraft key, FieldName field, Operation operation)
+    private Sliced Apply(KeyDraft key, FieldName field, Operation operation)
     {
         var update = new Operation.UpdateMap([new FieldUpdate(field, operation)], []);
-        if (this == OfKey) key.Apply(update);
-        else key.Update(update);
+        return this == OfKey ? key.Apply(update) : key.Update(update);
     }
 }

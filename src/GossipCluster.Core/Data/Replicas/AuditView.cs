@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -28,7 +29,10 @@ public sealed class AuditView
     private readonly Action<Key, ItemTree>? _visit;
 
     // The slices of large keys that were found and are not read yet.
-    private readonly Queue<(Key Key, IEnumerator<ItemTree> Slices)> _large = new();
+    private readonly Queue<(Key Key, ItemTree Slice)> _large = new();
+
+    // The state hashes of large keys, so that a comparison need not read them again.
+    private readonly Dictionary<Key, UInt128> _hashes = new(Key.Comparer.Instance);
     private ulong _position;
 
     internal AuditView(Replica replica, UInt128[] written, Action<Key, ItemTree>? visit)
@@ -73,10 +77,10 @@ public sealed class AuditView
         var keys = 0;
         while (!IsWalked && keys < keysMax)
         {
-            if (_large.TryPeek(out var large))
+            if (_large.TryDequeue(out var large))
             {
-                if (large.Slices.MoveNext()) keys += 1 + (Read(large.Key, large.Slices.Current) / BytesPerKey);
-                else _large.Dequeue();
+                _hashes[large.Key] = unchecked(_hashes.GetValueOrDefault(large.Key) + Read(large.Key, large.Slice));
+                keys += 1 + (large.Slice.ByteCount / BytesPerKey);
                 continue;
             }
 
@@ -106,21 +110,21 @@ public sealed class AuditView
         }
     }
 
-    /// <summary>The keys of a leaf with their state hashes, in any order. The hashes are computed from the items, not taken from the tree.</summary>
+    /// <summary>The keys of a leaf with their state hashes, in any order. The hashes come from the items, not from the hash tree.</summary>
     public IEnumerable<(Key Key, UInt128 Hash)> KeysOf(int leaf) =>
         _replica.KeysOfLeaf(leaf).Where(entry => !_kept.ContainsKey(entry.Key))
             .Concat(_kept.Where(entry => !entry.Value.IsEmpty && MerkleTree.LeafOf(entry.Key.Hash) == leaf))
-            .Select(entry => (entry.Key, StateHash.Of(entry.Key, entry.Value, _replica.Table)));
+            .Select(entry => (entry.Key, HashOf(entry.Key, entry.Value)));
 
     /// <summary>The state hash of a key; 0 if the key does not exist.</summary>
-    public UInt128 HashOf(Key key) => StateHash.Of(key, TreeOf(key), _replica.Table);
+    public UInt128 HashOf(Key key) => HashOf(key, TreeOf(key));
 
     /// <summary>The state of a key, to repair other replicas with.</summary>
-    public Record StateOf(Key key)
+    internal Sliced<Record> StateOf(Key key, Slicer slicer)
     {
         var states = new KeyStates.Builder(_replica.Table, Clock, DotSet.Empty);
         states.Add(key, TreeOf(key), DotSet.Empty);
-        return states.Build();
+        return states.Build(slicer);
     }
 
     /// <summary>Keeps the items of a key that is about to change.</summary>
@@ -141,19 +145,22 @@ public sealed class AuditView
 
     private ItemTree TreeOf(Key key) => _kept.TryGetValue(key, out var tree) ? tree : _replica.TreeOf(key);
 
+    private UInt128 HashOf(Key key, ItemTree tree) => IsWalked && _hashes.TryGetValue(key, out var hash) ? hash : StateHash.Of(key, tree, _replica.Table);
+
     private void Take(Key key, ItemTree tree)
     {
         if (tree.IsEmpty) return;
         KeysWalked++;
         if (tree.ByteCount < _replica.Options.LargeKeyBytes) Read(key, tree);
-        else _large.Enqueue((key, tree.Slices(_replica.Options.SliceBytes).GetEnumerator()));
+        else foreach (var slice in tree.Slices(_replica.Options.SliceBytes)) _large.Enqueue((key, slice));
     }
 
-    /// <summary>Reads some or all items of a key, and returns their size.</summary>
-    private int Read(Key key, ItemTree items)
+    /// <summary>Reads some or all items of a key, and returns their hash.</summary>
+    private UInt128 Read(Key key, ItemTree items)
     {
         _visit?.Invoke(key, items);
-        Tree.Add(key.Hash, StateHash.Of(key, items, _replica.Table));
-        return items.ByteCount;
+        var hash = StateHash.Of(key, items, _replica.Table);
+        Tree.Add(key.Hash, hash);
+        return hash;
     }
 }

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -44,37 +45,28 @@ public sealed class FrozenReplica
     /// <param name="next">The index where the next chunk starts; <see cref="KeyCount"/> after the last chunk.</param>
     public Record Chunk(int from, int bytesMax, out int next)
     {
-        (Record Chunk, int Next) built = default;
-        Slicer.Finish(Chunk(from, bytesMax, Slicer.Unlimited, (chunk, after) => built = (chunk, after)));
-        next = built.Next;
-        return built.Chunk;
+        (var chunk, next) = Chunk(from, bytesMax, Slicer.Unlimited).GetResult();
+        return chunk;
     }
 
-    /// <summary>Builds a chunk, with pauses inside keys that are larger than a slice. Passes it on together with the index of the next one.</summary>
-    internal IEnumerable<Pause> Chunk(int from, int bytesMax, Slicer slicer, Action<Record, int> then)
+    /// <summary>Builds a chunk, with pauses inside keys that are larger than a slice. Also returns the index of the next one.</summary>
+    internal async Sliced<(Record Chunk, int Next)> Chunk(int from, int bytesMax, Slicer slicer)
     {
         var (ids, body, next) = (new LocalIds(_table), new WireWriter(Math.Min(bytesMax, 1 << 16)), from);
         while (next < KeyCount && (next == from || body.Length < bytesMax))
         {
             var (key, tree) = EntryAt(next++);
             body.WritePrefixed(key.Flat);
-            if (tree.ByteCount <= slicer.SliceBytes)
-            {
-                ItemCodec.Write(body, tree, ids);
-                continue;
-            }
-
-            foreach (var pause in ItemCodec.Write(body, tree, ids, slicer)) yield return pause;
+            await ItemCodec.Write(body, tree, ids, slicer);
         }
 
-        var whole = new WireWriter(body.Length + 64);
-        whole.WriteByte(Version);
-        whole.WriteUInt64(Transfer);
-        whole.WriteCount(from);
-        ids.Write(whole);
-        whole.WriteCount(next - from);
-        whole.WriteBytes(body.Written);
-        then(new Record(RecordKind.TransferChunk, whole.ToArray()), next);
+        var head = new WireWriter(64);
+        head.WriteByte(Version);
+        head.WriteUInt64(Transfer);
+        head.WriteCount(from);
+        ids.Write(head);
+        head.WriteCount(next - from);
+        return (new Record(RecordKind.TransferChunk, (byte[])[.. head.Written, .. body.Written]), next);
     }
 
     /// <summary>Builds the last record of the transfer, which puts all chunks into effect at once.</summary>
@@ -93,28 +85,31 @@ public sealed class FrozenReplica
     /// <summary>The keys of a chunk with their values, and when they expire (<see cref="DateTimeOffset.MaxValue"/> for never, null if their bucket type does not let them), for readers that have no replica. Empty if the chunk is malformed.</summary>
     public static IEnumerable<(Key Key, DataValue Value, DateTimeOffset? ExpiresAt)> ValuesOf(Record chunk)
     {
-        var (table, editor) = (new ReplicaTable(), new ItemTreeEditor());
-        if (ReadChunk(chunk, table, out _) is not { } read) yield break;
-        foreach (var (key, items) in read.Entries)
+        var table = new ReplicaTable();
+        if (ReadChunk(new WireCursor(chunk.Bytes), table, Slicer.Unlimited).GetResult() is not { } read) yield break;
+        foreach (var (key, tree) in read.Entries)
         {
-            var tree = editor.Apply(default, items);
             if (ValueReader.Read(tree, table, now: 0) is { } value) yield return (key, value, !ItemPath.CanExpire(tree.RootByte) ? null : ValueReader.TimeOfEnd(tree, table, now: 0) ?? DateTimeOffset.MaxValue);
         }
     }
 
-    internal static TransferChunk? ReadChunk(Record record, ReplicaTable table, out WireError error)
+    /// <summary>Returns null if the input is malformed. The cursor then has the error.</summary>
+    internal static async Sliced<TransferChunk?> ReadChunk(WireCursor input, ReplicaTable table, Slicer slicer)
     {
-        var input = record.Bytes;
-        var reader = new WireReader(input.Span);
-        if (reader.ReadByte() != Version) reader.Fail("a transfer chunk of version 1");
-        var transfer = reader.ReadUInt64();
-        var from = reader.ReadInt(int.MaxValue, "the index of a key");
-        var slots = LocalIds.Read(ref reader, table);
-        var entries = new (Key, ItemEdit[])[reader.ReadCount(2)];
-        for (var i = 0; i < entries.Length && !reader.Failed; i++) entries[i] = (ItemCodec.ReadKey(ref reader), ItemCodec.Read(ref reader, input, slots, table));
-        if (!reader.Failed && reader.Remaining > 0) reader.Fail("the end of a transfer chunk");
-        error = reader.Error;
-        return reader.Failed ? null : new TransferChunk(record, transfer, from, entries);
+        var head = input.Open();
+        if (head.ReadByte() != Version) head.Fail("a transfer chunk of version 1");
+        var (transfer, from, slots) = (head.ReadUInt64(), head.ReadInt(int.MaxValue, "the index of a key"), LocalIds.Read(ref head, table));
+        var (entries, editor) = (new (Key, ItemTree)[head.ReadCount(2)], new KeyEditor());
+        input.Save(ref head);
+        for (var i = 0; i < entries.Length && input.Error is null; i++)
+        {
+            var reader = input.Open();
+            var key = ItemCodec.ReadKey(ref reader);
+            input.Save(ref reader);
+            entries[i] = (key, await ItemCodec.Read(input, slots, table, editor, slicer));
+        }
+
+        return input.End("the end of a transfer chunk") ? new TransferChunk(new Record(RecordKind.TransferChunk, input.Bytes), transfer, from, entries) : null;
     }
 
     internal static (ulong Transfer, int Keys, DotSet Clock, List<IdCompaction> IdCompactions) ReadEnd(ref WireReader reader)
@@ -148,8 +143,8 @@ public sealed class FrozenReplica
 }
 
 /// <summary>Some keys of a full transfer.</summary>
-/// <param name="Record">The received record. The items share its memory.</param>
+/// <param name="Record">The received record.</param>
 /// <param name="Transfer">The number of the transfer.</param>
 /// <param name="From">The index of the first key.</param>
-/// <param name="Entries">The keys with their live items, as edits that add them.</param>
-internal sealed record TransferChunk(Record Record, ulong Transfer, int From, (Key Key, ItemEdit[] Items)[] Entries);
+/// <param name="Entries">The keys with their live items.</param>
+internal sealed record TransferChunk(Record Record, ulong Transfer, int From, (Key Key, ItemTree Items)[] Entries);

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -9,7 +10,7 @@ namespace GossipCluster.Core.Data.Replicas;
 public sealed class KeyReader
 {
     private readonly ReplicaTable _table = new();
-    private readonly ItemTreeEditor _editor = new();
+    private readonly KeyEditor _editor = new();
     private readonly DotSet.Builder _clock = new();
     private ItemTree _tree;
     private Key _key;
@@ -91,65 +92,29 @@ public sealed class KeyReader
     /// <param name="error">Why the state was refused.</param>
     public bool TryJoin(Record state, DotSet seen, out WireError error)
     {
-        Slicer.Finish(Join(state, seen, Slicer.Unlimited));
+        Join(state, seen, Slicer.Unlimited).GetResult();
         error = Error ?? default;
         return Error is null;
     }
 
     /// <summary>Like <see cref="TryJoin(Record, DotSet, out WireError)"/>, in slices. Sets <see cref="Error"/>.</summary>
-    internal IEnumerable<Pause> Join(Record state, DotSet seen, Slicer slicer)
+    internal async Sliced Join(Record state, DotSet seen, Slicer slicer)
     {
-        var reader = new WireReader(state.Bytes.Span);
-        var count = KeyStates.ReadHeadOfOne(ref reader, _table, out var slots, out var clock, out var key);
-        Error = reader.Failed ? reader.Error : null;
-        var (tree, position, last) = (_tree, reader.Position, default(ItemEdit));
-        var (edits, live) = (new List<ItemEdit>(), _tree.IsEmpty ? null : new HashSet<(int, long)>(count));
-        do
+        var input = new WireCursor(state.Bytes);
+        var states = await KeyStates.Read(input, _table, slicer);
+        Error = input.Error ?? (states!.Entries.Length == 1 ? null : new WireError("the state of one key", 0));
+        if (Error is not null) return;
+        var ((key, _, items), clock) = (states!.Entries[0], states.Clock.Union(_table.Resolve(seen)));
+        if (!_clock.IsEmpty || !_tree.IsEmpty)
         {
-            var bytes = Error is null ? ReadSlice() : 0;
-            tree = _editor.Apply(tree, ItemEdit.Sorted(edits));
-            if (slicer.IsFullAfter(bytes)) yield return default;
-        }
-        while (Error is null && count > 0);
-
-        if (Error is not null) yield break;
-        clock = clock.Union(_table.Resolve(seen));
-        foreach (var slice in _tree.Slices(slicer.SliceBytes))
-        {
-            edits.Clear();
-            foreach (ref readonly var item in slice)
-            {
-                if (clock.Contains(_table[item.Slot], item.Counter) && !live!.Contains((item.Slot, item.Counter))) edits.Add(ItemEdit.Drop(item));
-            }
-
-            tree = _editor.Apply(tree, ItemEdit.Sorted(edits));
-            if (slicer.IsFullAfter(slice.ByteCount)) yield return default;
+            await KeyStates.Join(_editor.Start(_tree, slicer), _clock, items, clock, _table);
+            items = _editor.Apply();
         }
 
-        (_tree, _key, _scan) = (tree, key, null);
+        (_tree, _key, _scan) = (items, key, null);
         _clock.Add(clock);
-
-        // Reads the next items, and returns their size. Those that are new here become edits.
-        int ReadSlice()
-        {
-            var start = position;
-            var items = new WireReader(state.Bytes.Span);
-            items.ReadBytes(start);
-            edits.Clear();
-            for (; count > 0 && items.Position - start < slicer.SliceBytes; count--)
-            {
-                last = ItemCodec.ReadOne(ref items, state.Bytes, slots, _table, last.Path.Span);
-                if (items.Failed) break;
-                live?.Add((last.Slot, last.Counter));
-                if (!_clock.Contains(_table[last.Slot], last.Counter)) edits.Add(last);
-            }
-
-            if (count == 0 && items.Remaining > 0) items.Fail("the end of key states");
-            if (items.Failed) Error = items.Error;
-            return (position = items.Position) - start;
-        }
     }
 
     /// <summary>Computes <see cref="Value"/> and <see cref="Digest"/> in slices.</summary>
-    internal IEnumerable<Pause> Scan(Slicer slicer) => (_scan = new KeyScan(_key, _tree, _table, Now)).Run(slicer, withValue: true);
+    internal Sliced Scan(Slicer slicer) => (_scan = new KeyScan(_key, _tree, _table, Now)).Run(slicer, withValue: true);
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -9,8 +10,8 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
     // Read now, because a later id compaction would rename their dots.
     private readonly KeyNotes? _notes = KeyNotes.Of(tree, table, now);
 
-    // When the first item of the value expires.
-    private long _validUntil = Lifespan.Never;
+    // When the first item of the value expires; 0 if the value is not read.
+    private long _validUntil;
 
     public UInt128 Digest { get; private set; }
 
@@ -19,9 +20,10 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
     /// <summary>True if <see cref="Value"/> is also the value at another time, because no item of it has expired since.</summary>
     public bool IsValidAt(long time) => time < _validUntil;
 
-    public IEnumerable<Pause> Run(Slicer slicer, bool withValue)
+    public async Sliced Run(Slicer slicer, bool withValue)
     {
-        if (tree.IsEmpty) yield break;
+        if (withValue) _validUntil = Lifespan.Never;
+        if (tree.IsEmpty) return;
         var root = tree.RootByte;
         ValueBuilder? value = null;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
@@ -34,9 +36,9 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
                 if (item.CanExpire && !_notes!.HasExpired(item)) _validUntil = Math.Min(_validUntil, _notes.EndOf(item));
             }
 
-            if (slicer.IsFullAfter(slice.ByteCount)) yield return default;
+            await slicer.Visit(slice.ByteCount);
         }
 
-        Value = ValueReader.ValueOf(value);
+        if (value is { HasValue: true }) Value = await value.ToValue(slicer);
     }
 }

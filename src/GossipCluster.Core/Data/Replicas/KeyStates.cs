@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -31,126 +32,130 @@ internal sealed class KeyStates
 
     public Entry[] Entries { get; }
 
-    public static bool TryRead(ReadOnlyMemory<byte> input, ReplicaTable table, [NotNullWhen(true)] out KeyStates? states, out WireError error)
+    public static bool TryRead(ReadOnlyMemory<byte> bytes, ReplicaTable table, [NotNullWhen(true)] out KeyStates? states, out WireError error)
     {
-        states = null;
-        var reader = new WireReader(input.Span);
-        var slots = ReadHead(ref reader, table, out var clock, out var basis);
-        var entries = new Entry[reader.ReadCount(4)];
-        for (var i = 0; i < entries.Length && !reader.Failed; i++)
-        {
-            var key = ReadKey(ref reader, slots, table, clock, out var dots);
-            entries[i] = new Entry(key, dots, ItemCodec.Read(ref reader, input, slots, table));
-        }
-
-        if (!reader.Failed && reader.Remaining > 0) reader.Fail("the end of key states");
-        error = reader.Error;
-        if (reader.Failed) return false;
-        states = new KeyStates(clock, basis, entries);
-        return true;
+        var input = new WireCursor(bytes);
+        states = Read(input, table, Slicer.Unlimited).GetResult();
+        error = input.Error ?? default;
+        return states is not null;
     }
 
-    /// <summary>Rule 4 (key state): adds the edits that join the items of a peer into a tree.</summary>
-    /// <param name="tree">The items here.</param>
+    /// <summary>Returns null if the input is malformed. The cursor then has the error.</summary>
+    public static async Sliced<KeyStates?> Read(WireCursor input, ReplicaTable table, Slicer slicer)
+    {
+        var head = input.Open();
+        if (head.ReadByte() != Version) head.Fail("key states of version 1");
+        var slots = LocalIds.Read(ref head, table);
+        var (clock, basis) = (LocalIds.ReadDots(ref head, slots, table), LocalIds.ReadDots(ref head, slots, table));
+        var (entries, editor) = (new Entry[head.ReadCount(4)], new KeyEditor());
+        input.Save(ref head);
+        for (var i = 0; i < entries.Length && input.Error is null; i++)
+        {
+            var reader = input.Open();
+            var (key, dots) = (ItemCodec.ReadKey(ref reader), LocalIds.ReadDots(ref reader, slots, table));
+            if (!clock.Dominates(dots)) reader.Fail("dots that the sender's clock has");
+            input.Save(ref reader);
+            entries[i] = new Entry(key, dots, await ItemCodec.Read(input, slots, table, editor, slicer));
+        }
+
+        return input.End("the end of key states") ? new KeyStates(clock, basis, entries) : null;
+    }
+
+    /// <summary>Rule 4 (key state): joins the items of a peer into a key.</summary>
+    /// <param name="key">Has the items here, and receives the edits.</param>
     /// <param name="seen">The clock here.</param>
-    /// <param name="peerItems">The live items of the peer.</param>
+    /// <param name="peerItems">The live items of the peer. They may have old names.</param>
     /// <param name="peerClock">The clock of the peer. An item here whose dot is in it, and which is not live on the peer, is dead.</param>
     /// <param name="table">The replica ids of the slots.</param>
-    /// <param name="edits">Receives the edits, not sorted.</param>
-    public static void AddEdits(ItemTree tree, DotSet.Builder seen, ReadOnlySpan<ItemEdit> peerItems, DotSet peerClock, ReplicaTable table, List<ItemEdit> edits)
+    /// <returns>False if the peer has an item whose dot is not in its clock.</returns>
+    public static async Sliced<bool> Join(KeyEditor key, DotSet.Builder seen, ItemTree peerItems, DotSet peerClock, ReplicaTable table)
     {
-        HashSet<(int, long)>? liveThere = null;
-        foreach (ref readonly var item in tree)
+        var (own, isCovered) = (key.Apply(), true);
+        var liveThere = own.IsEmpty ? null : new DotBitmap();
+        foreach (var slice in peerItems.Slices(key.Slicer.SliceBytes))
         {
-            if (!peerClock.Contains(table[item.Slot], item.Counter)) continue;
-            if (liveThere is null)
+            foreach (ref readonly var item in slice)
             {
-                liveThere = new HashSet<(int, long)>(peerItems.Length);
-                foreach (ref readonly var live in peerItems) liveThere.Add((live.Slot, live.Counter));
+                var (slot, counter) = (item.Slot, item.Counter);
+                table.Resolve(ref slot, ref counter);
+                liveThere?.Add(slot, counter);
+                isCovered &= peerClock.Contains(table[slot], counter);
+                if (!seen.Contains(table[slot], counter)) key.Add(ItemEdit.Add(item.PathMemory, slot, counter, item.StoredPayload));
             }
 
-            if (!liveThere.Contains((item.Slot, item.Counter))) edits.Add(ItemEdit.Drop(item));
+            await key.Visit(slice.ByteCount);
         }
 
-        foreach (ref readonly var item in peerItems)
+        foreach (var slice in own.Slices(key.Slicer.SliceBytes))
         {
-            if (!seen.Contains(table[item.Slot], item.Counter)) edits.Add(item);
+            foreach (ref readonly var item in slice)
+            {
+                if (peerClock.Contains(table[item.Slot], item.Counter) && !liveThere!.Contains(item.Slot, item.Counter)) key.Add(ItemEdit.Drop(item));
+            }
+
+            await key.Visit(slice.ByteCount);
         }
-    }
 
-    /// <summary>Reads a record with the state of one key up to its items, and returns their count. <see cref="ItemCodec.ReadOne"/> reads them.</summary>
-    public static int ReadHeadOfOne(ref WireReader reader, ReplicaTable table, out int[] slots, out DotSet clock, out Key key)
-    {
-        slots = ReadHead(ref reader, table, out clock, out _);
-        if (reader.ReadCount(4) != 1) reader.Fail("the state of one key");
-        key = ReadKey(ref reader, slots, table, clock, out _);
-        return reader.ReadCount(4);
-    }
-
-    private static int[] ReadHead(ref WireReader reader, ReplicaTable table, out DotSet clock, out DotSet basis)
-    {
-        if (reader.ReadByte() != Version) reader.Fail("key states of version 1");
-        var slots = LocalIds.Read(ref reader, table);
-        clock = LocalIds.ReadDots(ref reader, slots, table);
-        basis = LocalIds.ReadDots(ref reader, slots, table);
-        return slots;
-    }
-
-    private static Key ReadKey(ref WireReader reader, int[] slots, ReplicaTable table, DotSet clock, out DotSet dots)
-    {
-        var key = ItemCodec.ReadKey(ref reader);
-        dots = LocalIds.ReadDots(ref reader, slots, table);
-        if (!clock.Dominates(dots)) reader.Fail("dots that the sender's clock has");
-        return key;
+        return isCovered;
     }
 
     /// <summary>The state of one key.</summary>
     /// <param name="Key">The key.</param>
     /// <param name="Dots">Every dot of the key that the receiver lacks, live or not.</param>
     /// <param name="Items">The live items.</param>
-    public readonly record struct Entry(Key Key, DotSet Dots, ItemEdit[] Items);
+    public readonly record struct Entry(Key Key, DotSet Dots, ItemTree Items);
 
     /// <summary>Builds one record of key states.</summary>
     internal sealed class Builder(ReplicaTable table, DotSet clock, DotSet basis)
     {
         private readonly WireWriter _body = new(512);
         private readonly LocalIds _ids = new(table);
-        private int _count;
 
-        public int Count => _count;
+        // Keys with more than one leaf are encoded only by Build, which can pause.
+        private List<Entry>? _larger;
+        private int _largerBytes;
 
-        /// <summary>The size so far without the header, in bytes.</summary>
-        public int BodyBytes => _body.Length;
+        public int Count { get; private set; }
+
+        /// <summary>The approximate size so far without the header, in bytes.</summary>
+        public int BodyBytes => _body.Length + _largerBytes;
 
         public void Add(Key key, ItemTree tree, DotSet dots)
         {
-            _body.WritePrefixed(key.Flat);
-            _ids.WriteDots(_body, dots);
-            ItemCodec.Write(_body, tree, _ids);
-            _count++;
+            Count++;
+            if (tree.ByteCount <= ItemTree.LeafBytesMax)
+            {
+                Write(new Entry(key, dots, tree), Slicer.Unlimited).GetResult();
+                return;
+            }
+
+            (_larger ??= []).Add(new Entry(key, dots, tree));
+            _largerBytes += key.Flat.Length + tree.ByteCount;
         }
 
-        /// <summary>Adds a large key in slices, for a reader.</summary>
-        public IEnumerable<Pause> Add(Key key, ItemTree tree, Slicer slicer)
-        {
-            _body.WritePrefixed(key.Flat);
-            _ids.WriteDots(_body, DotSet.Empty);
-            _count++;
-            return ItemCodec.Write(_body, tree, _ids, slicer);
-        }
+        public Record Build() => Build(Slicer.Unlimited).GetResult();
 
-        public Record Build()
+        public async Sliced<Record> Build(Slicer slicer)
         {
+            await slicer.Visit(_body.Length);
+            foreach (var entry in _larger ?? []) await Write(entry, slicer);
+            (_larger, _largerBytes) = (null, 0);
             var clocks = new WireWriter(128);
             _ids.WriteDots(clocks, clock);
             _ids.WriteDots(clocks, basis);
-            var whole = new WireWriter(_body.Length + clocks.Length + 64);
-            whole.WriteByte(Version);
-            _ids.Write(whole);
-            whole.WriteBytes(clocks.Written);
-            whole.WriteCount(_count);
-            whole.WriteBytes(_body.Written);
-            return new Record(RecordKind.KeyStates, whole.ToArray());
+            var head = new WireWriter(clocks.Length + 64);
+            head.WriteByte(Version);
+            _ids.Write(head);
+            head.WriteBytes(clocks.Written);
+            head.WriteCount(Count);
+            return new Record(RecordKind.KeyStates, (byte[])[.. head.Written, .. _body.Written]);
+        }
+
+        private Sliced Write(Entry entry, Slicer slicer)
+        {
+            _body.WritePrefixed(entry.Key.Flat);
+            _ids.WriteDots(_body, entry.Dots);
+            return ItemCodec.Write(_body, entry.Items, _ids, slicer);
         }
     }
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -78,27 +79,36 @@ internal sealed record RenamingStep(Renaming Renaming, DotSet SeenOld, DotSet Se
     public bool MayChangeItems => !SeenOld.IsEmpty || !SeenNew.IsEmpty;
 
     /// <summary>
-    /// Adds the edits that rename the items of a key. If the compaction arrived late, a dot may be known under both names. It is then one dot, and its item is
+    /// Renames the items of a key. If the compaction arrived late, a dot may be known under both names. It is then one dot, and its item is
     /// live only if it is live under both.
     /// </summary>
-    public void AddEdits(ItemTree tree, ReplicaTable table, List<ItemEdit> edits)
+    public async Sliced Rename(KeyEditor key, ReplicaTable table)
     {
-        var back = Renaming.Inverse;
-        HashSet<long>? liveOld = null;
-        foreach (ref readonly var item in tree)
+        var (tree, back, liveOld) = (key.Apply(), Renaming.Inverse, default(DotBitmap));
+        foreach (var slice in tree.Slices(key.Slicer.SliceBytes))
         {
-            if (item.Slot != Renaming.From || !Renaming.Contains(item.Counter)) continue;
-            (liveOld ??= []).Add(item.Counter);
-            edits.Add(ItemEdit.Drop(item));
-            var renamed = Renaming.NewNameOf(item.Counter);
-            if (!SeenNew.Contains(table[Renaming.To], renamed)) edits.Add(ItemEdit.Add(item.PathMemory, Renaming.To, renamed, item.StoredPayload));
+            foreach (ref readonly var item in slice)
+            {
+                if (item.Slot != Renaming.From || !Renaming.Contains(item.Counter)) continue;
+                (liveOld ??= new DotBitmap()).Add(item.Slot, item.Counter);
+                key.Add(ItemEdit.Drop(item));
+                var renamed = Renaming.NewNameOf(item.Counter);
+                if (!SeenNew.Contains(table[Renaming.To], renamed)) key.Add(ItemEdit.Add(item.PathMemory, Renaming.To, renamed, item.StoredPayload));
+            }
+
+            await key.Visit(slice.ByteCount);
         }
 
-        foreach (ref readonly var item in tree)
+        foreach (var slice in tree.Slices(key.Slicer.SliceBytes))
         {
-            if (item.Slot != Renaming.To || !back.Contains(item.Counter)) continue;
-            var former = back.NewNameOf(item.Counter);
-            if (SeenOld.Contains(table[Renaming.From], former) && liveOld?.Contains(former) != true) edits.Add(ItemEdit.Drop(item));
+            foreach (ref readonly var item in slice)
+            {
+                if (item.Slot != Renaming.To || !back.Contains(item.Counter)) continue;
+                var former = back.NewNameOf(item.Counter);
+                if (SeenOld.Contains(table[Renaming.From], former) && liveOld?.Contains(Renaming.From, former) != true) key.Add(ItemEdit.Drop(item));
+            }
+
+            await key.Visit(slice.ByteCount);
         }
     }
 }

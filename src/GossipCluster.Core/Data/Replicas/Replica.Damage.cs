@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -59,9 +60,8 @@ public sealed partial class Replica
     internal bool Resurrect(Key key, Record state)
     {
         if (!KeyStates.TryRead(state.Bytes, _table, out var read, out _)) return false;
-        var edits = read.Entries[0].Items;
-        if (edits.Length == 0) return false;
-        Put(key, _editor.Apply(ItemTree.Empty, edits));
+        if (read.Entries[0].Items.IsEmpty) return false;
+        Put(key, read.Entries[0].Items);
         return true;
     }
 
@@ -69,7 +69,7 @@ public sealed partial class Replica
     internal bool StageAsIs(Key key)
     {
         RequireNothingAlone();
-        if (RepairOf(key, [StateOf(key)], out _) is not { } record) return false;
+        if (RepairOf(key, [StateOf(key)], Slicer.Unlimited).GetResult() is not { } record) return false;
         _gathering.Add(record);
         return true;
     }

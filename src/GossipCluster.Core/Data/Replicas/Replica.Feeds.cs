@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -65,10 +66,11 @@ public sealed partial class Replica
     }
 
     /// <summary>The state of a key for readers of the feed. Without a value, it has items only if the key has expired.</summary>
-    internal ItemTree ReportedTreeOf(Key key)
+    internal async Sliced<ItemTree> ReportedTreeOf(Key key, Slicer slicer)
     {
-        var tree = VisibleOf(_trees.GetValueOrDefault(key), _table, Now());
-        return _expired.Contains(key) || ValueReader.Exists(tree, _table, now: 0) ? tree : ItemTree.Empty;
+        var hasExpired = _expired.Contains(key);
+        var tree = await VisibleOf(_trees.GetValueOrDefault(key), _table, Now(), slicer);
+        return hasExpired || ValueReader.Exists(tree, _table, now: 0) ? tree : ItemTree.Empty;
     }
 
     private void ReportExpired(Key key)

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -8,111 +9,110 @@ namespace GossipCluster.Core.Data.Replicas;
 public sealed partial class Replica
 {
     /// <summary>Rule 3 (join): adds each item whose dot is new, removes each superseded item, and adds all dots of the delta to the clock.</summary>
-    private void Join(Delta delta, ItemTree tree)
+    /// <returns>Always null: a valid delta is never refused.</returns>
+    private async Sliced<WireError?> Join(Delta delta, ItemTree tree, Slicer slicer)
     {
-        if (IsSeen(delta.WriterSlot, delta.First, delta.Last)) return;
-        _edits.Clear();
-        _newRanges.Clear();
+        if (IsSeen(delta.WriterSlot, delta.First, delta.Last)) return null;
+        StartChange(delta.Key, tree, slicer, delta.PlaceCount);
         var items = delta.Items;
         for (var counter = delta.First; items.MoveNext(); counter++)
         {
             var (slot, present) = (delta.WriterSlot, counter);
             _table.Resolve(ref slot, ref present);
-            if (!Seen(_table[slot], present, present)) _edits.Add(ItemEdit.Add(items.Path, slot, present, items.Payload));
+            if (!Seen(_table[slot], present, present)) _change.Add(ItemEdit.Add(items.Path, slot, present, items.Payload));
+            await _change.Visit(Slicer.LookupBytes + items.Path.Length + items.Payload.Length);
         }
 
         var eventIsNew = delta.HasEvent && !IsSeen(delta.WriterSlot, delta.Last, delta.Last);
         TakeNew(delta.WriterSlot, delta.First, delta.Last);
-        if (eventIsNew) DropSuperseded(delta, tree);
-        Apply(delta.Key, tree);
+        if (eventIsNew) await DropSuperseded(delta, tree);
+        await _change.ApplyInSlices();
+        EndChange();
         _gathering.LogEntries.Add(new LogEntry(delta.Key, delta, CollectionsMarshal.AsSpan(_newRanges)));
         _gathering.Add(new Record(RecordKind.Delta, delta.Bytes));
+        return null;
     }
 
-    private void DropSuperseded(Delta delta, ItemTree tree)
+    private async Sliced DropSuperseded(Delta delta, ItemTree tree)
     {
         var groups = delta.Groups;
-        var isOnly = groups.Count == 1;
-        HashSet<(int, long)>? dropped = null;
-        Span<SlotRange> few = stackalloc SlotRange[8];
+        var dropped = groups.Count == 1 ? null : new DotBitmap();
         while (groups.MoveNext())
         {
-            // Usually a group has a few ranges, which are compared one by one. Only a large remove needs a set.
-            var count = 0;
-            DotSet.Builder? many = null;
+            _dead.Clear();
             while (groups.MoveNextRun(out var index, out var ranges))
             {
-                var slot = delta.Slots[index];
-                long previous = -1;
-                for (var i = 0; i < ranges; i++)
+                for (long previous = -1; ranges > 0; ranges--)
                 {
                     var range = groups.ReadRange(ref previous);
-                    foreach (ref readonly var present in Present(new SlotRange(slot, range.First, range.Last)))
+                    foreach (ref readonly var present in Present(new SlotRange(delta.Slots[index], range.First, range.Last)))
                     {
                         TakePresent(present);
-                        if (count < few.Length) few[count++] = present;
-                        else (many ??= new DotSet.Builder()).Add(_table[present.Slot], present.First, present.Last);
+                        _dead.Add(present);
                     }
+
+                    await _change.Visit(Delta.RangeBytes);
                 }
             }
 
-            foreach (ref readonly var item in groups.IsBelow ? tree.Below(groups.Path) : tree.At(groups.Path))
-            {
-                var superseded = many is not null && many.Contains(_table[item.Slot], item.Counter);
-                foreach (ref readonly var range in few[..count])
-                {
-                    superseded |= range.Slot == item.Slot && range.First <= item.Counter && item.Counter <= range.Last;
-                }
-
-                // If two groups contain the same dot, remove its item, and subtract it from the audit tree, only once.
-                if (superseded && (isOnly || (dropped ??= []).Add((item.Slot, item.Counter)))) _edits.Add(ItemEdit.Drop(item));
-            }
+            await DropDead(tree, groups.PathMemory, groups.IsBelow, dropped);
         }
     }
 
     /// <summary>Rule 3 (join) for several writes at once: adds each live item whose dot is new, removes items with dead dots, and adds all dots to the clock.</summary>
-    private void Join(JoinedDelta delta, ItemTree tree)
+    private async Sliced<WireError?> Join(JoinedDelta delta, ItemTree tree, Slicer slicer)
     {
-        if (IsSeen(delta)) return;
-        _edits.Clear();
-        _newRanges.Clear();
-        var dead = new DotSet.Builder();
-        var pieces = delta.Pieces;
-        while (pieces.MoveNext())
-        {
-            if (!pieces.IsLive)
-            {
-                foreach (ref readonly var present in Present(new SlotRange(pieces.Slot, pieces.First, pieces.Last))) dead.Add(_table[present.Slot], present.First, present.Last);
-                continue;
-            }
-
-            var (slot, counter) = (pieces.Slot, pieces.First);
-            _table.Resolve(ref slot, ref counter);
-            if (!Seen(_table[slot], counter, counter)) _edits.Add(ItemEdit.Add(pieces.Path, slot, counter, pieces.Payload));
-        }
-
-        // An item that is live under its old name and dead under its new one is dead.
-        if (_table.HasRenamings) _edits.RemoveAll(edit => dead.Contains(_table[edit.Slot], edit.Counter));
-        var ranges = delta.Ranges;
-        while (ranges.MoveNext()) TakeNew(ranges.Slot, ranges.First, ranges.Last);
-        if (!dead.IsEmpty) DropDead(delta, tree, dead);
-        Apply(delta.Key, tree);
+        if (IsSeen(delta)) return null;
+        StartChange(delta.Key, tree, slicer);
+        AddLive(delta);
+        var places = delta.Places;
+        var dropped = places.Count <= 1 ? null : new DotBitmap();
+        while (!_dead.IsEmpty && places.MoveNext()) await DropDead(tree, places.Path, places.IsBelow, dropped);
+        EndChange();
         _gathering.LogEntries.Add(new LogEntry(delta.Key, delta, CollectionsMarshal.AsSpan(_newRanges)));
         _gathering.Add(delta.ToRecord());
+        return null;
     }
 
-    private void DropDead(JoinedDelta delta, ItemTree tree, DotSet.Builder dead)
+    /// <summary>Adds the new items and all dots of a joined delta, and collects its dead dots. One step, because such a delta is small.</summary>
+    private void AddLive(JoinedDelta delta)
     {
-        var places = delta.Places;
-        var isOnly = places.Count == 1;
-        HashSet<(int, long)>? dropped = null;
-        while (places.MoveNext())
+        _dead.Clear();
+        for (var pieces = delta.Pieces; pieces.MoveNext();)
         {
-            foreach (ref readonly var item in places.IsBelow ? tree.Below(places.Path.Span) : tree.At(places.Path.Span))
+            foreach (ref readonly var present in pieces.IsLive ? [] : Present(new SlotRange(pieces.Slot, pieces.First, pieces.Last))) _dead.Add(present);
+        }
+
+        for (var pieces = delta.Pieces; pieces.MoveNext();)
+        {
+            if (!pieces.IsLive) continue;
+            var (slot, counter) = (pieces.Slot, pieces.First);
+            _table.Resolve(ref slot, ref counter);
+
+            // An item that is live under its old name and dead under its new one is dead.
+            if (!Seen(_table[slot], counter, counter) && !_dead.Contains(slot, counter)) _change.Add(ItemEdit.Add(pieces.Path, slot, counter, pieces.Payload));
+        }
+
+        for (var ranges = delta.Ranges; ranges.MoveNext();) TakeNew(ranges.Slot, ranges.First, ranges.Last);
+    }
+
+    /// <summary>Removes the items with dead dots at a place.</summary>
+    /// <param name="tree">The items before the change.</param>
+    /// <param name="path">The place.</param>
+    /// <param name="isBelow">True to include everything below the place.</param>
+    /// <param name="dropped">What was removed at other places; null if there are none. An item must be subtracted from the audit tree only once.</param>
+    private async Sliced DropDead(ItemTree tree, ReadOnlyMemory<byte> path, bool isBelow, DotBitmap? dropped)
+    {
+        foreach (var slice in tree.Slices(isBelow ? _change.Slicer.SliceBytes : int.MaxValue, path.Span))
+        {
+            var bytes = Slicer.LookupBytes;
+            foreach (ref readonly var item in isBelow ? slice.Below(path.Span) : slice.At(path.Span))
             {
-                // One place may be below another. Remove an item that is in both, and subtract it from the audit tree, only once.
-                if (dead.Contains(_table[item.Slot], item.Counter) && (isOnly || (dropped ??= []).Add((item.Slot, item.Counter)))) _edits.Add(ItemEdit.Drop(item));
+                bytes += item.ByteCount;
+                if (_dead.Contains(item.Slot, item.Counter) && dropped?.Add(item.Slot, item.Counter) != false) _change.Add(ItemEdit.Drop(item));
             }
+
+            await _change.Visit(bytes);
         }
     }
 
@@ -127,59 +127,65 @@ public sealed partial class Replica
         return true;
     }
 
-    /// <summary>Rule 4 (key state): joins the state that a peer has of one key.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="peerItems">The live items of the peer, sorted by path.</param>
-    /// <param name="peerClock">The clock of the peer. An item of this replica whose dot is in it, and which is not live on the peer, is dead.</param>
-    /// <param name="dots">The dots to add to this replica's clock: all dots of the key that it lacks.</param>
-    /// <returns>True if anything changed.</returns>
-    private bool JoinKey(Key key, ReadOnlySpan<ItemEdit> peerItems, DotSet peerClock, DotSet dots)
+    /// <summary>Rule 4 (key state): joins the states that a peer has of some keys.</summary>
+    private async Sliced<WireError?> StageKeyStates(Record record, Slicer slicer)
     {
-        _edits.Clear();
-        _newRanges.Clear();
-        var tree = Staged(key);
-        KeyStates.AddEdits(tree, _stagedClock, peerItems, peerClock, _table, _edits);
-        Apply(key, tree);
-        foreach (var range in dots) TakeNew(_table.SlotOf(range.Replica), range.First, range.Last);
-        if (_newRanges.Count > 0) _gathering.LogEntries.Add(new LogEntry(key, null, CollectionsMarshal.AsSpan(_newRanges)));
-        return _edits.Count > 0 || _newRanges.Count > 0;
-    }
-
-    private bool StageKeyStates(Record record, out WireError error)
-    {
-        if (!KeyStates.TryRead(record.Bytes, _table, out var states, out error)) return false;
-        if (!MissingOf(states.Basis).IsEmpty)
-        {
-            error = new WireError("key states for a clock that this replica still has", 0);
-            return false;
-        }
-
-        // An item can only become live if its dot is added to the clock: rule 2 (clock = effect). A state made for a reader lists no dots and is refused.
+        var input = new WireCursor(record.Bytes);
+        if (await KeyStates.Read(input, _table, slicer) is not { } states) return input.Error;
+        if (!MissingOf(states.Basis).IsEmpty) return new WireError("key states for a clock that this replica still has", 0);
         foreach (var entry in states.Entries)
         {
-            foreach (ref readonly var item in entry.Items.AsSpan())
-            {
-                var replica = _table[item.Slot];
-                if (Seen(replica, item.Counter, item.Counter) || entry.Dots.Contains(replica, item.Counter)) continue;
-                error = new WireError("key states that list the dot of every item that is new here", 0);
-                return false;
-            }
+            if (!await ListsNewDots(entry, slicer)) return new WireError("key states that list the dot of every item that is new here", 0);
         }
 
         var changed = false;
-        foreach (var entry in states.Entries) changed |= JoinKey(entry.Key, entry.Items, states.Clock, entry.Dots);
+        foreach (var (key, dots, items) in states.Entries)
+        {
+            StartChange(key, Staged(key), slicer);
+            await KeyStates.Join(_change, _stagedClock, items, states.Clock, _table);
+            EndChange();
+            foreach (var range in dots) TakeNew(_table.SlotOf(range.Replica), range.First, range.Last);
+            if (_newRanges.Count > 0) _gathering.LogEntries.Add(new LogEntry(key, null, CollectionsMarshal.AsSpan(_newRanges)));
+            changed |= _change.HasEdits || _newRanges.Count > 0;
+        }
+
         if (changed) _gathering.Add(record);
+        return null;
+    }
+
+    /// <summary>An item can only become live if its dot is added to the clock: rule 2 (clock = effect). A state made for a reader lists no dots and is refused.</summary>
+    private async Sliced<bool> ListsNewDots(KeyStates.Entry entry, Slicer slicer)
+    {
+        foreach (var slice in entry.Items.Slices(slicer.SliceBytes))
+        {
+            foreach (ref readonly var item in slice)
+            {
+                if (!Seen(_table[item.Slot], item.Counter, item.Counter) && !entry.Dots.Contains(_table[item.Slot], item.Counter)) return false;
+            }
+
+            await slicer.Visit(slice.ByteCount);
+        }
+
         return true;
     }
 
-    private void Apply(Key key, ItemTree tree)
+    private void StartChange(Key key, ItemTree tree, Slicer slicer, int places = 0)
     {
-        if (_edits.Count == 0) return;
-        var edits = ItemEdit.Sorted(_edits);
-        tree = _editor.Apply(tree, edits);
-        _gathering.Trees[key] = tree;
-        _gathering.Audit.Add((key.Hash, StateHash.OfEdits(key, edits, _table)));
-        NoteEdits(key, tree, edits);
+        _changedKey = key;
+        _change.Start(tree, slicer, places);
+        _newRanges.Clear();
+    }
+
+    private void Edited(ItemTree tree, ReadOnlySpan<ItemEdit> edits)
+    {
+        _gathering.Audit.Add((_changedKey.Hash, StateHash.OfEdits(_changedKey, edits, _table)));
+        NoteEdits(_changedKey, tree, edits);
+    }
+
+    /// <summary>Stages the new items of the key. Before this call, other code sees none of the edits.</summary>
+    private void EndChange()
+    {
+        if (_change.HasEdits) _gathering.Trees[_changedKey] = _change.Apply();
     }
 
     /// <summary>Adds those of the dots that are new here to the staged clock, and remembers them.</summary>

@@ -83,7 +83,7 @@ public sealed partial class Replica
 
     private bool StageAlone(Record record, out WireError error)
     {
-        if (HasPending) throw new InvalidOperationException($"A record of kind {record.Kind} can only be staged while nothing else is pending.");
+        RequireNothingPending(record);
         var reader = new WireReader(record.Bytes.Span);
         Action? then = null;
         switch (record.Kind)
@@ -103,9 +103,6 @@ public sealed partial class Replica
                 var dropped = ReadHintsDropped(ref reader);
                 then = () => DropHints(dropped);
                 break;
-            case RecordKind.TransferEnd or RecordKind.IdCompaction:
-                then = StageRewrite(record, ref reader);
-                break;
             case RecordKind.LogState:
                 then = ReadLogState(ref reader);
                 break;
@@ -122,9 +119,15 @@ public sealed partial class Replica
         return true;
     }
 
-    /// <summary>Refuses to stage anything while a change of the whole replica is pending, because that change would invalidate it.</summary>
+    private void RequireNothingPending(Record record)
+    {
+        if (HasPending) throw new InvalidOperationException($"A record of kind {record.Kind} can only be staged while nothing else is pending.");
+    }
+
+    /// <summary>Refuses to stage anything while a change of the whole replica is pending, because that change would invalidate it. Likewise during a pause.</summary>
     private void RequireNothingAlone()
     {
+        if (Staging.IsPaused) throw new InvalidOperationException("Nothing can be staged while other work on the replica is paused.");
         var batch = _inFlight.TryPeek(out var oldest) ? oldest : _gathering;
         if (batch.Alone is not null)
             throw new InvalidOperationException($"Nothing can be staged while a record of kind {batch.Records[0].Kind} is pending. Try again when it is durable.");

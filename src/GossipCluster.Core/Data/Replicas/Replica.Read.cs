@@ -1,7 +1,7 @@
-using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -22,25 +22,30 @@ public sealed partial class Replica
     /// <summary>True if a key is so large that it is read in slices.</summary>
     internal bool IsLarge(Key key) => _trees.GetValueOrDefault(key).ByteCount >= _options.LargeKeyBytes;
 
-    /// <summary>The state of a key for somebody who only wants its value. It cannot be joined with others.</summary>
-    public Record ValueStateOf(Key key)
+    /// <summary>The present state of a key for somebody who only wants its value. It cannot be joined with others.</summary>
+    internal async Sliced<Record> ValueStateOf(Key key, Slicer slicer)
     {
         var states = new KeyStates.Builder(_table, Clock, DotSet.Empty);
-        states.Add(key, ReportedTreeOf(key), DotSet.Empty);
-        return states.Build();
+        states.Add(key, await ReportedTreeOf(key, slicer), DotSet.Empty);
+        return await states.Build(slicer);
     }
 
     /// <summary>The items that count now. Notes about removes can name dots by names that only replicas know, so they are applied here.</summary>
-    private ItemTree VisibleOf(ItemTree tree, ReplicaTable names, long now)
+    private static async Sliced<ItemTree> VisibleOf(ItemTree tree, ReplicaTable names, long now, Slicer slicer)
     {
         if (KeyNotes.Of(tree, names, now) is not { } notes) return tree;
-        var edits = new List<ItemEdit>();
-        foreach (ref readonly var item in tree)
+        KeyEditor? visible = null;
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
-            if (ItemPath.IsAboutRemoves(item.Path) || (ItemPath.IsOfValue(item.Path) && notes.Has(item))) edits.Add(ItemEdit.Drop(item));
+            foreach (ref readonly var item in slice)
+            {
+                if (ItemPath.IsAboutRemoves(item.Path) || (ItemPath.IsOfValue(item.Path) && notes.Has(item))) (visible ??= new KeyEditor().Start(tree, slicer)).Add(ItemEdit.Drop(item));
+            }
+
+            await (visible?.Visit(slice.ByteCount) ?? slicer.Visit(slice.ByteCount));
         }
 
-        return _editor.Apply(tree, CollectionsMarshal.AsSpan(edits));
+        return visible?.Apply() ?? tree;
     }
 
     /// <summary>The state of one key at one moment.</summary>
@@ -67,18 +72,10 @@ public sealed partial class Replica
         public UInt128 Digest => CompletedScan?.Digest ?? StateHash.Of(Key, _tree, _replica._table);
 
         /// <summary>The state, see <see cref="StateOf"/>.</summary>
-        public Record State
-        {
-            get
-            {
-                var states = new KeyStates.Builder(_replica._table, Clock, DotSet.Empty);
-                states.Add(Key, _tree, DotSet.Empty);
-                return states.Build();
-            }
-        }
+        public Record State => Encode(Slicer.Unlimited).GetResult();
 
         /// <summary>The value; null if the key did not exist.</summary>
-        public DataValue? Value => CompletedScan is { Value: { } value } scan && scan.IsValidAt(_replica.Now()) ? value : ValueReader.Read(_tree, _replica._table, _replica.Now());
+        public DataValue? Value => CompletedScan is { } scan && scan.IsValidAt(_replica.Now()) ? scan.Value : ValueReader.Read(_tree, _replica._table, _replica.Now());
 
         /// <summary>When the key expires; null if it does not, or if it does not exist.</summary>
         public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica._table, _replica.Now());
@@ -88,25 +85,24 @@ public sealed partial class Replica
 
         private KeyScan? CompletedScan { get; init; }
 
-        /// <summary>Computes the digest, and the value if wanted, in slices. Then passes on this state with the results.</summary>
-        internal IEnumerable<Pause> Scan(bool withValue, Action<KeySnapshot> then)
+        /// <summary>Returns work that computes the digest, and the value if wanted. Its result is this state with both.</summary>
+        /// <remarks>Call this at the moment of the snapshot, because it reads the present names of dots. The work may run later.</remarks>
+        internal Func<Slicer, Sliced<KeySnapshot>> PrepareScan(bool withValue)
         {
-            var (slicer, scanned) = (_replica.NewSlicer(), this with { CompletedScan = new KeyScan(Key, _tree, _replica._table, _replica.Now()) });
-            return Run();
-
-            IEnumerable<Pause> Run()
+            var scanned = this with { CompletedScan = new KeyScan(Key, _tree, _replica._table, _replica.Now()) };
+            return async slicer =>
             {
-                foreach (var pause in scanned.CompletedScan!.Run(slicer, withValue)) yield return pause;
-                then(scanned);
-            }
+                await scanned.CompletedScan!.Run(slicer, withValue);
+                return scanned;
+            };
         }
 
         /// <summary>Encodes the <see cref="State"/> in slices.</summary>
-        internal IEnumerable<Pause> Encode(Slicer slicer, Action<Record> then)
+        internal Sliced<Record> Encode(Slicer slicer)
         {
             var states = new KeyStates.Builder(_replica._table, Clock, DotSet.Empty);
-            foreach (var pause in states.Add(Key, _tree, slicer)) yield return pause;
-            then(states.Build());
+            states.Add(Key, _tree, DotSet.Empty);
+            return states.Build(slicer);
         }
     }
 }

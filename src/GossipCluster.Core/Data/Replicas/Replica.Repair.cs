@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -26,121 +26,92 @@ public sealed partial class Replica
     /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="states">The states that <see cref="AuditView.StateOf"/> returned.</param>
-    /// <param name="error">Why a state was refused.</param>
-    /// <returns>A record for <see cref="StageRepair"/> on this and other replicas; null if a state is malformed.</returns>
+    /// <param name="slicer">Pauses inside a large key.</param>
+    /// <returns>A record for <see cref="StageRepair"/> on this and other replicas; null if all states are malformed.</returns>
     /// <remarks>
     /// If one dot has two payloads and there is no majority, nobody can tell which is right. The payload that is greater byte by byte then wins, so
-    /// that every replica decides the same. An item whose dot is not in this replica's clock is ignored, because its dot is corrupted.
+    /// that every replica decides the same. An item whose dot is not in this replica's clock is ignored, because its dot is corrupted. A state
+    /// that cannot be read is too damaged to repair from.
     /// </remarks>
-    public Record? RepairOf(Key key, IReadOnlyList<Record> states, out WireError error)
+    internal async Sliced<Record?> RepairOf(Key key, IReadOnlyList<Record> states, Slicer slicer)
     {
-        ArgumentNullException.ThrowIfNull(states);
-        error = default;
-        var live = new Dictionary<(int Slot, long Counter), ItemEdit>();
+        ItemUnion? union = null;
         foreach (var state in states)
         {
-            if (!KeyStates.TryRead(state.Bytes, _table, out var read, out error)) return null;
-            if (read.Entries.Length != 1 || read.Entries[0].Key != key)
-            {
-                error = new WireError("the state of the key that is repaired", 0);
-                return null;
-            }
-
-            foreach (var item in read.Entries[0].Items)
-            {
-                if (!_clock.Contains(_table[item.Slot], item.Counter)) continue;
-                ref var kept = ref CollectionsMarshal.GetValueRefOrAddDefault(live, (item.Slot, item.Counter), out var exists);
-                if (!exists || Order(item, kept) > 0) kept = item;
-            }
+            if (await KeyStates.Read(new WireCursor(state.Bytes), _table, slicer) is not { Entries: [var only] } || only.Key != key) continue;
+            await (union ??= new ItemUnion(slicer)).Add(only.Items, (slot, counter) => _clock.Contains(_table[slot], counter));
         }
 
-        var items = live.Values.ToList();
-        items.Sort(Order);
-        var tree = _editor.Apply(ItemTree.Empty, CollectionsMarshal.AsSpan(items));
-        var ids = new LocalIds(_table);
-        var body = new WireWriter(256);
+        if (union is null) return null;
+        var (ids, body, head) = (new LocalIds(_table), new WireWriter(256), new WireWriter(64));
         body.WritePrefixed(key.Flat);
-        ItemCodec.Write(body, tree, ids);
-        var whole = new WireWriter(body.Length + 64);
-        whole.WriteByte(Version);
-        ids.Write(whole);
-        whole.WriteBytes(body.Written);
-        return new Record(RecordKind.AuditRepair, whole.ToArray());
+        await ItemCodec.Write(body, await union.ToTree(), ids, slicer);
+        head.WriteByte(Version);
+        ids.Write(head);
+        return new Record(RecordKind.AuditRepair, (byte[])[.. head.Written, .. body.Written]);
     }
 
     /// <summary>Stages a repair if the key has not changed since it was compared.</summary>
-    /// <param name="repair">The result of <see cref="RepairOf(Key, IReadOnlyList{Record}, out WireError)"/>, on this replica or a peer.</param>
-    /// <param name="expected">The state hash that the key had when it was compared.</param>
-    public RepairResult StageRepair(Record repair, UInt128 expected)
+    /// <param name="repair">The result of <see cref="RepairOf(Key, IReadOnlyList{Record}, Slicer)"/>, on this replica or a peer.</param>
+    /// <param name="expected">The state hash that the key had when it was compared; null to repair it in any case.</param>
+    /// <param name="slicer">Pauses inside a large key.</param>
+    internal async Sliced<RepairResult> StageRepair(Record repair, UInt128? expected, Slicer slicer)
     {
         RequireNothingAlone();
-        if (repair.Kind != RecordKind.AuditRepair || !TryReadRepair(repair, out var key, out var items, out _)) return RepairResult.Refused;
-        var present = StateHash.Of(key, Staged(key), _table);
+        var input = new WireCursor(repair.Bytes);
+        var key = ReadRepairHead(input, out var slots);
+        var items = await ItemCodec.Read(input, slots, _table, new KeyEditor(), slicer);
+        if (repair.Kind != RecordKind.AuditRepair || !input.End("the end of a repair") || !await HasOnlySeenDots(items, slicer)) return RepairResult.Refused;
+        var (present, wanted) = (await StateHash.Of(key, Staged(key), _table, slicer), await StateHash.Of(key, items, _table, slicer));
 
         // The same repair was applied before.
-        if (present == HashOf(key, items)) return RepairResult.Staged;
-        if (present != expected) return RepairResult.Changed;
-        Replace(repair, key, items);
+        if (present == wanted) return RepairResult.Staged;
+        if (present != (expected ?? present)) return RepairResult.Changed;
+        List<ItemEdit> added = [];
+        foreach (var slice in items.Slices(slicer.SliceBytes))
+        {
+            added.Clear();
+            foreach (ref readonly var item in slice) added.Add(ItemEdit.Add(item));
+            if (added.Count > 0) NoteEdits(key, items, ItemEdit.Sorted(added));
+            await slicer.Visit(slice.ByteCount);
+        }
+
+        _gathering.Trees[key] = items;
+        _gathering.Audit.Add((key.Hash, unchecked(wanted - present)));
+        _gathering.Add(repair);
         return RepairResult.Staged;
     }
 
-    private UInt128 HashOf(Key key, ItemEdit[] items)
+    /// <summary>Reads the key of a repair; the default key if the record is malformed.</summary>
+    internal Key KeyOfRepair(Record repair) => ReadRepairHead(new WireCursor(repair.Bytes), out _);
+
+    private async Sliced<WireError?> StageRepairAgain(Record record, Slicer slicer) =>
+        await StageRepair(record, expected: null, slicer) == RepairResult.Refused ? new WireError("a repair whose items were seen here before, each once", 0) : null;
+
+    private Key ReadRepairHead(WireCursor input, out int[] slots)
     {
-        UInt128 sum = 0;
-        foreach (var item in items) sum = unchecked(sum + StateHash.OfItem(key, item.Path.Span, _table[item.Slot], item.Counter, item.Payload.Span));
-        return sum;
-    }
-
-    /// <summary>Reads the key of a repair; returns false if the record is malformed.</summary>
-    public bool TryReadRepaired(Record repair, out Key key) => TryReadRepair(repair, out key, out _, out _);
-
-    private bool StageRepairAgain(Record record, out WireError error)
-    {
-        if (!TryReadRepair(record, out var key, out var items, out error)) return false;
-        Replace(record, key, items);
-        return true;
-    }
-
-    private void Replace(Record record, Key key, ItemEdit[] items)
-    {
-        var tree = Staged(key);
-        var wanted = items.ToDictionary(item => (item.Slot, item.Counter));
-        _edits.Clear();
-        foreach (ref readonly var item in tree)
-        {
-            if (wanted.TryGetValue((item.Slot, item.Counter), out var same) && same.Path.Span.SequenceEqual(item.Path) && same.Payload.Span.SequenceEqual(item.StoredPayload.Span)) wanted.Remove((item.Slot, item.Counter));
-            else _edits.Add(ItemEdit.Drop(item));
-        }
-
-        // If a dot has two payloads under one path, it is removed and added at the same path. The editor removes the old item first.
-        _edits.AddRange(wanted.Values);
-        if (_edits.Count == 0) return;
-        Apply(key, tree);
-        _gathering.Add(record);
-    }
-
-    private bool TryReadRepair(Record record, out Key key, out ItemEdit[] items, out WireError error)
-    {
-        var reader = new WireReader(record.Bytes.Span);
+        var reader = input.Open();
         ReadVersion(ref reader);
-        var slots = LocalIds.Read(ref reader, _table);
-        key = ItemCodec.ReadKey(ref reader);
-        items = ItemCodec.Read(ref reader, record.Bytes, slots, _table);
-        if (!reader.Failed && reader.Remaining > 0) reader.Fail("the end of a repair");
-        var dots = new HashSet<(int, long)>();
-        foreach (var item in items)
-        {
-            if (!Seen(_table[item.Slot], item.Counter, item.Counter)) reader.Fail("items that were seen here before");
-            if (!dots.Add((item.Slot, item.Counter))) reader.Fail("no dot twice");
-        }
-
-        error = reader.Error;
-        return !reader.Failed;
+        slots = LocalIds.Read(ref reader, _table);
+        var key = ItemCodec.ReadKey(ref reader);
+        input.Save(ref reader);
+        return key;
     }
 
-    private static int Order(ItemEdit left, ItemEdit right)
+    /// <summary>False if an item is new here, or if two items have the same dot.</summary>
+    private async Sliced<bool> HasOnlySeenDots(ItemTree items, Slicer slicer)
     {
-        var paths = left.Path.Span.SequenceCompareTo(right.Path.Span);
-        return paths != 0 ? paths : left.Payload.Span.SequenceCompareTo(right.Payload.Span);
+        var dots = new DotBitmap();
+        foreach (var slice in items.Slices(slicer.SliceBytes))
+        {
+            foreach (ref readonly var item in slice)
+            {
+                if (!Seen(_table[item.Slot], item.Counter, item.Counter) || !dots.Add(item.Slot, item.Counter)) return false;
+            }
+
+            await slicer.Visit(slice.ByteCount);
+        }
+
+        return true;
     }
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -7,23 +8,21 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>Records that may change every key: an id compaction, and the end of a full transfer.</summary>
 public sealed partial class Replica
 {
-    // From the start of its preparation until it is committed, refused or aborted.
-    private (Record Record, Rewrite Result)? _rewrite;
+    /// <summary>True from the start of staging such a record until it is committed, refused or aborted.</summary>
+    internal bool IsRewriting { get; private set; }
 
-    /// <summary>
-    /// Does the long part of such a record in slices, so that staging and committing it are short. Nothing may be pending. Stage nothing else
-    /// before this record. Without this call, <see cref="Stage(Record, out WireError)"/> does all the work in one step.
-    /// </summary>
-    internal IEnumerable<Pause> Prepare(Record record)
+    private async Sliced<WireError?> StageRewrite(Record record, Slicer slicer)
     {
+        RequireNothingPending(record);
         var reader = new WireReader(record.Bytes.Span);
-        return ReadRewrite(record, ref reader) is { } rewrite ? Begin(record, rewrite, NewSlicer()) : [];
-    }
-
-    private IEnumerable<Pause> Begin(Record record, Rewrite rewrite, Slicer slicer)
-    {
-        _rewrite = (record, rewrite);
-        return rewrite.Build(_trees, slicer);
+        if (ReadRewrite(record, ref reader) is not { } rewrite) return reader.Error;
+        IsRewriting = true;
+        await rewrite.Build(_trees, slicer);
+        IsRewriting = !rewrite.HasUnknownDots;
+        if (rewrite.HasUnknownDots) return new WireError("a clock that has every dot of the transfer", record.Bytes.Length);
+        _gathering.Alone = () => Apply(record, rewrite);
+        _gathering.Add(record);
+        return null;
     }
 
     /// <summary>Reads the whole record. Returns null if it is refused.</summary>
@@ -42,22 +41,9 @@ public sealed partial class Replica
         return new Rewrite(names, NoteEdits) { Transfer = isTransfer ? (incoming, names.Table.Resolve(sent)) : null };
     }
 
-    private Action? StageRewrite(Record record, ref WireReader reader)
-    {
-        if (_rewrite is { } prepared && prepared.Record.Bytes.Equals(record.Bytes)) reader.ReadBytes(reader.Remaining);
-        else if (ReadRewrite(record, ref reader) is { } unprepared) Slicer.Finish(Begin(record, unprepared, Slicer.Unlimited));
-        else return null;
-
-        var rewrite = _rewrite!.Value.Result;
-        if (!rewrite.HasUnknownDots) return () => Apply(record, rewrite);
-        _rewrite = null;
-        reader.Fail("a clock that has every dot of the transfer");
-        return null;
-    }
-
     private void Apply(Record record, Rewrite rewrite)
     {
-        _rewrite = null;
+        IsRewriting = false;
         Learn(rewrite.Names);
         if (rewrite.Changed.Count > 0)
         {

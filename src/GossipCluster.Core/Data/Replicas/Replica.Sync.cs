@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -25,7 +26,10 @@ public sealed partial class Replica
     /// <param name="bytesMax">The approximate size at which this part ends, in bytes. The part may become twice as long, and one record may go beyond that.</param>
     /// <param name="joins">False for a peer that does not support <see cref="JoinedDelta"/>. It receives single deltas, and the state of a key whose
     /// deltas the log has only joined.</param>
-    public SyncAnswer Missing(DotSet peer, int bytesMax, bool joins = true)
+    public SyncAnswer Missing(DotSet peer, int bytesMax, bool joins = true) => Missing(peer, bytesMax, joins, Slicer.Unlimited).GetResult();
+
+    /// <summary>The same in slices. It pauses only while it encodes the key states that it has chosen.</summary>
+    internal async Sliced<SyncAnswer> Missing(DotSet peer, int bytesMax, bool joins, Slicer slicer)
     {
         peer = _table.Resolve(peer);
         var clock = Clock;
@@ -67,7 +71,7 @@ public sealed partial class Replica
             foreach (var entry in _run) CoverEntry(entry);
         }
 
-        if (states is not null) records.Add(states.Build());
+        if (states is not null) records.Add(await states.Build(slicer));
         return new SyncAnswer(SyncNeed.Records, records, covered.ToSet(), isComplete);
 
         // The part contains the first missing dots, so that the peer's clock does not get more gaps than it had. Returns true if these are all

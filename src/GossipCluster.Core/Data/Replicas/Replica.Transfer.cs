@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -9,7 +10,7 @@ public sealed partial class Replica
 {
     private const byte Version = 1;
     private ulong _incomingTransfer;
-    private Dictionary<Key, ItemEdit[]>? _incoming;
+    private Dictionary<Key, ItemTree>? _incoming;
     private int _incomingNext;
     private readonly List<Record> _incomingRecords = [];
     private (ulong Transfer, int NextKey) _staged;
@@ -21,30 +22,24 @@ public sealed partial class Replica
     /// <param name="transfer">A random number that identifies the transfer.</param>
     public FrozenReplica Freeze(ulong transfer) => new(transfer, Clock, _table, _trees.Freeze(), AllCompactions());
 
-    /// <summary>For a backup: freezes the visible items in some leaves of the <see cref="HashTree"/>. The keys are selected in slices, before <paramref name="then"/> is called.</summary>
-    internal IEnumerable<Pause> Freeze(ulong transfer, IReadOnlySet<int> leaves, Action<FrozenReplica> then)
+    /// <summary>For a backup: freezes the items that are visible now in some leaves of the <see cref="HashTree"/>.</summary>
+    internal async Sliced<FrozenReplica> Freeze(ulong transfer, IReadOnlySet<int> leaves, Slicer slicer)
     {
         // Notes must be read with the names that the items have now.
-        var (clock, names, now, parts, slicer) = (Clock, new ReplicaTable(_table), Now(), leaves.Count > 0 ? _trees.Freeze() : [], NewSlicer());
-        return Select();
-
-        IEnumerable<Pause> Select()
+        var (clock, names, now, selected) = (Clock, new ReplicaTable(_table), Now(), new List<FrozenKeys>());
+        foreach (var part in leaves.Count > 0 ? _trees.Freeze() : [])
         {
-            List<FrozenKeys> selected = [];
-            foreach (var part in parts)
+            List<KeyValuePair<Key, ItemTree>> entries = [];
+            foreach (var (key, tree) in part.ToArray())
             {
-                List<KeyValuePair<Key, ItemTree>> entries = [];
-                foreach (var (key, tree) in part.ToArray())
-                {
-                    if (leaves.Contains(MerkleTree.LeafOf(key.Hash)) && VisibleOf(tree, names, now) is { IsEmpty: false } visible) entries.Add(KeyValuePair.Create(key, visible));
-                    if (slicer.IsFullAfter(Slicer.KeyBytes + tree.ByteCount)) yield return default;
-                }
-
-                selected.Add(new FrozenKeys(entries));
+                if (leaves.Contains(MerkleTree.LeafOf(key.Hash)) && await VisibleOf(tree, names, now, slicer) is { IsEmpty: false } visible) entries.Add(KeyValuePair.Create(key, visible));
+                await slicer.Visit(Slicer.LookupBytes);
             }
 
-            then(new FrozenReplica(transfer, clock, _table, selected, []));
+            selected.Add(new FrozenKeys(entries));
         }
+
+        return new FrozenReplica(transfer, clock, _table, selected, []);
     }
 
     /// <summary>Returns the records that a new replica object must stage and commit, one record per batch, to get the same state. Large states are split into chunks.</summary>
@@ -75,8 +70,10 @@ public sealed partial class Replica
         yield return new Record(RecordKind.Emptied, counter.ToArray());
         for (var next = 0; next < frozen.KeyCount;)
         {
-            Record? chunk = null;
-            foreach (var _ in frozen.Chunk(next, bytesMax, NewSlicer(), (built, after) => (chunk, next) = (built, after))) yield return null;
+            var slicer = NewSlicer();
+            var work = frozen.Chunk(next, bytesMax, slicer);
+            for (; slicer.IsPaused; slicer.RunSlice()) yield return null;
+            (var chunk, next) = work.GetResult();
             yield return chunk;
         }
 
@@ -85,18 +82,18 @@ public sealed partial class Replica
         foreach (var part in log) yield return part;
     }
 
-    private bool StageTransferChunk(Record record, out WireError error)
+    private async Sliced<WireError?> StageTransferChunk(Record record, Slicer slicer)
     {
-        var chunk = FrozenReplica.ReadChunk(record, _table, out error);
-        if (chunk is null) return false;
+        var input = new WireCursor(record.Bytes);
+        if (await FrozenReplica.ReadChunk(input, _table, slicer) is not { } chunk) return input.Error;
 
         // A repeated or early chunk is ignored. It will be sent again in order.
         var expected = _staged.Transfer == chunk.Transfer ? _staged.NextKey : 0;
-        if (chunk.From != expected) return true;
+        if (chunk.From != expected) return null;
         _staged = (chunk.Transfer, chunk.From + chunk.Entries.Length);
         _gathering.Chunks.Add(chunk);
         _gathering.Add(record);
-        return true;
+        return null;
     }
 
     /// <summary>Stores a durable chunk until the transfer ends. A chunk of another transfer discards the stored ones.</summary>
@@ -104,7 +101,7 @@ public sealed partial class Replica
     {
         if (_incoming is null || _incomingTransfer != chunk.Transfer)
         {
-            (_incoming, _incomingTransfer, _incomingNext) = (new Dictionary<Key, ItemEdit[]>(Key.Comparer.Instance), chunk.Transfer, 0);
+            (_incoming, _incomingTransfer, _incomingNext) = (new Dictionary<Key, ItemTree>(Key.Comparer.Instance), chunk.Transfer, 0);
             _incomingRecords.Clear();
         }
 

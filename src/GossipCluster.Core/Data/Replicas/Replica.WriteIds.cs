@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -51,17 +52,23 @@ public sealed partial class Replica
     /// <summary>Deletes the notes about settled writes, with the items that they hide, and what has expired.</summary>
     /// <param name="keysMax">The most keys to look at. The others are looked at by later calls.</param>
     /// <param name="deletes">False if another replica deletes the notes, and this one only checks that they are gone.</param>
-    public void StageSettled(int keysMax, bool deletes = true)
+    public void StageSettled(int keysMax, bool deletes = true) => StageSettled(keysMax, deletes, Slicer.Unlimited).GetResult();
+
+    /// <inheritdoc cref="StageSettled(int, bool)"/>
+    /// <returns>True if something was staged.</returns>
+    internal async Sliced<bool> StageSettled(int keysMax, bool deletes, Slicer slicer)
     {
         RequireNothingAlone();
+        var before = GatheredCount;
         for (var left = Math.Min(keysMax, _notesToCheck.Count); left > 0; left--)
         {
-            var key = _notesToCheck.Dequeue();
-            _withNotes.Remove(key);
+            // The key stays in the queue during pauses, because the work may be aborted.
+            var key = _notesToCheck.Peek();
             var tree = Staged(key);
-            if (tree.IsEmpty) continue;
             _deltaBuilder.Start(_self);
-            var isOpen = _settled.Delete(tree, Now());
+            var isOpen = !tree.IsEmpty && await _settled.Delete(tree, Now(), slicer);
+            _withNotes.Remove(_notesToCheck.Dequeue());
+            if (tree.IsEmpty) continue;
 
             // Look again next time, because the disk may refuse the delta.
             if (isOpen || !_deltaBuilder.IsEmpty) NoteKey(key);
@@ -69,16 +76,18 @@ public sealed partial class Replica
             if (!deletes || _deltaBuilder.IsEmpty) continue;
             var delta = _deltaBuilder.Build(key, _next);
             _next = delta.Last + 1;
-            Join(delta, tree);
+            await Join(delta, tree, slicer);
         }
+
+        return GatheredCount > before;
     }
 
-    /// <summary>Finds keys that have expired, reports them to readers of the feed, and notes them for <see cref="StageSettled"/>. To be called every second.</summary>
+    /// <summary>Finds keys that have expired, reports them to readers of the feed, and notes them for <see cref="StageSettled(int, bool)"/>. To be called every second.</summary>
     /// <param name="keysMax">The most keys to look at. The others are looked at by later calls.</param>
     public void FindExpired(int keysMax)
     {
-        // A pending rewrite has queued keys that are not in the table yet. They would be dropped as deleted.
-        if (_rewrite is not null) return;
+        // A paused change or a pending rewrite has queued keys that are not in the table yet. They would be dropped as deleted.
+        if (Staging.IsPaused || IsRewriting) return;
         var now = Now();
         _indexes.DropIdle(now);
         for (; keysMax > 0 && _expiry.TryTake(now, out var key); keysMax--)

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -46,10 +47,12 @@ public sealed partial class Replica
     private readonly OperationStager _stager;
     private readonly OperationSequence _sequence;
     private readonly MemberIndexes _indexes = new();
-    private readonly List<ItemEdit> _edits = [];
+    private readonly KeyEditor _change;
+    private readonly DeadDots _dead;
     private readonly List<SlotRange> _newRanges = [];
     private readonly List<SlotRange> _present = [];
     private readonly Func<ReadOnlyMemory<byte>, Key> _intern;
+    private Key _changedKey;
     private KeyTable _trees = new();
     private Batch _gathering = new(1, new BatchContents());
     private Batch? _committed;
@@ -67,8 +70,11 @@ public sealed partial class Replica
         _deltaBuilder = new DeltaBuilder(_table);
         _joiner = new DeltaJoiner(_table);
         _settled = new SettledItems(_table, _deltaBuilder);
-        _stager = new OperationStager(_table, _deltaBuilder, _editor, _settled) { IsKnownToAll = (slot, counter) => _stable.Contains(_table[slot], counter) };
-        _sequence = new OperationSequence(_table, _deltaBuilder, _editor, _stager, _options.Limits);
+        _stager = new OperationStager(_table, _deltaBuilder, _settled) { IsKnownToAll = (slot, counter) => _stable.Contains(_table[slot], counter) };
+        _sequence = new OperationSequence(_table, _deltaBuilder, _stager, _options.Limits);
+        _change = new KeyEditor(Edited);
+        _dead = new DeadDots(_table);
+        Staging = NewSlicer();
         _intern = Intern;
         _self = _table.SlotOf(self);
     }
@@ -123,11 +129,14 @@ public sealed partial class Replica
     /// <summary>For tests: the keys that exist in the durable state, in no particular order. Do not change the replica while you enumerate them.</summary>
     public IEnumerable<Key> Keys => _trees.Where(entry => ValueReader.Exists(entry.Value, _table, Now())).Select(entry => entry.Key);
 
-    /// <summary>Passes each key that starts with a prefix to <paramref name="found"/>, in slices. Finds every key that exists throughout the walk. A key may be reported twice.</summary>
-    internal IEnumerable<Pause> FindKeys(byte[] prefix, Action<Key> found)
+    /// <summary>Pauses large changes. While it is paused, the replica can be read, committed and aborted, but nothing can be staged or sealed.</summary>
+    internal Slicer Staging { get; }
+
+    /// <summary>Passes each key that starts with a prefix to <paramref name="found"/>. Finds every key that exists throughout the walk. A key may be reported twice.</summary>
+    /// <remarks>Calls <paramref name="goesOn"/> before each table of keys, and stops if it returns false.</remarks>
+    internal async Sliced FindKeys(byte[] prefix, Action<Key> found, Func<bool> goesOn, Slicer slicer)
     {
-        var slicer = NewSlicer();
-        for (var position = 0UL; position < KeyTable.WalkEnd;)
+        for (var position = 0UL; position < KeyTable.WalkEnd && goesOn();)
         {
             var (keys, now) = (_trees.Walk(position, out _, out position), Now());
             foreach (var (key, tree) in keys)
@@ -135,13 +144,16 @@ public sealed partial class Replica
                 if (key.Flat.StartsWith(prefix) && ValueReader.Exists(tree, _table, now)) found(key);
             }
 
-            if (slicer.IsFullAfter(keys.Count * Slicer.KeyBytes)) yield return default;
+            await slicer.Visit(keys.Count * Slicer.LookupBytes);
         }
     }
 
     /// <summary>Stages an operation: validates it, assigns its dots and adds its delta to the batch being gathered.</summary>
     /// <exception cref="InvalidOperationException">A change of the whole replica is pending, which would discard anything staged now.</exception>
-    public StageResult Stage(DataType type, Key key, Operation operation, in WriteContext context)
+    public StageResult Stage(DataType type, Key key, Operation operation, in WriteContext context) => Stage(type, key, operation, context, Slicer.Unlimited).GetResult();
+
+    /// <inheritdoc cref="Stage(DataType, Key, Operation, in WriteContext)"/>
+    internal Sliced<StageResult> Stage(DataType type, Key key, Operation operation, in WriteContext context, Slicer slicer)
     {
         RequireNothingAlone();
         if (!context.IsValidated && OperationValidator.Check(type, operation, _options.Limits) is { } invalid) return new StageResult(null, invalid, null);
@@ -164,25 +176,32 @@ public sealed partial class Replica
 
         if (operation is Operation.RunCommands commands)
         {
-            _sequence.Start(key, tree, _self, _counterFloor, _next);
-            if (KeyCommand.Run(new KeyDraft(key, _sequence, _indexes, context, commands.Seed), commands, out var replies) is { } discarded) return new StageResult(null, discarded, null);
-            _sequence.End();
-            return StageDelta(key, tree) with { Replies = replies };
+            _sequence.Start(key, tree, _self, _counterFloor, _next, slicer);
+            return StageCommands(new KeyDraft(key, _sequence, _indexes, context, commands.Seed), commands, key, tree);
         }
 
         _deltaBuilder.Start(_self);
-        if (_stager.Stage(tree, type, operation, context with { Observed = observed }, _self, _counterFloor, missing) is { } refused) return new StageResult(null, refused, null);
-        return StageDelta(key, tree);
+        return StageDelta(_stager.Stage(tree, type, operation, context with { Observed = observed }, _self, _counterFloor, missing, slicer), key, tree, slicer);
     }
 
-    private StageResult StageDelta(Key key, ItemTree tree)
+    private async Sliced<StageResult> StageCommands(KeyDraft draft, Operation.RunCommands commands, Key key, ItemTree tree)
     {
+        var replies = new List<RedisReply>(commands.Commands.Count);
+        if (await KeyCommand.Run(draft, commands, replies) is { } discarded) return new StageResult(null, discarded, null);
+        await _sequence.End();
+        return (await StageDelta(default, key, tree, draft.Slicer)) with { Replies = replies };
+    }
+
+    /// <summary>Stages what the delta builder contains when <paramref name="building"/> has ended without an error.</summary>
+    private async Sliced<StageResult> StageDelta(Sliced<OperationError?> building, Key key, ItemTree tree, Slicer slicer)
+    {
+        if (await building is { } refused) return new StageResult(null, refused, null);
         if (_deltaBuilder.IsEmpty) return default;
         _deltaBuilder.SupersedeVoid(_void);
         var delta = _deltaBuilder.Build(key, _next);
         _void = DotSet.Empty;
         _next = delta.Last + 1;
-        Join(delta, tree);
+        await Join(delta, tree, slicer);
         return new StageResult(delta, null, null);
     }
 
@@ -191,31 +210,32 @@ public sealed partial class Replica
     /// <exception cref="InvalidOperationException">The record changes the whole replica while something else is pending, or such a record is pending.</exception>
     public bool Stage(Record record, out WireError error)
     {
+        var refused = Stage(record, Slicer.Unlimited).GetResult();
+        error = refused ?? default;
+        return refused is null;
+    }
+
+    /// <summary>Like <see cref="Stage(Record, out WireError)"/>, in slices. Returns null, or why the record is refused.</summary>
+    internal Sliced<WireError?> Stage(Record record, Slicer slicer)
+    {
         RequireNothingAlone();
-        switch (record.Kind)
+        WireError error;
+        return record.Kind switch
         {
-            case RecordKind.Delta:
-                if (!Delta.TryRead(record.Bytes, _table, _intern, out var delta, out error)) return false;
-                Join(delta, Staged(delta.Key));
-                return true;
-            case RecordKind.JoinedDelta:
-                if (!JoinedDelta.TryRead(record.Bytes, _table, _intern, out var joined, out error)) return false;
-                Join(joined, Staged(joined.Key));
-                return true;
-            case RecordKind.KeyStates:
-                return StageKeyStates(record, out error);
-            case RecordKind.TransferChunk:
-                return StageTransferChunk(record, out error);
-            case RecordKind.AuditRepair:
-                return StageRepairAgain(record, out error);
-            default:
-                return StageAlone(record, out error);
-        }
+            RecordKind.Delta => Delta.TryRead(record.Bytes, _table, _intern, out var delta, out error) ? Join(delta, Staged(delta.Key), slicer) : (WireError?)error,
+            RecordKind.JoinedDelta => JoinedDelta.TryRead(record.Bytes, _table, _intern, out var joined, out error) ? Join(joined, Staged(joined.Key), slicer) : (WireError?)error,
+            RecordKind.KeyStates => StageKeyStates(record, slicer),
+            RecordKind.TransferChunk => StageTransferChunk(record, slicer),
+            RecordKind.TransferEnd or RecordKind.IdCompaction => StageRewrite(record, slicer),
+            RecordKind.AuditRepair => StageRepairAgain(record, slicer),
+            _ => StageAlone(record, out error) ? null : (WireError?)error,
+        };
     }
 
     /// <summary>Closes the batch being gathered and starts the next one. The caller writes the batch to disk, then commits it.</summary>
     public Batch Seal()
     {
+        if (Staging.IsPaused) throw new InvalidOperationException("A batch cannot be closed while a change is paused.");
         var batch = _gathering;
         if (batch.IsEmpty) return Batch.Nothing(batch.Number);
         _gathering = new Batch(batch.Number + 1, _spare ?? new BatchContents());
@@ -256,7 +276,8 @@ public sealed partial class Replica
         _stagedClock.Clear();
         _stagedClock.Add(_clock.ToSet());
         if (LastDurable + 1 < _next) _void = _void.Union(DotSet.Of(Self, LastDurable + 1, _next - 1));
-        (_staged, _rewrite) = (Incoming ?? default, null);
+        (_staged, IsRewriting) = (Incoming ?? default, false);
+        Staging.Reset();
     }
 
     /// <summary>Adds up a limit, including what is staged. For the parameters see <see cref="LimitLedger.Of"/>.</summary>

@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -14,14 +14,12 @@ internal sealed class Rewrite(NewNames names, Action<Key, ItemTree, ReadOnlySpan
 {
     private readonly RenamingStep[] _renamings = [.. names.Steps.Where(step => step.MayChangeItems)];
     private readonly DotSet.Builder _seen = names.Clock.ToBuilder();
-    private readonly ItemTreeEditor _editor = new();
-    private readonly List<ItemEdit> _edits = [];
-    private readonly List<ItemEdit> _theirs = [];
+    private Key _key;
 
     public NewNames Names => names;
 
     /// <summary>The keys of a full transfer, and the sender's clock with the new names; null for an id compaction.</summary>
-    public (Dictionary<Key, ItemEdit[]> Keys, DotSet Clock)? Transfer { get; init; }
+    public (Dictionary<Key, ItemTree> Keys, DotSet Clock)? Transfer { get; init; }
 
     /// <summary>All keys after the rewrite. Use this table only if <see cref="Changed"/> is not empty.</summary>
     public KeyTable Keys { get; } = new();
@@ -38,36 +36,25 @@ internal sealed class Rewrite(NewNames names, Action<Key, ItemTree, ReadOnlySpan
     public bool HasUnknownDots { get; private set; }
 
     /// <summary>Renames the items of every key. Then joins every key with the transfer, including those that the sender does not have: rule 4 (key state).</summary>
-    public IEnumerable<Pause> Build(KeyTable current, Slicer slicer)
+    public async Sliced Build(KeyTable current, Slicer slicer)
     {
-        if (Transfer is null && _renamings.Length == 0) yield break;
-        foreach (var (key, tree) in current.Freeze().SelectMany(part => part.ToArray()))
+        if (Transfer is null && _renamings.Length == 0) return;
+        var editor = new KeyEditor(Edited);
+        foreach (var (key, tree) in current.Freeze().SelectMany(part => part.ToArray())) await Add(key, editor.Start(tree, slicer));
+        foreach (var (key, _) in Transfer?.Keys ?? [])
         {
-            if (slicer.IsFullAfter(Add(key, tree, Transfer?.Keys.GetValueOrDefault(key)))) yield return default;
-        }
-
-        foreach (var (key, items) in Transfer?.Keys ?? [])
-        {
-            if (slicer.IsFullAfter(current.ContainsKey(key) ? Slicer.KeyBytes : Add(key, ItemTree.Empty, items))) yield return default;
+            if (current.ContainsKey(key)) await slicer.Visit(Slicer.LookupBytes);
+            else await Add(key, editor.Start(ItemTree.Empty, slicer));
         }
     }
 
-    /// <summary>Returns how many bytes were visited.</summary>
-    private long Add(Key key, ItemTree before, ItemEdit[]? theirs)
+    private async Sliced Add(Key key, KeyEditor editor)
     {
-        var tree = before;
-        foreach (var renaming in before.IsEmpty ? [] : _renamings)
-        {
-            renaming.AddEdits(tree, names.Table, _edits);
-            tree = Edit(key, tree);
-        }
-
-        if (Transfer is { Clock: var clock })
-        {
-            KeyStates.AddEdits(tree, _seen, WithNewNames(theirs, clock), clock, names.Table, _edits);
-            tree = Edit(key, tree);
-        }
-
+        _key = key;
+        var before = editor.Apply();
+        foreach (var renaming in before.IsEmpty ? [] : _renamings) await renaming.Rename(editor, names.Table);
+        if (Transfer is var (keys, clock) && !await KeyStates.Join(editor, _seen, keys.GetValueOrDefault(key), clock, names.Table)) HasUnknownDots = true;
+        var tree = editor.Apply();
         if (!tree.IsSameAs(before)) Changed.Add(key);
         if (!tree.IsEmpty)
         {
@@ -75,31 +62,12 @@ internal sealed class Rewrite(NewNames names, Action<Key, ItemTree, ReadOnlySpan
             Bytes += KeyTable.BytesOf(key, tree);
         }
 
-        return (2 * Slicer.KeyBytes) + tree.ByteCount + ((long)_renamings.Length * before.ByteCount);
+        await editor.Visit(2 * Slicer.LookupBytes);
     }
 
-    private ReadOnlySpan<ItemEdit> WithNewNames(ReadOnlySpan<ItemEdit> items, DotSet clock)
+    private void Edited(ItemTree tree, ReadOnlySpan<ItemEdit> edits)
     {
-        _theirs.Clear();
-        foreach (ref readonly var item in items)
-        {
-            var (slot, counter) = (item.Slot, item.Counter);
-            names.Table.Resolve(ref slot, ref counter);
-            HasUnknownDots |= !clock.Contains(names.Table[slot], counter);
-            _theirs.Add(ItemEdit.Add(item.Path, slot, counter, item.Payload));
-        }
-
-        return CollectionsMarshal.AsSpan(_theirs);
-    }
-
-    private ItemTree Edit(Key key, ItemTree tree)
-    {
-        if (_edits.Count == 0) return tree;
-        var edits = ItemEdit.Sorted(_edits);
-        tree = _editor.Apply(tree, edits);
-        Difference.Add(key.Hash, StateHash.OfEdits(key, edits, names.Table));
-        edited(key, tree, edits);
-        _edits.Clear();
-        return tree;
+        Difference.Add(_key.Hash, StateHash.OfEdits(_key, edits, names.Table));
+        edited(_key, tree, edits);
     }
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -18,7 +19,7 @@ public abstract partial record Operation
         internal override void Write(WireWriter writer) => writer.WriteSigned(By);
 
         /// <summary>Increases this replica's share of the counter and no other. An increment with an id stays an item of its own until it is settled.</summary>
-        internal override OperationError? Stage(OperationStager stager)
+        internal override Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (stager.IsNoted) return null;
             var isOwnItem = stager.Id is not null && !stager.HasManyIds;

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Types;
 
@@ -27,4 +28,7 @@ internal abstract class ValueBuilder
 
     /// <summary>The value of all items that were added. Not called if there is none.</summary>
     public abstract DataValue ToValue();
+
+    /// <summary>The same in slices. Only types that sort their elements override it.</summary>
+    public virtual Sliced<DataValue> ToValue(Slicer slicer) => ToValue();
 }

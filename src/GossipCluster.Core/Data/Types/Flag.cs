@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -18,7 +19,7 @@ public abstract partial record Operation
 
         internal override void Write(WireWriter writer) => writer.WriteByte(Enabled ? (byte)1 : (byte)0);
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (!Enabled && stager.RefuseRemoves(DataType.Flag) is { } refused) return refused;
             stager.EnsurePresence();
@@ -29,7 +30,7 @@ public abstract partial record Operation
             }
             else
             {
-                stager.SupersedeObserved(isBelow: false);
+                await stager.SupersedeObserved(isBelow: false);
             }
 
             return null;

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -27,7 +28,7 @@ public abstract partial record Operation
         }
 
         /// <summary>Adds an item with the registers that increase.</summary>
-        internal override OperationError? Stage(OperationStager stager)
+        internal override Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (stager.IsNoted) return null;
             stager.NoteDone();

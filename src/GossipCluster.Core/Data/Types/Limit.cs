@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -35,7 +36,7 @@ public abstract partial record Operation
             writer.WriteVarint((ulong)Initial);
         }
 
-        internal override OperationError? Stage(OperationStager stager) => new LimitStaging(stager).Change(By, Initial);
+        internal override Sliced<OperationError?> Stage(OperationStager stager) => new LimitStaging(stager).Change(By, Initial);
     }
 
     /// <summary>A node changes its own rights to a limit. Clients cannot send this operation, and nodes do not forward it.</summary>
@@ -45,7 +46,7 @@ public abstract partial record Operation
 
         internal override void Write(WireWriter writer) => throw new UnreachableException("A change of rights stays on its node.");
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override Sliced<OperationError?> Stage(OperationStager stager)
         {
             Change(new LimitStaging(stager));
             return null;

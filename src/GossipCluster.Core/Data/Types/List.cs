@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -52,31 +53,36 @@ public abstract partial record Operation
             foreach (var list in new[] { Prepend, Append, Remove, RemoveAt }) ElementList.Write(writer, list);
         }
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Removes && stager.RefuseRemoves(DataType.List) is { } refused) return refused;
-            foreach (var position in ElementList.Distinct(Remove.Count == 0 ? RemoveAt : [.. RemoveAt, .. PositionsOfValues(stager)]))
+            foreach (var position in ElementList.Distinct(Remove.Count == 0 ? RemoveAt : [.. RemoveAt, .. await PositionsOfValues(stager)]))
             {
                 using var place = stager.Enter(ItemPath.Element, position.Span);
-                stager.SupersedeObserved(isBelow: false);
+                await stager.SupersedeObserved(isBelow: false);
             }
 
             stager.EnsurePresence();
 
             // A write with an id must get the same positions on every node. Other writes go to the end even if this node's clock is behind.
             var time = stager.Id is { } id ? DateTimeOffset.UnixEpoch.Ticks + (id.MadeAt * TimeSpan.TicksPerMillisecond) : stager.Now.UtcTicks;
-            if (Prepend.Count > 0) Add(stager, Prepend, stager.Id is null ? Math.Min(-time, FirstOrder(stager) - 1) : -time);
-            if (Append.Count > 0) Add(stager, Append, stager.Id is null ? Math.Max(time, OrderOf(stager.LastElement) + 1) : time);
+            if (Prepend.Count > 0) await Add(stager, Prepend, stager.Id is null ? Math.Min(-time, FirstOrder(stager) - 1) : -time);
+            if (Append.Count > 0) await Add(stager, Append, stager.Id is null ? Math.Max(time, OrderOf(stager.LastElement) + 1) : time);
             return null;
         }
 
-        private List<ReadOnlyMemory<byte>> PositionsOfValues(OperationStager stager)
+        private async Sliced<List<ReadOnlyMemory<byte>>> PositionsOfValues(OperationStager stager)
         {
             var (values, positions) = (Remove.ToHashSet(ElementList.ByContent), new List<ReadOnlyMemory<byte>>());
             using var elements = stager.Enter(ItemPath.Element);
-            foreach (ref readonly var item in stager.ItemsBelow)
+            foreach (var slice in stager.SlicesBelow)
             {
-                if (values.Contains(ListBuilder.ValueOf(item))) positions.Add(item.PathMemory[^ItemPath.PositionBytes..]);
+                foreach (ref readonly var item in slice.Below(stager.Path))
+                {
+                    if (values.Contains(ListBuilder.ValueOf(item))) positions.Add(item.PathMemory[^ItemPath.PositionBytes..]);
+                }
+
+                await stager.Visit(slice.ByteCount);
             }
 
             return positions;
@@ -91,16 +97,17 @@ public abstract partial record Operation
 
         private static long OrderOf(ReadOnlySpan<byte> position) => position.IsEmpty ? 0 : BinaryPrimitives.ReadInt64BigEndian(position) ^ long.MinValue;
 
-        private static void Add(OperationStager stager, IReadOnlyList<ReadOnlyMemory<byte>> values, long order)
+        private static async Sliced Add(OperationStager stager, IReadOnlyList<ReadOnlyMemory<byte>> values, long order)
         {
-            var position = new byte[ItemPath.PositionBytes].AsSpan();
+            var position = new byte[ItemPath.PositionBytes];
             BinaryPrimitives.WriteInt64BigEndian(position, order ^ long.MinValue);
-            BinaryPrimitives.WriteUInt64BigEndian(position[8..], stager.Id?.Number ?? stager.Generation);
+            BinaryPrimitives.WriteUInt64BigEndian(position.AsSpan(8), stager.Id?.Number ?? stager.Generation);
             for (var i = 0; i < values.Count; i++)
             {
-                BinaryPrimitives.WriteInt32BigEndian(position[16..], i);
+                BinaryPrimitives.WriteInt32BigEndian(position.AsSpan(16), i);
                 using var place = stager.Enter(ItemPath.Element, position);
                 stager.AddMember([1, .. values[i].Span]);
+                await stager.Visit(values[i].Length);
             }
         }
     }

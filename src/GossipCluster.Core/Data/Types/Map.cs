@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -64,21 +65,22 @@ public abstract partial record Operation
             return new UpdateMap(updates, removes);
         }
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Remove.Count > 0 && stager.RefuseRemoves(DataType.Map) is { } refused) return refused;
             stager.EnsurePresence();
             foreach (var field in Remove.Count <= 1 ? Remove : Remove.Distinct())
             {
                 using var place = stager.Enter(field);
-                if (stager.Remove(field.ToString(), DataType.Map, isBelow: true) is { } missing) return missing;
+                if (await stager.Remove(field.ToString(), DataType.Map, isBelow: true) is { } missing) return missing;
             }
 
             if (Remove.Count > 0 && Update.Count > 0) stager.HideRemoved();
             foreach (var (field, operation) in Update)
             {
                 using var place = stager.Enter(field);
-                if (operation.Stage(stager) is { } error) return error;
+                if (await operation.Stage(stager) is { } error) return error;
+                await stager.Visit(field.Bytes.Length);
             }
 
             return null;
@@ -126,10 +128,10 @@ public abstract partial record DataValue
 
 internal sealed class MapBuilder : ValueBuilder
 {
-    private readonly Dictionary<FieldName, ValueBuilder> _fields = [];
+    private readonly List<(FieldName Name, ValueBuilder Value)> _fields = [];
     private bool _hasPresence;
 
-    public override bool HasValue => _hasPresence || _fields.Values.Any(builder => builder.HasValue);
+    public override bool HasValue => _hasPresence || _fields.Exists(entry => entry.Value.HasValue);
 
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
     {
@@ -144,19 +146,31 @@ internal sealed class MapBuilder : ValueBuilder
         var length = reader.ReadPrefixed().Length;
         var below = path[(1 + reader.Position)..];
         var field = new FieldName(type, item.PathMemory[^(below.Length + length)..^below.Length]);
-        if (!_fields.TryGetValue(field, out var value)) _fields.Add(field, value = DataTypes.NewValue(type));
-        value.Take(below, item, table);
+
+        // The items of a field follow each other.
+        if (_fields.Count == 0 || !_fields[^1].Name.Equals(field)) _fields.Add((field, DataTypes.NewValue(type)));
+        _fields[^1].Value.Take(below, item, table);
     }
 
-    public override DataValue ToValue() => new DataValue.Map(
-    [
-        .. _fields.Where(entry => entry.Value.HasValue).Select(entry => KeyValuePair.Create(entry.Key, entry.Value.ToValue())).OrderBy(entry => entry.Key.ToString(), ByCodePoints),
-    ]);
+    public override DataValue ToValue() => ToValue(Slicer.Unlimited).GetResult();
+
+    public override async Sliced<DataValue> ToValue(Slicer slicer)
+    {
+        var fields = new List<(string Text, FieldName Name, DataValue Value)>(_fields.Count);
+        foreach (var (name, builder) in _fields)
+        {
+            if (builder.HasValue) fields.Add((name.ToString(), name, await builder.ToValue(slicer)));
+            await slicer.Visit(Slicer.LookupBytes);
+        }
+
+        await slicer.Sort(fields, ByCodePoints);
+        return new DataValue.Map(fields.ConvertAll(field => KeyValuePair.Create(field.Name, field.Value)));
+    }
 
     /// <summary>The order of code points is the order of the UTF-8 bytes.</summary>
-    private static readonly IComparer<string> ByCodePoints = Comparer<string>.Create((x, y) =>
+    private static readonly IComparer<(string Text, FieldName, DataValue)> ByCodePoints = Comparer<(string Text, FieldName, DataValue)>.Create((x, y) =>
     {
-        var (left, right) = (x.EnumerateRunes(), y.EnumerateRunes());
+        var (left, right) = (x.Text.EnumerateRunes(), y.Text.EnumerateRunes());
         while (true)
         {
             var (more, other) = (left.MoveNext(), right.MoveNext());

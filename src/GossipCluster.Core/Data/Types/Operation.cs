@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -40,7 +41,8 @@ public abstract partial record Operation
     internal abstract void Write(WireWriter writer);
 
     /// <summary>Adds the effect on a key or field to the delta. If it returns an error, the content of the delta is void.</summary>
-    internal abstract OperationError? Stage(OperationStager stager);
+    /// <remarks>An operation with many elements awaits <see cref="OperationStager.Visit"/> for each.</remarks>
+    internal abstract Sliced<OperationError?> Stage(OperationStager stager);
 
     /// <summary>Removes the whole datum, whatever its type is.</summary>
     public sealed record Delete : Operation
@@ -58,8 +60,8 @@ public abstract partial record Operation
         {
         }
 
-        internal override OperationError? Stage(OperationStager stager) =>
-            stager.RefuseRemoves(stager.Type) ?? stager.Remove("the key", stager.Type, isBelow: true);
+        internal override async Sliced<OperationError?> Stage(OperationStager stager) =>
+            stager.RefuseRemoves(stager.Type) ?? await stager.Remove("the key", stager.Type, isBelow: true);
     }
 
     /// <summary>Changes nothing but the time when the key expires (<see cref="TimeToLive"/>).</summary>
@@ -77,7 +79,7 @@ public abstract partial record Operation
         {
         }
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override Sliced<OperationError?> Stage(OperationStager stager)
         {
             stager.NoteDone();
             return stager.HasValue ? null : new OperationError(OperationProblem.NotPresent, "Precondition failed: not present: \"the key\"", stager.Type);

@@ -1,15 +1,16 @@
-using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Builds one delta from several operations on a map. Each operation sees the effects of those before it.</summary>
 /// <remarks>The steps are applied to a copy of the key, with provisional dots. The delta has only the difference between the first and the last state.</remarks>
-internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, ItemTreeEditor editor, OperationStager stager, OperationLimits limits)
+internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits)
 {
     private readonly SortedDictionary<long, ItemEdit> _added = [];
     private readonly List<ItemEdit> _dropped = [];
+    private readonly KeyEditor _editor = new();
     private Key _key;
     private ItemTree _tree;
     private int _self;
@@ -19,49 +20,60 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
 
     public ReplicaTable Table => table;
 
-    /// <summary>The items after all operations so far.</summary>
+    public Slicer Slicer { get; private set; } = Slicer.Unlimited;
+
+    /// <summary>The items after all operations so far. If the last one may be large, await <see cref="ApplyStep()"/> first.</summary>
     public ItemTree Tree
     {
         get
         {
-            ApplyStep();
+            ApplyStep(Slicer.Unlimited).GetResult();
             return _tree;
         }
     }
 
-    /// <summary>Begins a delta. <paramref name="next"/> is the replica's next counter. For the others see <see cref="OperationStager.Stage"/>.</summary>
-    public void Start(Key key, ItemTree tree, int self, long ownSince, long next)
+    /// <summary>Begins a delta. <paramref name="next"/> is the replica's next counter. For the others see <see cref="OperationStager"/>.</summary>
+    public void Start(Key key, ItemTree tree, int self, long ownSince, long next, Slicer slicer)
     {
-        (_key, _tree, _self, _ownSince, _next, _hasSteps) = (key, tree, self, ownSince, next, false);
+        (_key, _tree, _self, _ownSince, _next, _hasSteps, Slicer) = (key, tree, self, ownSince, next, false, slicer);
         Clear();
         delta.Start(self);
     }
 
     /// <summary>Adds an operation. If it is refused, the earlier ones stay.</summary>
-    public OperationError? Add(Operation operation, in WriteContext context)
+    public async Sliced<OperationError?> Add(Operation operation, WriteContext context)
     {
-        ApplyStep();
+        await ApplyStep();
         var grows = !operation.OnlyRemoves && operation is not Operation.Delete;
         var error = OperationValidator.Check(DataType.Map, operation, limits)
             ?? (grows && _tree.ByteCount > limits.KeyBytesMax ? OperationError.KeyTooLarge(_tree.ByteCount, limits, DataType.Map) : null)
-            ?? stager.Stage(_tree, DataType.Map, operation, context, _self, _ownSince, DotSet.Empty);
+            ?? await stager.Stage(_tree, DataType.Map, operation, context, _self, _ownSince, DotSet.Empty, Slicer);
         if (error is not null) delta.Start(_self);
         return error;
     }
 
+    /// <summary>Applies the last operation to the copy of the key.</summary>
+    public Sliced ApplyStep() => ApplyStep(Slicer);
+
     /// <summary>Leaves the effect of all operations in the delta builder.</summary>
-    public void End()
+    public async Sliced End()
     {
         // The effect of a single operation is there already.
         if (!_hasSteps) return;
-        ApplyStep();
+        await ApplyStep();
         foreach (var item in _dropped)
         {
             delta.Supersede(item.Slot, item.Counter);
             delta.EndGroup(item.Path.Span, isBelow: false);
+            await Slicer.Visit(item.Path.Length);
         }
 
-        foreach (var item in _added.Values) delta.Add(item.Path.Span, item.Payload.Span);
+        foreach (var item in _added.Values)
+        {
+            delta.Add(item.Path.Span, item.Payload.Span);
+            await Slicer.Visit(item.Path.Length + item.Payload.Length);
+        }
+
         Clear();
     }
 
@@ -71,25 +83,25 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
         _dropped.Clear();
     }
 
-    private void ApplyStep()
+    private async Sliced ApplyStep(Slicer slicer)
     {
         if (delta.IsEmpty) return;
         var step = delta.Build(_key, _next);
-        var edits = SupersededBy(step);
-        foreach (var item in edits)
+        _editor.Start(_tree, slicer, step.PlaceCount);
+        await DropSuperseded(step);
+        for (var items = step.Items; items.MoveNext(); _next++)
         {
-            if (item.Slot != _self || !_added.Remove(item.Counter)) _dropped.Add(item);
+            _editor.Add(_added[_next] = ItemEdit.Add(items.Path, _self, _next, items.Payload));
+            await _editor.Visit(Slicer.LookupBytes + items.Path.Length + items.Payload.Length);
         }
 
-        for (var items = step.Items; items.MoveNext(); _next++) edits.Add(_added[_next] = ItemEdit.Add(items.Path, _self, _next, items.Payload));
-        edits.Sort(static (a, b) => a.Path.Span.SequenceCompareTo(b.Path.Span));
-        (_tree, _hasSteps) = (editor.Apply(_tree, CollectionsMarshal.AsSpan(edits)), true);
+        (_tree, _hasSteps) = (await _editor.ApplyInSlices(), true);
         delta.Start(_self);
     }
 
-    private List<ItemEdit> SupersededBy(Delta step)
+    private async Sliced DropSuperseded(Delta step)
     {
-        var (edits, dots) = (new List<ItemEdit>(), new DotSet.Builder());
+        var dots = new DotSet.Builder();
         for (var groups = step.Groups; groups.MoveNext(); dots.Clear())
         {
             while (groups.MoveNextRun(out var index, out var count))
@@ -98,15 +110,23 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
                 {
                     var range = groups.ReadRange(ref previous);
                     dots.Add(table[step.Slots[index]], range.First, range.Last);
+                    await _editor.Visit(Delta.RangeBytes);
                 }
             }
 
-            foreach (ref readonly var item in groups.IsBelow ? _tree.Below(groups.Path) : _tree.At(groups.Path))
+            foreach (var slice in _tree.Slices(groups.IsBelow ? _editor.Slicer.SliceBytes : int.MaxValue, groups.Path))
             {
-                if (dots.Contains(table[item.Slot], item.Counter)) edits.Add(ItemEdit.Drop(item));
+                var bytes = Slicer.LookupBytes;
+                foreach (ref readonly var item in groups.IsBelow ? slice.Below(groups.Path) : slice.At(groups.Path))
+                {
+                    bytes += item.ByteCount;
+                    if (!dots.Contains(table[item.Slot], item.Counter)) continue;
+                    _editor.Add(ItemEdit.Drop(item));
+                    if (item.Slot != _self || !_added.Remove(item.Counter)) _dropped.Add(ItemEdit.Drop(item));
+                }
+
+                await _editor.Visit(bytes);
             }
         }
-
-        return edits;
     }
 }

@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -16,7 +16,7 @@ namespace GossipCluster.Core.Data.Types;
 /// If the key can expire, expired items count for nothing. Increments do not supersede them, because the key may have been renewed elsewhere (docs/decisions/0036).
 /// </para>
 /// </remarks>
-internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, ItemTreeEditor editor, SettledItems settled)
+internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, SettledItems settled)
 {
     // Increments of other nodes may come first. If there are many, only one write in 64 looks behind them.
     private const int SettledCheckedMax = 64;
@@ -32,7 +32,9 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     private const int UnsettledBytesMax = 1 << 20;
 
     private readonly ItemPath.Builder _path = new();
-    private readonly List<ItemEdit> _removed = [];
+
+    // The key without the fields that the operation has removed.
+    private readonly KeyEditor _remaining = new();
     private readonly List<ItemEdit> _unobserved = [];
     private readonly HashSet<UInt128> _observedIds = [];
     private readonly HashSet<UInt128> _keptIds = [];
@@ -67,6 +69,12 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
 
     /// <summary>The live items at this place and below it.</summary>
     public ItemTree.Enumerator ItemsBelow => _tree.Below(_path.Bytes);
+
+    /// <summary>The path of this place.</summary>
+    public ReadOnlySpan<byte> Path => _path.Bytes;
+
+    /// <summary>The parts of the key that may have items at this place or below it.</summary>
+    public ItemTree.SliceEnumerator SlicesBelow => _tree.Slices(_remaining.Slicer.SliceBytes, _path.Bytes);
 
     /// <summary>This node.</summary>
     public NodeName Node => table[_self].Node;
@@ -145,8 +153,9 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     /// <param name="self">The slot of this replica's current id.</param>
     /// <param name="ownSince">This replica's own items up to this counter were made before it was last emptied or dropped hints.</param>
     /// <param name="unseen">What the client has observed and this replica has not. If it arrives later, it stays removed (docs/decisions/0035).</param>
+    /// <param name="slicer">Pauses a large operation.</param>
     /// <returns>Null, or why the operation is refused. The content of the delta is then void.</returns>
-    public OperationError? Stage(ItemTree tree, DataType type, Operation operation, in WriteContext context, int self, long ownSince, DotSet unseen)
+    public Sliced<OperationError?> Stage(ItemTree tree, DataType type, Operation operation, in WriteContext context, int self, long ownSince, DotSet unseen, Slicer slicer)
     {
         (Type, _tree, _context, _self, _ownSince, _unseen) = (type, tree, context, self, ownSince, unseen);
         _deletesLimit = type == DataType.Limit && operation is Operation.Delete;
@@ -157,7 +166,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         }
 
         _onlyRemoves = operation.OnlyRemoves;
-        _removed.Clear();
+        _remaining.Start(tree, slicer);
         _hasReadNotes = false;
         _root = tree.IsEmpty ? ItemPath.RootOf(type, _context.TimeToLive is not null) : tree.RootByte;
         _expiry = !ItemPath.CanExpire(_root) ? default : WriteExpiry.Of(
@@ -172,14 +181,11 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
 
         // A delete applies to all items of the key, whatever their type is.
         if (operation is Operation.Delete) _path.Truncate(0);
-        if (operation.Stage(this) is { } refused) return refused;
-        _path.Start(_root);
-
-        // If a remove were repeated, it would find nothing to remove, or something that was added since.
-        if (Id is not null && operation.Removes && context.Observed is null) NoteDone(_id);
-        if (_expiry.Key is { } life && operation is not Operation.Delete) StageLife(life);
-        return null;
+        return Stage(operation, context.Observed is not null);
     }
+
+    /// <summary>Counts the work for one element of this size. Awaiting the result may pause.</summary>
+    public Slicer.Pause Visit(int bytes) => _remaining.Visit(Slicer.LookupBytes + bytes);
 
     /// <summary>Goes to a place below this one. Disposing the result returns.</summary>
     public Place Enter(byte node, ReadOnlySpan<byte> rest = default)
@@ -297,7 +303,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
         else if (Id is not null) Payload.WriteBytes(_id);
         Payload.WriteBytes(content);
         Add();
-        if (replaces) NoteRemovedIds(isBelow: false);
+        if (replaces) NoteRemovedIds(isBelow: false, Slicer.Unlimited).GetResult();
     }
 
     /// <summary>Supersedes the settled increments of this counter that this replica must add to its share, and adds them to a sum.</summary>
@@ -401,41 +407,35 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     /// <param name="what">What is removed, for the error.</param>
     /// <param name="type">The data type that it is removed from.</param>
     /// <param name="isBelow">True to include everything below this place.</param>
-    public OperationError? Remove(string what, DataType type, bool isBelow) =>
-        SupersedeObserved(isBelow) > 0 || _context.Observed is not null ? null
+    public async Sliced<OperationError?> Remove(string what, DataType type, bool isBelow) =>
+        await SupersedeObserved(isBelow) > 0 || _context.Observed is not null ? null
         : new OperationError(OperationProblem.NotPresent, $"Precondition failed: not present: \"{what}\"", type);
 
     /// <summary>
     /// Supersedes the items that the client observed, and returns their number. Notes the ids of their writes, which may still be applied elsewhere.
     /// </summary>
-    public int SupersedeObserved(bool isBelow)
+    public async Sliced<int> SupersedeObserved(bool isBelow)
     {
         _keptIds.Clear();
         _observedIds.Clear();
         _unobserved.Clear();
-        var isWhole = true;
-        foreach (ref readonly var item in isBelow ? _tree.Below(_path.Bytes) : Items)
+        var (isWhole, hides, slicer) = (true, isBelow && _path.Length > 0, _remaining.Slicer);
+        foreach (var slice in isBelow ? SlicesBelow : _tree.Slices(int.MaxValue))
         {
-            // A client that has seen an expired item removes it, too: the key may have been renewed elsewhere.
-            if (!ItemPath.IsOfValue(item.Path) || (IsRemoved(item) && !(_context.Observed is not null && HasExpired(item)))) continue;
-            var id = WriteId.Of(item.Path, item.Payload);
-            if (_context.Observed is { } observed && !observed.Contains(table[item.Slot], item.Counter))
+            var bytes = 0;
+            foreach (ref readonly var item in isBelow ? slice.Below(Path) : slice.At(Path))
             {
-                isWhole &= !id.IsEmpty;
-                if (!id.IsEmpty) _unobserved.Add(ItemEdit.Drop(item));
-                continue;
+                isWhole &= SupersedeIfObserved(item, hides);
+                bytes += item.ByteCount;
             }
 
-            if (!id.IsEmpty && _context.Observed is not null) _observedIds.Add(WriteId.NumberOf(id));
-            KeepId(item);
-            if (ItemPath.IsNote(item.Path, item.Payload)) continue;
-            delta.Supersede(item.Slot, item.Counter);
-            if (isBelow) _removed.Add(ItemEdit.Drop(item));
+            await Visit(bytes);
         }
 
         // The same write may have added an item on another node. It counts as observed too.
         foreach (var item in _unobserved)
         {
+            await Visit(0);
             if (ItemPath.IsNote(item.Path.Span, item.Content)) continue;
             if (!_observedIds.Contains(WriteId.NumberOf(WriteId.Of(item.Path.Span, item.Content))))
             {
@@ -444,12 +444,12 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
             }
 
             delta.Supersede(item.Slot, item.Counter);
-            if (isBelow) _removed.Add(item);
+            if (hides) _remaining.Add(item);
         }
 
         if (_path.Length == 0 && isWhole && delta.HasGroup) SupersedeLife(_context.Observed);
-        var count = delta.EndGroup(_path.Bytes, isBelow);
-        if (count > 0) NoteRemovedIds(isBelow);
+        var count = isBelow ? await delta.EndGroup(Path.ToArray(), isBelow, slicer) : delta.EndGroup(Path, isBelow);
+        if (count > 0) await NoteRemovedIds(isBelow, slicer);
         if (!_unseen.IsEmpty && Notes?.HasUnseen(_path.Length > 0 ? _path.Bytes[1..] : [], _unseen) != true)
         {
             Payload.WriteByte(isBelow ? (byte)1 : (byte)0);
@@ -461,12 +461,37 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     }
 
     /// <summary>Hides the removed fields from the updates of the same operation.</summary>
-    public void HideRemoved()
+    public void HideRemoved() => _tree = _remaining.Apply();
+
+    private async Sliced<OperationError?> Stage(Operation operation, bool hasContext)
     {
-        var edits = CollectionsMarshal.AsSpan(_removed);
-        edits.Sort(static (a, b) => a.Path.Span.SequenceCompareTo(b.Path.Span));
-        _tree = editor.Apply(_tree, edits);
-        _removed.Clear();
+        if (await operation.Stage(this) is { } refused) return refused;
+        _path.Start(_root);
+
+        // If a remove were repeated, it would find nothing to remove, or something that was added since.
+        if (Id is not null && operation.Removes && !hasContext) NoteDone(_id);
+        if (_expiry.Key is { } life && operation is not Operation.Delete) StageLife(life);
+        return null;
+    }
+
+    /// <summary>Returns false if the item stays for certain, because the client has not observed it and it has no id.</summary>
+    private bool SupersedeIfObserved(in ItemView item, bool hides)
+    {
+        // A client that has seen an expired item removes it, too: the key may have been renewed elsewhere.
+        if (!ItemPath.IsOfValue(item.Path) || (IsRemoved(item) && !(_context.Observed is not null && HasExpired(item)))) return true;
+        var id = WriteId.Of(item.Path, item.Payload);
+        if (_context.Observed is { } observed && !observed.Contains(table[item.Slot], item.Counter))
+        {
+            if (!id.IsEmpty) _unobserved.Add(ItemEdit.Drop(item));
+            return !id.IsEmpty;
+        }
+
+        if (!id.IsEmpty && _context.Observed is not null) _observedIds.Add(WriteId.NumberOf(id));
+        KeepId(item);
+        if (ItemPath.IsNote(item.Path, item.Payload)) return true;
+        delta.Supersede(item.Slot, item.Counter);
+        if (hides) _remaining.Add(ItemEdit.Drop(item));
+        return true;
     }
 
     /// <summary>The amount of an increment, if this replica made the item with the least dot. The others may have another amount only if a client used an id twice.</summary>
@@ -531,11 +556,13 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     }
 
     /// <summary>Notes at this place the ids that were kept last.</summary>
-    private void NoteRemovedIds(bool isBelow)
+    private async Sliced NoteRemovedIds(bool isBelow, Slicer slicer)
     {
         if (_keptIds.Count == 0) return;
+        List<UInt128> numbers = [.. _keptIds];
+        await slicer.Sort(numbers, Comparer<UInt128>.Default);
         Payload.WriteByte(isBelow ? (byte)1 : (byte)0);
-        foreach (var number in _keptIds.Order())
+        foreach (var number in numbers)
         {
             WriteId.CopyTo(Payload.GetSpan(WriteId.ByteCount), number);
             Payload.Advance(WriteId.ByteCount);
@@ -552,7 +579,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, It
     }
 
     /// <summary>Returns to the place above.</summary>
-    public readonly ref struct Place(ItemPath.Builder path)
+    public readonly struct Place(ItemPath.Builder path) : IDisposable
     {
         private readonly int _length = path.Length;
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -22,7 +23,7 @@ public abstract partial record Operation
 
         internal override void Write(WireWriter writer) => writer.WritePrefixed(Value.Span);
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (stager.IsNoted) return null;
             using (stager.Enter(ItemPath.Value))

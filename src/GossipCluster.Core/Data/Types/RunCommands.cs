@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -28,6 +29,6 @@ public abstract partial record Operation
 
         internal override void Write(WireWriter writer) => Form.Write(writer, this);
 
-        internal override OperationError? Stage(OperationStager stager) => throw new InvalidOperationException("The replica turns commands into other operations.");
+        internal override Sliced<OperationError?> Stage(OperationStager stager) => throw new InvalidOperationException("The replica turns commands into other operations.");
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -26,19 +27,21 @@ public abstract partial record Operation
             ElementList.Write(writer, Remove);
         }
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Remove.Count > 0 && stager.RefuseRemoves(DataType.Set) is { } refused) return refused;
             var added = Remove.Count == 0 || Add.Count == 0 ? null : new HashSet<ReadOnlyMemory<byte>>(Add, ElementList.ByContent);
             foreach (var element in ElementList.Distinct(Remove))
             {
+                await stager.Visit(element.Length);
+
                 // If the operation also adds the element, the add supersedes all its items.
                 using var place = stager.Enter(ItemPath.Element, element.Span);
                 if (added is not null && added.Contains(element) && stager.Exists) continue;
-                if (stager.Remove(Encoding.UTF8.GetString(element.Span), DataType.Set, isBelow: false) is { } missing) return missing;
+                if (await stager.Remove(Encoding.UTF8.GetString(element.Span), DataType.Set, isBelow: false) is { } missing) return missing;
             }
 
-            ElementList.StageAdds(stager, Add);
+            await ElementList.StageAdds(stager, Add);
             return null;
         }
     }
@@ -53,9 +56,9 @@ public abstract partial record Operation
 
         internal override void Write(WireWriter writer) => ElementList.Write(writer, Add);
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
-            ElementList.StageAdds(stager, Add);
+            await ElementList.StageAdds(stager, Add);
             return null;
         }
     }
@@ -111,13 +114,14 @@ internal static class ElementList
     }
 
     /// <summary>Adds each element. Concurrent removes have not seen the new dot, so the element survives them.</summary>
-    public static void StageAdds(OperationStager stager, IReadOnlyList<ReadOnlyMemory<byte>> elements)
+    public static async Sliced StageAdds(OperationStager stager, IReadOnlyList<ReadOnlyMemory<byte>> elements)
     {
         stager.EnsurePresence();
         foreach (var element in Distinct(elements))
         {
             using var place = stager.Enter(ItemPath.Element, element.Span);
             stager.AddMember();
+            await stager.Visit(element.Length);
         }
     }
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Types;
 
@@ -9,8 +10,6 @@ namespace GossipCluster.Core.Data.Types;
 /// </summary>
 internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 {
-    private readonly List<ItemEdit> _left = [];
-
     /// <summary>
     /// Until then, everything is settled. Writes with older ids are accepted by no node, and all their effects are known here. Keys that expired earlier can be renewed by no node. In
     /// milliseconds since 1970 UTC.
@@ -33,53 +32,71 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// <summary>Supersedes what is settled in a key.</summary>
     /// <param name="tree">The items of the key, which must exist.</param>
     /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
+    /// <param name="slicer">Pauses inside a large key. What is settled must not change during a pause.</param>
     /// <returns>True if something must be kept for now.</returns>
-    public bool Delete(ItemTree tree, long now)
+    public async Sliced<bool> Delete(ItemTree tree, long now, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
-        var keepsDots = HasUnsettledRemoved(tree, notes);
-        var (isOpen, hasValue, count) = (keepsDots, false, 0);
-        _left.Clear();
-        foreach (ref readonly var item in tree)
+        var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, slicer);
+        var (isOpen, hasValue, isWhole, left) = (keepsDots, false, true, default(DotBitmap));
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
-            count++;
-            hasValue |= ItemPath.IsOfValue(item.Path);
-            var isNote = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload);
-            var hasExpired = !isNote && notes?.HasExpired(item) == true;
-            var id = WriteId.Of(item.Path, item.Payload);
-            var isRemoved = notes?.Has(item) == true;
+            foreach (ref readonly var item in slice)
+            {
+                hasValue |= ItemPath.IsOfValue(item.Path);
+                var isNote = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload);
+                var hasExpired = !isNote && notes?.HasExpired(item) == true;
+                var id = WriteId.Of(item.Path, item.Payload);
+                var isRemoved = notes?.Has(item) == true;
 
-            // Without a value, the record of when the key exists serves nobody, once everything has arrived that could belong to it.
-            var isAlone = item.Path[1] == ItemPath.Life && !hasValue;
-            var isLeft = hasExpired ? IsOver(item, notes!)
-                : isAlone ? CompleteSince.Contains(table[item.Slot], item.Counter)
-                : !isNote ? isRemoved && (id.IsEmpty || IsSettled(id))
-                : item.Path[1] == ItemPath.Removed ? IsAllSettled(item.Payload[1..])
-                : item.Path[1] == ItemPath.Unseen ? !keepsDots && CompleteSince.Contains(table[item.Slot], item.Counter)
-                : IsSettled(id) && (isRemoved || !HasSeveralVersions(tree, item.Path));
-            if (isLeft) _left.Add(ItemEdit.Drop(item));
-            else isOpen |= isNote || hasExpired || isAlone;
+                // Without a value, the record of when the key exists serves nobody, once everything has arrived that could belong to it.
+                var isAlone = item.Path[1] == ItemPath.Life && !hasValue;
+                var isLeft = hasExpired ? IsOver(item, notes!)
+                    : isAlone ? CompleteSince.Contains(table[item.Slot], item.Counter)
+                    : !isNote ? isRemoved && (id.IsEmpty || IsSettled(id))
+                    : item.Path[1] == ItemPath.Removed ? IsAllSettled(item.Payload[1..])
+                    : item.Path[1] == ItemPath.Unseen ? !keepsDots && CompleteSince.Contains(table[item.Slot], item.Counter)
+                    : IsSettled(id) && (isRemoved || !HasSeveralVersions(tree, item.Path));
+                if (isLeft) (left ??= new DotBitmap()).Add(item.Slot, item.Counter);
+                else (isOpen, isWhole) = (isOpen || isNote || hasExpired || isAlone, false);
+            }
+
+            await slicer.Visit(slice.ByteCount);
         }
 
-        // If nothing remains, one group is enough.
-        var isWhole = _left.Count == count;
-        foreach (var item in _left)
-        {
-            delta.Supersede(item.Slot, item.Counter);
-            if (!isWhole) delta.EndGroup(item.Path.Span, isBelow: false);
-        }
-
-        delta.EndGroup([], isBelow: true);
+        if (left is not null) await Supersede(tree, left, isWhole, slicer);
         return isOpen;
     }
 
-    /// <summary>True if an item was removed before it arrived, and its write may still be applied elsewhere. The item then shows which write that is.</summary>
-    private bool HasUnsettledRemoved(ItemTree tree, KeyNotes? notes)
+    /// <summary>If nothing remains of the key, one group is enough.</summary>
+    private async Sliced Supersede(ItemTree tree, DotBitmap dots, bool isWhole, Slicer slicer)
     {
-        if (notes is null) return false;
-        foreach (ref readonly var item in tree)
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
-            if (WriteId.Of(item.Path, item.Payload) is { IsEmpty: false } id && !IsSettled(id) && notes.Has(item)) return true;
+            foreach (ref readonly var item in slice)
+            {
+                if (!dots.Contains(item.Slot, item.Counter)) continue;
+                delta.Supersede(item.Slot, item.Counter);
+                if (!isWhole) delta.EndGroup(item.Path, isBelow: false);
+            }
+
+            await slicer.Visit(slice.ByteCount);
+        }
+
+        await delta.EndGroup(default, isBelow: true, slicer);
+    }
+
+    /// <summary>True if an item was removed before it arrived, and its write may still be applied elsewhere. The item then shows which write that is.</summary>
+    private async Sliced<bool> HasUnsettledRemoved(ItemTree tree, KeyNotes notes, Slicer slicer)
+    {
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
+        {
+            foreach (ref readonly var item in slice)
+            {
+                if (WriteId.Of(item.Path, item.Payload) is { IsEmpty: false } id && !IsSettled(id) && notes.Has(item)) return true;
+            }
+
+            await slicer.Visit(slice.ByteCount);
         }
 
         return false;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -56,13 +57,13 @@ public abstract partial record Operation
             Forms.Flag.Write(writer, IsIncrement);
         }
 
-        internal override OperationError? Stage(OperationStager stager)
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Removes && stager.RefuseRemoves(DataType.SortedSet) is { } refused) return refused;
             foreach (var name in Removes ? Remove.Except(Add.Select(member => member.Name), ElementList.ByContent) : [])
             {
                 using var place = stager.Enter(ItemPath.Element, name.Span);
-                if (stager.Remove(Encoding.UTF8.GetString(name.Span), DataType.SortedSet, isBelow: false) is { } missing) return missing;
+                if (await stager.Remove(Encoding.UTF8.GetString(name.Span), DataType.SortedSet, isBelow: false) is { } missing) return missing;
             }
 
             stager.EnsurePresence();
@@ -71,6 +72,7 @@ public abstract partial record Operation
                 using var place = stager.Enter(ItemPath.Element, name.Span);
                 if (IsIncrement) StageShare(stager, score);
                 else if (!stager.IsDone) StageScore(stager, score);
+                await stager.Visit(name.Length);
             }
 
             return null;
@@ -163,9 +165,11 @@ internal sealed class SortedSetBuilder : ValueBuilder
         _members.Add(new ScoredMember(item.PathMemory[^(path.Length - 1)..], ScorePart.Sum(_parts)));
     }
 
-    public override DataValue ToValue()
+    public override DataValue ToValue() => ToValue(Slicer.Unlimited).GetResult();
+
+    public override async Sliced<DataValue> ToValue(Slicer slicer)
     {
-        _members.Sort(ScoredMember.Order);
+        await slicer.Sort(_members, ScoredMember.Order);
         return new DataValue.Scores(_members);
     }
 }

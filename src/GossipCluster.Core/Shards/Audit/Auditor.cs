@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Audit;
 
@@ -37,6 +38,9 @@ public sealed class Auditor(ReplicaProtocol protocol, Func<ulong> random, int ke
     internal NodeName Self => protocol.Role.Self;
 
     internal Replica Replica => protocol.Replica;
+
+    /// <inheritdoc cref="Feeds.FeedSource.StartWork"/>
+    internal Action<Func<Slicer, Sliced>> StartWork { get; init; } = static work => work(Slicer.Unlimited).GetResult();
 
     /// <summary>Starts an audit, unless one is running.</summary>
     /// <param name="peers">The other reachable primaries.</param>
@@ -109,10 +113,18 @@ public sealed class Auditor(ReplicaProtocol protocol, Func<ulong> random, int ke
     internal void Repair(NodeName by, AuditProtocol.Repair request, List<AuditorEffect> effects)
     {
         var record = new Record(RecordKind.AuditRepair, request.Record);
-        _ = Replica.TryReadRepaired(record, out var key);
+        var key = Replica.KeyOfRepair(record);
         if (_repairs.Count >= RepairsMax) _repairs.Remove(_repairs.Keys.Min());
         _repairs.Add(++_ops, (by, request, key));
         effects.Add(new AuditorEffect.Repair(_ops, record, request.Expected));
+    }
+
+    /// <summary>Starts work on a key that may be large. The caller checks later whether it has ended.</summary>
+    internal Sliced<T> Begin<T>(Func<Slicer, Sliced<T>> work)
+    {
+        Sliced<T> running = default;
+        StartWork(async slicer => await (running = work(slicer)));
+        return running;
     }
 
     private void Advance(TimeSpan now, List<AuditorEffect> effects)
@@ -143,9 +155,17 @@ public sealed class Auditor(ReplicaProtocol protocol, Func<ulong> random, int ke
         {
             AuditProtocol.GetHashes get => new AuditProtocol.Hashes([.. get.Nodes.Select(node => given.View.Tree.Node(get.Level, node))]),
             AuditProtocol.GetKeys get => KeysOf(given.View, get),
-            AuditProtocol.GetState get => new AuditProtocol.State(given.View.StateOf(get.Key).Bytes),
+            AuditProtocol.GetState get => StateOf(from, get.Key),
             _ => throw new UnreachableException($"No answer to {request.GetType().Name}."),
         };
+    }
+
+    private AuditProtocol.Answer StateOf(NodeName from, Key key)
+    {
+        var given = _given[from];
+        var state = given.Requested is { } requested && requested.Key == key ? requested.State : Begin(slicer => given.View.StateOf(key, slicer));
+        _given[from] = given with { Requested = (key, state) };
+        return state.IsCompleted ? new AuditProtocol.State(state.GetResult().Bytes) : new AuditProtocol.NotYet();
     }
 
     private static AuditProtocol.Keys KeysOf(AuditView view, AuditProtocol.GetKeys get)
@@ -170,5 +190,6 @@ public sealed class Auditor(ReplicaProtocol protocol, Func<ulong> random, int ke
         if (_given.Remove(to, out var given)) Replica.Release(given.View);
     }
 
-    private readonly record struct GivenView(ulong Session, AuditView View, TimeSpan UsedAt);
+    /// <summary>A view for the audit of a peer, and the last state that the peer has requested from it.</summary>
+    private readonly record struct GivenView(ulong Session, AuditView View, TimeSpan UsedAt, (Key Key, Sliced<Record> State)? Requested = null);
 }

@@ -165,16 +165,19 @@ internal sealed class RunningAudit
             (NodeName Node, UInt128 Hash)[] votes = [(self, here), .. _comparisons.Keys.Order().Select(peer => (peer, there.GetValueOrDefault(peer, here)))];
             var majority = votes.GroupBy(vote => vote.Hash).Where(same => 2 * same.Count() > votes.Length).Select(same => (UInt128?)same.Key).SingleOrDefault();
 
-            // One copy of each state that is needed. A state that cannot be read is too damaged to repair from.
+            // One copy of each state that is needed.
             var sources = votes.Where(vote => majority is null || vote.Hash == majority).DistinctBy(vote => vote.Hash).Select(vote => vote.Node).ToArray();
             yield return Ask(sources.Where(node => node != self), _ => new AuditProtocol.GetState(key));
             var states = _answers.Values.OfType<AuditProtocol.State>().Select(state => new Record(RecordKind.KeyStates, state.Record)).ToList();
-            if (sources.Contains(self)) states.Add(view.StateOf(key));
-            states.RemoveAll(state => replica.RepairOf(key, [state], out _) is null);
+
+            // A replica whose state has not arrived would lose what only it has.
+            var unknown = votes.Where(vote => vote.Node != self && sources.Contains(vote.Node) && _answers.GetValueOrDefault(vote.Node) is not AuditProtocol.State).Select(vote => vote.Hash).ToArray();
+            var repair = _auditor.Begin(async slicer => await replica.RepairOf(key, sources.Contains(self) ? [.. states, await view.StateOf(key, slicer)] : states, slicer));
+            yield return () => repair.IsCompleted;
 
             var odd = votes.Where(vote => vote.Hash != majority).ToDictionary(vote => vote.Node, vote => vote.Hash);
-            var right = states.Count > 0 ? replica.RepairOf(key, states, out _) : null;
-            yield return Ask(right is null ? [] : odd.Keys, node => new AuditProtocol.Repair(odd[node], right!.Value.Bytes));
+            var right = repair.GetResult();
+            yield return Ask(odd.Keys.Where(node => right is not null && !unknown.Contains(odd[node])), node => new AuditProtocol.Repair(odd[node], right!.Value.Bytes));
             var notRepaired = odd.Keys.Where(node => _answers.GetValueOrDefault(node) is not AuditProtocol.Repaired { Result: RepairResult.Staged });
             var finding = new AuditFinding(key, majority is not null, [.. odd.Keys.Order()], [.. notRepaired.Order()]);
             if (finding.IsRepaired) _repaired++;

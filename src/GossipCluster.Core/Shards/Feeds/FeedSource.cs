@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Feeds;
 
@@ -20,6 +21,7 @@ public sealed class FeedSource
     private readonly Dictionary<Key, List<FeedStream>> _byKey = new(Key.Comparer.Instance);
     private readonly Dictionary<byte[], List<FeedStream>> _byBucket = new(BytesComparer.Instance);
     private readonly Dictionary<byte[], List<FeedStream>>.AlternateLookup<ReadOnlySpan<byte>> _ofBucket;
+    private readonly List<(NodeName Node, FeedStream Stream)> _encoding = [];
     private TimeSpan _keepUntil;
 
     /// <summary>Starts to follow the replica's changes.</summary>
@@ -41,6 +43,9 @@ public sealed class FeedSource
     /// <summary>Streams that ended because their reader was silent, since the start.</summary>
     public long Expired { get; private set; }
 
+    /// <summary>Starts work on a key that may be large, and runs its slices. By default there are no pauses.</summary>
+    internal Action<Func<Slicer, Sliced>> StartWork { get; init; } = static work => work(Slicer.Unlimited).GetResult();
+
     /// <summary>A node requests changes, or asks this replica to record which keys change.</summary>
     public void Open(NodeName from, CoordinationMessage.FeedRequest request, TimeSpan now)
     {
@@ -48,7 +53,7 @@ public sealed class FeedSource
         _keepUntil = now + _limits.ResumeWindow;
         if (request.Kind == FeedRequestKind.Keep) return;
         Remove((from, request.Call));
-        var stream = new FeedStream(_replica, _limits, request.Scope, request.Call, request.Kind == FeedRequestKind.Live) { Interval = request.Interval };
+        var stream = new FeedStream(_replica, _limits, request.Scope, request.Call, request.Kind == FeedRequestKind.Live, StartWork) { Interval = request.Interval };
         stream.Begin(request.Known, request.Seen, now);
         _streams.Add((from, request.Call), stream);
         if (stream.IsLive) ListOf(stream, create: true)!.Add(stream);
@@ -79,7 +84,7 @@ public sealed class FeedSource
         List<(NodeName, ulong)>? over = null;
         foreach (var (to, stream) in _streams)
         {
-            while (stream.Next(now) is { } part) deliveries.Add(new FeedDelivery(to.Node, part));
+            Step(to.Node, stream, now, deliveries);
             var isSilent = now - stream.ReceivedAt > _limits.Lease;
             if (isSilent) Expired++;
             if (isSilent || stream.IsOver) (over ??= []).Add(to);
@@ -97,6 +102,27 @@ public sealed class FeedSource
         if (_streams.Count > 0 || now < _keepUntil) return false;
         _replica.Unwatch();
         return true;
+    }
+
+    /// <summary>
+    /// A reader must get states in the order in which they were read, also across its streams. So while one of them encodes a large key, the others wait.
+    /// They get their turn before that stream continues.
+    /// </summary>
+    private void Step(NodeName to, FeedStream stream, TimeSpan now, List<FeedDelivery> deliveries)
+    {
+        foreach (var (node, other) in _encoding)
+        {
+            if (node == to && other != stream && other.Scope.Flat.SequenceEqual(stream.Scope.Flat)) return;
+        }
+
+        var wasEncoding = stream.IsEncoding;
+        while (stream.Next(now) is { } part)
+        {
+            deliveries.Add(new FeedDelivery(to, part));
+            if (wasEncoding && _encoding.Remove((to, stream))) return;
+        }
+
+        if (stream.IsEncoding && !wasEncoding) _encoding.Add((to, stream));
     }
 
     private void Note(Key key)
@@ -125,7 +151,10 @@ public sealed class FeedSource
 
     private void Remove((NodeName Node, ulong Call) id)
     {
-        if (!_streams.Remove(id, out var stream) || !stream.IsLive || ListOf(stream, create: false) is not { } list) return;
+        if (!_streams.Remove(id, out var stream)) return;
+        stream.Cancel();
+        _encoding.Remove((id.Node, stream));
+        if (!stream.IsLive || ListOf(stream, create: false) is not { } list) return;
         list.Remove(stream);
         if (list.Count > 0) return;
         if (stream.Scope.IsKey) _byKey.Remove(stream.Scope.Key);

@@ -20,18 +20,16 @@ public sealed record FeedStates(DotSet Clock, IReadOnlyList<FeedState> Keys)
         read = null;
         var table = new ReplicaTable();
         if (!KeyStates.TryRead(states.Bytes, table, out var all, out error)) return false;
-        var editor = new ItemTreeEditor();
         var keys = new FeedState[all.Entries.Length];
         for (var i = 0; i < keys.Length; i++)
         {
-            var (key, _, items) = all.Entries[i];
-            var bytes = key.Flat.Length + 64;
-            foreach (ref readonly var item in items.AsSpan()) bytes += item.Path.Length + item.Payload.Length;
-            var tree = editor.Apply(ItemTree.Empty, items);
+            var (key, _, tree) = all.Entries[i];
+            var (bytes, hasLife) = (key.Flat.Length + 64, false);
+            foreach (ref readonly var item in tree) (bytes, hasLife) = (bytes + item.ByteCount, hasLife || item.Path[1] == ItemPath.Life);
             var value = ValueReader.Read(tree, table, now: 0);
 
             // A client's delete also removes the record of when the key expires.
-            keys[i] = new FeedState(key, value, bytes) { HasExpired = value is null && Array.Exists(items, item => item.Path.Span[1] == ItemPath.Life) };
+            keys[i] = new FeedState(key, value, bytes) { HasExpired = value is null && hasLife };
         }
 
         read = new FeedStates(all.Clock, keys);

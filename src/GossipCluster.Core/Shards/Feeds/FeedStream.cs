@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Feeds;
 
@@ -15,7 +16,7 @@ namespace GossipCluster.Core.Shards.Feeds;
 /// With the last part of a round, the receiver has every change in the round's clock. States are read when a part is created, so no part
 /// is older than the one before it.
 /// </remarks>
-internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope scope, ulong call, bool isLive)
+internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope scope, ulong call, bool isLive, Action<Func<Slicer, Sliced>> startWork)
 {
     private readonly Queue<Key> _round = new();
     private HashSet<Key> _pending = new(Key.Comparer.Instance);
@@ -33,12 +34,19 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
     private int _sent;
     private int _acked;
 
+    // A part with a large key, which is encoded in slices. Nothing else is sent until it has its state.
+    private CoordinationMessage.FeedPart? _large;
+    private Slicer? _encoding;
+
     public FeedScope Scope => scope;
 
     public bool IsLive => isLive;
 
     /// <summary>True for a catch-up that has sent everything.</summary>
     public bool IsOver { get; private set; }
+
+    /// <summary>True while the stream has read a state that it has not sent yet.</summary>
+    public bool IsEncoding => _large is not null;
 
     public TimeSpan ReceivedAt { get; set; }
 
@@ -64,6 +72,9 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
         else (_toCover, _coverUntil) = (toCover, now + limits.CoverPatience);
     }
 
+    /// <summary>Stops the work on a large key, because the stream has ended.</summary>
+    public void Cancel() => _encoding?.Reset();
+
     public void Note(Key key)
     {
         if (_pending.Count < limits.PendingKeysMax) _pending.Add(key);
@@ -80,6 +91,7 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
     public CoordinationMessage.FeedPart? Next(TimeSpan now)
     {
         if (IsOver || !HasRoom) return null;
+        if (_large is not null) return TakeLarge(now);
         if (_toCover is { } toCover)
         {
             if (now < _coverUntil && !replica.Clock.Dominates(replica.Resolve(toCover))) return Heartbeat(now);
@@ -164,18 +176,30 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
         }
 
         var builder = new KeyStates.Builder(replica.Table, replica.Clock, DotSet.Empty);
-        while (builder.BodyBytes < limits.PartBytesMax && _round.TryDequeue(out var key)) builder.Add(key, replica.ReportedTreeOf(key), DotSet.Empty);
-        var isComplete = _round.Count == 0 && _walk is null;
-        if (isComplete)
+        while (builder.BodyBytes < limits.PartBytesMax && _round.TryPeek(out var key) && !replica.IsLarge(key))
         {
-            _inRound = false;
-            _position = _roundClock;
-            IsOver = !isLive;
+            builder.Add(_round.Dequeue(), replica.ReportedTreeOf(key, Slicer.Unlimited).GetResult(), DotSet.Empty);
         }
 
-        var part = new CoordinationMessage.FeedPart(call, ++_sent, _isReset, IsOver, builder.Count > 0 ? builder.Build() : null, isComplete ? _roundClock : replica.Clock, isComplete);
-        (_isReset, _sentAt) = (false, now);
-        return part;
+        if (builder.Count > 0 || !_round.TryDequeue(out var large)) return Send(NewPart(builder.Count > 0 ? builder.Build() : null), now);
+        var part = _large = NewPart(states: null);
+        startWork(async slicer => _large = part with { States = await replica.ValueStateOf(large, _encoding = slicer) });
+        return TakeLarge(now);
+    }
+
+    private CoordinationMessage.FeedPart NewPart(Record? states)
+    {
+        var isComplete = _round.Count == 0 && _walk is null;
+        return new CoordinationMessage.FeedPart(call, 0, _isReset, isComplete && !isLive, states, isComplete ? _roundClock : replica.Clock, isComplete);
+    }
+
+    private CoordinationMessage.FeedPart? TakeLarge(TimeSpan now) => _large!.States is null ? null : Send(_large, now);
+
+    private CoordinationMessage.FeedPart Send(CoordinationMessage.FeedPart part, TimeSpan now)
+    {
+        if (part.IsComplete) (_inRound, _position) = (false, _roundClock);
+        (_sentAt, _isReset, _large, _encoding, IsOver) = (now, false, null, null, part.IsLast);
+        return part with { Number = ++_sent };
     }
 
     private CoordinationMessage.FeedPart? Heartbeat(TimeSpan now)

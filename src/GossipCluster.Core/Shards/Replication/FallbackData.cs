@@ -15,6 +15,9 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
     /// <summary>Keys whose hints were dropped because there was no room, since the start. A write quorum of primaries had each of them.</summary>
     public long HintsDropped { get; private set; }
 
+    /// <summary>True if this replica is a fallback and its node has no room for more hints.</summary>
+    public Func<bool> IsFull { get; set; } = () => false;
+
     private Watermarks Watermarks => role.Watermarks;
 
     private bool HasData => !role.IsPrimary && !replica.Clock.IsEmpty;

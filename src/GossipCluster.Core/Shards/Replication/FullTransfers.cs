@@ -46,15 +46,15 @@ internal sealed class FullTransfers(Replica replica, ReplicaRole role, GroupComm
         if (!_outgoing.TryGetValue(from, out var frozen) || (request.Transfer == 0 && !frozen.Clock.Equals(replica.Clock))) _outgoing[from] = frozen = replica.Freeze(random());
         frozen = rules.StateToSend(replica, frozen);
         var next = frozen.Transfer == request.Transfer ? Math.Max(0, request.From) : 0;
-        var record = next < frozen.KeyCount ? frozen.Chunk(next, options.PartBytesMax, out _) : frozen.End();
-        effects.Add(new ReplicaEffect.Send(from, new PeerMessage.TransferPart(record, commit.Stamp)));
+        var record = next < frozen.KeyCount ? frozen.Chunk(next, options.PartBytesMax, commit.StartSlices()) : (frozen.End(), next);
+        commit.Then(record, (built, later) => later.Add(new ReplicaEffect.Send(from, new PeerMessage.TransferPart(built.Chunk, commit.Stamp))), effects);
     }
 
     /// <summary>Starts or resumes a transfer from a peer, unless another peer is sending one.</summary>
     public void StartFrom(NodeName peer, List<ReplicaEffect> effects)
     {
         // The transfer that is ending may bring everything.
-        if (commit.IsPreparing) return;
+        if (commit.IsPaused && replica.IsRewriting) return;
         if (role.AcceptsData) _source ??= peer;
         ContinueFrom(peer, effects);
     }
@@ -85,16 +85,21 @@ internal sealed class FullTransfers(Replica replica, ReplicaRole role, GroupComm
         else if (part.Record.Kind == RecordKind.TransferEnd)
         {
             EndFrom(from);
-            commit.TryStageAlone(idle => commit.Prepare(part.Record, later => StageEnd(from, part.Record, later), idle), effects);
+            commit.TryStageAlone(idle => commit.Then(replica.Stage(part.Record, commit.StartSlices()), (error, later) => Ended(from, error is null, later), idle), effects);
         }
         else if (part.Record.Kind != RecordKind.TransferChunk) commit.RecordsRefused++;
-        else if (commit.StageFromPeer([part.Record])) commit.WhenDurable(later => RequestNext(from, later), effects);
+        else commit.Then(commit.StageFromPeer([part.Record]), (staged, later) => Continue(from, staged.IsNew, later), effects);
     }
 
-    private void StageEnd(NodeName from, Record end, List<ReplicaEffect> effects)
+    private void Continue(NodeName from, bool isNew, List<ReplicaEffect> effects)
+    {
+        if (isNew) commit.WhenDurable(later => RequestNext(from, later), effects);
+    }
+
+    private void Ended(NodeName from, bool isStaged, List<ReplicaEffect> effects)
     {
         // The source has changed since its state was frozen. A normal sync brings the rest.
-        if (replica.Stage(end, out _)) commit.WhenDurable(later => sync.Start(from, later), effects);
+        if (isStaged) commit.WhenDurable(later => sync.Start(from, later), effects);
         else commit.RecordsRefused++;
     }
 

@@ -2,27 +2,31 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Replication;
 
 /// <summary>Brings the changes of a replica to disk, one batch at a time, and holds answers back until then: rule 5 (durable before sent).</summary>
 /// <remarks>
 /// While one batch is written, the next one gathers. A record that changes the whole replica needs a batch of its own. It waits until nothing else is
-/// pending, and later inputs are deferred until it is durable. If it changes every key, it is prepared in slices first.
+/// pending, and later inputs are deferred until it is durable.
+/// <para>Long work on the replica runs in slices, and defers later inputs too (docs/decisions/0044).</para>
 /// </remarks>
 internal sealed class GroupCommit(Replica replica, ReplicaRole role, ReplicationOptions options)
 {
-    // A preparation can take seconds, far longer than a write to disk.
-    private const int DeferredFactorWhilePreparing = 16;
+    // Work in slices can take seconds, far longer than a write to disk.
+    private const int DeferredFactorAfterPause = 16;
 
     private readonly List<Answer> _answers = [];
     private readonly Queue<Action<List<ReplicaEffect>>> _alone = new();
     private readonly Queue<Action<List<ReplicaEffect>>> _deferred = new();
     private Batch? _inFlight;
 
-    // A record that is being prepared: its remaining slices, and what stages it after the last one.
-    private IEnumerator<Pause>? _slices;
-    private Action<List<ReplicaEffect>>? _stagePrepared;
+    // Receives the result of work that has paused.
+    private Action<List<ReplicaEffect>>? _afterPause;
+
+    // Raises the limit of the queue, from a pause until the deferred inputs have run.
+    private bool _hasBacklog;
     private bool _isStaging;
     private bool _isRunningDeferred;
 
@@ -42,11 +46,14 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     /// </remarks>
     public Stamp Stamp => new(replica.Clock, role.Watermarks.RingVersion, role.IsPrimary && _inFlight is not { IsAlone: true }, role.HasSynced, role.IsUpToDate, role.IsRingConfirmed);
 
-    /// <summary>True while a record that may change every key is prepared.</summary>
-    public bool IsPreparing => _stagePrepared is not null;
+    /// <summary>True from the first pause of some work until its result has been passed on.</summary>
+    public bool IsPaused => _afterPause is not null;
+
+    /// <summary>True while a batch is being written.</summary>
+    public bool IsWriting => _inFlight is not null;
 
     /// <summary>True if nothing may be staged now. Then call <see cref="TryDefer"/>.</summary>
-    public bool MustDefer => !_isRunningDeferred && (_alone.Count > 0 || _deferred.Count > 0 || IsPreparing || _inFlight is { IsAlone: true });
+    public bool MustDefer => IsPaused || (!_isRunningDeferred && (_alone.Count > 0 || _deferred.Count > 0 || _inFlight is { IsAlone: true }));
 
     /// <summary>Runs an input later. Returns false if it is dropped, because too many are waiting.</summary>
     public bool TryDefer(Action<List<ReplicaEffect>> input) => TryEnqueue(_deferred, input);
@@ -73,32 +80,36 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
         Persist(effects);
     }
 
-    /// <summary>Prepares a record that may change every key, then calls <paramref name="stage"/>. Call it only from a callback of <see cref="TryStageAlone"/>.</summary>
-    public void Prepare(Record record, Action<List<ReplicaEffect>> stage, List<ReplicaEffect> effects)
+    /// <summary>Returns the slicer for the work of one input. The work must then be passed to <c>Then</c>. Ordinary writes and parts of a sync fit into its first slice.</summary>
+    /// <remarks>Deferred inputs share one first slice, so a long queue is also worked off in slices.</remarks>
+    public Slicer StartSlices() =>
+        IsPaused ? throw new InvalidOperationException("Other work on the replica is paused.") : _isRunningDeferred ? replica.Staging : replica.Staging.Reset(replica.Options.LargeKeyBytes);
+
+    /// <summary>Passes on the result of some work: at once if it has not paused, otherwise after its last slice. <paramref name="state"/> saves a closure.</summary>
+    public void Then<TState, T>(Sliced<T> work, TState state, Action<TState, T, List<ReplicaEffect>> then, List<ReplicaEffect> effects)
     {
-        (_slices, _stagePrepared) = (replica.Prepare(record).GetEnumerator(), stage);
-        if (PrepareSlice()) effects.Add(new ReplicaEffect.Prepare());
+        if (work.IsCompleted) then(state, work.GetResult(), effects);
+        else Pause(Bind(work, state, then), effects);
     }
 
-    /// <summary>Runs a slice of the preparation. Returns false if none is left.</summary>
-    public bool PrepareSlice()
-    {
-        if (_slices?.MoveNext() == true) return true;
-        _slices = null;
-        return false;
-    }
+    /// <inheritdoc cref="Then{TState, T}"/>
+    public void Then<T>(Sliced<T> work, Action<T, List<ReplicaEffect>> then, List<ReplicaEffect> effects) => Then(work, then, static (then, result, later) => then(result, later), effects);
 
-    /// <summary>Stages records of a peer, except compactions of ids. Returns true if they contained anything new.</summary>
-    public bool StageFromPeer(IReadOnlyList<Record> records)
+    /// <summary>Like <c>Then</c>, for work whose result nobody needs.</summary>
+    public void Finish<T>(Sliced<T> work, List<ReplicaEffect> effects) => Then(work, static (_, _) => { }, effects);
+
+    /// <summary>Stages records of a peer, except compactions of ids. The result says whether they contained anything new, and whether all were accepted.</summary>
+    public async Sliced<(bool IsNew, bool IsAccepted)> StageFromPeer(IReadOnlyList<Record> records)
     {
-        var before = replica.GatheredCount;
-        foreach (var record in records)
+        var (slicer, before, refused) = (StartSlices(), replica.GatheredCount, 0);
+        for (var i = 0; i < records.Count; i++)
         {
-            if (record.Kind == RecordKind.IdCompaction) continue;
-            if (!IsFromPeers(record.Kind) || !replica.Stage(record, out _)) RecordsRefused++;
+            if (records[i].Kind == RecordKind.IdCompaction) continue;
+            if (!IsFromPeers(records[i].Kind) || await replica.Stage(records[i], slicer) is not null) refused++;
         }
 
-        return replica.GatheredCount > before;
+        RecordsRefused += refused;
+        return (replica.GatheredCount > before, refused == 0);
     }
 
     /// <summary>Reports a local write once everything that is staged is durable.</summary>
@@ -116,17 +127,20 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     {
         if (_isStaging) return;
         _isStaging = true;
-        while (_inFlight is null && _slices is null)
+
+        // Starts the slice that the deferred inputs share.
+        if (_deferred.Count > 0 && !IsPaused) StartSlices();
+        while (_inFlight is null && !replica.Staging.IsPaused)
         {
-            if (_stagePrepared is { } prepared)
+            if (_afterPause is { } then)
             {
-                _stagePrepared = null;
-                prepared(effects);
+                _afterPause = null;
+                then(effects);
             }
             else if (!replica.HasPending && _alone.TryDequeue(out var stage))
             {
                 stage(effects);
-                if (IsPreparing) continue;
+                if (IsPaused) continue;
             }
             else if (_alone.Count == 0 && _deferred.TryDequeue(out var input))
             {
@@ -141,7 +155,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
             else if (_alone.Count == 0 && _deferred.Count == 0) break;
         }
 
-        _isStaging = false;
+        (_isStaging, _hasBacklog) = (false, _hasBacklog && (IsPaused || _deferred.Count > 0));
     }
 
     /// <summary>The replica has committed the batch. Sends the answers that waited for it, and starts the next batch.</summary>
@@ -161,7 +175,16 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
         _answers.Clear();
         _alone.Clear();
         _deferred.Clear();
-        (_inFlight, _slices, _stagePrepared) = (null, null, null);
+        (_inFlight, _afterPause) = (null, null);
+    }
+
+    // A method of its own, so that work which does not pause allocates no closure.
+    private static Action<List<ReplicaEffect>> Bind<TState, T>(Sliced<T> work, TState state, Action<TState, T, List<ReplicaEffect>> then) => later => then(state, work.GetResult(), later);
+
+    private void Pause(Action<List<ReplicaEffect>> then, List<ReplicaEffect> effects)
+    {
+        (_afterPause, _hasBacklog) = (then, true);
+        effects.Add(new ReplicaEffect.RunSlices());
     }
 
     // Other kinds are written only by a replica for itself. From a peer, they could make this replica forget data.
@@ -170,7 +193,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
 
     private bool TryEnqueue(Queue<Action<List<ReplicaEffect>>> queue, Action<List<ReplicaEffect>> input)
     {
-        var hasRoom = queue.Count < options.DeferredMax * (IsPreparing ? DeferredFactorWhilePreparing : 1L);
+        var hasRoom = queue.Count < options.DeferredMax * (_hasBacklog ? DeferredFactorAfterPause : 1L);
         if (hasRoom) queue.Enqueue(input);
         else Overflowed++;
         return hasRoom;

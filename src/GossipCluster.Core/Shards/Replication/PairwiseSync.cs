@@ -48,20 +48,24 @@ internal sealed class PairwiseSync(Replica replica, ReplicaRole role, GroupCommi
     /// <summary>Answers with the next part of what a peer lacks. <paramref name="joins"/> says whether it can read joined deltas.</summary>
     public void Answer(NodeName from, PeerMessage.SyncRequest request, bool joins, List<ReplicaEffect> effects)
     {
-        var missing = replica.Missing(request.Stamp.Clock, options.PartBytesMax, joins);
-        effects.Add(new ReplicaEffect.Send(from, missing.Need == SyncNeed.FullTransfer
-            ? new PeerMessage.TransferNeeded(commit.Stamp)
-            : new PeerMessage.SyncPart(request.Request, missing.Records, missing.IsComplete, commit.Stamp)));
+        var stamp = commit.Stamp;
+        commit.Then(replica.Missing(request.Stamp.Clock, options.PartBytesMax, joins, commit.StartSlices()), Send, effects);
+
+        void Send(SyncAnswer missing, List<ReplicaEffect> later) => later.Add(new ReplicaEffect.Send(from, missing.Need == SyncNeed.FullTransfer
+            ? new PeerMessage.TransferNeeded(stamp)
+            : new PeerMessage.SyncPart(request.Request, missing.Records, missing.IsComplete, stamp)));
     }
 
     /// <summary>False for an answer to an earlier incarnation, which may use names that are not on this node's disk.</summary>
     public bool Accepts(PeerMessage.SyncPart part) => role.AcceptsData && part.Request.Incarnation == incarnation;
 
     /// <summary>Stages a part. Once it is durable, requests the next one or ends the sync.</summary>
-    public void Receive(NodeName from, PeerMessage.SyncPart part, List<ReplicaEffect> effects)
+    public void Receive(NodeName from, PeerMessage.SyncPart part, List<ReplicaEffect> effects) =>
+        commit.Then(commit.StageFromPeer(part.Records), (staged, later) => Continue(from, part, staged.IsNew, later), effects);
+
+    private void Continue(NodeName from, PeerMessage.SyncPart part, bool isNew, List<ReplicaEffect> effects)
     {
         // A duplicated part must not trigger a second request: only new data keeps a conversation going.
-        var isNew = commit.StageFromPeer(part.Records);
         if (part.IsComplete) commit.WhenDurable(later => End(from, part.Request.Number, part.Stamp, later), effects);
         else if (isNew) commit.WhenDurable(later => Start(from, later), effects);
     }

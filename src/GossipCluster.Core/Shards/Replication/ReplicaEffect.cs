@@ -19,8 +19,8 @@ public abstract record ReplicaEffect
     /// <summary>Make the batch durable, then call <see cref="ReplicaProtocol.Durable"/>.</summary>
     public sealed record Persist(Batch Batch) : ReplicaEffect;
 
-    /// <summary>Call <see cref="GroupCommit.PrepareSlice"/> until it returns false, then <see cref="GroupCommit.Persist"/>. Other inputs may come in between.</summary>
-    public sealed record Prepare : ReplicaEffect;
+    /// <summary>Run the slices of <see cref="Replica.Staging"/>, then call <see cref="GroupCommit.Persist"/>. Other inputs may come in between.</summary>
+    public sealed record RunSlices : ReplicaEffect;
 
     /// <summary>A local write was refused and changed nothing.</summary>
     /// <param name="Op">The write.</param>

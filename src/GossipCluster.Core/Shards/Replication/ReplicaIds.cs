@@ -112,7 +112,7 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
         if (RetiredDots(replica.Clock).Equals(agreed) && replica.CompactionOfRetiredIds() is { } compaction) Stage(compaction, effects);
     }
 
-    private void Stage(Record compaction, List<ReplicaEffect> effects) => commit.Prepare(compaction, later => replica.Stage(compaction, out _), effects);
+    private void Stage(Record compaction, List<ReplicaEffect> effects) => commit.Finish(replica.Stage(compaction, commit.StartSlices()), effects);
 
     /// <summary>True if a member has reported the same changes of the retired ids, or, as a fallback, none.</summary>
     private bool Agrees(NodeName member)

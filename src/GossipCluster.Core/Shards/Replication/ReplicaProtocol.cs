@@ -18,6 +18,9 @@ public sealed class ReplicaProtocol
     private readonly ReplicationOptions _options;
     private readonly ReplicaRules _rules;
     private readonly List<Record> _past = [];
+
+    // The deferred messages of syncs and transfers: the newest of each kind from each peer.
+    private readonly Dictionary<(NodeName From, Type Kind), PeerMessage> _newest = [];
     private int _trimAt = TrimEntriesMin;
 
     /// <summary>Creates the protocol of a replica. It has no role until <see cref="ChangeRing"/> is called.</summary>
@@ -87,11 +90,12 @@ public sealed class ReplicaProtocol
     /// <summary>
     /// Stages a local write. Answered by <see cref="ReplicaEffect.Refused"/> or, once durable, by <see cref="ReplicaEffect.Committed"/>.
     /// </summary>
-    public void Write(ulong op, DataType type, Key key, Operation operation, WriteContext context, List<ReplicaEffect> effects)
+    /// <remarks>A write that has to wait is dropped without an answer if <paramref name="isWanted"/> returns false for it when its turn comes.</remarks>
+    public void Write(ulong op, DataType type, Key key, Operation operation, WriteContext context, List<ReplicaEffect> effects, Func<ulong, bool>? isWanted = null)
     {
         if (Commit.MustDefer)
         {
-            if (!Commit.TryDefer(Later(op, type, key, operation, context))) Refuse(op, type, OperationProblem.NeedsState, "The replica's queue is full. Try again later.", effects);
+            if (!Commit.TryDefer(Later(op, type, key, operation, context, isWanted))) Refuse(op, type, OperationProblem.NeedsState, "The replica's queue is full. Try again later.", effects);
             return;
         }
 
@@ -101,9 +105,8 @@ public sealed class ReplicaProtocol
             return;
         }
 
-        var result = Replica.Stage(type, key, operation, context with { MayRemove = context.MayRemove && _rules.MayRemove(Role) });
-        if (result.Error is { } error) effects.Add(new ReplicaEffect.Refused(op, error, result.Missing));
-        else Commit.ReportWhenDurable(op, result.Delta, result.Replies, effects);
+        var staging = Replica.Stage(type, key, operation, context with { MayRemove = context.MayRemove && _rules.MayRemove(Role) }, Commit.StartSlices());
+        Commit.Then(staging, (Commit, op), Report, effects);
         Commit.Persist(effects);
     }
 
@@ -147,7 +150,7 @@ public sealed class ReplicaProtocol
     /// disk refuses the write.
     /// </summary>
     /// <param name="op">The caller's number for the repair.</param>
-    /// <param name="repair">From <see cref="Data.Replicas.Replica.RepairOf(Key, IReadOnlyList{Record}, out Wire.WireError)"/>.</param>
+    /// <param name="repair">From <see cref="Data.Replicas.Replica.RepairOf(Key, IReadOnlyList{Record}, Slicing.Slicer)"/>.</param>
     /// <param name="expected">The key's state hash when it was compared.</param>
     /// <param name="effects">Receives the effects.</param>
     public void Repair(ulong op, Record repair, UInt128 expected, List<ReplicaEffect> effects)
@@ -158,10 +161,14 @@ public sealed class ReplicaProtocol
             return;
         }
 
-        var result = Replica.StageRepair(repair, expected);
-        if (result == RepairResult.Staged) Commit.WhenDurable(later => later.Add(new ReplicaEffect.Repaired(op, result)), effects);
-        else effects.Add(new ReplicaEffect.Repaired(op, result));
+        Commit.Then(Replica.StageRepair(repair, expected, Commit.StartSlices()), ReportRepair, effects);
         Commit.Persist(effects);
+
+        void ReportRepair(RepairResult result, List<ReplicaEffect> staged)
+        {
+            if (result == RepairResult.Staged) Commit.WhenDurable(later => later.Add(new ReplicaEffect.Repaired(op, result)), staged);
+            else staged.Add(new ReplicaEffect.Repaired(op, result));
+        }
     }
 
     /// <summary>For tests: writes a key to disk as it is in memory, including damage.</summary>
@@ -185,6 +192,7 @@ public sealed class ReplicaProtocol
     public void Lost(List<ReplicaEffect> effects)
     {
         Commit.Abort();
+        _newest.Clear();
         Ids.StageIdentity(effects);
     }
 
@@ -207,9 +215,7 @@ public sealed class ReplicaProtocol
         {
             case PeerMessage.Replicate replicate:
                 if (!Ids.TryLearn(replicate.Records, effects) || Defers(from, message)) return;
-                var refused = Commit.RecordsRefused;
-                Commit.StageFromPeer(replicate.Records);
-                Commit.AcknowledgeWhenDurable(from, replicate.Op, counts: replicate.IsWhole && Commit.RecordsRefused == refused, effects);
+                Commit.Then(Commit.StageFromPeer(replicate.Records), (Commit, from, replicate), Acknowledge, effects);
                 break;
             case PeerMessage.Replicated replicated:
                 NoteStamp(from, replicated.Stamp, effects);
@@ -222,14 +228,14 @@ public sealed class ReplicaProtocol
             case PeerMessage.Repair repair:
                 // A repair is never applied to a fallback: it would receive data that nobody hands off for it.
                 if (!Role.AcceptsData || Defers(from, message)) return;
-                Commit.StageFromPeer([repair.KeyState]);
+                Commit.Finish(Commit.StageFromPeer([repair.KeyState]), effects);
                 break;
             case PeerMessage.Offer offer:
                 NoteStamp(from, offer.Stamp, effects);
                 if (Role.AcceptsData) Sync.Receive(from, offer, effects);
                 break;
             case PeerMessage.SyncRequest request:
-                if (Defers(from, message)) return;
+                if (DefersNewest(from, message)) return;
                 NoteStamp(from, request.Stamp, effects);
                 Sync.Answer(from, request, JoinsFor(from), effects);
                 break;
@@ -239,7 +245,7 @@ public sealed class ReplicaProtocol
 
                 // The peer no longer needs a full transfer to bring this replica up to date.
                 Transfers.EndFrom(from);
-                if (!Ids.TryLearn(part.Records, effects) || Defers(from, message)) return;
+                if (!Ids.TryLearn(part.Records, effects) || DefersNewest(from, message)) return;
                 Sync.Receive(from, part, effects);
                 break;
             case PeerMessage.Know know:
@@ -250,10 +256,10 @@ public sealed class ReplicaProtocol
                 Transfers.StartFrom(from, effects);
                 break;
             case PeerMessage.TransferRequest request:
-                Transfers.Answer(from, request, effects);
+                if (!DefersNewest(from, message)) Transfers.Answer(from, request, effects);
                 break;
             case PeerMessage.TransferPart part:
-                if (Transfers.AcceptsFrom(from) && !Defers(from, message)) Transfers.Receive(from, part, effects);
+                if (Transfers.AcceptsFrom(from) && !DefersNewest(from, message)) Transfers.Receive(from, part, effects);
                 break;
             case PeerMessage.IdCompactions compactions:
                 Ids.TryLearn(compactions.Records, effects);
@@ -273,6 +279,15 @@ public sealed class ReplicaProtocol
 
         Commit.Persist(effects);
     }
+
+    private static void Report((GroupCommit Commit, ulong Op) write, StageResult result, List<ReplicaEffect> effects)
+    {
+        if (result.Error is { } error) effects.Add(new ReplicaEffect.Refused(write.Op, error, result.Missing));
+        else write.Commit.ReportWhenDurable(write.Op, result.Delta, result.Replies, effects);
+    }
+
+    private static void Acknowledge((GroupCommit Commit, NodeName From, PeerMessage.Replicate Message) copy, (bool IsNew, bool IsAccepted) staged, List<ReplicaEffect> effects) =>
+        copy.Commit.AcknowledgeWhenDurable(copy.From, copy.Message.Op, counts: copy.Message.IsWhole && staged.IsAccepted, effects);
 
     private static void Refuse(ulong op, DataType type, OperationProblem problem, string sentence, List<ReplicaEffect> effects) =>
         effects.Add(new ReplicaEffect.Refused(op, new OperationError(problem, sentence, type), null));
@@ -296,8 +311,34 @@ public sealed class ReplicaProtocol
 
     private bool Defers(NodeName from, PeerMessage message) => Commit.MustDefer && Commit.Defers(Later(from, message));
 
-    // In methods of their own, so that inputs that need not wait allocate no closure.
-    private Action<List<ReplicaEffect>> Later(NodeName from, PeerMessage message) => effects => Receive(from, message, effects);
+    /// <summary>
+    /// Defers a message in place of an earlier one of its kind. Requests are repeated while this replica is busy. If it handled each repetition of a large
+    /// key, it would fall further and further behind.
+    /// </summary>
+    private bool DefersNewest(NodeName from, PeerMessage message)
+    {
+        if (!Commit.MustDefer) return false;
+        var kind = (from, message.GetType());
+        if (_newest.ContainsKey(kind) || Commit.TryDefer(LaterNewest(kind))) _newest[kind] = message;
+        return true;
+    }
 
-    private Action<List<ReplicaEffect>> Later(ulong op, DataType type, Key key, Operation operation, WriteContext context) => effects => Write(op, type, key, operation, context, effects);
+    // In methods of their own, so that inputs that need not wait allocate no closure.
+    private Action<List<ReplicaEffect>> Later(NodeName from, PeerMessage message) => effects =>
+    {
+        // The room for hints may have run out while the copy was waiting.
+        if (message is not PeerMessage.Replicate || !Fallback.IsFull()) Receive(from, message, effects);
+    };
+
+    private Action<List<ReplicaEffect>> LaterNewest((NodeName From, Type) kind) => effects =>
+    {
+        if (_newest.Remove(kind, out var message)) Receive(kind.From, message, effects);
+    };
+
+    private Action<List<ReplicaEffect>> Later(ulong op, DataType type, Key key, Operation operation, WriteContext context, Func<ulong, bool>? isWanted) => effects =>
+    {
+        if (isWanted?.Invoke(op) == false) return;
+        if (Fallback.IsFull()) Refuse(op, type, OperationProblem.NeedsState, "There is no room for more hints.", effects);
+        else Write(op, type, key, operation, context, effects);
+    };
 }

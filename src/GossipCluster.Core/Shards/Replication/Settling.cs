@@ -86,12 +86,14 @@ internal sealed class Settling(Replica replica, ReplicaRole role, GroupCommit co
         if (_notesToCheck <= 0 || commit.Defers(DeleteNotes)) return;
         var step = Math.Clamp(replica.NoteCount / StepsPerRound, NotesPerStepMin, NotesPerStepMax);
         _notesToCheck -= step;
-        replica.StageSettled(step, deletes: _deletesNotes);
+        commit.Finish(replica.StageSettled(step, _deletesNotes, commit.StartSlices()), effects);
         commit.Persist(effects);
     }
 
     private void Settle()
     {
+        // SettledUpTo must not change while work on a key is paused. That work could otherwise keep a removed item and delete the note that hides it.
+        if (commit.IsPaused && commit.Defers(_ => Settle())) return;
         if (_round == 0 || !_open.All(IsLongAway) || !rules.MaySettle(replica.HasAll(_theirClock))) return;
         _deletesNotes = role.Primaries.FirstOrDefault(primary => !_open.Contains(primary)) == role.Self;
         replica.ExpiredUpTo = Math.Max(replica.ExpiredUpTo, _upTo);

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Tests.Slicing;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
 
@@ -54,8 +55,10 @@ public sealed class RewriteTests
         var records = TestReplicas.Everything(source, 1);
         TestReplicas.Feed(replica, records[..^1]);
 
-        foreach (var _ in replica.Prepare(records[^1])) replica.FindExpired(10);
-        TestReplicas.Feed(replica, [records[^1]]);
+        _ = replica.Stage(records[^1], replica.Staging);
+        replica.Staging.Run(() => replica.FindExpired(10));
+        replica.FindExpired(10);
+        replica.Commit(replica.Seal());
 
         replica.FindExpired(10);
         Assert.True(replica.HasNotes);
@@ -85,14 +88,12 @@ public sealed class RewriteTests
         var (source, replica) = (Filled(0), TestReplicas.New(1, new ReplicaOptions { SliceBytes = 1 }));
         TestReplicas.Feed(replica, TestReplicas.Everything(source, 1));
         for (var i = KeyCount / 2; i < KeyCount; i++) source.Write(DataType.Counter, KeyOf(i), new Operation.Delete());
-        var (found, pauses) = (new HashSet<Key>(Key.Comparer.Instance), 0);
+        var (found, slicer) = (new HashSet<Key>(Key.Comparer.Instance), replica.NewSlicer());
 
-        foreach (var _ in replica.FindKeys([], key => found.Add(key)))
-        {
-            if (pauses++ == 0) TestReplicas.Feed(replica, TestReplicas.Everything(source, 2));
-        }
+        _ = replica.FindKeys([], key => found.Add(key), () => true, slicer);
+        TestReplicas.Feed(replica, TestReplicas.Everything(source, 2));
 
-        Assert.InRange(pauses, 3, 100);
+        Assert.InRange(slicer.Run(), 3, 100);
         Assert.Subset(found, source.Keys.ToHashSet(Key.Comparer.Instance));
     }
 
@@ -113,14 +114,9 @@ public sealed class RewriteTests
 
     private static void PrepareAndCommit(Replica replica, Record record)
     {
-        var (before, pauses) = (State(), 0);
-        foreach (var _ in replica.Prepare(record))
-        {
-            pauses++;
-            Assert.Equal(before, State());
-        }
-
-        Assert.True(replica.Stage(record, out var error), error.ToString());
+        var (before, staging) = (State(), replica.Stage(record, replica.Staging));
+        var pauses = replica.Staging.Run(() => Assert.Equal(before, State()));
+        Assert.Null(staging.GetResult());
         Assert.Equal(before, State());
         replica.Commit(replica.Seal());
         Assert.InRange(pauses, 10, 100);

@@ -2,6 +2,8 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Tests.Slicing;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
 
@@ -26,13 +28,11 @@ public sealed class ScanTests
         replica.Commit(replica.Seal());
         var (start, steps) = (replica.SnapshotOf(Tags), 0);
 
-        Replica.KeySnapshot scanned = default;
-        foreach (var _ in start.Scan(withValue: true, result => scanned = result))
-        {
-            replica.Stage(DataType.Set, Tags, Operation.RemoveFromSet($"{steps++}"), Now);
-            replica.Commit(replica.Seal());
-        }
+        var slicer = replica.NewSlicer();
+        var scan = start.PrepareScan(withValue: true)(slicer);
+        slicer.Run(() => replica.Write(DataType.Set, Tags, Operation.RemoveFromSet($"{steps++}")));
 
+        var scanned = scan.GetResult();
         Assert.InRange(steps, 3, 3_000);
         Assert.Equal(start.Digest, scanned.Digest);
         Assert.Equal(((DataValue.Elements)start.Value!).Texts, ((DataValue.Elements)scanned.Value!).Texts);
@@ -53,13 +53,15 @@ public sealed class ScanTests
 
         foreach (var replica in (Replica[])[a, b])
         {
-            var state = default(Record);
-            pauses.Add(replica.SnapshotOf(Tags).Encode(slicer, encoded => state = encoded).Count());
-            Assert.Equal(replica.StateOf(Tags).Bytes.ToArray(), state.Bytes.ToArray());
-            pauses.Add(reader.Join(state, DotSet.Empty, slicer).Count());
+            var state = replica.SnapshotOf(Tags).Encode(slicer);
+            pauses.Add(slicer.Run());
+            Assert.Equal(replica.StateOf(Tags).Bytes.ToArray(), state.GetResult().Bytes.ToArray());
+            _ = reader.Join(state.GetResult(), DotSet.Empty, slicer);
+            pauses.Add(slicer.Run());
         }
 
-        pauses.Add(reader.Scan(slicer).Count());
+        _ = reader.Scan(slicer);
+        pauses.Add(slicer.Run());
 
         TestReplicas.Feed(a, TestReplicas.Everything(b, 2));
         Assert.All(pauses, count => Assert.InRange(count, 3, 10_000));
@@ -89,8 +91,9 @@ public sealed class ScanTests
 
         foreach (var broken in Enumerable.Range(0, bytes.Length).Select(length => bytes[..length]).Append([.. bytes, 0]))
         {
-            var reader = new KeyReader();
-            Slicer.Finish(reader.Join(new(RecordKind.KeyStates, broken), DotSet.Empty, new Slicer(1)));
+            var (reader, slicer) = (new KeyReader(), new Slicer(1));
+            _ = reader.Join(new(RecordKind.KeyStates, broken), DotSet.Empty, slicer);
+            slicer.Run();
             Assert.NotNull(reader.Error);
             Assert.True(reader.Value is null && reader.Clock.IsEmpty);
         }

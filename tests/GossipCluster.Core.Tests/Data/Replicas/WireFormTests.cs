@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
@@ -170,7 +171,7 @@ public sealed class WireFormTests
         for (var known = DotSet.Empty; sample.Missing(known, 1) is { Need: SyncNeed.Records } part; known = known.Union(part.Covered)) deltas.AddRange(part.Records);
         var counter = TestReplicas.New(0);
         for (var i = 0; i < 10; i++) counter.Write(DataType.Counter, Counter, new Operation.Increment(1));
-        var repair = sample.RepairOf(Set, [sample.StateOf(Set)], out _)!.Value;
+        var repair = sample.RepairOf(Set, [sample.StateOf(Set)], Slicer.Unlimited).GetResult()!.Value;
         Assert.True(sample.TryStageHintsDropped([Set]));
         var batch = sample.Seal();
         var writer = new WireWriter();

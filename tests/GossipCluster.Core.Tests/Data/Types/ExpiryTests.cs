@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Feeds;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Core.Tests.Data.Types;
@@ -430,7 +431,7 @@ public sealed class ExpiryTests
         Write(_a, DataType.Set, Operation.Delete.Instance);
         Assert.Equal(["expired", "change", "deleted"], events);
 
-        string EventOf(Key key) => FeedStates.TryRead(_a.ValueStateOf(key), out var read, out _) && read.Keys[0] is { Value: null } gone ? gone.HasExpired ? "expired" : "deleted" : "change";
+        string EventOf(Key key) => FeedStates.TryRead(_a.ValueStateOf(key, Slicer.Unlimited).GetResult(), out var read, out _) && read.Keys[0] is { Value: null } gone ? gone.HasExpired ? "expired" : "deleted" : "change";
     }
 
     /// <summary>Its position is from before the end. Nothing but the time has changed since.</summary>

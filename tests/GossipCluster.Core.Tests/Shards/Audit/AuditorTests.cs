@@ -46,6 +46,25 @@ public sealed class AuditorTests
         Assert.Equal(AuditResult.Equal, world.Audit(by: 1).Result);
     }
 
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(2, 1)]
+    [InlineData(3, 0)]
+    [InlineData(3, 1)]
+    public void A_large_key_is_repaired_in_slices(int nodes, int damaged)
+    {
+        var world = new AuditorWorld(nodes, options: new ReplicaOptions { SliceBytes = 2_000 });
+        world.Write(0, Named(0), Operation.AddToSet([.. Enumerable.Range(0, 3_000).Select(number => $"{number}")]));
+        var before = world.Nodes[0].Replica.LiveDots(Named(0));
+        Assert.True(DamageInjector.Spoil(world.Nodes[damaged].Replica, Named(0), DamageKind.LoseItem));
+
+        Assert.Equal(AuditResult.Repaired, world.Audit().Result);
+
+        Assert.All(world.Nodes.Take(2), node => Assert.InRange(node.Pauses, 10, 1_000));
+        Assert.Equal(before, world.Nodes[damaged].Replica.LiveDots(Named(0)));
+        world.AssertSame();
+    }
+
     [Fact]
     public void A_deleted_item_that_returned_on_one_of_three_replicas_is_removed()
     {
@@ -75,6 +94,19 @@ public sealed class AuditorTests
         Assert.All(world.Nodes[0].Found, found => Assert.False(found.HasMajority));
         Assert.Equal(before, world.Nodes[0].Replica.Value(Named(3)));
         world.AssertSame();
+    }
+
+    [Fact]
+    public void Without_a_majority_a_replica_whose_state_does_not_arrive_is_not_overwritten()
+    {
+        var world = Filled(nodes: 2, keys: 50);
+        var before = world.Nodes[1].Replica.Value(Named(3));
+        Assert.True(DamageInjector.Spoil(world.Nodes[0].Replica, Named(3), DamageKind.LoseKey));
+        world.Loses = (_, _, message) => message is AuditProtocol.State;
+
+        Assert.Equal(AuditResult.Differs, world.Audit().Result);
+
+        Assert.Equal(before, world.Nodes[1].Replica.Value(Named(3)));
     }
 
     [Fact]

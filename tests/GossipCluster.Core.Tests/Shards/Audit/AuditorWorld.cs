@@ -5,6 +5,8 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Tests.Slicing;
 
 namespace GossipCluster.Core.Tests.Shards.Audit;
 
@@ -17,10 +19,10 @@ internal sealed class AuditorWorld
     private readonly Queue<Action> _events = new();
     private readonly Random _random;
 
-    public AuditorWorld(int nodes = 3, int seed = 1, int keysPerStep = 4_096)
+    public AuditorWorld(int nodes = 3, int seed = 1, int keysPerStep = 4_096, ReplicaOptions? options = null)
     {
         _random = new Random(seed);
-        Nodes = [.. Enumerable.Range(0, nodes).Select(index => new Member(this, index, keysPerStep))];
+        Nodes = [.. Enumerable.Range(0, nodes).Select(index => new Member(this, index, keysPerStep, options))];
         NodeName[] names = [.. Nodes.Select(node => node.Name)];
         foreach (var node in Nodes) node.Protocol.ChangeRing(1, names, names);
     }
@@ -95,13 +97,17 @@ internal sealed class AuditorWorld
     internal sealed class Member
     {
         private readonly AuditorWorld _world;
+        private readonly List<Slicer> _reads = [];
 
-        public Member(AuditorWorld world, int index, int keysPerStep)
+        public Member(AuditorWorld world, int index, int keysPerStep, ReplicaOptions? options)
         {
             _world = world;
-            Protocol = new ReplicaProtocol(NodeName.Of($"n{index}"), TestReplicas.New(index), world.Random64);
-            Auditor = new Auditor(Protocol, world.Random64, keysPerStep);
+            Protocol = new ReplicaProtocol(NodeName.Of($"n{index}"), TestReplicas.New(index, options), world.Random64);
+            Auditor = new Auditor(Protocol, world.Random64, keysPerStep) { StartWork = StartWork };
         }
+
+        /// <summary>How often work has paused.</summary>
+        public int Pauses { get; private set; }
 
         public NodeName Name => Protocol.Role.Self;
 
@@ -124,7 +130,20 @@ internal sealed class AuditorWorld
 
         public void Receive(NodeName from, AuditProtocol.Message message) => Run(effects => Auditor.Receive(from, message, _world.Now, effects));
 
-        public void Tick() => Run(effects => Auditor.Tick(_world.Now, effects));
+        public void Tick()
+        {
+            Pauses += _reads.Count(slicer => slicer.RunSlice()) + Replica.Staging.Run();
+            var effects = new List<ReplicaEffect>();
+            Protocol.Commit.Persist(effects);
+            Carry(effects);
+            Run(later => Auditor.Tick(_world.Now, later));
+        }
+
+        private void StartWork(Func<Slicer, Sliced> work)
+        {
+            _reads.Add(Replica.NewSlicer());
+            _ = work(_reads[^1]);
+        }
 
         private void Run(Action<List<AuditorEffect>> what)
         {

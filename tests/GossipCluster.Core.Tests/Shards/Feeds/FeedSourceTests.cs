@@ -4,6 +4,8 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Feeds;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Tests.Slicing;
 
 namespace GossipCluster.Core.Tests.Shards.Feeds;
 
@@ -34,6 +36,29 @@ public sealed class FeedSourceTests
         Assert.Equal(["k1=2"], changes);
         Assert.True(position!.Dominates(begun!));
         Assert.Equal(_replica.Clock, position);
+    }
+
+    [Fact]
+    public void A_large_key_is_encoded_in_slices_and_no_later_state_overtakes_it_on_any_stream_of_the_reader()
+    {
+        var (slicer, large, parts) = (new Slicer(1_000), Key.Of("counters", "b", "large"), new List<FeedDelivery>());
+        _source = new FeedSource(_replica, new FeedLimits()) { StartWork = work => _ = work(slicer) };
+        _replica.Write(DataType.Set, large, Operation.AddToSet([.. Enumerable.Range(0, 40).Select(number => $"{number}".PadRight(10_000))]));
+        var clock = _replica.Clock;
+        Ask(FeedRequestKind.Live);
+        Told(out _);
+        _source.Open(Reader, new CoordinationMessage.FeedRequest(99, FeedRequestKind.CatchUp, Bucket, null, null, TimeSpan.Zero), _now);
+
+        _source.Step(_now, parts);
+        _replica.Write(DataType.Set, large, Operation.Delete.Instance);
+        Assert.InRange(slicer.Run(() => _source.Step(_now += TimeSpan.FromMilliseconds(100), parts)), 10, 100);
+        Assert.True(parts.Count == 0 && _source.IsBusy);
+        _source.Step(_now, parts);
+        _source.Step(_now, parts);
+
+        var states = parts.Select(part => FeedStates.TryRead(part.Part.States!.Value, out var read, out _) ? read : null).ToArray();
+        Assert.Equal([clock, _replica.Clock], states.Select(state => state!.Clock));
+        Assert.Equal([40, null], states.Select(state => (state!.Keys[0].Value as DataValue.Elements)?.Items.Count));
     }
 
     [Fact]

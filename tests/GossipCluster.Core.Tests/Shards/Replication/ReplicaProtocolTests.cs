@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Tests.Slicing;
 
 namespace GossipCluster.Core.Tests.Shards.Replication;
 
@@ -149,16 +150,148 @@ public sealed class ReplicaProtocolTests
         protocol.Receive(B, new PeerMessage.TransferPart(records[^1], stamp), effects);
         protocol.Receive(B, new PeerMessage.TransferNeeded(stamp), effects);
         for (ulong op = 1; op <= 3; op++) protocol.Write(op, DataType.Set, Tags, Operation.AddToSet($"{op}"), TestReplicas.Now, effects);
-        Assert.IsType<ReplicaEffect.Prepare>(Assert.Single(effects));
+        Assert.IsType<ReplicaEffect.RunSlices>(Assert.Single(effects));
 
-        while (protocol.Commit.PrepareSlice()) Assert.Null(protocol.Replica.Read(Tags));
-        protocol.Commit.Persist(effects);
+        while (protocol.Replica.Staging.RunSlice()) Assert.Null(protocol.Replica.Read(Tags));
+        CarryOut(protocol, effects);
+
+        Assert.Equal(["1", "2", "3", "red"], ((DataValue.Elements)protocol.Replica.Read(Tags)!).Texts);
+    }
+
+    [Fact]
+    public void Each_large_write_goes_to_disk_before_the_next_one_starts_and_small_writes_keep_their_order()
+    {
+        var (protocol, effects) = (Alone(), new List<ReplicaEffect>());
+        protocol.Write(1, DataType.Set, Tags, LargeAdd("a"), TestReplicas.Now, effects);
+        protocol.Write(2, DataType.Set, Tags, Operation.RemoveFromSet("a7"), TestReplicas.Now, effects);
+        protocol.Write(3, DataType.Set, Tags, LargeAdd("b"), TestReplicas.Now, effects);
+        protocol.Write(4, DataType.Set, Tags, LargeAdd("c"), TestReplicas.Now, effects);
+        Assert.IsType<ReplicaEffect.RunSlices>(Assert.Single(effects));
+
+        CarryOut(protocol, effects);
+
+        Assert.Equal([1UL, 2UL, 3UL, 4UL], effects.OfType<ReplicaEffect.Committed>().Select(committed => committed.Op));
+        Assert.Equal(3, effects.OfType<ReplicaEffect.Persist>().Count());
+        Assert.Equal(2_999, ((DataValue.Elements)protocol.Replica.Read(Tags)!).Items.Count);
+    }
+
+    [Fact]
+    public void A_long_queue_behind_a_large_write_keeps_its_room_and_is_worked_off_in_slices()
+    {
+        var (protocol, effects) = (Alone(), new List<ReplicaEffect>());
+        protocol.Write(0, DataType.Set, Tags, LargeAdd("a"), TestReplicas.Now, effects);
+        for (ulong op = 1; op <= 4_000; op++)
+        {
+            protocol.Write(op, DataType.Set, Tags, Operation.AddToSet($"{op}"), TestReplicas.Now, effects);
+            if (op != 2_000) continue;
+
+            // The other half arrives while the large write is on its way to the disk.
+            protocol.Replica.Staging.Run();
+            protocol.Commit.Persist(effects);
+        }
+
+        CarryOut(protocol, effects);
+
+        Assert.Equal(4_001, effects.OfType<ReplicaEffect.Committed>().Count());
+        Assert.InRange(effects.OfType<ReplicaEffect.RunSlices>().Count(), 50, 500);
+    }
+
+    [Fact]
+    public void Of_the_sync_requests_that_a_peer_repeats_during_a_pause_only_one_is_answered()
+    {
+        var (protocol, effects) = (Alone(), new List<ReplicaEffect>());
+        protocol.Write(1, DataType.Set, Tags, LargeAdd("a"), TestReplicas.Now, effects);
+        for (var number = 1; number <= 3; number++) protocol.Receive(B, new PeerMessage.SyncRequest(new RequestNumber(9, number), new Stamp(DotSet.Empty, 1, IsPrimary: true, HasSynced: true)), effects);
+
+        CarryOut(protocol, effects);
+
+        Assert.Single(effects.OfType<ReplicaEffect.Send>());
+    }
+
+    [Fact]
+    public void Writes_that_wait_on_a_fallback_are_not_stored_if_the_room_for_hints_runs_out()
+    {
+        var (protocol, effects) = (Alone(), new List<ReplicaEffect>());
+        protocol.ChangeRing(2, [B], [A, B]);
+        protocol.Write(1, DataType.Set, Tags, LargeAdd("a"), TestReplicas.Now, effects);
+        protocol.Write(2, DataType.Set, Tags, Operation.AddToSet("own"), TestReplicas.Now, effects);
+        protocol.Receive(B, new PeerMessage.Replicate(3, [TestReplicas.New(1).Write(DataType.Set, Tags, Operation.AddToSet("copy"))!.ToRecord()], true), effects);
+        protocol.Fallback.IsFull = () => true;
+
+        CarryOut(protocol, effects);
+
+        Assert.Equal(2UL, Assert.Single(effects.OfType<ReplicaEffect.Refused>()).Op);
+        Assert.Empty(effects.OfType<ReplicaEffect.Send>());
+        Assert.Equal(1_000, ((DataValue.Elements)protocol.Replica.Read(Tags)!).Items.Count);
+    }
+
+    [Fact]
+    public void A_waiting_write_is_dropped_if_its_request_has_ended()
+    {
+        var (protocol, effects) = (Alone(), new List<ReplicaEffect>());
+        for (ulong op = 1; op <= 3; op++) protocol.Write(op, DataType.Set, Tags, LargeAdd($"{op}-"), TestReplicas.Now, effects, isWanted: waiting => waiting != 2);
+
+        CarryOut(protocol, effects);
+
+        Assert.Equal([1UL, 3UL], effects.OfType<ReplicaEffect.Committed>().Select(committed => committed.Op));
+    }
+
+    [Fact]
+    public void A_paused_write_is_discarded_with_the_batch_that_the_disk_refused_before_it()
+    {
+        var (protocol, effects) = (Alone(), new List<ReplicaEffect>());
+        protocol.Write(1, DataType.Set, Tags, Operation.AddToSet("lost"), TestReplicas.Now, effects);
+        protocol.Write(2, DataType.Set, Tags, LargeAdd("a"), TestReplicas.Now, effects);
+        effects.RemoveAll(effect => effect is ReplicaEffect.Persist);
+
+        protocol.Lost(effects);
+        protocol.Write(3, DataType.Set, Tags, LargeAdd("b"), TestReplicas.Now, effects);
+        CarryOut(protocol, effects);
+
+        Assert.Equal(3UL, Assert.Single(effects.OfType<ReplicaEffect.Committed>()).Op);
+        Assert.Equal(Enumerable.Repeat('b', 1_000), ((DataValue.Elements)protocol.Replica.Read(Tags)!).Texts.Select(text => text[0]));
+        TestReplicas.AssertAuditIsTrue(protocol.Replica);
+    }
+
+    [Fact]
+    public void Nothing_is_settled_or_reported_while_a_write_is_paused()
+    {
+        var (protocol, effects) = (Alone(), new List<ReplicaEffect>());
+        protocol.Write(1, DataType.Set, Tags, Operation.AddToSet("red"), TestReplicas.Now with { Id = WriteId.OfNode(5, 1) }, effects);
+        CarryOut(protocol, effects);
+        effects.Clear();
+        protocol.Settling.RefusedUpTo = () => 10;
+        protocol.Write(2, DataType.Set, Tags, LargeAdd("a"), TestReplicas.Now, effects);
+
+        protocol.Settling.StartRound(effects);
+        protocol.Receive(B, new PeerMessage.StampRequest(1), effects);
+
+        Assert.Equal(0, protocol.Replica.SettledUpTo);
+        Assert.Empty(effects.OfType<ReplicaEffect.Send>());
+        CarryOut(protocol, effects);
+        Assert.Equal(10, protocol.Replica.SettledUpTo);
+        Assert.Equal(protocol.Replica.Clock, Assert.IsType<PeerMessage.StampReply>(Assert.Single(effects.OfType<ReplicaEffect.Send>()).Message).Stamp.Clock);
+    }
+
+    private static Operation LargeAdd(string prefix) => Operation.AddToSet([.. Enumerable.Range(0, 1_000).Select(number => $"{prefix}{number}")]);
+
+    private static ReplicaProtocol Alone()
+    {
+        var protocol = new ReplicaProtocol(A, TestReplicas.New(0, new ReplicaOptions { SliceBytes = 1_000 }), () => 7);
+        protocol.ChangeRing(1, [A], [A]);
+        return protocol;
+    }
+
+    /// <summary>Runs slices and completes batches, until no effect asks for more.</summary>
+    private static void CarryOut(ReplicaProtocol protocol, List<ReplicaEffect> effects)
+    {
         for (var i = 0; i < effects.Count; i++)
         {
             if (effects[i] is ReplicaEffect.Persist persist) protocol.Durable(persist.Batch, effects);
+            if (effects[i] is not ReplicaEffect.RunSlices) continue;
+            protocol.Replica.Staging.Run();
+            protocol.Commit.Persist(effects);
         }
-
-        Assert.Equal(["1", "2", "3", "red"], ((DataValue.Elements)protocol.Replica.Read(Tags)!).Texts);
     }
 
     private static ReplicaProtocol FallbackWithHints(List<ReplicaEffect> effects)

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace GossipCluster.Core.Shards.Invariants;
+namespace GossipCluster.Core.Data.Items;
 
 /// <summary>
 /// A set of dots in any order, one bit for each, in words of 64 bits. A dot without neighbours takes about 40 bytes, a dense range less
