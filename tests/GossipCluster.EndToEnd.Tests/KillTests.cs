@@ -60,6 +60,35 @@ public sealed class KillTests : ClusterTest
     }
 
     [Fact]
+    public async Task A_large_key_survives_kills_during_its_writes_and_is_transferred_to_an_empty_node()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync();
+        var (majority, one) = (new WriteOptions { Timeout = TimeSpan.FromSeconds(30) }, new ReadOptions { R = Quorum.One, Timeout = TimeSpan.FromSeconds(30) });
+        await cluster[0].Client.Sets.UpdateAsync("b", "large", Operation.Add(Elements(0)), majority, Cancel);
+        await cluster[1].Client.Sets.UpdateAsync("b", "large", Operation.Add(Elements(1)), majority, Cancel);
+
+        // The third copy may still be between two slices.
+        await Task.WhenAll(cluster.Select(node => node.KillAsync()));
+        foreach (var node in cluster) await node.RestartAsync();
+        await cluster.WaitRingCompleteAsync(Recovery, Cancel);
+        await AssertAllHaveAsync([.. Elements(0), .. Elements(1)]);
+        await cluster[2].KillAsync();
+        await cluster[0].Client.Sets.UpdateAsync("b", "large", Operation.Remove(Elements(0)).Add("last"), majority, Cancel);
+        await cluster[2].RestartAsync(emptyDisk: true);
+        await cluster.WaitRingCompleteAsync(Recovery, Cancel);
+
+        await AssertAllHaveAsync([.. Elements(1), "last"]);
+
+        static IEnumerable<string> Elements(int part) => Enumerable.Range(0, 50_000).Select(number => $"{number}-{part}");
+
+        Task AssertAllHaveAsync(HashSet<string> expected) => Task.WhenAll(cluster.Select(node => Eventually.TrueAsync(
+            async token => (await node.Client.Sets.ReadAsync("b", "large", one, token)).Value is var found && expected.SetEquals(found ?? []) ? null : $"{node.Name} has {found?.Count} elements",
+            Recovery,
+            Cancel)));
+    }
+
+    [Fact]
     public async Task A_node_that_was_down_serves_what_was_written_in_the_meantime()
     {
         TakesLong();

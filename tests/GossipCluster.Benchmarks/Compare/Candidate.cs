@@ -88,6 +88,26 @@ internal sealed partial class Candidate : IAsyncDisposable
         return Invariant($"{Name}: a node grew from {before / _cluster.Count / 1e6:0} to {after / _cluster.Count / 1e6:0} MB: {(after - before) / keys / Math.Min(3, _cluster.Count):0} bytes for a key and replica");
     }
 
+    /// <summary>Runs one request on a large key. Meanwhile, reads small keys one after another. Returns the time of the request and of the slowest read, in milliseconds.</summary>
+    public async Task<(double Took, double SlowestRead)> ProbeAsync(HttpRequestMessage large, CancellationToken cancel)
+    {
+        var (watch, slowest) = (Stopwatch.StartNew(), TimeSpan.Zero);
+        var request = Task.Run(async () =>
+        {
+            await SendAsync(0, large, cancel);
+            return watch.Elapsed;
+        }, cancel);
+        while (!request.IsCompleted)
+        {
+            var start = watch.Elapsed;
+            await SendAsync(0, Workload.Named("read").Request(_keys), cancel);
+            if (watch.Elapsed - start > slowest) slowest = watch.Elapsed - start;
+            await Task.Delay(2, cancel);
+        }
+
+        return ((await request).TotalMilliseconds, slowest.TotalMilliseconds);
+    }
+
     /// <summary>Reports what a node costs without clients. Needs <c>ss</c> of iproute2.</summary>
     public async Task<string> RestAsync(CancellationToken cancel)
     {

@@ -56,6 +56,12 @@ internal static class Comparison
 
     private static async Task CompareAsync(List<Candidate> candidates, Workload workload, int rounds, CancellationToken cancel)
     {
+        if (workload.Name == Workload.LargeKey)
+        {
+            await CompareLargeKeyAsync(candidates, rounds, cancel);
+            return;
+        }
+
         if (workload.Connections == 0)
         {
             foreach (var line in await Task.WhenAll(candidates.Select(candidate => candidate.RestAsync(cancel)))) Console.WriteLine(line);
@@ -76,6 +82,23 @@ internal static class Comparison
                 + Invariant($"{Median(one => one.AllocatedBytes) / 1000:0.0} | {Median(one => one.PerSecond):N0} | {Median(one => one.P50):0.00} | {Median(one => one.P99):0.0} |"));
 
             double Median(Func<Sample, double> figure) => own.Select(figure).Order().ElementAt(rounds / 2);
+        }
+    }
+
+    /// <summary>Shows how long requests on a large key delay the reads of other keys.</summary>
+    private static async Task CompareLargeKeyAsync(List<Candidate> candidates, int rounds, CancellationToken cancel)
+    {
+        List<(string Step, string Version, (double Took, double SlowestRead) Times)> samples = [];
+        foreach (var (name, request) in Enumerable.Range(0, rounds).SelectMany(_ => Workload.OnLargeKey()))
+        {
+            foreach (var candidate in candidates) samples.Add((name, candidate.Name, await candidate.ProbeAsync(request(), cancel)));
+        }
+
+        Console.WriteLine("\n| request | version | median time, ms | slowest read of another key, ms: median (most) |\n| --- | --- | --- | --- |");
+        foreach (var step in samples.GroupBy(sample => (sample.Step, sample.Version), sample => sample.Times))
+        {
+            double[] took = [.. step.Select(times => times.Took).Order()], reads = [.. step.Select(times => times.SlowestRead).Order()];
+            Console.WriteLine(Invariant($"| {step.Key.Step} | {step.Key.Version} | {took[took.Length / 2]:N0} | {reads[reads.Length / 2]:N0} ({reads[^1]:N0}) |"));
         }
     }
 }

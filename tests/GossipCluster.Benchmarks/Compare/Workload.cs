@@ -6,6 +6,8 @@ namespace GossipCluster.Benchmarks.Compare;
 /// <summary>A kind of load. Each connection sends one request at a time, to a random one of the given number of keys.</summary>
 internal sealed record Workload(string Name, int Connections, int OperationsInRequest, Func<int, HttpRequestMessage> Request)
 {
+    public const string LargeKey = "large-key";
+
     public static IReadOnlyList<Workload> All { get; } =
     [
         new("write", 64, 1, Increment),
@@ -14,12 +16,32 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
         new("batch", 16, 100, keys => Increments(Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(keys)))),
         new("one-writer", 1, 1, Increment),
         new("idle", 0, 1, Increment),
+        new(LargeKey, 0, 1, Increment),
     ];
 
     public static Workload Named(string name) => All.FirstOrDefault(one => one.Name == name) ?? throw new ArgumentException($"There is no workload '{name}'.", nameof(name));
 
     public static HttpRequestMessage Increments(IEnumerable<int> keys) => Post(
         "/batch", $$"""{"operations":[{{string.Join(',', keys.Select(key => Invariant($$$"""{"type":"counters","bucket":"bench","key":"key-{{{key}}}","op":{"increment":1}}""")))}}]}""");
+
+    /// <summary>Steps that build a set of a million elements, and delete it again.</summary>
+    public static IEnumerable<(string Name, Func<HttpRequestMessage> Request)> OnLargeKey()
+    {
+        const string Path = "/types/sets/buckets/bench/datatypes/large";
+        const string Write = $"{Path}?w=all&timeout=30000";
+        for (var part = 0; part < 10; part++)
+        {
+            var elements = Elements(part);
+            yield return ("add 100,000 elements", () => Post(Write, $$"""{"add_all":[{{elements}}]}"""));
+        }
+
+        yield return ("read the set", () => new HttpRequestMessage(HttpMethod.Get, $"{Path}?timeout=30000"));
+        yield return ("remove 100,000 elements", () => Post(Write, $$"""{"remove_all":[{{Elements(0)}}]}"""));
+        yield return ("add one, with `returnbody`", () => Post($"{Write}&returnbody=true", """{"add":"one"}"""));
+        yield return ("delete the set", () => new HttpRequestMessage(HttpMethod.Delete, Write.Replace("datatypes", "keys", StringComparison.Ordinal)));
+
+        static string Elements(int part) => string.Join(',', Enumerable.Range(part * 100_000, 100_000).Select(i => Invariant($"\"element-{i * 7_919L % 10_000_019:D7}\"")));
+    }
 
     private static HttpRequestMessage Increment(int keys) => Post(PathOf("counters", keys), """{"increment":1}""");
 
