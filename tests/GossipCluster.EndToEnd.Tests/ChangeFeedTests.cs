@@ -157,7 +157,8 @@ public sealed class ChangeFeedTests : ClusterTest
         {
             try
             {
-                await client.Counters.IncrementAsync("pages", $"k{i % 20}", cancel: cancel);
+                // A cancelled write could be applied after the test has read the values.
+                await client.Counters.IncrementAsync("pages", $"k{i % 20}", cancel: Cancel);
                 await Task.Delay(5, cancel);
             }
             catch (Exception failed) when (failed is GossipClusterException or OperationCanceledException)
