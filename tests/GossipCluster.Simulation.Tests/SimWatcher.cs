@@ -53,6 +53,8 @@ internal sealed class SimWatcher(Simulation world, int n, int partitions) : IFee
             world.After(TimeSpan.Zero, () => Consume(node, part.Call, part.Number));
             if (part.IsReset)
             {
+                // Further parts of the running catch-up must not complete the position.
+                _epoch++;
                 _values.Clear();
                 _position = null;
                 _open.UnionWith(Partitions);

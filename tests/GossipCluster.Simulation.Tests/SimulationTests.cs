@@ -47,6 +47,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(1_112)] // A replica that works in slices fell further and further behind, because it handled every repetition of a sync.
     [InlineData(101_634_772)] // Hints grew beyond their limit, because copies that had waited for long work were not checked again.
     [InlineData(101_635_922)] // A full transfer never ended, because the slices of each chunk took longer than the simulated sync-patience allowed.
+    [InlineData(101_898_130)] // The simulated watcher took the end of an old catch-up for its position after a reset.
+    [InlineData(101_912_832)] // A large key that was being encoded for a change feed counted as a request.
+    [InlineData(101_916_554)] // A watcher never got a key, because the fallback that sent its catch-up dropped its data between two parts.
+    [InlineData(101_887_430)] // The checks did not know that a remove which only renews its key relies on an earlier remove. That one was lost with both of its disks.
     public void Seeds_that_once_failed(int seed) => Simulation.Run(SimPlan.Of(seed));
 
     [Fact]

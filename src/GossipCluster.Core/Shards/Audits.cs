@@ -97,7 +97,7 @@ internal sealed class Audits(ShardContext shard, HostedReplicas replicas, Sliced
 
     // The first audit starts at a random time within the interval, so that not all start at once.
     private ReplicaAudit AuditOf(HostedReplica hosted) => hosted.Audit ??= new ReplicaAudit(
-        hosted.Address, new Auditor(hosted.Protocol, shard.Random, _options.KeysPerStep) { StartWork = work.StartWalk }, shard.Now + (_options.Interval * ((shard.Random() % 1000) / 1000.0)));
+        hosted.Address, new Auditor(hosted.Protocol, shard.Random, _options.KeysPerStep) { StartWork = work.StartBackground }, shard.Now + (_options.Interval * ((shard.Random() % 1000) / 1000.0)));
 
     private void Start(HostedReplica hosted)
     {

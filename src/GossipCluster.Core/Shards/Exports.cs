@@ -58,7 +58,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     /// <summary>Replies with the next part of an export; null if it has ended.</summary>
     public void Continue(ulong request, ulong number, int from)
     {
-        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.KeyCount) work.StartWalk(slicer => Reply(export, request, from, slicer));
+        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.KeyCount) work.StartWalk(slicer => Reply(export, request, from, slicer), TimeSpan.MaxValue);
         else shard.Effects.Reply(request, null);
     }
 

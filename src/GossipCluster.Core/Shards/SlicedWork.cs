@@ -20,7 +20,7 @@ internal sealed class SlicedWork(ShardContext shard)
 
     public bool IsBusy => RequestCount + _rewrites.Count + _changes.Count > 0;
 
-    /// <summary>The number of jobs that only read. Usually a client is waiting for them.</summary>
+    /// <summary>The number of jobs that a client is waiting for.</summary>
     public int RequestCount => _reads.Count + _walks.Count;
 
     /// <summary>True if new reads of large keys must be refused.</summary>
@@ -38,8 +38,8 @@ internal sealed class SlicedWork(ShardContext shard)
     /// <summary>Queues work that reads all keys of a partition. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
     public void AddWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Add(_walks, new Job(Waiting(work), 0, endsAt));
 
-    /// <summary>Starts work that takes turns with the walks and has no deadline.</summary>
-    public void StartWalk(Func<Slicer, Sliced> work) => StartWalk(work, TimeSpan.MaxValue);
+    /// <summary>Starts work of a change feed or an audit. It takes turns with the changes, and does not count as a request.</summary>
+    public void StartBackground(Func<Slicer, Sliced> work) => Start(_changes, work, 0, TimeSpan.MaxValue);
 
     /// <summary>Like <see cref="AddWalk"/>, but runs the first slice now.</summary>
     public void StartWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Start(_walks, work, 0, endsAt);

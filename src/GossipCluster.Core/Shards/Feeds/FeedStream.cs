@@ -42,7 +42,7 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
 
     public bool IsLive => isLive;
 
-    /// <summary>True for a catch-up that has sent everything.</summary>
+    /// <summary>True for a catch-up that has sent everything, and for a stream that cannot complete its round.</summary>
     public bool IsOver { get; private set; }
 
     /// <summary>True while the stream has read a state that it has not sent yet.</summary>
@@ -164,6 +164,9 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
 
     private CoordinationMessage.FeedPart? PartOfRound(TimeSpan now)
     {
+        // A fallback has dropped its data after a handoff. The remaining keys would look deleted, so the reader must ask again.
+        IsOver = !replica.HasAll(_roundClock);
+        if (IsOver) return null;
         if (_round.Count == 0 && _walk is { } from)
         {
             foreach (var key in replica.KeysFrom(from, out _walk))
