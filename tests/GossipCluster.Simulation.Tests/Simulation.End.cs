@@ -168,8 +168,9 @@ internal sealed partial class Simulation
         {
             if (write.Attempt is not { Op.RemovedPath: { } path, Observed: { } observed } || !IsIn(write, replica, partition) || !(write.IsAcknowledged || DiskLosses == 0)) continue;
 
-            // If an earlier write was lost with all its disks, what it had removed is back. This remove only answers for the items that it found.
-            var hasLostPast = Oracles[partition].WritesOf(write.Attempt.Op.Key, write.Attempt.Before).Any(past => past.IsExcused && !IsIn(past, replica, partition));
+            // If all nodes that acknowledged the remove have lost disks, an earlier remove may be lost. This one then answers only for the items that it found.
+            var hasLostPast = write.IsAcknowledged && write.Attempt.Copies.All(name => Node(name).EverLostDisk)
+                && Oracles[partition].WritesOf(write.Attempt.Op.Key, write.Attempt.Before).Any(past => past.IsExcused && !IsIn(past, replica, partition));
             var found = hasLostPast ? Oracles[partition].StateAt(write.Attempt.Before) : live;
             CheckRemoved(write.Attempt.Op, path, observed, hasLostPast ? live.Where(item => item.Value.IsNote || found.ContainsKey(item.Key)).ToDictionary() : live);
         }
