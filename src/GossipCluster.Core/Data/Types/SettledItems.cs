@@ -32,7 +32,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// <summary>Supersedes what is settled in a key.</summary>
     /// <param name="tree">The items of the key, which must exist.</param>
     /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
-    /// <param name="slicer">Pauses inside a large key. What is settled must not change during a pause.</param>
+    /// <param name="slicer">Pauses inside a large key. The caller must not change <see cref="UpTo"/>, <see cref="ExpiredUpTo"/> or <see cref="CompleteSince"/> during a pause.</param>
     /// <returns>True if something must be kept for now.</returns>
     public async Sliced<bool> Delete(ItemTree tree, long now, Slicer slicer)
     {
