@@ -5,7 +5,7 @@
 #
 # Clients connect to http://gossip-client:8098, with a token: kubectl exec gossip-0 -- gossip token create NAME write.
 # The pods serve plain HTTP inside the cluster. Use a service mesh, or mount certificates and set HTTPS: docs/security.md.
-# Upgrades and fewer nodes: docs/operating.md.
+# Upgrades: docs/upgrading.md. Fewer nodes: docs/production.md.
 
 # For the nodes: a DNS name for each pod. It includes pods that are not ready, because nodes must find each other to become ready.
 apiVersion: v1

@@ -5,7 +5,7 @@ namespace GossipCluster.Core.Shards;
 
 /// <summary>
 /// Finds out when a primary has everything that any member had after this node started and the ring last changed. Until then it may not use or confirm
-/// rights to limits: its disk may have been replaced, and members with an older ring may still take stock (docs/decisions/0037).
+/// rights to limits: its disk may have been replaced, and members with an older ring may still take stock (docs/design.md#0037).
 /// </summary>
 internal sealed class Census(ShardContext shard, HostedReplicas replicas)
 {

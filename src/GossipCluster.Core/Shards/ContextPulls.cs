@@ -49,7 +49,7 @@ internal sealed class ContextPulls(ShardContext shard, HostedReplicas replicas, 
 
     /// <summary>
     /// Continues once the replica has the context, or once every reachable member has answered. Dots that are still missing are then noted as removed
-    /// (docs/decisions/0035).
+    /// (docs/design.md#0035).
     /// </summary>
     private void TryEnd(RunningWrite write)
     {

@@ -6,7 +6,7 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards;
 
-/// <summary>Gets this node the rights to take stock from limits, and answers other nodes that want rights (docs/decisions/0037).</summary>
+/// <summary>Gets this node the rights to take stock from limits, and answers other nodes that want rights (docs/design.md#0037).</summary>
 /// <remarks>
 /// <code>
 ///   ask in the own account -> a majority of the primaries stores that -> fetch what they have -> keep what nobody else has asked for

@@ -2,7 +2,7 @@ using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Shards;
 
-/// <summary>Collects the clocks of a read quorum. A replica that has all their dots has every acknowledged write, and can run commands on its own copy (docs/decisions/0043).</summary>
+/// <summary>Collects the clocks of a read quorum. A replica that has all their dots has every acknowledged write, and can run commands on its own copy (docs/design.md#0043).</summary>
 /// <param name="peers">The other reachable primaries, in the order in which to ask them.</param>
 /// <param name="needed">How many up-to-date replicas must answer.</param>
 /// <param name="hedgeAt">When to ask all peers.</param>

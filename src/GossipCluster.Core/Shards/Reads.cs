@@ -175,7 +175,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         _spare.Push(effects);
     }
 
-    /// <summary>The states must cover the client's context. A strict read must also know whether what it returns was removed (docs/decisions/0035).</summary>
+    /// <summary>The states must cover the client's context. A strict read must also know whether what it returns was removed (docs/design.md#0035).</summary>
     private void CheckCover(RunningRead read, ImmutableArray<object> states)
     {
         if (read.Command.AtLeast is { } token && !Covers(read, read.ClockOf(states), token)) Feed(read, ReadInput.Covers(false));

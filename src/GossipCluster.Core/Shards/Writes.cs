@@ -378,7 +378,7 @@ internal sealed class Writes(ShardContext shard, HostedReplicas replicas, Hints 
         if (left < TimeoutMin) left = TimeoutMin;
         write.Trace?.Call("forward", to);
 
-        // If the node is late, another one is asked. The id makes one write of both (docs/decisions/0023).
+        // If the node is late, another one is asked. The id makes one write of both (docs/design.md#0023).
         if (write.Operation.IsRepeatable && !write.OnlyReads && shard.Rules.GivesIds) write.Id ??= WriteId.OfNode(shard.WallClock.ToUnixTimeMilliseconds(), shard.Random());
         shard.Effects.Send(to, write.Hosted.Address, new CoordinationMessage.Forward(
             write.Number, write.Key, write.Type, write.Operation, write.Quorum, left, beginBy, write.Observed, write.ReturnsState, write.Id, write.TimeToLive));

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace GossipCluster.Core.Slicing;
 
-/// <summary>Divides long work into slices, so that its thread can do something else in between (docs/decisions/0044).</summary>
+/// <summary>Divides long work into slices, so that its thread can do something else in between (docs/design.md#0044).</summary>
 /// <remarks>
 /// The work is an async method that returns <see cref="Sliced"/> and awaits <see cref="Visit"/> as it goes. When a slice is full, the method returns to its
 /// caller, and continues at the next <see cref="RunSlice"/>. No other thread is involved. Work that fits into one slice never pauses.

@@ -5,7 +5,7 @@ using GossipCluster.Node.Security;
 
 namespace GossipCluster.Node.Dashboard;
 
-/// <summary>Serves the files of the dashboard, which are part of this assembly. The page uses only the public API (docs/decisions/0039).</summary>
+/// <summary>Serves the files of the dashboard, which are part of this assembly. The page uses only the public API (docs/design.md#0039).</summary>
 internal static class DashboardEndpoints
 {
     private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Options;
 
 namespace GossipCluster.Node.Embedding;
 
-/// <summary>Runs the <see cref="NodeHost"/> inside an application. It starts before the application's services and stops after them (docs/decisions/0038).</summary>
+/// <summary>Runs the <see cref="NodeHost"/> inside an application. It starts before the application's services and stops after them (docs/design.md#0038).</summary>
 internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthCheck, IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);

@@ -6,9 +6,9 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>Says which items of a key do not count: those that the notes about removes name, and those that have expired.</summary>
 /// <remarks>
 /// <code>
-/// payload of 05 := below(1) ids       the effects of these writes at the place, or also below it; ids in order (docs/decisions/0034)
-/// payload of 06 := below(1) clock     the items with these dots (docs/decisions/0035)
-/// payload of 07 := [01 | 02]          01 if the key was first given more time (docs/decisions/0036); 02 if a limit was deleted (0037)
+/// payload of 05 := below(1) ids       the effects of these writes at the place, or also below it; ids in order (docs/design.md#0034)
+/// payload of 06 := below(1) clock     the items with these dots (docs/design.md#0035)
+/// payload of 07 := [01 | 02]          01 if the key was first given more time (docs/design.md#0036); 02 if a limit was deleted (0037)
 /// </code>
 /// </remarks>
 internal sealed class KeyNotes

@@ -4,7 +4,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Identifies a client's write. However often it is sent, and to whichever nodes, it takes effect once (docs/decisions/0034).</summary>
+/// <summary>Identifies a client's write. However often it is sent, and to whichever nodes, it takes effect once (docs/design.md#0034).</summary>
 /// <remarks>
 /// Items that such a write adds contain the id in 12 bytes: the time and the number, both 48 bits and big-endian. So ids are in the order in which they were made.
 /// </remarks>
@@ -33,7 +33,7 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
     internal static WriteId OfNode(long madeAt, ulong random) => new(madeAt, (random & NumberMask) | NodeBit);
 
     /// <summary>
-    /// True if a node made the id. Such a write is refused by other means, whatever the clocks show: a coordinator starts it in time or not at all (docs/decisions/0023).
+    /// True if a node made the id. Such a write is refused by other means, whatever the clocks show: a coordinator starts it in time or not at all (docs/design.md#0023).
     /// </summary>
     internal bool IsOfNode => (Number & NodeBit) != 0;
 

@@ -5,7 +5,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
-/// <summary>Joins several deltas of one key into one delta with the same effect (docs/decisions/0020). Reuses its buffers, so one instance is for one
+/// <summary>Joins several deltas of one key into one delta with the same effect (docs/design.md#0020). Reuses its buffers, so one instance is for one
 /// thread at a time.</summary>
 /// <remarks>
 /// Dots keep the names that the deltas use, even if newer names are known here. If one delta uses the old name of a dot and another the new one, the

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Replicas;
 
-/// <summary>Joins deltas of one key that are sent to the same peer (docs/decisions/0020).</summary>
+/// <summary>Joins deltas of one key that are sent to the same peer (docs/design.md#0020).</summary>
 public sealed partial class Replica
 {
     /// <summary>The most bytes of deltas, without their headers, that are joined into one. The others are sent separately.</summary>

@@ -5,7 +5,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
-/// <summary>Writes with ids (docs/decisions/0034): which ones are settled, and what is left of them.</summary>
+/// <summary>Writes with ids (docs/design.md#0034): which ones are settled, and what is left of them.</summary>
 public sealed partial class Replica
 {
     // Keys that may have notes about removes or repeated writes.

@@ -9,11 +9,11 @@ namespace GossipCluster.Core.Data.Types;
 /// <remarks>
 /// The stager is always at one place of the key, such as a field or an element. Each method applies to the items there.
 /// <para>
-/// A write with an id may be applied on several nodes that do not know of each other (docs/decisions/0034). So what it adds contains the id, and it supersedes
+/// A write with an id may be applied on several nodes that do not know of each other (docs/design.md#0034). So what it adds contains the id, and it supersedes
 /// nothing that may still be added elsewhere. <see cref="SettledItems"/> says which ids no node accepts any more.
 /// </para>
 /// <para>
-/// If the key can expire, expired items count for nothing. Increments do not supersede them, because the key may have been renewed elsewhere (docs/decisions/0036).
+/// If the key can expire, expired items count for nothing. Increments do not supersede them, because the key may have been renewed elsewhere (docs/design.md#0036).
 /// </para>
 /// </remarks>
 internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, SettledItems settled)
@@ -152,7 +152,7 @@ internal sealed class OperationStager(ReplicaTable table, DeltaBuilder delta, Se
     /// <param name="context">The time, the client's context and whether removes are allowed.</param>
     /// <param name="self">The slot of this replica's current id.</param>
     /// <param name="ownSince">This replica's own items up to this counter were made before it was last emptied or dropped hints.</param>
-    /// <param name="unseen">What the client has observed and this replica has not. If it arrives later, it stays removed (docs/decisions/0035).</param>
+    /// <param name="unseen">What the client has observed and this replica has not. If it arrives later, it stays removed (docs/design.md#0035).</param>
     /// <param name="slicer">Pauses a large operation.</param>
     /// <returns>Null, or why the operation is refused. The content of the delta is then void.</returns>
     public Sliced<OperationError?> Stage(ItemTree tree, DataType type, Operation operation, in WriteContext context, int self, long ownSince, DotSet unseen, Slicer slicer)

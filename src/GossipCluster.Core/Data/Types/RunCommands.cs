@@ -6,7 +6,7 @@ namespace GossipCluster.Core.Data.Types;
 
 public abstract partial record Operation
 {
-    /// <summary>Runs Redis commands on one map, in order. Together they make at most one delta, so every replica has all their effects or none (docs/decisions/0043).</summary>
+    /// <summary>Runs Redis commands on one map, in order. Together they make at most one delta, so every replica has all their effects or none (docs/design.md#0043).</summary>
     /// <param name="Commands">Each is its name and its arguments, without the key.</param>
     /// <param name="OnlyReads">True if no command changes the key. Nothing is replicated then.</param>
     /// <param name="R">The coordinator first catches up with so many replicas, including its own. 1 to 255.</param>

@@ -5,8 +5,8 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>
-/// Deletes what a replica keeps only until all members agree: notes about writes that could be repeated and about removes (docs/decisions/0034, 0035), and expired items
-/// (docs/decisions/0036).
+/// Deletes what a replica keeps only until all members agree: notes about writes that could be repeated and about removes (docs/design.md#0034, 0035), and expired items
+/// (docs/design.md#0036).
 /// </summary>
 internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 {

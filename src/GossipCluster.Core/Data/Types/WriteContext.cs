@@ -12,7 +12,7 @@ namespace GossipCluster.Core.Data.Types;
 /// <param name="TimeToLive">How long the key exists; null if keys of its bucket type do not expire.</param>
 public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed = null, bool MayRemove = true, WriteId? Id = null, bool AcceptsUnseen = false, TimeToLive? TimeToLive = null)
 {
-    /// <summary>For limits: the version of the ring in which this replica may use rights; null if it may not (docs/decisions/0037).</summary>
+    /// <summary>For limits: the version of the ring in which this replica may use rights; null if it may not (docs/design.md#0037).</summary>
     public long? RightsRing { get; init; }
 
     /// <summary>True if the operation has passed <see cref="OperationValidator"/> on this node.</summary>

@@ -2,7 +2,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>When the items of a write and their key expire (docs/decisions/0036).</summary>
+/// <summary>When the items of a write and their key expire (docs/design.md#0036).</summary>
 /// <param name="Items">When the items that the write adds exist.</param>
 /// <param name="Key">When the key exists; null if the key has a record of that already.</param>
 internal readonly record struct WriteExpiry(Lifespan Items, Lifespan? Key)

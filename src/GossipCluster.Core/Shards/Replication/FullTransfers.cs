@@ -12,7 +12,7 @@ namespace GossipCluster.Core.Shards.Replication;
 ///      |-- TransferRequest(next key) --->|
 ///      |&lt;-- TransferPart(chunk) ---------|   durable, then requested again; the last part puts all chunks into effect
 /// </code>
-/// A replica receives one transfer at a time. If sources took turns, each would start again, and none would end (docs/decisions/0008).
+/// A replica receives one transfer at a time. If sources took turns, each would start again, and none would end (docs/design.md#0008).
 /// </remarks>
 internal sealed class FullTransfers(Replica replica, ReplicaRole role, GroupCommit commit, PairwiseSync sync, ReplicationOptions options, ReplicaRules rules, Func<ulong> random)
 {

@@ -6,7 +6,7 @@ namespace GossipCluster.Core.Shards.Replication;
 
 /// <summary>
 /// Takes a new id at every start (rule 6, replica ids), decides when the retired ones may be compacted, and applies the compactions of other nodes
-/// (docs/decisions/0010).
+/// (docs/design.md#0010).
 /// </summary>
 internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit commit, ReplicaRules rules)
 {

@@ -2,7 +2,7 @@ using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Shards.Replication;
 
-/// <summary>What a replica is in the ring that its node sees, and how far others may rely on it (docs/decisions/0028).</summary>
+/// <summary>What a replica is in the ring that its node sees, and how far others may rely on it (docs/design.md#0028).</summary>
 internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
 {
     // Peers with which a sync has completed since this replica became a primary: in any ring, in this ring, and those that were up to date.

@@ -4,7 +4,7 @@ using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Core.Shards.Replication;
 
-/// <summary>Finds out which writes with ids are settled: no node accepts them any more, and this replica has everything that they did (docs/decisions/0034).</summary>
+/// <summary>Finds out which writes with ids are settled: no node accepts them any more, and this replica has everything that they did (docs/design.md#0034).</summary>
 internal sealed class Settling(Replica replica, ReplicaRole role, GroupCommit commit, ReplicaRules rules, Func<ulong> random)
 {
     // How many keys with notes one step checks. The keys are spread over the steps between two rounds.
