@@ -79,10 +79,12 @@ internal sealed class FeedWatch : IFeedWatch
                 if (Take() is { } batch) return batch;
                 waiter = _waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 left = _clock.GetElapsedTime(_clock.GetTimestamp(), ends);
+                if (left <= TimeSpan.Zero) return new FeedBatch();
                 if (PositionDue is { } due && due < left) left = due;
             }
 
-            if (left <= TimeSpan.Zero) return new FeedBatch();
+            // The position became due after Take had read the clock.
+            if (left <= TimeSpan.Zero) continue;
             if (!await WokenAsync(waiter.Task, left, cancel)) continue;
             if (pace >= SpreadFrom) await Task.Delay(pace * Random.Shared.NextDouble(), _clock, cancel);
         }
@@ -146,7 +148,11 @@ internal sealed class FeedWatch : IFeedWatch
         Wake();
     }
 
-    private TimeSpan? PositionDue => !_wantsPosition || _open.Count > 0 ? null : _hub.Options.PositionInterval - _clock.GetElapsedTime(_givenAt);
+    /// <summary>The time until a position is due; null if the watcher needs none, or if there is none yet. Requires the gate.</summary>
+    private TimeSpan? PositionDue =>
+        !_wantsPosition || _open.Count > 0 || _hub.Position is null
+            ? null
+            : _hub.Options.PositionInterval - _clock.GetElapsedTime(_givenAt);
 
     private async Task<bool> WokenAsync(Task woken, TimeSpan wait, CancellationToken cancel)
     {
