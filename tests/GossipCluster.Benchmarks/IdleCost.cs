@@ -72,7 +72,7 @@ internal static class IdleCost
 
     private static List<double> Measure(Layer layer, string setting, int firstPort)
     {
-        var processes = Enumerable.Range(0, ProcessCount).Select(index => Process.Start(
+        var processes = Enumerable.Range(0, ProcessCount).Select(index => MultiNode.TestKit.Platform.Start(
             new ProcessStartInfo(Environment.ProcessPath!, ["idle-node", $"{layer}", setting, $"{index}", $"{firstPort}"]) { RedirectStandardOutput = true, UseShellExecute = false })!).ToList();
         return [.. processes.Select(process =>
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using GossipCluster.Cli.Processes;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests;
 
@@ -21,11 +22,12 @@ internal sealed class GossipProcess : IDisposable
     /// <param name="environment">Variables that are added to the inherited environment.</param>
     public GossipProcess(string[] args, bool ignoresInterrupt, params (string Name, string Value)[] environment)
     {
-        string[] command = [.. ignoresInterrupt ? (string[])["sh", "-c", "trap '' INT; exec \"$@\"", "sh"] : [], "dotnet", StandIns.Gossip, .. args];
+        string[] launcher = ignoresInterrupt ? [.. Platform.Shell("trap '' INT; exec \"$@\""), "sh"] : [];
+        string[] command = [.. launcher, "dotnet", StandIns.Gossip, .. args];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
         start.Environment[NodeBinary.Variable] = StandIns.Binary;
         foreach (var (name, value) in environment) start.Environment[name] = value;
-        _process = Process.Start(start)!;
+        _process = Platform.Start(start);
         _errors = _process.StandardError.ReadToEndAsync();
     }
 
@@ -58,12 +60,13 @@ internal sealed class GossipProcess : IDisposable
     {
         var output = await _process.StandardOutput.ReadToEndAsync(cancel).WaitAsync(Patience, cancel);
         await _process.WaitForExitAsync(cancel).WaitAsync(Patience, cancel);
-        return (_process.ExitCode, output, await _errors);
+        return (_process.ExitCode, output.ReplaceLineEndings("\n"), (await _errors).ReplaceLineEndings("\n"));
     }
 
     public void Dispose()
     {
-        if (!_process.HasExited) _process.Kill();
+        if (!_process.HasExited) _process.Kill(entireProcessTree: true);
+        _process.WaitForExit();
         _process.Dispose();
     }
 }

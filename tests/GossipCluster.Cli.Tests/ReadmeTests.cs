@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests;
 
@@ -13,7 +14,8 @@ public sealed class ReadmeTests
         var framework = Path.GetDirectoryName(binary)!;
         var configuration = Path.GetFileName(Path.GetDirectoryName(framework))!;
         var project = Path.GetFullPath(Path.Combine(framework, "..", "..", ".."));
-        using var run = Process.Start(new ProcessStartInfo("dotnet", ["run", "--no-build", "-c", configuration, "--project", project, "--", "--help"]) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        string[] arguments = ["run", "--no-build", "-c", configuration, "--project", project, "--", "--help"];
+        using var run = Platform.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true });
 
         var output = await run.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
         await run.WaitForExitAsync(TestContext.Current.CancellationToken);

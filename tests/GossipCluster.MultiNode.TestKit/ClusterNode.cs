@@ -73,25 +73,23 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>Sends SIGTERM and waits for the exit. Fails if the node must be killed.</summary>
     public async Task StopAsync()
     {
+        Platform.RequireUnix("signals");
         if (!await Process.StopAsync(StopPatience)) throw new InvalidOperationException($"{Name} did not stop within {StopPatience.TotalSeconds} s of SIGTERM and was killed.");
     }
 
     /// <summary>SIGSTOP: the node looks like a machine that hangs. Connections stay open, but nothing answers.</summary>
     public async Task PauseAsync()
     {
-        Process.Pause();
+        if (IsRunning) Platform.Pause(ProcessId);
 
-        // Signals are asynchronous: wait for state T, which follows the process name in parentheses.
-        if (!OperatingSystem.IsLinux()) return;
-        await Eventually.TrueAsync(
-            async token => (await File.ReadAllTextAsync($"/proc/{Process.Id}/stat", token)) is var stat && stat[(stat.LastIndexOf(')') + 2)..].StartsWith('T') ? null : "it still runs",
-            TimeSpan.FromSeconds(5));
+        // Signals are asynchronous.
+        await Eventually.TrueAsync(_ => Task.FromResult(Platform.IsPaused(ProcessId) == false ? "it still runs" : null), StopPatience);
     }
 
     /// <summary>SIGCONT: the process continues.</summary>
     public Task ResumeAsync()
     {
-        Process.Continue();
+        if (IsRunning) Platform.Resume(ProcessId);
         return Task.CompletedTask;
     }
 

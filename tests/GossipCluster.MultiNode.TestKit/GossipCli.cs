@@ -24,7 +24,7 @@ public static class GossipCli
         {
             var (output, error) = (process.StandardOutput.ReadToEndAsync(patience.Token), process.StandardError.ReadToEndAsync(patience.Token));
             await process.WaitForExitAsync(patience.Token);
-            return new CliResult(process.ExitCode, await output, await error);
+            return new CliResult(process.ExitCode, (await output).ReplaceLineEndings("\n"), (await error).ReplaceLineEndings("\n"));
         }
         finally
         {
@@ -56,7 +56,7 @@ public static class GossipCli
         var start = new ProcessStartInfo("dotnet") { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
         foreach (var argument in (string[])[typeof(NodeBinary).Assembly.Location, .. arguments, "--node", node.Url.AbsoluteUri.TrimEnd('/')]) start.ArgumentList.Add(argument);
         if (node.Token is not null) start.Environment[AdminToken.Variable] = node.Token;
-        var process = Process.Start(start) ?? throw new InvalidOperationException("gossip could not be started.");
+        var process = Platform.Start(start);
         process.StandardInput.Close();
         return process;
     }

@@ -16,7 +16,9 @@ public sealed class GossipDev : IAsyncDisposable
     public GossipDev()
     {
         string[] arguments = [typeof(NodeBinary).Assembly.Location, "dev", "--output", "json", "--data", _data.FullName, "--port", $"{_ports.First}", "--remote-port", $"{_ports.First + 3}"];
-        _process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false, Environment = { [NodeBinary.Variable] = ProcessCluster.BuiltAlong } })!;
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true };
+        start.Environment[NodeBinary.Variable] = ProcessCluster.BuiltAlong;
+        _process = Platform.Start(start);
     }
 
     /// <summary>Waits until the cluster is ready. Returns the address of the dashboard.</summary>
@@ -33,7 +35,7 @@ public sealed class GossipDev : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited) Signal.Terminate(_process.Id);
+        Platform.End(_process);
         await _process.WaitForExitAsync();
         _process.Dispose();
         _data.Delete(recursive: true);

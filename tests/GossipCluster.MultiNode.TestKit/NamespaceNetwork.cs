@@ -1,7 +1,5 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
-using Xunit;
 
 namespace GossipCluster.MultiNode.TestKit;
 
@@ -33,8 +31,8 @@ public sealed class NamespaceNetwork : ILinkFaults, IDisposable
     /// <summary>Skips the test if the system has no such networks.</summary>
     public static void Require()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "Network namespaces require root on Linux.");
-        foreach (var tool in (string[])["ip", "tc", "iptables"]) Assert.SkipUnless(Exists(tool), $"Network namespaces need '{tool}': apt-get install iproute2 iptables.");
+        Platform.RequireLinuxRoot("network namespaces");
+        foreach (var tool in (string[])["ip", "tc", "iptables"]) Platform.Require(tool);
     }
 
     /// <summary>Creates the nine hosts.</summary>
@@ -188,22 +186,11 @@ public sealed class NamespaceNetwork : ILinkFaults, IDisposable
 
     private static (int Code, string Output) Start(string command, IReadOnlyList<string> arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(command, arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        var start = new ProcessStartInfo(command, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using var process = Platform.Start(start);
         var errors = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
         return (process.ExitCode, output + errors.GetAwaiter().GetResult());
-    }
-
-    private static bool Exists(string tool)
-    {
-        try
-        {
-            return Start(tool, ["-V"]).Code == 0;
-        }
-        catch (Win32Exception)
-        {
-            return false;
-        }
     }
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using Xunit;
@@ -14,7 +13,14 @@ public sealed class OwnDisk(string node, int megabytes)
     private static readonly string[] Namespace = ["unshare", "--user", "--map-root-user", "--mount", "--"];
 
     /// <summary>Skips the test if the system does not allow it.</summary>
-    public static void Require() => Assert.SkipUnless(OperatingSystem.IsLinux() && MayMount(), "This test mounts a disk in a user namespace, which this system does not allow.");
+    public static void Require()
+    {
+        Platform.RequireLinux("mount namespaces");
+        string[] mount = [.. Namespace.Skip(1), "mount", "-t", "tmpfs", "tmpfs", Path.GetTempPath()];
+        using var process = Platform.Start(new ProcessStartInfo(Namespace[0], mount) { RedirectStandardError = true });
+        process.WaitForExit();
+        Assert.SkipUnless(process.ExitCode == 0, "This test mounts a disk in a user namespace, which this system does not allow.");
+    }
 
     /// <summary>Fills the disk until this many bytes are free. 0: a full disk.</summary>
     public void Leave(ClusterNode of, long bytes)
@@ -39,22 +45,10 @@ public sealed class OwnDisk(string node, int megabytes)
 
     /// <summary>Command prefix that starts a node.</summary>
     internal IReadOnlyList<string> LauncherOf(ClusterNode other) => other.Name != node ? []
-        : [.. Namespace, "sh", "-c", string.Create(CultureInfo.InvariantCulture, $"mkdir -p \"$0\" && mount -t tmpfs -o size={megabytes}m tmpfs \"$0\" && exec \"$@\""), other.DataFolder];
+        : [.. Namespace, .. Platform.Shell(MountAndRun), other.DataFolder];
 
-    // As the process sees it.
-    private static string FillerOf(ClusterNode of) => string.Create(CultureInfo.InvariantCulture, $"/proc/{of.ProcessId}/root{of.DataFolder}/filler");
+    private string MountAndRun =>
+        string.Create(CultureInfo.InvariantCulture, $"mkdir -p \"$0\" && mount -t tmpfs -o size={megabytes}m tmpfs \"$0\" && exec \"$@\"");
 
-    private static bool MayMount()
-    {
-        try
-        {
-            using var process = Process.Start(new ProcessStartInfo(Namespace[0], [.. Namespace.Skip(1), "mount", "-t", "tmpfs", "tmpfs", Path.GetTempPath()]) { UseShellExecute = false, RedirectStandardError = true })!;
-            process.WaitForExit();
-            return process.ExitCode == 0;
-        }
-        catch (Win32Exception)
-        {
-            return false;
-        }
-    }
+    private static string FillerOf(ClusterNode of) => Platform.PathInside(of.ProcessId, $"{of.DataFolder}/filler");
 }

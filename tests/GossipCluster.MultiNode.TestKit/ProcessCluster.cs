@@ -131,5 +131,6 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     }
 
     /// <summary>The published node, if there is one, because it starts faster. Otherwise the node from the same build.</summary>
-    internal static string BuiltAlong => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_PUBLISHED_NODE") ?? typeof(ProcessCluster).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "NodeBinary").Value!;
+    public static string BuiltAlong => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_PUBLISHED_NODE")
+        ?? typeof(ProcessCluster).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "NodeBinary").Value!;
 }

@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using Xunit;
-
 namespace GossipCluster.MultiNode.TestKit;
 
 /// <summary>A small disk for a node's data: an in-memory file system. Requires root on Linux.</summary>
@@ -12,7 +9,7 @@ public sealed class SmallDisk : IDisposable
     private SmallDisk(string folder) => (_folder, _filler) = (folder, Path.Combine(folder, "filler"));
 
     /// <summary>Skips the test unless it runs as root on Linux.</summary>
-    public static void RequireRoot() => Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "To mount a small disk, the test needs root on Linux.");
+    public static void RequireRoot() => Platform.RequireLinuxRoot("mounting a small disk");
 
     /// <summary>Mounts an empty disk at a node's data directory. Call it before the first start.</summary>
     /// <param name="node">The node.</param>
@@ -48,7 +45,7 @@ public sealed class SmallDisk : IDisposable
 
     private static void Run(string command, params IReadOnlyList<string> arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(command, arguments))!;
+        using var process = Platform.Start(command, arguments);
         process.WaitForExit();
         if (process.ExitCode != 0) throw new InvalidOperationException($"{command} {string.Join(' ', arguments)} ended with exit code {process.ExitCode}.");
     }

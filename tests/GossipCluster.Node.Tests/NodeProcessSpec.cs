@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using GossipCluster.MultiNode.TestKit;
-using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Tests;
 
@@ -14,25 +13,36 @@ public sealed class NodeProcessSpec : IDisposable
     // A stop takes a second, or a few on a busy machine. With the fault that this once had, it took 21 s.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(18);
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("gossip-node");
+    private readonly List<Process> _nodes = [];
 
-    public void Dispose() => _data.Delete(recursive: true);
+    public void Dispose()
+    {
+        foreach (var node in _nodes)
+        {
+            node.Kill();
+            node.WaitForExit();
+            node.Dispose();
+        }
+
+        _data.Delete(recursive: true);
+    }
 
     [Fact(DisplayName = "A node with invalid options exits with code 2 and prints one sentence for each error, without a stack trace")]
     public async Task Bad_options()
     {
-        using var node = Start("--name", "a b", "--weight", "0");
+        var node = Start("--name", "a b", "--weight", "0");
 
         Assert.Equal(2, await ExitOfAsync(node));
         Assert.Equal(2, (await node.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken)).Trim().Split('\n').Length);
 
-        using var unknown = Start("--nonsense");
+        var unknown = Start("--nonsense");
         Assert.Equal(2, await ExitOfAsync(unknown));
     }
 
     [Fact(DisplayName = "A node forms a ring with one member, and exits with code 0 on SIGTERM")]
     public async Task A_node_starts_and_stops()
     {
-        using var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--data", _data.FullName);
+        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--data", _data.FullName);
         await LineAsync(node, "The ring has 1 members: n1");
 
         await TimeToStopAsync(node);
@@ -41,8 +51,8 @@ public sealed class NodeProcessSpec : IDisposable
     [Fact(DisplayName = "A node stops when its parent process ends")]
     public async Task A_node_follows_its_parent()
     {
-        using var parent = Process.Start("sleep", ["300"]);
-        using var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--data", _data.FullName, "--parent", $"{parent.Id}", "--log-format", "json");
+        using var parent = Platform.Start("sleep", "300");
+        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--data", _data.FullName, "--parent", $"{parent.Id}", "--log-format", "json");
         var formed = System.Text.Json.JsonDocument.Parse(await LineAsync(node, "The ring has 1 members: n1")).RootElement;
         Assert.Equal(("info", "gossip/metadata"), (formed.GetProperty("level").GetString(), formed.GetProperty("source").GetString()));
         Assert.Equal("""{"Members":1,"Names":"n1"}""", formed.GetProperty("parts").GetRawText());
@@ -58,10 +68,12 @@ public sealed class NodeProcessSpec : IDisposable
     {
         using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         listener.Start();
-        using var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", $"{listener.LocalEndpoint}", "--data", _data.FullName);
+        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", $"{listener.LocalEndpoint}", "--data", _data.FullName);
 
         Assert.Equal(1, await ExitOfAsync(node));
-        Assert.Contains($"this node cannot listen on {listener.LocalEndpoint}: Address already in use", await node.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken));
+        var errors = await node.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
+        var inUse = new SocketException((int)SocketError.AddressAlreadyInUse).Message;
+        Assert.Contains($"this node cannot listen on {listener.LocalEndpoint}: {inUse}", errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -69,7 +81,7 @@ public sealed class NodeProcessSpec : IDisposable
     {
         using var listener = new TcpListener(System.Net.IPAddress.Loopback, 0);
         listener.Start();
-        using var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:4053", "--remote-bind", $"{listener.LocalEndpoint}", "--data", _data.FullName);
+        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:4053", "--remote-bind", $"{listener.LocalEndpoint}", "--data", _data.FullName);
 
         await LineAsync(node, "The ActorSystem could not be started. The process exits with code 1");
         Assert.Equal(ExitCode.Failed, await ExitOfAsync(node));
@@ -87,7 +99,7 @@ public sealed class NodeProcessSpec : IDisposable
     {
         if (milliseconds > 0) LongTests.Require();
         using var ports = PortRange.Take();
-        using var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", $"127.0.0.1:{ports.First}", "--data", _data.FullName);
+        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", $"127.0.0.1:{ports.First}", "--data", _data.FullName);
         await ListensAsync(ports.First);
         await Task.Delay(milliseconds, TestContext.Current.CancellationToken);
 
@@ -98,7 +110,7 @@ public sealed class NodeProcessSpec : IDisposable
     [Fact]
     public async Task SIGTERM_ends_a_node_whose_first_seed_does_not_answer()
     {
-        using var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--seeds", "127.0.0.1:1", "--data", _data.FullName);
+        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--seeds", "127.0.0.1:1", "--data", _data.FullName);
         await LineAsync(node, "facts from disk");
 
         Assert.InRange(await TimeToStopAsync(node), TimeSpan.Zero, StopMax);
@@ -110,8 +122,8 @@ public sealed class NodeProcessSpec : IDisposable
         Assert.SkipUnless(Socket.OSSupportsIPv6, "This machine has no IPv6.");
         using var ports = PortRange.Take();
         var seeds = $"[::1]:{ports.First},[::1]:{ports.First + 1}";
-        using var first = StartOn(0);
-        using var second = StartOn(1);
+        var first = StartOn(0);
+        var second = StartOn(1);
 
         await LineAsync(first, "n2 is reachable");
         await LineAsync(second, "n1 is reachable");
@@ -129,18 +141,18 @@ public sealed class NodeProcessSpec : IDisposable
     {
         LongTests.Require();
         using var ports = PortRange.Take();
-        using var first = StartAs(ports, "n1", 0);
-        using var second = StartAs(ports, "n2", 1);
+        var first = StartAs(ports, "n1", 0);
+        var second = StartAs(ports, "n2", 1);
         await LineAsync(first, "n2 is reachable");
         await LineAsync(second, "Akka.Cluster has 2 reachable members");
-        await SignalAsync(second, "STOP");
+        Platform.Pause(second.Id);
 
-        using var replacement = StartAs(ports, "n2", 2);
+        var replacement = StartAs(ports, "n2", 2);
         await LineAsync(replacement, "n1 is reachable");
 
         // From then on, the other nodes ignore its ActorSystem, so it starts a new one.
         if (isDowned) await LineAsync(first, "n2 runs in another ActorSystem now: downing its former member");
-        await SignalAsync(second, "CONT");
+        Platform.Resume(second.Id);
 
         await LineAsync(second, $"Another node named n2 runs at akka.tcp://gossip-cluster@127.0.0.1:{ports.First + 2}");
         Assert.Equal(ExitCode.AnotherCluster, await ExitOfAsync(second));
@@ -153,19 +165,17 @@ public sealed class NodeProcessSpec : IDisposable
     {
         LongTests.Require();
         using var ports = PortRange.Take();
-        using var first = StartAs(ports, "n1", 0);
-        using var second = StartAs(ports, "n2", 1);
+        var first = StartAs(ports, "n1", 0);
+        var second = StartAs(ports, "n2", 1);
         await LineAsync(first, "n2 is reachable");
         await LineAsync(second, "Akka.Cluster has 2 reachable members");
-        await SignalAsync(second, "STOP");
-        using (var replacement = StartAs(ports, "n2", 2))
-        {
-            await LineAsync(first, "n2 runs in another ActorSystem now: downing its former member");
-            replacement.Kill();
-            await replacement.WaitForExitAsync(TestContext.Current.CancellationToken);
-        }
+        Platform.Pause(second.Id);
+        var replacement = StartAs(ports, "n2", 2);
+        await LineAsync(first, "n2 runs in another ActorSystem now: downing its former member");
+        replacement.Kill();
+        await replacement.WaitForExitAsync(TestContext.Current.CancellationToken);
 
-        await SignalAsync(second, "CONT");
+        Platform.Resume(second.Id);
 
         await LineAsync(second, "Took over the name n2: the process at ");
         await LineAsync(first, "n2 is reachable");
@@ -176,19 +186,17 @@ public sealed class NodeProcessSpec : IDisposable
     public async Task A_second_node_with_the_same_name_is_refused_until_the_first_one_has_ended()
     {
         using var ports = PortRange.Take();
-        using var first = StartAs(ports, "n1", 0);
-        using var second = StartAs(ports, "n2", 1);
+        var first = StartAs(ports, "n1", 0);
+        var second = StartAs(ports, "n2", 1);
         await LineAsync(first, "n2 is reachable");
 
-        using (var twin = StartAs(ports, "n2", 2))
-        {
-            await LineAsync(twin, $"Another node named n2 runs at akka.tcp://gossip-cluster@127.0.0.1:{ports.First + 1}");
-            Assert.Equal(ExitCode.AnotherCluster, await ExitOfAsync(twin));
-        }
+        var twin = StartAs(ports, "n2", 2);
+        await LineAsync(twin, $"Another node named n2 runs at akka.tcp://gossip-cluster@127.0.0.1:{ports.First + 1}");
+        Assert.Equal(ExitCode.AnotherCluster, await ExitOfAsync(twin));
 
         // A machine that was replaced at once: it has another address and an empty disk.
         second.Kill();
-        using var replacement = StartAs(ports, "n2", 3);
+        var replacement = StartAs(ports, "n2", 3);
         await LineAsync(replacement, "n1 is reachable");
         await LineAsync(first, "n2 is reachable");
         await Task.WhenAll(TimeToStopAsync(first), TimeToStopAsync(replacement));
@@ -217,22 +225,23 @@ public sealed class NodeProcessSpec : IDisposable
     private static async Task<TimeSpan> TimeToStopAsync(Process node)
     {
         var told = Stopwatch.GetTimestamp();
-        await SignalAsync(node, "TERM");
+        Platform.Terminate(node.Id);
         Assert.Equal(0, await ExitOfAsync(node));
         return Stopwatch.GetElapsedTime(told);
     }
 
-    private static async Task SignalAsync(Process node, string signal)
+    /// <summary>Starts a node that ends with the test, or with the test process if that is killed.</summary>
+    private Process Start(params string[] args)
     {
-        using var kill = Process.Start("kill", [$"-{signal}", $"{node.Id}"]);
-        await kill.WaitForExitAsync(TestContext.Current.CancellationToken);
+        var node = Platform.Start(new ProcessStartInfo("dotnet", [ProcessCluster.BuiltAlong, .. args])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["GOSSIPCLUSTER__PARENT"] = $"{Environment.ProcessId}" },
+        });
+        _nodes.Add(node);
+        return node;
     }
-
-    /// <summary>Starts a node that ends with the test process, so that a failed test leaves no process behind.</summary>
-    private static Process Start(params string[] args) => Process.Start(new ProcessStartInfo("dotnet", [typeof(NodeOptions).Assembly.Location, .. args])
-    {
-        RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false, Environment = { ["GOSSIPCLUSTER__PARENT"] = $"{Environment.ProcessId}" },
-    })!;
 
     private static async Task<string> LineAsync(Process node, string what)
     {

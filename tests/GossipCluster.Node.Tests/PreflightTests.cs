@@ -1,3 +1,4 @@
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Tests;
@@ -7,13 +8,12 @@ public sealed class PreflightTests
     [Fact]
     public void Other_users_of_the_machine_cannot_read_a_new_data_directory()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no file modes.");
         var folder = Directory.CreateTempSubdirectory("gossip-preflight-").FullName;
         try
         {
             var data = Path.Combine(folder, "data");
             Assert.Empty(Preflight.ErrorsOf(new NodeOptions { Name = "n1", Http = "http://127.0.0.1:0", Remote = "127.0.0.1:0", Data = data }));
-            if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(data));
+            Assert.Equal("700", Platform.ModeOf(data));
         }
         finally
         {

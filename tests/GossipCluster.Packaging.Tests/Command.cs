@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Packaging.Tests;
 
@@ -19,7 +20,7 @@ internal static class Command
             foreach (var (name, value) in environment) start.Environment[name] = value;
         }
 
-        using var process = Process.Start(start)!;
+        using var process = Platform.Start(start);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         patience.CancelAfter(Patience);
         try
@@ -41,8 +42,4 @@ internal static class Command
         Assert.True(code == 0, $"{string.Join(' ', command)} ended with exit code {code}:\n{output}");
         return output;
     }
-
-    /// <summary>The path of a program. Null if it is not installed.</summary>
-    public static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? string.Empty).Split(Path.PathSeparator)
-        .Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 }

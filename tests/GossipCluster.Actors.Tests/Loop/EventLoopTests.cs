@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.TestKit.Xunit;
 using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Shards;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Actors.Tests.Loop;
 
@@ -112,7 +113,7 @@ public sealed class EventLoopTests() : TestKit("""
 
     private IActorRef Start(int loop = 0)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has event loops.");
+        Platform.RequireLinux("event loops");
         return Sys.ActorOf(Props.Create<Runner>().WithDispatcher(EventLoop.IdOf(Sys, loop)));
     }
 

@@ -2,6 +2,7 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Dissemination;
 using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Actors.Tests.Membership;
 
@@ -118,7 +119,7 @@ public sealed class MembershipSpec
     [Fact(DisplayName = "Both sides notice a split cluster, and the node on the smaller side asks once for another ActorSystem")]
     public async Task A_split_is_noticed()
     {
-        Assert.SkipUnless(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1", "Takes long. Set GOSSIPCLUSTER_LONG=1 to run it, as .ci/run does.");
+        LongTests.Require();
         await using var n1 = TestNode.Start("n1", [0]);
         var alone = TestNode.Start("n2", [0]);
         await EventuallyAsync("two clusters", () => n1.Ring == "n1" && alone.Ring == "n2" && alone.Up.Length > 0 && n1.Up.Length > 0);

@@ -4,6 +4,7 @@ using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Actors.Tests.Storage;
 
@@ -18,12 +19,13 @@ public sealed class StorageKillSpec
     {
         using var database = TestDatabase.Create(StorageProvider.Sqlite);
         Directory.CreateDirectory(database.Options.DataDirectory);
-        using var writer = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, $"-method {typeof(StorageKillSpec).FullName}.{nameof(Writer)} -explicit only")
+        var arguments = $"-method {typeof(StorageKillSpec).FullName}.{nameof(Writer)} -explicit only";
+        using var writer = Platform.Start(new ProcessStartInfo(Environment.ProcessPath!, arguments)
         {
             Environment = { [Variable] = database.Options.DataDirectory },
             RedirectStandardOutput = true,
             UseShellExecute = false,
-        })!;
+        });
         var drain = writer.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
         var deadline = DateTime.UtcNow + TestStorage.Patience;
         while (Durable(database) < 50)

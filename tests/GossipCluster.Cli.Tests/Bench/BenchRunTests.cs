@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using GossipCluster.Cli.Processes;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Bench;
@@ -78,7 +77,7 @@ public sealed class BenchRunTests : ClusterTest
         await Eventually.TrueAsync(
             async token => (await cluster[0].Client.Counters.ReadAsync("bench", "k00000000", cancel: token)).Value > 0 ? null : "no load", TimeSpan.FromSeconds(10), Cancel);
 
-        Signal.Terminate(bench.Id);
+        Platform.Terminate(bench.Id);
         var (code, output, _) = await bench.EndAsync(Cancel);
 
         Assert.Equal(ExitCode.Interrupted, code);

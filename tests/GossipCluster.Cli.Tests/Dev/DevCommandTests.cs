@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using GossipCluster.Cli.Processes;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Dev;
@@ -17,15 +16,16 @@ public sealed class DevCommandTests : IDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(15)]
-    public async Task A_signal_stops_all_nodes_cleanly(int signal)
+    [InlineData("SIGINT")]
+    [InlineData("SIGTERM")]
+    public async Task A_signal_stops_all_nodes_cleanly(string signal)
     {
         using var dev = Dev();
         var pids = Pids(await dev.EventAsync("ready", Cancel));
         Assert.Equal(3, pids.Length);
 
-        using var kill = Process.Start("kill", $"-{signal} {dev.Id}");
+        if (signal == "SIGINT") Platform.Interrupt(dev.Id);
+        else Platform.Terminate(dev.Id);
         var stopped = await dev.EventAsync("stopped", Cancel);
         var (code, _, errors) = await dev.EndAsync(Cancel);
 
@@ -48,7 +48,7 @@ public sealed class DevCommandTests : IDisposable
         using var answer = await http.PostAsync("/dev/n1/kill", null, Cancel);
 
         Assert.Equal((kills, !kills), (answer.IsSuccessStatusCode, IsRunning(Pids(ready)[0])));
-        Signal.Terminate(dev.Id);
+        Platform.Terminate(dev.Id);
         Assert.Equal(ExitCode.Done, (await dev.EndAsync(Cancel)).Code);
     }
 
@@ -59,7 +59,7 @@ public sealed class DevCommandTests : IDisposable
         using var dev = new GossipProcess(Arguments("json"), ignoresInterrupt: true);
         await dev.EventAsync("ready", Cancel);
 
-        using var kill = Process.Start("kill", $"-2 {dev.Id}");
+        Platform.Interrupt(dev.Id);
         await dev.EventAsync("stopped", Cancel);
 
         Assert.Equal(ExitCode.Done, (await dev.EndAsync(Cancel)).Code);
@@ -85,7 +85,7 @@ public sealed class DevCommandTests : IDisposable
         using var dev = Dev();
         var pids = Pids(await dev.EventAsync("ready", Cancel));
 
-        Signal.Kill(dev.Id);
+        Platform.Kill(dev.Id);
 
         await Eventually.TrueAsync(_ => Task.FromResult(pids.Any(IsRunning) ? "nodes still run" : null), TimeSpan.FromSeconds(5), Cancel);
     }
@@ -96,9 +96,9 @@ public sealed class DevCommandTests : IDisposable
         using var dev = Dev();
         var pids = Pids(await dev.EventAsync("ready", Cancel));
 
-        Signal.Kill(pids[1]);
+        Platform.Kill(pids[1]);
         var died = await dev.EventAsync("died", Cancel);
-        Signal.Terminate(dev.Id);
+        Platform.Terminate(dev.Id);
         var (code, _, _) = await dev.EndAsync(Cancel);
 
         Assert.Equal("n2", died.GetProperty("node").GetString());
@@ -113,7 +113,7 @@ public sealed class DevCommandTests : IDisposable
     {
         using var dev = Dev("--nodes", $"{count}");
         var pids = Pids(await dev.EventAsync("ready", Cancel));
-        Signal.Kill(pids[^1]);
+        Platform.Kill(pids[^1]);
         await dev.EventAsync("died", Cancel);
 
         using var start = new GossipProcess(["dev", "start", "--data", _folder]);
@@ -122,7 +122,7 @@ public sealed class DevCommandTests : IDisposable
         Assert.Equal((ExitCode.Done, $"n{count}: ready\n", ""), await start.EndAsync(Cancel));
         Assert.Equal(pids[..^1], again[..^1]);
         Assert.True(IsRunning(again[^1]));
-        Signal.Terminate(dev.Id);
+        Platform.Terminate(dev.Id);
         Assert.Equal(ExitCode.Done, (await dev.EndAsync(Cancel)).Code);
     }
 
@@ -132,13 +132,14 @@ public sealed class DevCommandTests : IDisposable
         const string Hint = "To start it again, run in another terminal: ";
         using var dev = new GossipProcess([.. Arguments("text"), "--nodes", "1"]);
         var row = await LineAsync(dev, line => line.StartsWith("n1 ", StringComparison.Ordinal) && line.Contains(" ready", StringComparison.Ordinal));
-        Signal.Kill(int.Parse(row.Split(' ', StringSplitOptions.RemoveEmptyEntries)[2], CultureInfo.InvariantCulture));
+        Platform.Kill(int.Parse(row.Split(' ', StringSplitOptions.RemoveEmptyEntries)[2], CultureInfo.InvariantCulture));
         var hint = await LineAsync(dev, line => line.StartsWith(Hint, StringComparison.Ordinal));
 
-        using var start = Process.Start(new ProcessStartInfo("sh", ["-c", hint[Hint.Length..]]) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        var shell = Platform.Shell(hint[Hint.Length..]);
+        using var start = Platform.Start(new ProcessStartInfo(shell[0], shell[1..]) { RedirectStandardOutput = true });
 
         Assert.Equal("n1: ready\n", await start.StandardOutput.ReadToEndAsync(Cancel));
-        Signal.Terminate(dev.Id);
+        Platform.Terminate(dev.Id);
         await dev.EndAsync(Cancel);
     }
 
@@ -147,7 +148,7 @@ public sealed class DevCommandTests : IDisposable
     {
         using var dev = Dev();
         var pids = Pids(await dev.EventAsync("ready", Cancel));
-        Signal.Kill(pids[1]);
+        Platform.Kill(pids[1]);
         await dev.EventAsync("died", Cancel);
         using var other = new TcpListener(IPAddress.Loopback, _ports.First + 1);
         other.Start();
@@ -158,7 +159,7 @@ public sealed class DevCommandTests : IDisposable
         Assert.Equal((ExitCode.Failed, ""), (code, output));
         Assert.Contains("n2: stopped by itself", errors, StringComparison.Ordinal);
         await dev.EventAsync("died", Cancel);
-        Signal.Terminate(dev.Id);
+        Platform.Terminate(dev.Id);
         Assert.Equal(ExitCode.WithFailures, (await dev.EndAsync(Cancel)).Code);
     }
 
@@ -210,7 +211,7 @@ public sealed class DevCommandTests : IDisposable
 
             await client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
             var read = await client.Counters.ReadAsync("pages", "home", cancel: Cancel);
-            Signal.Terminate(dev.Id);
+            Platform.Terminate(dev.Id);
             await dev.EndAsync(Cancel);
 
             Assert.Equal(expected, read.Value);

@@ -1,4 +1,5 @@
 using GossipCluster.Cli.Dev;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Dev;
 
@@ -13,7 +14,7 @@ public sealed class StartRequestsTests : IDisposable
     {
         using var requests = new StartRequests(_folder);
         var link = Path.Combine(_folder, "link");
-        Directory.CreateSymbolicLink(link, _folder);
+        Platform.LinkFolder(link, _folder);
 
         foreach (var path in (string[])[_folder + "/", link, link + "/"])
         {

@@ -25,7 +25,7 @@ public sealed class ShellTests(OperatedCluster cluster) : IAsyncDisposable
     [Fact]
     public async Task Tab_completes_words_and_Ctrl_C_ends_only_the_command_and_the_history_is_kept()
     {
-        Assert.SkipUnless(IsThere(), "tmux is missing: .ci/run installs it.");
+        Platform.Require("tmux");
         await OpenAsync();
 
         await TypeAsync("clu");
@@ -62,7 +62,8 @@ public sealed class ShellTests(OperatedCluster cluster) : IAsyncDisposable
 
         // Each shell has its own tmux server, because the last one may still be ending.
         _socket = $"gossip-{Guid.NewGuid():n}";
-        await TmuxAsync("-f", "/dev/null", "new-session", "-d", "-x", "160", "-y", "40", "-e", $"XDG_STATE_HOME={_state}", $"dotnet {StandIns.Gossip} {cluster.First}; echo ended with $?; read wait");
+        var script = $"dotnet {StandIns.Gossip} {cluster.First}; echo ended with $?; read wait";
+        await TmuxAsync("-f", Platform.NullDevice, "new-session", "-d", "-x", "160", "-y", "40", "-e", $"XDG_STATE_HOME={_state}", script);
         await SeeAsync($"{cluster.First}>");
     }
 
@@ -90,11 +91,9 @@ public sealed class ShellTests(OperatedCluster cluster) : IAsyncDisposable
         if (_socket.Length == 0) return string.Empty;
         var start = new ProcessStartInfo("tmux") { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
         foreach (var arg in (string[])["-L", _socket, .. args]) start.ArgumentList.Add(arg);
-        using var tmux = Process.Start(start)!;
+        using var tmux = Platform.Start(start);
         var output = await tmux.StandardOutput.ReadToEndAsync(Cancel);
         await tmux.WaitForExitAsync(Cancel);
         return output;
     }
-
-    private static bool IsThere() => File.Exists("/usr/bin/tmux");
 }

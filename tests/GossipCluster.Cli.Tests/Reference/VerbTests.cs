@@ -3,7 +3,6 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using GossipCluster.Cli.Processes;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Reference;
@@ -184,7 +183,7 @@ public sealed partial class VerbTests : ClusterTest
         await gossip.EventAsync("ready", Cancel);
         using var start = new GossipProcess(["dev", "start", "--data", folder.FullName]);
         var (_, says, _) = await start.EndAsync(Cancel);
-        Signal.Terminate(gossip.Id);
+        Platform.Terminate(gossip.Id);
         await gossip.EndAsync(Cancel);
         folder.Delete(recursive: true);
         var dev = $"    $ gossip dev --nodes 1 --output json\n    {started.GetRawText().Replace(folder.FullName, "/home/me/.local/share/gossip-cluster/dev", StringComparison.Ordinal).Replace($"{ports.Port}", "8091", StringComparison.Ordinal)}\n";

@@ -55,7 +55,8 @@ public sealed class RedisAppSpec : ClusterTest
     private async Task StartAsync(ProcessCluster cluster, int instance)
     {
         var nodes = string.Join(',', Enumerable.Range(instance, 3).Select(index => $"127.0.0.1:{cluster[index % 3].RedisPort}"));
-        _processes.Add(Process.Start("dotnet", [Binary, $"--urls={UrlOf(instance)}", $"--ConnectionStrings:redis={nodes},abortConnect=false,connectTimeout=60000", "--Logging:LogLevel:Default=None"]));
+        var redis = $"--ConnectionStrings:redis={nodes},abortConnect=false,connectTimeout=60000";
+        _processes.Add(Platform.Start("dotnet", Binary, $"--urls={UrlOf(instance)}", redis, "--Logging:LogLevel:Default=None"));
 
         // The first instance creates the key of Data Protection, and the others find it.
         await Eventually.EqualAsync(true, async _ => (await GetAsync(instance, "protect/start")).Length > 0, Patience, Cancel);

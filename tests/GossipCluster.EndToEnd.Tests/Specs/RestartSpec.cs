@@ -16,7 +16,7 @@ public sealed class RestartSpec : MultiNodeSpec
     {
         TakesLong();
         // Only Linux provides the loopback addresses besides 127.0.0.1 without configuration.
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "127.0.0.2 is available without configuration only on Linux.");
+        Platform.RequireLinux("a second loopback address");
         var cluster = await StartCompleteAsync(3, new ClusterPlan { LinkFaults = true });
         for (var round = 1; round <= 3; round++)
         {

@@ -18,8 +18,7 @@ internal sealed class DashboardPage(IPlaywright playwright, IBrowser browser, IP
     public static async Task<DashboardPage> StartAsync(BrowserNewPageOptions? options = null)
     {
         LongTests.Require();
-        var chromium = (Environment.GetEnvironmentVariable("PATH") ?? string.Empty).Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists);
-        Assert.SkipWhen(chromium is null, "Chromium is missing: .ci/run installs it.");
+        var chromium = Platform.Require("chromium");
         var playwright = await Playwright.CreateAsync();
         var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = ["--disable-gpu", "--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"] });
         var dashboard = new DashboardPage(playwright, browser, await browser.NewPageAsync(options));

@@ -5,6 +5,7 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using GossipCluster.Actors.Links;
 using GossipCluster.Commands.Security;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -71,7 +72,7 @@ public sealed class NodeTransportTests : IAsyncDisposable
     [Fact]
     public async Task Connections_that_send_nothing_or_anything_do_not_keep_other_addresses_out()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has more than one loopback address.");
+        Platform.RequireLinux("a second loopback address");
         var (one, other) = (Start(Secret), Start(Secret));
         var address = AddressOf(one);
         var strangers = new List<TcpClient>();

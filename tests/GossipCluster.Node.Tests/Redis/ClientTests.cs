@@ -1,3 +1,4 @@
+using GossipCluster.MultiNode.TestKit;
 using StackExchange.Redis;
 
 namespace GossipCluster.Node.Tests.Redis;
@@ -36,10 +37,10 @@ public sealed class ClientTests(RedisNode node)
     [Fact]
     public async Task Redis_py_works()
     {
-        Assert.SkipUnless(Directory.Exists("/usr/lib/python3/dist-packages/redis"), "redis-py is not installed. On Debian: apt-get install python3-redis");
+        var python = Platform.RequirePythonWith("redis");
         using var empty = await node.EmptyAsync();
 
-        var output = await Tools.RunAsync("/usr/bin/python3", "-c", $$"""
+        var output = await Tools.RunAsync(python, "-c", $$"""
             import redis
             r = redis.Redis(port={{node.Port}}, db=3, decode_responses=True)
             r.zadd('scores', {'ann': 2, 'bob': 1.5})

@@ -37,7 +37,8 @@ public sealed class RedisOracleTests(RedisNode node)
     public async Task Random_commands_get_the_replies_of_Redis(int protocol)
     {
         using var ports = PortRange.Take();
-        using var server = Process.Start(new ProcessStartInfo(Tools.Require("redis-server"), ["--bind", "127.0.0.1", "--port", $"{ports.First}", "--save", "", "--logfile", "/dev/null"]))!;
+        string[] options = ["--bind", "127.0.0.1", "--port", $"{ports.First}", "--save", "", "--logfile", Platform.NullDevice];
+        using var server = Platform.Start("redis-server", options);
         try
         {
             await Eventually.EqualAsync("PONG", async _ => (await Tools.RunAsync("redis-cli", "-p", $"{ports.First}", "PING")).Trim(), TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);

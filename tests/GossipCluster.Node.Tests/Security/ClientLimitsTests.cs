@@ -38,7 +38,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_client_that_takes_all_connections_does_not_keep_others_out()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has more than one loopback address.");
+        Platform.RequireLinux("a second loopback address");
         await using var node = new MemoryNode(MemoryNode.Options with { ConnectionsMax = 40, ConnectionsPerAddressMax = 40 });
         await node.InitializeAsync();
         var taken = new List<Socket>();

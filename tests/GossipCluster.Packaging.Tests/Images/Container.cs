@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using GossipCluster.Cli.Processes;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Packaging.Tests.Images;
 
@@ -32,7 +32,7 @@ internal sealed class Container : IAsyncDisposable
     private string Address => _addresses[Name];
 
     /// <summary>Switches to the image's user if the tests run as root.</summary>
-    private string[] User => Environment.UserName == "root" && _image.Single("USER").Arguments.Split(':') is [var uid, var gid]
+    private string[] User => Platform.IsLinuxRoot && _image.Single("USER").Arguments.Split(':') is [var uid, var gid]
         ? ["setpriv", "--reuid", uid, "--regid", gid, "--clear-groups", "--no-new-privs"]
         : [];
 
@@ -50,7 +50,7 @@ internal sealed class Container : IAsyncDisposable
         foreach (var argument in command.Skip(1)) start.ArgumentList.Add(argument);
         start.Environment.Clear();
         foreach (var (name, value) in EnvironmentOfProcess()) start.Environment[name] = value;
-        _process = Process.Start(start)!;
+        _process = Platform.Start(start);
         _process.OutputDataReceived += (_, line) => _output.Enqueue(line.Data);
         _process.ErrorDataReceived += (_, line) => _output.Enqueue(line.Data);
         _process.BeginOutputReadLine();
@@ -68,7 +68,7 @@ internal sealed class Container : IAsyncDisposable
     public async Task<int> StopAsync(TimeSpan within)
     {
         Assert.Equal("SIGTERM", _image.Single("STOPSIGNAL").Arguments);
-        Signal.Terminate(_process!.Id);
+        Platform.Terminate(_process!.Id);
         await _process.WaitForExitAsync(TestContext.Current.CancellationToken).WaitAsync(within);
         return _process.ExitCode;
     }

@@ -67,8 +67,6 @@ public sealed class DockerFilesTests
     [InlineData("yamllint", "-d", "{extends: default, rules: {line-length: {max: 160}, document-start: disable, comments: disable}}", "docker")]
     public async Task Files_pass_the_checks_of_their_tools(string tool, params string[] arguments)
     {
-        Assert.SkipWhen(Command.Find(tool) is null, $"{tool} is not installed; .ci/run installs it.");
-
         // The Compose file requires a secret.
         await Command.SucceedAsync([tool, .. arguments], environment: new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIP_CLUSTER_SECRET"] = ComposeFile.Secret });
     }

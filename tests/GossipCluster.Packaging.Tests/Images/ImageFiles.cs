@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Packaging.Tests.Images;
 
@@ -12,7 +13,7 @@ internal static class ImageFiles
     public static async Task<string> MakeAsync(Dockerfile dockerfile, string folder)
     {
         var app = Path.Combine(folder, "app");
-        if (Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1") await BuildAsync(dockerfile, Path.Combine(folder, "source"), app);
+        if (LongTests.AreOn) await BuildAsync(dockerfile, Path.Combine(folder, "source"), app);
         else
         {
             foreach (var project in (string[])["GossipCluster.Node", "GossipCluster.Cli"]) Copy(Repository.PathOf("src", project, Repository.BuildOutput), app);
@@ -43,7 +44,7 @@ internal static class ImageFiles
                     .Where(variable => !((string)variable.Key).StartsWith("MSBuild", StringComparison.OrdinalIgnoreCase))
                     .ToDictionary(variable => (string)variable.Key, variable => (string)variable.Value!, StringComparer.Ordinal);
                 environment["TARGETARCH"] = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64";
-                await Command.SucceedAsync(["sh", "-c", script], source, environment);
+                await Command.SucceedAsync(Platform.Shell(script), source, environment);
             }
         }
     }

@@ -22,10 +22,10 @@ public sealed class ImageTests : IAsyncLifetime
 
     public ValueTask InitializeAsync()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The image is for Linux.");
+        Platform.RequireLinux("the image");
 
         // The image's user needs access to the files and volumes.
-        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(_folder, (UnixFileMode)Convert.ToInt32("755", 8));
+        Platform.SetMode(_folder, "755");
         return ValueTask.CompletedTask;
     }
 
@@ -105,7 +105,7 @@ public sealed class ImageTests : IAsyncLifetime
     {
         var files = Directory.GetFiles(volume, "*", SearchOption.AllDirectories);
         Assert.NotEmpty(files);
-        if (Environment.UserName != "root") return;
+        if (!Platform.IsLinuxRoot) return;
         var owners = (await Command.SucceedAsync(["stat", "-c", "%u:%g", .. files])).Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct(StringComparer.Ordinal);
         Assert.Equal([image.Single("USER").Arguments], owners);
     }

@@ -76,12 +76,13 @@ public sealed class ShopTests : ClusterTest
     {
         using var ports = PortRange.Take();
         string[] store = cluster is null ? [] : [$"--ConnectionStrings:store={string.Join(',', cluster.Select(node => node.Url))}"];
-        using var launcher = Process.Start(new ProcessStartInfo("dotnet", [$"{_folder}/out/Shop.dll", "three", $"--port={ports.First}", .. store])
+        string[] arguments = [$"{_folder}/out/Shop.dll", "three", $"--port={ports.First}", .. store];
+        using var launcher = Platform.Start(new ProcessStartInfo("dotnet", arguments)
         {
             WorkingDirectory = Directory.CreateDirectory($"{_folder}/{name}").FullName,
             RedirectStandardOutput = true,
             UseShellExecute = false,
-        })!;
+        });
         using var first = Process.GetProcessById(int.Parse((await launcher.StandardOutput.ReadLineAsync(Cancel))!.Split(' ')[^1], CultureInfo.InvariantCulture));
         var log = launcher.StandardOutput.ReadToEndAsync(Cancel);
         try

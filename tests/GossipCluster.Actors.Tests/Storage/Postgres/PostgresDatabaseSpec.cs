@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Shards;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Actors.Tests.Storage.Postgres;
 
@@ -107,7 +107,7 @@ public sealed class PostgresDatabaseSpec
 
         var process = Session(database);
         Assert.SkipUnless(IsHere(process), "The server is on another machine: its processes cannot be stopped from here.");
-        Signal(process, "STOP");
+        Platform.Pause(process);
         try
         {
             await shard.Increment(Address, "meanwhile");
@@ -125,7 +125,7 @@ public sealed class PostgresDatabaseSpec
         }
         finally
         {
-            Signal(process, "CONT");
+            Platform.Resume(process);
         }
 
         await shard.Flush();
@@ -151,14 +151,7 @@ public sealed class PostgresDatabaseSpec
 
     private static void Terminate(TestDatabase database) => database.CountOnLog($"SELECT count(pg_terminate_backend(pid)) FROM pg_locks l JOIN pg_database d ON d.oid = l.database WHERE l.locktype = 'advisory' AND l.granted AND d.datname = current_database()");
 
-    private static bool IsHere(int process) =>
-        File.Exists($"/proc/{process}/cmdline") && File.ReadAllText($"/proc/{process}/cmdline").Contains("postgres", StringComparison.Ordinal);
-
-    private static void Signal(int process, string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", process.ToString(System.Globalization.CultureInfo.InvariantCulture)]);
-        kill.WaitForExit();
-    }
+    private static bool IsHere(int process) => Platform.CommandLineOf(process).Contains("postgres", StringComparison.Ordinal);
 
     private static async Task OnceAsync(Func<bool> isTrue)
     {

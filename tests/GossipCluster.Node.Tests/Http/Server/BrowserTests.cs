@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using GossipCluster.MultiNode.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -73,12 +74,11 @@ public sealed partial class BrowserTests(MemoryNode node) : IClassFixture<Memory
     {
         var url = new UriBuilder(new Uri(site ?? node.Address, path));
         if (host is not null) url.Host = host;
-        var browser = (Environment.GetEnvironmentVariable("PATH") ?? string.Empty).Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists);
-        Assert.SkipWhen(browser is null, "Chromium is missing: .ci/run installs it.");
+        var browser = Platform.Require("chromium");
         var profile = Directory.CreateTempSubdirectory("gossip-browser");
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(browser!,
+            using var process = Platform.Start(new ProcessStartInfo(browser,
             [
                 "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
                 $"--user-data-dir={profile.FullName}", "--virtual-time-budget=10000", "--host-resolver-rules=MAP *.example 127.0.0.1", "--dump-dom", url.Uri.ToString(),
