@@ -38,7 +38,13 @@ public sealed class StorageFaultSpec
             }
 
             Assert.False((await storage.Disk.Next()).TakesWrites);
-            await Task.Delay(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
+
+            // The lock stays until the write has timed out, so that the storage must connect again and repeat it.
+            while ((await storage.Disk.Next()).Sentence.Contains("overdue", StringComparison.Ordinal))
+            {
+            }
+
+            Assert.True(shard.HasUnanswered);
         }
 
         await shard.Flush();

@@ -10,6 +10,9 @@ namespace GossipCluster.EndToEnd.Tests.Specs;
 public sealed class FailoverSpec : ClusterTest
 {
     private const int RequestsAtOnce = 16;
+
+    // After this many requests, the client has open connections and the nodes have compiled the code for them.
+    private const int RequestsBeforeFailure = 1000;
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
     private NamespaceNetwork? _network;
@@ -57,7 +60,7 @@ public sealed class FailoverSpec : ClusterTest
             var clock = Stopwatch.StartNew();
             var application = Task.WhenAll(Enumerable.Range(0, RequestsAtOnce).Select(number => Task.Run(() => UseAsync(cluster.Client, number, clock, requests, end.Token), Cancel)));
 
-            await Task.Delay(TimeSpan.FromSeconds(2), Cancel);
+            await Eventually.EqualAsync(true, _ => Task.FromResult(requests.Count >= RequestsBeforeFailure), Patience, Cancel);
             var failedAt = clock.Elapsed;
             await fail(node);
             await Task.Delay(duration, Cancel);
