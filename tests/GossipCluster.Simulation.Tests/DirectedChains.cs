@@ -19,12 +19,12 @@ internal static partial class DirectedChains
         [Mutant.RepairAdds] = new(RepairOfARemove, "does not name"),
         [Mutant.StreamEnd] = new(mutant => WriteDuringATransfer(mutant, toSentKey: true), "its clock names"),
         [Mutant.StreamStart] = new(mutant => WriteDuringATransfer(mutant, toSentKey: false), "no quiescence"),
-        [Mutant.NoPast] = new(mutant => RemoveThatBuildsOnAnUnheardWrite(mutant, logEntriesMax: 1000), "was observed and removed"),
-        [Mutant.PastUnsure] = new(mutant => RemoveThatBuildsOnAnUnheardWrite(mutant, logEntriesMax: 1), "was observed and removed"),
+        [Mutant.NoPast] = new(mutant => RemoveThatBuildsOnAnUnheardWrite(mutant, logEntriesMax: 1000), "on which it may build"),
+        [Mutant.PastUnsure] = new(mutant => RemoveThatBuildsOnAnUnheardWrite(mutant, logEntriesMax: 1), "on which it may build"),
         [Mutant.NothingToSend] = new(RemoveOfWhatIsRemovedUnheard, "on which it may build"),
         [Mutant.EmptiedOnW] = new(FallbackAfterTwoOfThree, "empties itself"),
-        [Mutant.CompactedUnasked] = new(ShareSummedTwice, "is counted twice"),
-        [Mutant.UncountedCounts] = new(mutant => RemoveThatBuildsOnAnUnheardWrite(mutant, logEntriesMax: 1), "was observed and removed"),
+        [Mutant.CompactedUnasked] = new(ShareSummedTwice, "the sum of the increments"),
+        [Mutant.UncountedCounts] = new(mutant => RemoveThatBuildsOnAnUnheardWrite(mutant, logEntriesMax: 1), "on which it may build"),
         [Mutant.UnsyncedRemoves] = new(DeleteAtAnEmptyDisk, "is deleted, but"),
         [Mutant.FallbackRemoves] = new(DeleteAtAFallback, "is deleted, but"),
         [Mutant.NoHedge] = new(WriteWithLatePrimaries, "late primaries cause an error"),
@@ -250,12 +250,6 @@ internal static partial class DirectedChains
     {
         var world = new Scenario(mutant, nodes: 3, n: 3, logEntriesMax);
         var (a, b, c) = (world[0], world[1], world[2]);
-
-        // Only a precondition: after a lost disk, copies are no longer checked one by one, so the error must show at the end of the run.
-        world.LoseDisk(c);
-        world.Start(c);
-        world.Sync(c, a);
-
         world.Add(b, "p");
         world.Unheard(() => world.Add(a, "p"));
         var token = world.Read(a);
@@ -332,7 +326,7 @@ internal static partial class DirectedChains
         world.IdCompaction(a);
         world.Increment(a);
         world.End();
-        Check.That(world.Value(a, world.Counter) == "3", $"an increment is counted twice: the sum of three is {world.Value(a, world.Counter)}");
+        Assert.Equal("3", world.Value(a, world.Counter));
     }
 
     /// <summary>c's disk was lost, and c has only received q since. A client deletes the set there.</summary>

@@ -6,13 +6,13 @@ namespace GossipCluster.Simulation.Tests;
 public sealed class InvariantCheckTests(ITestOutputHelper output)
 {
     [Theory]
-    [InlineData(Mutant.SupersededForgotten, KernelRule.SupersededIsGone)]
-    [InlineData(Mutant.OneDot, KernelRule.SupersededIsGone)]
-    [InlineData(Mutant.ClockFirst, KernelRule.EqualClocksEqualItems)]
-    [InlineData(Mutant.GenIncrement, KernelRule.DurableBeforeSent)]
-    [InlineData(Mutant.JoinedWithoutPlaces, KernelRule.SupersededIsGone)]
-    public void A_cluster_detects_a_broken_rule_by_itself(Mutant mutant, KernelRule shown) =>
-        Assert.Contains(Enumerable.Range(0, 200), seed => FoundIn(SimPlan.Of(seed, mutant)).Contains(shown));
+    [InlineData(Mutant.SupersededForgotten, KernelRule.SupersededIsGone, 0)]
+    [InlineData(Mutant.OneDot, KernelRule.SupersededIsGone, 0)]
+    [InlineData(Mutant.ClockFirst, KernelRule.EqualClocksEqualItems, 4)]
+    [InlineData(Mutant.GenIncrement, KernelRule.DurableBeforeSent, 3)]
+    [InlineData(Mutant.JoinedWithoutPlaces, KernelRule.SupersededIsGone, 0)]
+    public void A_cluster_detects_a_broken_rule_by_itself(Mutant mutant, KernelRule shown, int knownSeed) =>
+        Seeds.AssertAny(knownSeed, seed => FoundIn(SimPlan.Of(seed, mutant)).Contains(shown));
 
     /// <summary>
     /// For development: prints which rules the invariant check finds broken for each mutant, and in how many of 200 seeds.

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -10,7 +11,7 @@ namespace GossipCluster.Simulation.Tests;
 /// Buyers take stock from limits through all nodes and repeat their requests, during splits, crashes, changes of the ring and the loss of one node's data.
 /// Nothing may be sold twice. When the faults have ended, the value is exact and all of it can be sold.
 /// </summary>
-internal sealed class LimitRun
+internal sealed class LimitRun : ISeededRun
 {
     private const int Steps = 200;
 
@@ -18,6 +19,7 @@ internal sealed class LimitRun
     private readonly Simulation _world;
     private readonly Key[] _keys = [Key.Of("limits", "b", "scarce"), Key.Of("limits", "b", "ample")];
     private readonly List<ClientOp> _ops = [];
+    private readonly EndingLimits _ending;
 
     // The one node that may lose its data: either its disk is lost, or it is removed from the ring.
     private readonly SimNode _victim;
@@ -49,9 +51,10 @@ internal sealed class LimitRun
         _world = new Simulation(plan, trace);
         _victim = _world.Node(_world.Rings[0].PreferenceList(0).Members[0]);
         _isRemoved = _random.Next(2) == 0;
+        _ending = new EndingLimits(_world, _random, PickNode);
     }
 
-    public string TraceText => _world.TraceText;
+    public Simulation World => _world;
 
     public void Run()
     {
@@ -61,6 +64,7 @@ internal sealed class LimitRun
         {
             if (_random.Next(6) == 0) Fault(PickNode());
             else Request();
+            if (_random.Next(3) == 0) _ending.Request();
             _world.Advance(_world.Delay(30));
             if (step % 10 == 0) CheckNotOversold();
         }
@@ -68,6 +72,7 @@ internal sealed class LimitRun
         _world.Quiesce();
         foreach (var key in _keys) SellTheRest(key);
         CheckNotOversold();
+        _ending.End();
         foreach (var op in _ops) Check.That(!op.IsRefused || op.Write is null, $"op {op.Number} was refused, but applied");
     }
 
@@ -103,7 +108,7 @@ internal sealed class LimitRun
             case 5:
                 _victim.Backup ??= _victim.Disk.Copy();
                 break;
-            case 6 when _world.Plan.N > 1 && !_isRemoved && _world.DiskLosses == 0:
+            case 6 when _world.Plan.N > 1 && !_isRemoved && _world.Lost.DiskCount == 0:
                 if (_victim.Backup is null) _world.LoseDisk(_victim);
                 else _world.Restore(_victim);
 
@@ -151,21 +156,23 @@ internal sealed class LimitRun
         foreach (var key in _keys)
         {
             var (stock, sold) = (InitialOf(key) + Sum(key, sign: 1, MayBeApplied), Sum(key, sign: -1, IsAcknowledged));
-            Check.That(sold <= stock, $"{key} is oversold: {sold} of {stock}");
+            _world.Checks.That(Promise.NotOversold, sold <= stock, $"{key} is oversold: {sold} of {stock}");
         }
     }
 
     private void SellTheRest(Key key)
     {
         Assert.True(Buy(key, 0).IsAcknowledged);
-        _world.Round();
+        _world.Converge();
         var rest = ((DataValue.Limit)_world.Nodes.First(node => node.Protocols[0].IsPrimary).ReplicaOf(0).Read(key)!).Remaining;
         var most = InitialOf(key) + Sum(key, sign: 1, MayBeApplied) - Sum(key, sign: -1, IsAcknowledged);
-        var least = InitialOf(key) + Sum(key, sign: 1, op => op.Attempts.Exists(attempt => attempt.Write is { IsExcused: false })) - Sum(key, sign: -1, MayBeApplied);
-        Check.That(rest <= most, $"{key} is oversold: {rest} are left, but at most {most} may be");
+        var least = InitialOf(key) + Sum(key, sign: 1, op => op.Attempts.Exists(attempt => attempt.Write is { HadNoCopy: false })) - Sum(key, sign: -1, MayBeApplied);
+        _world.Checks.That(Promise.NotOversold, rest <= most, $"{key} is oversold: {rest} are left, but at most {most} may be");
 
-        // A lost disk can take the receipt of a repeated decrement with it, and so its refund.
-        Check.That(rest >= least || _world.DiskLosses > 0, $"{key} has lost stock: {rest} are left, but at least {least} must be");
+        // A later account includes a decrement whose receipt is lost. If the client repeats that decrement, it is not refunded.
+        var unrefunded = _ops.Where(op => op.Key == key).SelectMany(op => op.Attempts)
+            .Where(attempt => _world.Checks.Excuses(Promise.StockIsKept, MayBeLost(attempt))).Sum(attempt => attempt.Op.Operation.Takes);
+        _world.Checks.That(Promise.StockIsKept, rest >= least - unrefunded, $"{key} has lost stock: {rest} are left of at least {least}");
         Check.That(Buy(key, rest).IsAcknowledged, $"the last {rest} of {key} cannot be sold");
         Check.That(Buy(key, 1).Problem == OperationProblem.LimitReached, $"{key} is oversold at the end");
     }
@@ -185,6 +192,12 @@ internal sealed class LimitRun
     /// <summary>The sum of the increments or of the decrements. A write that was sent several times counts once.</summary>
     private long Sum(Key key, int sign, Func<ClientOp, bool> counts) =>
         _ops.Where(op => op.Key == key && counts(op)).DistinctBy(op => op.Repeats ?? op).Sum(op => Math.Max(0, sign * ((Operation.ChangeLimit)op.Operation).By));
+
+    /// <summary>The change of an attempt that ended before it was durable is unknown. It may be any lost write of its node.</summary>
+    private bool MayBeLost(WriteAttempt attempt) => attempt.IsCommitted
+        ? attempt.Write is { HadNoCopy: true }
+        : attempt.MayBeApplied && _world.Oracles[0].WritesOf(attempt.Op.Key)
+            .Any(write => write is { HadNoCopy: true, Attempt: null } && write.Writer.Node == attempt.At.Name);
 
     private static bool IsAcknowledged(ClientOp op) => op.IsAcknowledged;
 

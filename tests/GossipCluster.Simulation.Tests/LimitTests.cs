@@ -1,6 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -12,18 +13,17 @@ public sealed class LimitTests
     private static readonly Key Stock = Key.Of("limits", "b", "k");
 
     [Fact]
-    public void Random_runs_sell_nothing_twice_and_everything_in_the_end() => Seeds.Run(countDefault: 100, (seed, trace) =>
-    {
-        var run = new LimitRun(seed, trace: trace);
-        return (Xunit.Record.Exception(run.Run), run.TraceText);
-    });
+    public void Random_runs_sell_nothing_twice_and_everything_in_the_end() =>
+        Seeds.Run(countDefault: 100, Promise.OfLimits, (seed, trace) => new LimitRun(seed, trace: trace));
 
     [Theory]
-    [InlineData(Mutant.NoCensus)]
-    [InlineData(Mutant.RightsWithoutMajority)]
-    [InlineData(Mutant.SoldOnOneDisk)]
-    public void Random_runs_oversell_if_a_rule_is_broken(Mutant mutant) =>
-        Assert.Contains(Enumerable.Range(0, 400), seed => Xunit.Record.Exception(new LimitRun(seed, mutant).Run)?.Message.Contains("oversold", StringComparison.Ordinal) == true);
+    [InlineData(Mutant.NoCensus, "is oversold", 8)]
+    [InlineData(Mutant.RightsWithoutMajority, "is oversold", 4)]
+    [InlineData(Mutant.RightsWithoutMajority, "deleted is oversold", 8)]
+    [InlineData(Mutant.RightsWithoutMajority, "expiring is oversold", 7)]
+    [InlineData(Mutant.SoldOnOneDisk, "is oversold", 118)]
+    public void Random_runs_oversell_if_a_rule_is_broken(Mutant mutant, string shows, int knownSeed) =>
+        Seeds.AssertAny(knownSeed, seed => Seeds.Shows(new LimitRun(seed, mutant), shows));
 
     [Theory]
     [InlineData(Mutant.None, false)]

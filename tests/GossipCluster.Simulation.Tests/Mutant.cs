@@ -162,6 +162,9 @@ public enum Mutant
     /// <summary>Pacing: a sync that has to wait is forgotten.</summary>
     PaceForgets,
 
+    /// <summary>The schedule: no replica ever starts a sync with one of the nodes.</summary>
+    PeerStarved,
+
     /// <summary>A stop: the node does not wait until others have its data.</summary>
     StopsUndrained,
 

@@ -6,17 +6,50 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>Tests of the simulator: it detects every rule that is broken on purpose.</summary>
 public sealed class MutantTests(ITestOutputHelper output)
 {
-    /// <summary>
-    /// Mutants that random runs detect in fewer than one of a hundred seeds. Each has a scenario in <see cref="DirectedChains"/>.
-    /// </summary>
-    private static readonly Mutant[] Seldom =
-    [
-        Mutant.AnyView, Mutant.RepairBasis, Mutant.StreamStart, Mutant.PastUnsure, Mutant.GateForever, Mutant.NothingToSend, Mutant.CompactedUnasked,
-        Mutant.UnsyncedRemoves, Mutant.FallbackRemoves, Mutant.NoHedge, Mutant.BehindIsEvidence, Mutant.SecondHandUpToDate, Mutant.AnyCopyIsAPrimarys, Mutant.AnyRingIsUpToDate,
-        Mutant.FeedGapsIgnored, Mutant.FullQueueIsUnsynced, Mutant.NodesGiveNoIds, Mutant.SettledUnasked, Mutant.ExpiredAccepted,
-    ];
+    /// <summary>For each mutant that random runs detect often, a seed that does. The others have a scenario in <see cref="DirectedChains"/>.</summary>
+    private static readonly Dictionary<Mutant, int> KnownSeeds = new()
+    {
+        [Mutant.OneDot] = 0,
+        [Mutant.SpeakFirst] = 0,
+        [Mutant.ClockFirst] = 0,
+        [Mutant.NoPull] = 14,
+        [Mutant.GenIncrement] = 3,
+        [Mutant.KeptId] = 10,
+        [Mutant.RepairNone] = 145,
+        [Mutant.RepairLive] = 6,
+        [Mutant.RepairLog] = 4,
+        [Mutant.RepairAdds] = 59,
+        [Mutant.StreamEnd] = 0,
+        [Mutant.DropKeep] = 15,
+        [Mutant.NoPast] = 0,
+        [Mutant.EmptiedOnW] = 8,
+        [Mutant.CountedTwice] = 1,
+        [Mutant.AnswersFirst] = 0,
+        [Mutant.UncountedCounts] = 0,
+        [Mutant.LateIsGone] = 0,
+        [Mutant.Repeats] = 1,
+        [Mutant.BeginsLate] = 0,
+        [Mutant.FallbackIsEvidence] = 13,
+        [Mutant.SlowIsGone] = 0,
+        [Mutant.DigestsAlike] = 0,
+        [Mutant.TokenIgnored] = 9,
+        [Mutant.RepairsFallbacks] = 23,
+        [Mutant.SupersededForgotten] = 0,
+        [Mutant.JoinedWithoutSuperseded] = 0,
+        [Mutant.JoinedWithoutEvents] = 0,
+        [Mutant.JoinsForAll] = 11,
+        [Mutant.JoinedWithoutPlaces] = 0,
+        [Mutant.FeedResumesAtPresent] = 13,
+        [Mutant.PaceForgets] = 13,
+        [Mutant.PeerStarved] = 0,
+        [Mutant.StopsUndrained] = 4,
+        [Mutant.HintsUnlimited] = 77,
+        [Mutant.IdsIgnored] = 0,
+        [Mutant.SettledAtOnce] = 5,
+        [Mutant.NothingExpires] = 64,
+    };
 
-    public static TheoryData<Mutant> Often => [.. Enum.GetValues<Mutant>().Except([Mutant.None, Mutant.NoBarrier, .. Seldom, .. LimitTests.Mutants])];
+    public static TheoryData<Mutant> Often => [.. KnownSeeds.Keys];
 
     public static TheoryData<Mutant> Chains => [.. DirectedChains.All.Keys];
 
@@ -33,15 +66,15 @@ public sealed class MutantTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Often))]
-    public void Random_runs_detect_a_broken_rule(Mutant mutant)
-    {
-        Assert.Contains(Enumerable.Range(0, 400), seed => Simulation.BrokenBy(SimPlan.Of(seed, mutant)) is InvariantException);
-    }
+    public void Random_runs_detect_a_broken_rule(Mutant mutant) =>
+        Seeds.AssertAny(KnownSeeds[mutant], seed => Simulation.BrokenBy(SimPlan.Of(seed, mutant)) is InvariantException);
 
     [Fact]
-    public void Every_rule_that_random_runs_rarely_need_has_a_scenario()
+    public void Every_mutant_has_a_seed_or_a_scenario()
     {
-        Assert.Empty(Seldom.Except(DirectedChains.All.Keys));
+        Mutant[] tested = [Mutant.None, Mutant.NoBarrier, .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants];
+
+        Assert.Empty(Enum.GetValues<Mutant>().Except(tested));
     }
 
     /// <summary>

@@ -53,11 +53,14 @@ internal sealed class Oracle
     /// <summary>True for the event dot of a write.</summary>
     public bool IsEvent(Dot dot) => _events.ContainsKey(dot);
 
+    /// <summary>The writes that superseded an item.</summary>
+    public IEnumerable<Write> KillersOf(Dot dot) => _killers.GetValueOrDefault(Present(dot), []).Select(killer => _events[killer]);
+
     /// <summary>The writes that superseded an item, as far as a clock covers them.</summary>
     public IEnumerable<Write> KillersOf(Dot dot, DotSet clock)
     {
         var present = Present(clock);
-        return _killers.GetValueOrDefault(Present(dot), []).Where(killer => present.Contains(Present(killer))).Select(killer => _events[killer]);
+        return KillersOf(dot).Where(killer => present.Contains(Present(killer.Event!.Value)));
     }
 
     public IReadOnlyList<Write> WritesOf(Key key) => _byKey.GetValueOrDefault(key, []);
@@ -231,14 +234,21 @@ internal sealed record Write(ReplicaId Writer, long First, Key Key, ReadOnlyMemo
 
     public bool IsAcknowledged { get; set; }
 
-    /// <summary>True if the write may be lost, because the only disk with it was lost.</summary>
-    public bool IsExcused { get; set; }
+    /// <summary>The nodes that have lost a copy of the write with a disk.</summary>
+    public HashSet<NodeName> LostOn { get; } = [];
+
+    /// <summary>True if every copy was lost at some time. A late message may have brought the write back.</summary>
+    public bool HadNoCopy { get; set; }
 
     /// <summary>The attempt that created the write; null if its node crashed before it learned that the write was durable.</summary>
     public WriteAttempt? Attempt { get; set; }
 
     /// <summary>The client's operation.</summary>
     public ClientOp? Op => Attempt?.Op;
+
+    public bool Equals(Write? other) => ReferenceEquals(this, other);
+
+    public override int GetHashCode() => First.GetHashCode();
 
     public static Write Of(Delta delta, ReplicaTable table)
     {

@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -12,7 +13,7 @@ namespace GossipCluster.Simulation.Tests;
 /// Clients send Redis commands through all nodes. Acknowledged commands take effect exactly once, refused ones never, and a transaction as a whole.
 /// In one run of three, messages are only slow: every read must then show all commands that were acknowledged before it.
 /// </summary>
-internal sealed class RedisRun
+internal sealed class RedisRun : ISeededRun
 {
     private const int Steps = 120;
 
@@ -52,7 +53,7 @@ internal sealed class RedisRun
         _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new() }, trace);
     }
 
-    public string TraceText => _world.TraceText;
+    public Simulation World => _world;
 
     public void Run()
     {
@@ -131,15 +132,17 @@ internal sealed class RedisRun
         if (!Kinds[kind].Write.Contains('#', StringComparison.Ordinal))
         {
             Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
-            Check.That(values[0] >= writes.Length, $"{text} without an acknowledged write");
+            _world.Checks.That(Promise.CommandsCount, values[0] >= writes.Length, $"{text} without an acknowledged write");
 
             // A replica that has missed a sum of a node shows the one before it and the one after it (docs/decisions/0028).
             var hasGap = mayHaveGaps && read.Attempts.Exists(attempt => attempt.Before.Any(range => range.First > 1));
-            Check.That(values[0] <= possible.Count || hasGap, $"{text} with too many increments");
+            if (_world.Checks.Excuses(Promise.NoIncrementTwice, hasGap)) return;
+            _world.Checks.That(Promise.NoIncrementTwice, values[0] <= possible.Count, $"{text} with too many increments");
             return;
         }
 
-        Check.That(!writes.Except(_removes.Keys).Except(values).Any(), $"{text} without an acknowledged write");
+        var missed = writes.Except(_removes.Keys).Except(values);
+        _world.Checks.That(Promise.CommandsCount, !missed.Any(), $"{text} without an acknowledged write");
         Check.That(!values.Intersect(removes).Any(), $"{text} with a removed member");
         Check.That(values.Count == values.Intersect(possible).Count(), $"{text} with a member that was refused or added twice");
     }

@@ -1,19 +1,72 @@
+using System.Collections.Concurrent;
 using System.Globalization;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <summary>Runs the seeds that GOSSIPCLUSTER_FIRST_SEED and GOSSIPCLUSTER_SEEDS select.</summary>
+/// <summary>A run of a cluster that its seed decides.</summary>
+internal interface ISeededRun
+{
+    Simulation World { get; }
+
+    /// <summary>Throws if a promise is broken.</summary>
+    void Run();
+}
+
+/// <summary>Runs many seeds.</summary>
 internal static class Seeds
 {
-    /// <summary>A seed that fails runs again with a trace.</summary>
-    public static void Run(int countDefault, Func<int, bool, (Exception? Broken, string Trace)> run)
+    // In fewer runs, a single excuse would decide whether a check is effective.
+    private const int JudgedCountMin = 100;
+    private const int FailuresMax = 20;
+    private const int SearchedMax = 400;
+
+    /// <summary>True in the longer runs of continuous integration.</summary>
+    public static bool AreLong => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1";
+
+    /// <summary>Runs the seeds that GOSSIPCLUSTER_FIRST_SEED and GOSSIPCLUSTER_SEEDS select, and prints what was checked.</summary>
+    /// <param name="countDefault">The number of seeds.</param>
+    /// <param name="promises">Each must be checked effectively.</param>
+    /// <param name="create">Creates the run of a seed, with or without a trace.</param>
+    public static void Run(int countDefault, Promise[] promises, Func<int, bool, ISeededRun> create)
     {
-        var first = Setting("GOSSIPCLUSTER_FIRST_SEED") ?? 0;
-        Parallel.For(first, first + (Setting("GOSSIPCLUSTER_SEEDS") ?? countDefault), LowPriority.OneThreadPerCore, seed =>
+        var (first, count) = (Setting("GOSSIPCLUSTER_FIRST_SEED") ?? 0, Setting("GOSSIPCLUSTER_SEEDS") ?? countDefault);
+        var report = new CheckReport(promises);
+        var failures = new ConcurrentDictionary<int, Exception>();
+        Parallel.For(first, first + count, LowPriority.OneThreadPerCore, (seed, loop) =>
         {
-            if (run(seed, false).Broken is { } broken) Assert.Fail($"{run(seed, true).Trace}\nseed {seed}: {broken}");
+            var run = create(seed, false);
+            if (Xunit.Record.Exception(run.Run) is not { } broken) report.Add(run.World.Plan, run.World.Checks);
+            else if (failures.TryAdd(seed, broken) && failures.Count >= FailuresMax) loop.Stop();
         });
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"Seeds {first} to {first + count - 1}:\n{report}");
+        if (!failures.IsEmpty) Assert.Fail(Describe(failures, create));
+        if (count >= JudgedCountMin) Assert.Empty(report.Weak);
     }
 
-    private static int? Setting(string name) => int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : null;
+    /// <summary>Checks that a seed detects a mutant. If the code has changed and the known seed no longer does, tries the next ones.</summary>
+    public static void AssertAny(int known, Func<int, bool> detects)
+    {
+        var seed = Enumerable.Range(known, SearchedMax).FirstOrDefault(detects, -1);
+        Assert.True(seed >= 0, $"None of {SearchedMax} seeds from {known} on detects the mutant.");
+        if (seed != known) TestContext.Current.TestOutputHelper!.WriteLine($"Start at seed {seed} instead of {known}.");
+    }
+
+    /// <summary>True if a run fails with an error that contains the text.</summary>
+    public static bool Shows(ISeededRun run, string text) =>
+        Xunit.Record.Exception(run.Run)?.Message.Contains(text, StringComparison.Ordinal) == true;
+
+    /// <summary>Runs the first failed seed again with a trace, and lists all failures.</summary>
+    private static string Describe(IReadOnlyDictionary<int, Exception> failures, Func<int, bool, ISeededRun> create)
+    {
+        var seed = failures.Keys.Min();
+        var again = create(seed, true);
+        var ending = Xunit.Record.Exception(again.Run)?.ToString() ?? $"seed {seed} does not replay";
+        var list = failures.OrderBy(failure => failure.Key).Select(failure => $"seed {failure.Key}: {failure.Value.Message.Split('\n')[0]}");
+        return $"{again.World.Plan}\n{again.World.TraceText}\n{ending}\n\n{string.Join('\n', list)}";
+    }
+
+    private static int? Setting(string name) =>
+        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : null;
 }

@@ -8,6 +8,8 @@ namespace GossipCluster.Simulation.Tests;
 /// </summary>
 internal sealed class SimNet(Simulation world)
 {
+    private static readonly bool AreTraced = Environment.GetEnvironmentVariable("GOSSIPCLUSTER_TRACE_MESSAGES") == "1";
+
     private readonly HashSet<(NodeName From, NodeName To)> _cuts = [];
     private readonly List<HeldMessages> _holds = [];
     private readonly Dictionary<(NodeName From, NodeName To), TimeSpan> _feedArrivals = [];
@@ -58,7 +60,9 @@ internal sealed class SimNet(Simulation world)
         world.At(arrival, () =>
         {
             var receiver = world.Node(message.To);
-            if (receiver.IsAlive && !IsCut(message.From, message.To)) message.Deliver(receiver);
+            if (!receiver.IsAlive || IsCut(message.From, message.To)) return;
+            if (AreTraced) world.Trace($"  {message.From} -> {message.To} {message.Content}");
+            message.Deliver(receiver);
         });
     }
 }

@@ -15,8 +15,6 @@ internal sealed partial class SimNode
 
     public SimDisk? Backup { get; set; }
 
-    public bool EverLostDisk { get; set; }
-
     /// <summary>A fault that a test causes. Random faults come from the plan.</summary>
     public DiskFault DiskFault { get; set; }
 
@@ -82,8 +80,7 @@ internal sealed partial class SimNode
                     return;
                 }
 
-                OnDurable(partition, batch, disk, view);
-                Do(shard => shard.Durable(replica, batch, 0, world.Now));
+                Write(() => Do(shard => shard.Durable(replica, batch, 0, world.Now)));
                 if (!IsAlive) return;
                 world.NoteGone(this, partition);
                 world.Oracles[partition].CheckState(Protocols[partition].Replica, Name.Text, !world.IsSpoiled && (batch.IsAlone || world.Chance(.05)) ? null : batch.ChangedKeys);
@@ -91,22 +88,23 @@ internal sealed partial class SimNode
             else if (isWritten && Incarnation == incarnation + 1 && ReferenceEquals(disk, Disk))
             {
                 // The process crashed while the batch was being written, but the write succeeded.
-                OnDurable(partition, batch, disk, view);
+                Write(() => { });
             }
         });
-    }
 
-    private void OnDurable(int partition, Batch batch, SimDisk disk, int view)
-    {
-        if (IsAlive && batch.Records is [{ Kind: RecordKind.Emptied }]) world.CheckForgotten(this, partition, view);
-        if (batch.Records.Any(record => record.Kind is RecordKind.Emptied or RecordKind.HintsDropped))
+        void Write(Action report)
         {
-            Forgotten[partition] = Forgotten[partition].Union(ClockOf(partition));
-            ForgetCount++;
+            var before = batch.Records.Any(record => record.Kind is RecordKind.Emptied or RecordKind.HintsDropped) ? ClockOf(partition) : null;
+            var mayDropMore = batch.Records is not [{ Kind: RecordKind.Emptied }] || (before is not null && ReplicaOf(partition).CannotAttribute);
+            foreach (var record in batch.Records) Register(partition, record);
+            disk.Log[partition].Add([.. batch.Records]);
+            report();
+            if (before is null) return;
+            var dots = before.Except(ClockOf(partition));
+            (Forgotten[partition], ForgetCount) = (Forgotten[partition].Union(dots), ForgetCount + 1);
+            world.CheckForgotten(this, partition, view, dots, needsAll: !mayDropMore);
+            world.Lost.FindLostWrites(partition);
         }
-
-        foreach (var record in batch.Records) Register(partition, record);
-        disk.Log[partition].Add([.. batch.Records]);
     }
 
     /// <summary>Tells the oracle about a write that is durable on this node.</summary>

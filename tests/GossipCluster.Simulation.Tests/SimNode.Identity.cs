@@ -20,13 +20,14 @@ internal sealed partial class SimNode
         var replicas = Enumerable.Range(0, world.Plan.Partitions).Select(partition => KeyValuePair.Create(AddressOf(partition), Disk.Recover(partition, world.Plan.Replica)));
         Shard.Adopt(replicas, 0, SyncedFacts.Read(Disk.Facts));
         Protocols = [.. Enumerable.Range(0, world.Plan.Partitions).Select(partition => Shard.Hosted[AddressOf(partition)].Protocol)];
-        if (!world.Plan.IsAutomatic) Do(shard => shard.PauseHandoff(true, world.Now));
+        if (!world.IsScheduled) Do(shard => shard.PauseHandoff(true, world.Now));
         foreach (var other in world.Nodes.Where(other => other != this)) Do(shard => shard.SeeReachability(other.Name, true, world.Now));
         See(View);
         var isKept = Mutant is Mutant.KeptId or Mutant.SpeakFirst && Disk.Id is not null;
         var generation = Mutant == Mutant.GenIncrement ? (Disk.Id?.Generation ?? 0) + 1 : world.Random64();
         Do(shard => shard.Assume(isKept ? Disk.Id!.Value : new ReplicaId(Name, generation), world.Now));
-        CheckLater();
+        if (world.IsScheduled) FollowSchedule();
+        if (world.Watcher is not null) TickFeeds();
     }
 
     public void Crash(string how)

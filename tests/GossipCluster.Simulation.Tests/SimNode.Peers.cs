@@ -11,6 +11,8 @@ internal sealed partial class SimNode
     // Nodes that were unreachable at any time since this node started to drain.
     private HashSet<NodeName> _suspected = [];
 
+    public bool SuspectsAny => _unreachable.Count > 0;
+
     public bool Suspects(NodeName other) => _unreachable.Contains(other);
 
     /// <summary>Corrects wrong results of the detector after a delay.</summary>

@@ -173,18 +173,32 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         });
     }
 
-    /// <summary>Runs the shard's own schedule: for change feeds, and in runs that leave repairs to it, for all.</summary>
-    private void CheckLater()
+    /// <summary>From now on the shard's own schedule starts all repairs.</summary>
+    public void FollowSchedule()
     {
-        if (world.Watcher is null) return;
-        var incarnation = Incarnation;
-        world.After(world.Plan.IsAutomatic ? world.Plan.Shard.Repair.SyncInterval : FeedInterval, () =>
+        Do(shard => shard.PauseHandoff(false, world.Now));
+        Every(world.Plan.Shard.Repair.SyncInterval, () =>
         {
-            if (Incarnation != incarnation) return;
-            if (world.Plan.IsAutomatic) Do(shard => shard.Check(world.Now));
-            Do(shard => shard.TickFeeds(world.Now));
-            if (IsAlive && world.Plan.IsAutomatic) CheckHints();
-            if (Incarnation == incarnation) CheckLater();
+            Do(shard => shard.Check(world.Now));
+            if (IsAlive) CheckHints();
+        });
+    }
+
+    private void TickFeeds()
+    {
+        var interval = world.Plan.IsAutomatic ? world.Plan.Shard.Repair.SyncInterval : FeedInterval;
+        Every(interval, () => Do(shard => shard.TickFeeds(world.Now)));
+    }
+
+    /// <summary>Repeats an action until this incarnation ends.</summary>
+    private void Every(TimeSpan interval, Action action)
+    {
+        if (!IsAlive) return;
+        var incarnation = Incarnation;
+        world.After(interval, () =>
+        {
+            if (Incarnation == incarnation) action();
+            if (Incarnation == incarnation) Every(interval, action);
         });
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Feeds;
@@ -48,7 +49,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if every other node starts with a version that does not know joined deltas, and is upgraded later.</summary>
     public bool IsUpgrade { get; init; }
 
-    /// <summary>True if the shard's own schedule starts repairs. Otherwise the run starts each conversation.</summary>
+    /// <summary>True if the shard's own schedule starts repairs. Otherwise the run starts each conversation until the faults end.</summary>
     public bool IsAutomatic { get; init; }
 
     /// <summary>True if nodes encode their messages. Otherwise they pass objects, which is faster.</summary>
@@ -83,6 +84,12 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if one of the sets expires. Only in runs with a <see cref="RetryWindow"/>, where the clocks differ little.</summary>
     public bool Expires { get; init; }
 
+    /// <summary>The data type that gets half of the writes; null if all keys get the same share.</summary>
+    public DataType? BusyType { get; init; }
+
+    /// <summary>True if replicas that seem equal are compared often. Otherwise as rarely as on real nodes, which is never in a run.</summary>
+    public bool ComparesOften { get; init; }
+
     /// <summary>True if a bucket type holds limits.</summary>
     public bool HasLimits { get; init; }
 
@@ -106,9 +113,19 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
         MessageLifetimeMax = TimeSpan.FromMilliseconds(DelayMax),
         Audit = new AuditOptions { Enabled = false },
         Feeds = new FeedLimits { PartBytesMax = 1 },
-        Repair = IsAutomatic
-            ? new RepairOptions { SyncInterval = TimeSpan.FromMilliseconds(50), SyncQuietInterval = TimeSpan.FromMilliseconds(200), SyncPatience = TimeSpan.FromMilliseconds((4 * DelayMax) + EncodingMax), HandoffRetry = TimeSpan.FromMilliseconds(20), BytesPerSecondMax = PaceMax, BytesPerSecondMin = Math.Min(PaceMax, 1000), HintBytesMax = HintBytesMax }
-            : new RepairOptions { SyncInterval = TimeSpan.FromHours(1), SyncSessionsMax = 0, HandoffsMax = 0 },
+        Repair = IsAutomatic ? FastRepairs : new RepairOptions(),
+    };
+
+    /// <summary>The faults of a run last about a second, so the schedule runs twenty times as often as on real nodes.</summary>
+    private RepairOptions FastRepairs => new()
+    {
+        SyncInterval = TimeSpan.FromMilliseconds(50),
+        SyncQuietInterval = ComparesOften ? TimeSpan.FromMilliseconds(200) : TimeSpan.FromMinutes(2),
+        SyncPatience = TimeSpan.FromMilliseconds((4 * DelayMax) + EncodingMax),
+        HandoffRetry = TimeSpan.FromMilliseconds(20),
+        BytesPerSecondMax = PaceMax,
+        BytesPerSecondMin = Math.Min(PaceMax, 1000),
+        HintBytesMax = HintBytesMax,
     };
 
     /// <summary>In one run of five, slices are so small that writes, syncs and reads pause, and other inputs come in between.</summary>
@@ -151,6 +168,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             RetryWindow = (seed / 16 % 4) switch { 0 => TimeSpan.FromMilliseconds(100), 1 => TimeSpan.FromSeconds(1), _ => null },
             SliceInterval = seed % 10 == 7 ? TimeSpan.FromMilliseconds(1) : null,
             Expires = seed / 16 % 4 < 2 && seed / 64 % 2 == 1,
+            IsEncoded = seed % 3 == 0,
+            ComparesOften = random.Next(4) == 0,
+            BusyType = new DataType?[] { DataType.Counter, DataType.Set, DataType.Set, DataType.Hll, null, null }[random.Next(6)],
         };
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -25,6 +26,12 @@ internal sealed partial class Simulation
     /// </summary>
     private void CheckAudit()
     {
+        // A compaction of ids makes replicas exchange states of keys, which would spread or hide the damage.
+        var protocols = _nodes.SelectMany(node => node.Protocols).ToList();
+        var isCompacted = AdvanceUntil(() => protocols.TrueForAll(protocol => protocol.Replica.RetiredIds.Count == 0), ConvergenceMax);
+        Checks.That(Promise.IdsAreCompacted, isCompacted, $"retired ids remain:\n{Differences()}");
+        Converge();
+
         // A separate generator, so that other random decisions do not change.
         var random = new Random(Plan.Seed);
         IsSpoiled = true;
@@ -49,14 +56,17 @@ internal sealed partial class Simulation
                 if (status.With.Length < primaries.Count - 1 && audits < AuditsMax) continue;
 
                 Check.That(status.With.Length == primaries.Count - 1, $"the audit of {partition} must compare all replicas: {status}");
-                Check.That(status.Differences == status.Repaired && repaired == spoiled, $"{spoiled} keys were damaged on {odd.Name}, but {repaired} were repaired: {status}");
+                Checks.That(
+                    Promise.AuditsRepair,
+                    status.Differences == status.Repaired && repaired == spoiled,
+                    $"{spoiled} keys were damaged on {odd.Name}, but {repaired} were repaired: {status}");
                 break;
             }
 
             foreach (var node in primaries) Oracles[partition].CheckState(node.Protocols[partition].Replica, node.Name.Text);
 
             // A node may just have deleted a note, and that change is still on its way.
-            RoundUntilQuiet();
+            Converge();
             foreach (var node in primaries)
             {
                 Check.That(

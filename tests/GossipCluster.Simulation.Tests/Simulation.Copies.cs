@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -19,9 +20,7 @@ internal sealed partial class Simulation
             attempt.Write is null || IsIn(attempt.Write, replica, partition),
             $"{holder.Name} acknowledges op {attempt.Op.Number} but does not have it");
 
-        // After a lost disk, earlier reports of its node prove nothing.
-        if (Plan.W < 2 || DiskLosses > 0) return;
-        CheckPast(attempt, holder: replica.Clock);
+        if (Plan.W > 1) CheckPast(attempt, holder: replica.Clock);
     }
 
     /// <summary>
@@ -41,21 +40,19 @@ internal sealed partial class Simulation
             $"{text}, but the primaries are {string.Join(' ', attempt.Primaries)}");
         Check.That(written.Short == (written.Copies < op.Quorum.W || written.Durable < op.Quorum.Dw), $"{text}, but the quorum is {op.Quorum}");
         Check.That(written.Primaries >= op.Quorum.Pw && written.Copies >= op.Quorum.NodeConfirms, $"{text}, but the quorum is {op.Quorum}");
-        foreach (var name in attempt.Copies)
+        foreach (var node in attempt.Copies.Select(Node))
         {
-            var node = Node(name);
-            var everHad = node.ClockOf(partition).Union(node.Forgotten[partition]);
-            Check.That(attempt.Write is null || node.EverLostDisk || attempt.Write.IsIn(everHad, Oracles[partition]), $"{text}, but {name} does not have it");
+            var hasIt = attempt.Write?.IsIn(EverHad(node, partition), Oracles[partition]) != false;
+            Checks.That(Promise.CopiesAreOnDisk, hasIt, $"{text}, but {node.Name} does not have it");
         }
 
         if (written.Short) CheckNobodyElse(attempt, attempt.Members, text);
         attempt.Settled = attempt.Copies.Except(attempt.Contested).Count(attempt.Primaries.Contains);
         if (attempt.Settled < op.Quorum.W && Now < attempt.PatientUntil) CheckNobodyElse(attempt, attempt.Primaries.Except(attempt.AskedAgain), text);
-        if (written.Copies > 1 && Plan.W > 1 && DiskLosses == 0) CheckPast(attempt, holder: DotSet.Empty);
+        if (written.Copies > 1 && Plan.W > 1) CheckPast(attempt, holder: DotSet.Empty);
         Trace($"op {op.Number} is acknowledged by {string.Join(' ', attempt.Copies)}");
         attempt.Written = written;
-        if (attempt.Write is null) _nothingToDo.Add(attempt);
-        else attempt.Write.IsAcknowledged = true;
+        attempt.Write?.IsAcknowledged = true;
     }
 
     /// <summary>
@@ -76,43 +73,57 @@ internal sealed partial class Simulation
     /// </summary>
     private void CheckPast(WriteAttempt attempt, DotSet holder)
     {
-        var oracle = Oracles[attempt.Op.Partition];
-        var others = _nodes.Where(node => node != attempt.At).Select(node => oracle.Present(node.ClockOf(attempt.Op.Partition))).ToList();
-        holder = oracle.Present(holder);
-
-        // Usually one other node has everything, so no check of single writes is needed.
-        var before = oracle.Present(attempt.Before);
-        if (holder.Dominates(before) || others.Exists(clock => clock.Dominates(before))) return;
+        var (partition, oracle) = (attempt.Op.Partition, Oracles[attempt.Op.Partition]);
+        var others = _nodes.Where(node => node != attempt.At).ToList();
 
         // Each dot has its own effect (rule 2), so the dots of one write may be on different nodes.
-        var elsewhere = others.Aggregate(holder, (all, clock) => all.Union(clock));
-        foreach (var write in oracle.WritesOf(attempt.Op.Key, before))
-        {
-            Check.That(
-                elsewhere.Dominates(oracle.Present(write)),
-                $"op {attempt.Op.Number} is acknowledged, but only {attempt.At.Name} has {write.Own}, on which it may build");
-        }
+        var elsewhere = oracle.Present(others.Aggregate(holder, (all, node) => all.Union(node.ClockOf(partition))));
+        var before = oracle.Present(attempt.Before);
+        var alone = elsewhere.Dominates(before) ? [] : oracle.WritesOf(attempt.Op.Key, before).Where(write => !write.IsIn(elsewhere, oracle));
+
+        // The coordinator may rely on the report of a node that has lost the write with its disk since.
+        var unsent = alone.FirstOrDefault(write => !Checks.Excuses(Promise.PastIsOnTwoDisks, others.Exists(node => write.LostOn.Contains(node.Name))));
+        Checks.That(
+            Promise.PastIsOnTwoDisks,
+            unsent is null,
+            $"op {attempt.Op.Number} is acknowledged, but only {attempt.At.Name} has {unsent?.Own}, on which it may build");
     }
 
-    /// <summary>
-    /// Checks that a fallback deleted only data that every primary has, in the ring that they and the fallback saw when it decided.
-    /// </summary>
-    public void CheckForgotten(SimNode fallback, int partition, int view)
+    /// <summary>Checks that a fallback deleted only data that the primaries had, in the ring that it saw when it decided.</summary>
+    /// <param name="fallback">The node.</param>
+    /// <param name="partition">The partition.</param>
+    /// <param name="view">The index of the ring.</param>
+    /// <param name="dots">What the node deleted.</param>
+    /// <param name="needsAll">False if the node made room for hints. Then a write quorum of the primaries is enough.</param>
+    public void CheckForgotten(SimNode fallback, int partition, int view, DotSet dots, bool needsAll)
     {
-        var forgotten = fallback.ReplicaOf(partition);
-        List<string> lacks = [];
-        var primaries = Rings[view].PreferenceList(partition).Primaries(Plan.N);
-        foreach (var name in primaries)
-        {
-            var primary = Node(name);
-            if (primary.EverLostDisk || primary.View != view) continue;
-            var kept = primary.ReplicaOf(partition);
-            var lacking = kept.Resolve(forgotten.Clock).Except(forgotten.Resolve(kept.Clock)).Except(kept.Clock);
-            if (!lacking.IsEmpty) lacks.Add($"the primary {name} lacks {lacking}");
-        }
-
-        // Hints that cannot be attributed to keys are dropped as a whole once a write quorum has them.
-        if (forgotten.CannotAttribute && primaries.Length - lacks.Count >= Plan.W) return;
-        Check.That(lacks.Count == 0, $"{fallback.Name} empties itself, but {string.Join(", ", lacks)}");
+        var (oracle, primaries) = (Oracles[partition], Rings[view].PreferenceList(partition).Primaries(Plan.N).ToArray());
+        var had = primaries.Select(Node).Select(node => node.View == view ? HasOrLost(node, partition) : EverHad(node, partition)).ToList();
+        var deleted = oracle.Present(dots);
+        var lacking = needsAll
+            ? had.Select(deleted.Except).FirstOrDefault(rest => !rest.IsEmpty)
+            : deleted.Dots().Where(dot => had.Count(clock => clock.Contains(dot)) < Plan.W).Select(DotSet.Of).FirstOrDefault();
+        Checks.That(Promise.FallbacksDeleteCopies, lacking is null, $"{fallback.Name} empties itself, but primaries lack {lacking}");
     }
+
+    /// <summary>Checks that reachable primaries have everything that a node reports as handed off before it stops.</summary>
+    public void CheckDrained(SimNode stopping, IReadOnlyList<DotSet> clocks, IReadOnlySet<NodeName> suspected)
+    {
+        for (var partition = 0; partition < clocks.Count; partition++)
+        {
+            foreach (var primary in stopping.Ring.PreferenceList(partition).Primaries(Plan.N))
+            {
+                if (primary == stopping.Name || suspected.Contains(primary)) continue;
+
+                // A node that sees a newer ring may have handed the data to the primaries of that ring.
+                var had = Node(primary).View == stopping.View ? HasOrLost(Node(primary), partition) : EverHad(Node(primary), partition);
+                var lacking = Oracles[partition].Present(clocks[partition]).Except(had);
+                Checks.That(Promise.StopsHandOff, lacking.IsEmpty, $"{stopping.Name} has handed off and stops, but {primary} lacks {lacking}");
+            }
+        }
+    }
+
+    private DotSet HasOrLost(SimNode node, int partition) => Oracles[partition].Present(node.ClockOf(partition)).Union(Lost.On(node, partition));
+
+    private DotSet EverHad(SimNode node, int partition) => HasOrLost(node, partition).Union(Oracles[partition].Present(node.Forgotten[partition]));
 }

@@ -1,14 +1,18 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
 internal sealed partial class Simulation
 {
-    private const int RoundsMax = 25;
-    private const int WatcherSecondsMax = 60;
+    // In virtual time, from the end of the faults.
+    private static readonly TimeSpan ConvergenceMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestsEndWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WatcherPatience = TimeSpan.FromSeconds(60);
 
     /// <summary>Checks what must be true at the end of every run.</summary>
     public void End()
@@ -17,6 +21,7 @@ internal sealed partial class Simulation
         CheckEnd();
         if (Plan.RetryWindow is { } window) CheckSettled(window);
         ServeTokens();
+        Converge();
         ServeReads();
         CheckAnswered();
         CheckWatcher();
@@ -30,19 +35,28 @@ internal sealed partial class Simulation
         _calm = true;
         Net.IsFaulty = false;
         Net.HealAll();
+        if (!IsScheduled)
+        {
+            IsScheduled = true;
+            foreach (var node in _nodes) node.FollowSchedule();
+        }
+
         foreach (var node in _nodes) node.Start();
-        Advance(TimeSpan.FromSeconds(4));
+        Advance(TimeSpan.FromMilliseconds(Plan.DelayMax));
         foreach (var node in _nodes) node.See(Rings.Count - 1);
-        RoundUntilQuiet();
+        Converge();
+        AdvanceUntil(() => !_nodes.Any(node => node.HasRequests), RequestsEndWithin);
+        Converge();
     }
 
-    private void RoundUntilQuiet()
+    /// <summary>Waits until the shards' own schedules have made all copies equal. The run starts no sync itself.</summary>
+    public void Converge()
     {
-        for (var round = 0; round < RoundsMax && !IsQuiet(); round++) Round();
-        Check.That(IsQuiet(), $"no quiescence after {RoundsMax} rounds: {Differences()}");
+        var isQuiet = AdvanceUntil(IsQuiet, ConvergenceMax);
+        Checks.That(Promise.Converges, isQuiet, $"no quiescence within {ConvergenceMax}:\n{Differences()}");
     }
 
-    /// <summary>Every node syncs with every other node and offers its data.</summary>
+    /// <summary>Every node syncs with every other node and offers its data. Only to prepare a run or a scenario.</summary>
     public void Round()
     {
         foreach (var node in _nodes)
@@ -65,6 +79,7 @@ internal sealed partial class Simulation
 
     private bool IsQuiet()
     {
+        if (_nodes.Any(node => node.SuspectsAny)) return false;
         for (var partition = 0; partition < Plan.Partitions; partition++)
         {
             DotSet? first = null;
@@ -79,7 +94,8 @@ internal sealed partial class Simulation
                 }
 
                 first ??= replica.Clock;
-                if (!first.Equals(replica.Clock) || !node.Protocols[partition].Role.HasSynced) return false;
+                var isReady = node.Protocols[partition].Role is { HasSynced: true, IsUpToDate: true, IsRingConfirmed: true };
+                if (!isReady || !first.Equals(replica.Clock)) return false;
             }
         }
 
@@ -87,7 +103,7 @@ internal sealed partial class Simulation
     }
 
     private string Differences() => string.Join('\n', _nodes.SelectMany(node => node.Protocols.Select((protocol, i) =>
-        $"{node.Name}/{i} {(protocol.IsPrimary ? "primary" : "fallback")} synced {protocol.Role.HasSynced} {protocol.Replica.Clock}")));
+        $"{node.Name}/{i} {protocol.Commit.Stamp}")));
 
     private void CheckEnd()
     {
@@ -107,15 +123,28 @@ internal sealed partial class Simulation
                 foreach (var key in _keys.Where(key => !Expires(key))) Check.That(Render(peer.Read(key)) == Render(replica.Read(key)), $"equal clocks, different values of {key}");
             }
 
-            foreach (var write in Oracles[partition].Writes)
-            {
-                if (write.IsAcknowledged && !write.IsExcused) Check.That(IsIn(write, replica, partition), $"the acknowledged write {write.Own} (op {write.Op?.Number}) is lost");
-            }
-
-            CheckPromises(partition, replica);
-            CheckCounters(partition, replica);
-            CheckSets(partition, replica);
+            CheckSurvival(partition, replica);
+            new RemoveChecks(this, partition, replica).Run();
+            foreach (var key in _keys.Where(key => PartitionOf(key) == partition)) CheckValue(key, replica);
         }
+    }
+
+    private void CheckSurvival(int partition, Replica replica)
+    {
+        foreach (var write in Oracles[partition].Writes.Where(write => write.IsAcknowledged))
+        {
+            if (Checks.Excuses(Promise.WritesSurvive, write.HadNoCopy && Lost.Outnumbers(write, write.Attempt!))) continue;
+            Checks.That(Promise.WritesSurvive, IsIn(write, replica, partition), $"the acknowledged write {write.Own} (op {write.Op!.Number}) is lost");
+        }
+    }
+
+    private void CheckValue(Key key, Replica replica)
+    {
+        var type = TypeOf(key);
+        if (type == DataType.Set) CheckSet(key, replica);
+        else if (type is DataType.Counter or DataType.Map) new ValueChecks(this, key, replica).CheckCounter();
+        else if (type == DataType.GSet) new ValueChecks(this, key, replica).CheckGrowOnlySet();
+        else if (type == DataType.Hll) new ValueChecks(this, key, replica).CheckHyperLogLog();
     }
 
     /// <summary>Once nothing can be repeated any more, the notes about repeated writes go away, and no value changes.</summary>
@@ -137,11 +166,10 @@ internal sealed partial class Simulation
                 });
             }
 
-            Advance(TimeSpan.FromMilliseconds(2 * Plan.DelayMax));
-            Round();
+            Advance(TimeSpan.FromMilliseconds(100));
+            Converge();
         }
 
-        RoundUntilQuiet();
         CheckEnd();
         Check.That(Values() == before, $"values changed when the ids of writes were forgotten:\n{before}\nthen\n{Values()}");
         foreach (var node in _nodes) Check.That(!HasNotes(node), $"{node.Name} keeps notes about settled writes");
@@ -160,76 +188,29 @@ internal sealed partial class Simulation
         return false;
     }
 
-    /// <summary>Checks removes: if a remove was applied, everything that the client had seen of the element is gone.</summary>
-    private void CheckPromises(int partition, Core.Data.Replicas.Replica replica)
-    {
-        var live = Oracles[partition].StateAt(replica.Clock);
-        foreach (var write in Oracles[partition].Writes)
-        {
-            if (write.Attempt is not { Op.RemovedPath: { } path, Observed: { } observed } || !IsIn(write, replica, partition) || !(write.IsAcknowledged || DiskLosses == 0)) continue;
-
-            // If all nodes that acknowledged the remove have lost disks, an earlier remove may be lost. This one then answers only for the items that it found.
-            var hasLostPast = write.IsAcknowledged && write.Attempt.Copies.All(name => Node(name).EverLostDisk)
-                && Oracles[partition].WritesOf(write.Attempt.Op.Key, write.Attempt.Before).Any(past => past.IsExcused && !IsIn(past, replica, partition));
-            var found = hasLostPast ? Oracles[partition].StateAt(write.Attempt.Before) : live;
-            CheckRemoved(write.Attempt.Op, path, observed, hasLostPast ? live.Where(item => item.Value.IsNote || found.ContainsKey(item.Key)).ToDictionary() : live);
-        }
-
-        foreach (var attempt in _nothingToDo)
-        {
-            if (attempt is not { Op.RemovedPath: { } path, Observed: { } observed } || attempt.Op.Partition != partition) continue;
-            if (Oracles[partition].WritesOf(attempt.Op.Key, attempt.Found).All(past => !past.IsExcused)) CheckRemoved(attempt.Op, path, observed, live);
-        }
-    }
-
-    private void CheckRemoved(ClientOp op, byte[] path, DotSet observed, Dictionary<Dot, Oracle.LiveItem> live)
-    {
-        var seen = Oracles[op.Partition].PresentInContext(observed);
-        var left = live.Values.FirstOrDefault(item => item.Key == op.Key && item.Path.AsSpan().StartsWith(path) && seen.Contains(Oracles[op.Partition].Present(item.Dot)) && !item.IsNote && !IsHidden(item));
-        Check.That(left is null, $"{left?.Dot} of {op.Key} was observed and removed by op {op.Number}, but still exists");
-
-        // If a note hides an item, it also hides what the same write did on other nodes.
-        bool IsHidden(Oracle.LiveItem item) => live.Values.Any(note => live.Values.Any(same =>
-            (same == item || same.IsOfSameWrite(item)) && note.Removes(same, Oracles[op.Partition]) && note.Removes(item with { Dot = same.Dot }, Oracles[op.Partition])));
-    }
-
-    private void CheckCounters(int partition, Core.Data.Replicas.Replica replica)
-    {
-        foreach (var (key, type) in _keys.Zip(Types))
-        {
-            if (type != DataType.Counter || PartitionOf(key) != partition || DiskLosses > 0) continue;
-            var writes = Oracles[partition].Writes.Where(write => write.Key == key && IsIn(write, replica, partition)).ToList();
-            if (writes.Exists(write => write.Op?.Operation is Operation.Delete || write.Op is null)) continue;
-            Int128 sum = writes.DistinctBy(write => write.Op!.Repeats ?? write.Op).Sum(write => ((Operation.Increment)write.Op!.Operation).By);
-            var value = replica.Read(key) is DataValue.Counter counter ? counter.Sum : 0;
-            Check.That(value == sum, $"{key} is {value}, but the sum of the increments is {sum}");
-        }
-    }
-
     /// <summary>
     /// Checks the elements of sets: one that is there was added by a write that no client removed, whichever of its copies the client had seen. One that was added after
     /// the last remove is there.
     /// </summary>
-    private void CheckSets(int partition, Core.Data.Replicas.Replica replica)
+    private void CheckSet(Key key, Replica replica)
     {
-        if (DiskLosses > 0) return;
-        var now = Clock(Node(replica.Self.Node)).ToUnixTimeMilliseconds();
-        foreach (var key in _keys.Where((key, i) => Types[i] == DataType.Set && PartitionOf(key) == partition))
+        var (oracle, now) = (Oracles[PartitionOf(key)], Clock(Node(replica.Self.Node)).ToUnixTimeMilliseconds());
+        var writes = oracle.WritesOf(key, replica.Clock).ToList();
+        var elements = replica.Read(key) is DataValue.Elements set ? set.Texts.ToHashSet() : [];
+        var lastRemove = Attempts.Values.Where(attempt => attempt.Op.Key == key && attempt.Op.Operation.Removes && attempt.IsStaged)
+            .Select(attempt => attempt.StagedAt).DefaultIfEmpty().Max();
+        foreach (var element in (string[])["p", "q", "r"])
         {
-            var writes = Oracles[partition].WritesOf(key).Where(write => IsIn(write, replica, partition)).ToList();
-            var elements = replica.Read(key) is DataValue.Elements set ? set.Texts.ToHashSet() : [];
-            foreach (var element in (string[])["p", "q", "r"])
-            {
-                var path = PathOf(DataType.Set, element, Expires(key));
-                var adds = writes.SelectMany(write => write.Items.Where(item => item.Path.AsSpan().SequenceEqual(path)).Select(item => (Write: write, Item: item)))
-                    .GroupBy(add => (object?)add.Write.Op?.Repeats ?? add.Write.Op ?? (object)add.Write).ToList();
-                var isThere = adds.Exists(attempts => !attempts.Any(add => Oracles[partition].KillersOf(add.Item.Dot, replica.Clock).Any(killer => killer.Op is { Operation.Removes: true })));
-                Check.That(isThere || !elements.Contains(element), $"'{element}' of {key} was removed, but is still there");
-                Check.That(adds.Exists(attempts => attempts.Any(add => MayExist(key, add.Item, now))) || !elements.Contains(element), $"'{element}' of {key} has expired, but is still there");
-                var lastRemove = Attempts.Values.Where(attempt => attempt.Op.Key == key && attempt.Op.Operation.Removes && attempt.IsStaged).Select(attempt => attempt.StagedAt).DefaultIfEmpty().Max();
-                var isAddedAfter = adds.Exists(attempts => attempts.Any(add => add.Write.IsAcknowledged && !add.Write.IsExcused && add.Write.Op!.SentAt > lastRemove && MustExist(key, add.Item, replica, now)));
-                Check.That(!isAddedAfter || elements.Contains(element), $"'{element}' of {key} was added after the last remove, but is not there");
-            }
+            var (path, isThere) = (PathOf(DataType.Set, element, Expires(key)), elements.Contains(element));
+            var adds = writes.SelectMany(write => write.Items.Where(item => item.Path.AsSpan().SequenceEqual(path)).Select(item => (Write: write, Item: item))).ToList();
+            var isUnremoved = adds.GroupBy(add => (object?)add.Write.Op?.Repeats ?? add.Write.Op ?? (object)add.Write)
+                .Any(attempts => !attempts.Any(add => oracle.KillersOf(add.Item.Dot, replica.Clock).Any(killer => killer.Op is { Operation.Removes: true })));
+            var isUnexpired = adds.Exists(add => MayExist(key, add.Item, now));
+            var isAddedAfter = adds.Exists(add => add.Write.IsAcknowledged && add.Write.Op!.SentAt > lastRemove
+                && !Checks.Excuses(Promise.SetElements, add.Write.HadNoCopy) && MustExist(key, add.Item, replica, now));
+            Checks.That(Promise.SetElements, isUnremoved || !isThere, $"'{element}' of {key} was removed, but is still there");
+            Checks.That(Promise.SetElements, isUnexpired || !isThere, $"'{element}' of {key} has expired, but is still there");
+            Checks.That(Promise.SetElements, isThere || !isAddedAfter, $"'{element}' of {key} was added after the last remove, but is not there");
         }
     }
 
@@ -241,7 +222,7 @@ internal sealed partial class Simulation
             var partition = PartitionOf(key);
             var node = Pick(_nodes.Where(n => n.Protocols[partition].IsPrimary).ToList());
             var op = Write(node, key, type, Operation.RemoveFromSet("p"), clock);
-            Advance(TimeSpan.FromSeconds(3));
+            AdvanceUntil(() => op.Reply is not null, RequestsEndWithin);
             Check.That(op.Outcome is WriteOutcome.Written, $"no node can serve a token for {key}: {clock} ({op.Problem} {op.Outcome} at {node.Name})");
         }
     }
@@ -253,7 +234,7 @@ internal sealed partial class Simulation
         {
             var partition = PartitionOf(key);
             var read = Read(Pick(_nodes), key, new ReadQuorum(Plan.N, Plan.N - Plan.W + 1, 0));
-            Advance(TimeSpan.FromMilliseconds(500));
+            AdvanceUntil(() => read.Reply is not null, RequestsEndWithin);
             var isWhole = read.Outcome is ReadOutcome.Found { Short: false } or ReadOutcome.NotFound { Short: false };
             Check.That(isWhole || Rings[^1].Members.Length < Plan.N, $"there are no faults, but a read of {key} at {read.At.Name} ends with {read.Outcome}");
             if (Expires(key)) continue;
@@ -265,39 +246,25 @@ internal sealed partial class Simulation
     /// <summary>Checks that the watcher has received the last value of every key, whichever nodes it used.</summary>
     private void CheckWatcher()
     {
-        // The only copy of a value that the watcher received may have been on a lost disk.
-        if (Watcher is null || DiskLosses > 0) return;
+        if (Watcher is null) return;
         Watcher.Follow(_nodes[0]);
-        Key? Stale() => _keys.Where((_, i) => Types[i] == DataType.Set).Cast<Key?>().FirstOrDefault(key => Watcher[key!.Value] != ValueOf(key.Value));
-        for (var wait = 0; wait < WatcherSecondsMax && Stale() is not null; wait++) Advance(TimeSpan.FromSeconds(1));
-        Check.That(Stale() is null, $"{Stale()} is {ValueOf(Stale() ?? default)}, but the watcher received {Watcher[Stale() ?? default]}");
-    }
-
-    private string ValueOf(Key key) => Render(_nodes.First(node => node.Protocols[PartitionOf(key)].IsPrimary).Protocols[PartitionOf(key)].Replica.Read(key));
-
-    /// <summary>Checks that reachable primaries have everything that a node reports as handed off before it stops.</summary>
-    public void CheckDrained(SimNode stopping, IReadOnlyList<DotSet> clocks, IReadOnlySet<NodeName> suspected)
-    {
-        for (var partition = 0; partition < clocks.Count; partition++)
+        foreach (var key in _keys.Where(key => TypeOf(key) == DataType.Set))
         {
-            foreach (var primary in stopping.Ring.PreferenceList(partition).Primaries(Plan.N))
-            {
-                if (primary == stopping.Name || suspected.Contains(primary) || Node(primary).EverLostDisk) continue;
-
-                // It sees a newer ring, in which it is no primary, and has handed its data to those that are.
-                if (Node(primary).IsAlive && !Node(primary).Protocols[partition].IsPrimary) continue;
-
-                // Each node may know compactions of ids that the other one does not.
-                var (here, there) = (stopping.ReplicaOf(partition), Node(primary).ReplicaOf(partition));
-                DotSet Resolve(DotSet clock) => there.Resolve(here.Resolve(clock));
-                Check.That(Resolve(there.Clock).Dominates(Resolve(clocks[partition])), $"{stopping.Name} has handed off its data and stops, but {primary} lacks some of it");
-            }
+            // The watcher may have received a write whose every copy is lost.
+            if (Checks.Excuses(Promise.WatcherIsCurrent, Lost.Of(key, PrimaryOf(key).Clock).Any())) continue;
+            var isCurrent = AdvanceUntil(() => Watcher[key] == ValueOf(key), WatcherPatience);
+            Checks.That(Promise.WatcherIsCurrent, isCurrent, $"{key} is {ValueOf(key)}, but the watcher received {Watcher[key]}");
         }
     }
+
+    private string ValueOf(Key key) => Render(PrimaryOf(key).Read(key));
+
+    private Replica PrimaryOf(Key key) => _nodes.Select(node => node.Protocols[PartitionOf(key)]).First(protocol => protocol.IsPrimary).Replica;
 
     /// <summary>Checks that every request was answered, and that writes which were reported as refused were not applied.</summary>
     private void CheckAnswered()
     {
+        AdvanceUntil(() => !_nodes.Any(node => node.HasRequests), RequestsEndWithin);
         foreach (var node in _nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
         foreach (var op in Attempts.Values.Select(attempt => attempt.Op).Distinct())
         {

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Shards.Invariants;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -42,11 +43,15 @@ internal sealed partial class Simulation
             invariantCheck.End();
             foreach (var violation in invariantCheck.Violations) Broken.Add(violation.Rule);
 
-            // A node with an older disk that has not sent a message since has less than it had reported earlier.
-            var violations = invariantCheck.Violations.Where(violation => violation.Rule != KernelRule.CountedIsThere || (_restores == 0 && DiskLosses == 0));
-            Check.That(Plan.Mutant != Mutant.None || !violations.Any(), $"the invariant check of {node.Name}/{partition} finds {string.Join(", ", violations)}");
+            if (Plan.Mutant != Mutant.None) continue;
+            var violations = invariantCheck.Violations.Where(violation => !Checks.Excuses(Promise.NoFalseAlarms, IsLoss(violation, partition))).ToList();
+            Checks.That(Promise.NoFalseAlarms, violations.Count == 0, $"{node.Name}/{partition} reports {string.Join(", ", violations)}");
         }
 
         _invariantChecks.RemoveAll(running => running.InvariantCheck.IsWalked);
     }
+
+    /// <summary>True if the check is right: a node with an older disk lacks what it had reported.</summary>
+    private bool IsLoss(Violation violation, int partition) => violation is { Rule: KernelRule.CountedIsThere, Peer: { } peer }
+        && Lost.On(Node(peer), partition).Overlaps(Oracles[partition].Present(violation.Dots));
 }

@@ -51,7 +51,7 @@ internal sealed partial class Simulation
                 {
                     node.Backup = node.Disk.Copy();
                 }
-                else if (DiskLosses == 0)
+                else if (Lost.DiskCount == 0)
                 {
                     SendRepairs(node);
                     LoseDisk(node);
@@ -132,54 +132,20 @@ internal sealed partial class Simulation
 
     public void LoseDisk(SimNode node)
     {
-        DiskLosses++;
         node.Crash("loses its disk");
-        node.Disk = new SimDisk(Plan.Partitions);
-        Excuse(node);
+        Trace($"{node.Name} has an empty disk");
+        Lost.ReplaceDisk(node, new SimDisk(Plan.Partitions));
     }
 
     /// <summary>Restores an older copy of the disk.</summary>
     public void Restore(SimNode node)
     {
-        DiskLosses++;
         node.Crash("gets an older disk back");
-        node.Disk = node.Backup!.Copy();
-        Excuse(node);
-    }
-
-    /// <summary>After the loss of a disk: writes that no other node has to keep may be lost.</summary>
-    /// <remarks>
-    /// A primary keeps what it has. A fallback keeps a write until every primary has reported that it has it, or, if it has no room, a
-    /// write quorum of primaries. It may act on an earlier report of a primary that has lost its disk since. So a fallback has to keep a
-    /// write only if fewer primaries than a write quorum have it or may once have had it.
-    /// </remarks>
-    private void Excuse(SimNode lost)
-    {
-        lost.EverLostDisk = true;
-        for (var partition = 0; partition < Plan.Partitions; partition++)
-        {
-            var replicas = _nodes.ToDictionary(node => node.Name, node => node.ReplicaOf(partition));
-            Oracles[partition].LoseNames(replicas.Values);
-            foreach (var write in Oracles[partition].Writes)
-            {
-                write.IsExcused |= !Array.Exists(_nodes, node => IsIn(write, replicas[node.Name], partition) && IsBound(node, partition, write, replicas));
-            }
-        }
+        Trace($"{node.Name} has an older disk");
+        Lost.ReplaceDisk(node, node.Backup!.Copy());
     }
 
     private bool IsIn(Write write, Core.Data.Replicas.Replica replica, int partition) => write.IsIn(replica.Clock, Oracles[partition]);
-
-    private bool IsBound(SimNode node, int partition, Write write, Dictionary<Core.Causality.NodeName, Core.Data.Replicas.Replica> replicas)
-    {
-        if (node.View == Rings.Count - 1 && node.Ring.PreferenceList(partition).IsPrimary(node.Name, Plan.N)) return true;
-        var assurances = 0;
-        foreach (var primary in node.Ring.PreferenceList(partition).Primaries(Plan.N))
-        {
-            if (primary != node.Name && (Node(primary).EverLostDisk || IsIn(write, replicas[primary], partition))) assurances++;
-        }
-
-        return assurances < Plan.W;
-    }
 
     /// <summary>A node joins, leaves, is replaced or changes its weight.</summary>
     private void ChangeRing()

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -76,12 +77,15 @@ internal sealed partial class Simulation
     /// </summary>
     private void CheckSeen(ClientRead read, ReadOutcome.Found found, DotSet clock)
     {
-        if (read.LossesBefore != LossesSoFar) return;
         var oracle = Oracles[read.Partition];
         foreach (var (write, holders) in read.Held)
         {
-            if (holders.Count + found.Primaries <= read.Primaries.Length) continue;
-            Check.That(
+            bool CannotMiss(int holderCount) => holderCount + found.Primaries > read.Primaries.Length;
+            bool HasKept(NodeName name) => !write.LostOn.Contains(name) && !write.IsIn(Node(name).Forgotten[read.Partition], oracle);
+            if (!CannotMiss(holders.Count)) continue;
+            if (Checks.Excuses(Promise.ReadsSeeMajority, read.LossesBefore != LossesSoFar && !CannotMiss(holders.Count(HasKept)))) continue;
+            Checks.That(
+                Promise.ReadsSeeMajority,
                 clock.Dominates(oracle.Present(write)),
                 $"a read of {read.Key} by {found.Primaries} primaries has missed {write.Own}, which {string.Join(' ', holders)} had");
         }
@@ -93,33 +97,54 @@ internal sealed partial class Simulation
     /// </summary>
     private void CheckOwed(ClientRead read, int upToDate, DotSet clock)
     {
-        // A lost disk may have contained copies.
-        if (DiskLosses > 0) return;
         var oracle = Oracles[read.Partition];
-        var missed = read.Owed.Where(write => !clock.Dominates(oracle.Present(write))).ToList();
-        if (missed.Count == 0) return;
-
-        // "Not found" returns no states. It is wrong if any item of the write is live anywhere.
-        var live = read.Outcome is ReadOutcome.Found ? null : oracle.StateAt(_nodes.Aggregate(DotSet.Empty, (all, node) => all.Union(node.ClockOf(read.Partition))), [read.Key]);
-        foreach (var write in missed.Where(write => live is null || write.Items.Any(item => !item.IsNote && live.ContainsKey(oracle.Present(item.Dot)) && !live.Values.Any(note => note.Removes(item, oracle)))))
+        foreach (var write in read.Owed)
         {
-            // The only copy may be on a node that left the ring and has not yet handed off its data.
-            var (attempt, n) = (write.Attempt!, read.Quorum.N);
+            var isMissed = !clock.Dominates(oracle.Present(write)) && (read.Outcome is ReadOutcome.Found || IsLiveAnywhere(write, read.Partition));
+            if (WhyNotOwed(read, upToDate, write.Attempt!) is { } reason)
+            {
+                if (isMissed) Count($"a read has missed what was acknowledged: {reason}");
+                continue;
+            }
 
-            // A majority of its primaries left the ring, and not all new ones have received it yet.
-            var ring = Rings.First(ring => ring.Version == read.RingVersion);
-            var left = Rings[attempt.Ring].PreferenceList(read.Partition).Primaries(n).ToArray().Count(primary => !ring.Contains(primary));
-            var isLeftBehind = left > n / 2;
-
-            // New primaries count once a majority of the old ones sees the new ring. A minority that does not see it yet may still answer
-            // by the old ring.
-            var isByAnOlderRing = upToDate <= n / 2 && read.RingVersion < Rings[attempt.Ring].Version;
-            var isOwed = n > 1 && attempt.Settled + upToDate > n && attempt.Settled > n / 2 && !isByAnOlderRing && !isLeftBehind;
-            var reason = isOwed ? "wrongly" : upToDate < read.Quorum.R ? "few up-to-date replicas" : isByAnOlderRing ? "a minority with an older ring" : isLeftBehind ? "its primaries left at once" : "few primaries";
-            Count($"a read has missed what was acknowledged: {reason}");
-            Check.That(!isOwed, $"a read of {read.Key} at {read.At.Name} by {upToDate} up-to-date replicas has missed {write.Own} (op {attempt.Op.Number}), which {attempt.Settled} primaries had acknowledged");
+            if (Checks.Excuses(Promise.ReadsSeeAcknowledged, LacksLostCopy(read, write))) continue;
+            Checks.That(
+                Promise.ReadsSeeAcknowledged,
+                !isMissed,
+                $"a read of {read.Key} at {read.At.Name} by {upToDate} up-to-date replicas has missed {write.Own} (op {write.Op!.Number})");
         }
     }
+
+    /// <summary>"Not found" returns no states. It is wrong if any item of a write is live anywhere.</summary>
+    private bool IsLiveAnywhere(Write write, int partition)
+    {
+        var oracle = Oracles[partition];
+        var live = oracle.StateAt(_nodes.Aggregate(DotSet.Empty, (all, node) => all.Union(node.ClockOf(partition))), [write.Key]);
+        return write.Items.Any(item =>
+            !item.IsNote && live.ContainsKey(oracle.Present(item.Dot)) && !live.Values.Any(note => note.Removes(item, oracle)));
+    }
+
+    /// <summary>The cases in which quorums need not overlap (docs/decisions/0028); null if they must.</summary>
+    private string? WhyNotOwed(ClientRead read, int upToDate, WriteAttempt attempt)
+    {
+        var (n, ringOfWrite) = (read.Quorum.N, Rings[attempt.Ring]);
+
+        // With one copy, it may be on a node that left the ring and has not yet handed off its data.
+        if (n == 1 || attempt.Settled + upToDate <= n || attempt.Settled <= n / 2) return "few up-to-date replicas or primaries";
+
+        // New primaries count once a majority of the old ones sees the new ring. A minority may still answer by the old ring.
+        if (upToDate <= n / 2 && read.RingVersion < ringOfWrite.Version) return "a minority with an older ring";
+        var ring = Rings.First(ring => ring.Version == read.RingVersion);
+        var left = ringOfWrite.PreferenceList(read.Partition).Primaries(n).ToArray().Count(primary => !ring.Contains(primary));
+        return left > n / 2 ? "its primaries left at once" : null;
+    }
+
+    /// <summary>
+    /// True if a disk with the write was lost, and some primary may not have it again yet. A node cannot know that its disk is an older
+    /// copy, so it still answers as an up-to-date replica.
+    /// </summary>
+    private bool LacksLostCopy(ClientRead read, Write write) => write.LostOn.Count > 0
+        && (read.LossesBefore != LossesSoFar || !read.Held.Exists(held => held.Write == write && held.Holders.Count == read.Primaries.Length));
 
     /// <summary>Fallbacks may replace only primaries that are unreachable or have been silent for a long time.</summary>
     private void CheckUpToDate(ClientRead read, ReadOutcome.Found found)
@@ -133,5 +158,5 @@ internal sealed partial class Simulation
     }
 
     /// <summary>Counts all events after which a node may have less than before.</summary>
-    private int LossesSoFar => DiskLosses + _nodes.Sum(node => node.ForgetCount);
+    private int LossesSoFar => Lost.DiskCount + _nodes.Sum(node => node.ForgetCount);
 }

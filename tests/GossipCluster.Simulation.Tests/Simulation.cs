@@ -5,6 +5,7 @@ using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -18,19 +19,19 @@ namespace GossipCluster.Simulation.Tests;
 /// end: primaries are equal, acknowledged writes exist, removes have removed what was observed, counters are exact, fallbacks are empty,
 /// and every token can be used.
 /// </remarks>
-internal sealed partial class Simulation
+internal sealed partial class Simulation : ISeededRun
 {
     private const int StepsPerInvariantCheck = 16;
     private readonly Random _random;
     private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _events = new();
     private readonly StringBuilder? _trace;
     private readonly List<(Key Key, DataType Type, DotSet Clock)> _tokens = [];
-    private readonly List<WriteAttempt> _nothingToDo = [];
     private readonly SimNode[] _nodes;
     private readonly Key[] _keys;
     private long _order;
     private int _eventCount;
     private ulong _lastOp;
+    private int _increments;
     private bool _calm;
     private TimeSpan _skipped;
 
@@ -41,6 +42,8 @@ internal sealed partial class Simulation
         _times = new Random(plan.Seed);
         _trace = trace ? new StringBuilder() : null;
         Net = new SimNet(this);
+        Lost = new LostData(this);
+        IsScheduled = plan.IsAutomatic;
         Oracles = [.. Enumerable.Range(0, plan.Partitions).Select(_ => new Oracle())];
         _nodes = [.. "ABCDEFGH".Take(plan.Nodes).Select(letter => new SimNode(this, NodeName.Of(letter.ToString())))];
         Rings.Add(Ring.Of(_nodes.Take(plan.FirstMembers).Select(node => new RingMember(node.Name)), plan.Partitions, version: 1));
@@ -74,10 +77,20 @@ internal sealed partial class Simulation
 
     public string TraceText => _trace?.ToString() ?? string.Empty;
 
-    /// <summary>How many disks were lost or replaced by older ones. After that, some guarantees are weaker.</summary>
-    public int DiskLosses { get; private set; }
+    /// <summary>All writes of clients.</summary>
+    public List<ClientOp> Ops { get; } = [];
 
-    private static DataType[] Types => [DataType.Counter, DataType.Set, DataType.Map, DataType.Register, DataType.Set, DataType.Flag];
+    public CheckCounts Checks { get; } = new();
+
+    public LostData Lost { get; }
+
+    /// <summary>True while the shards' own schedules start repairs. They always do after the faults have ended.</summary>
+    public bool IsScheduled { get; private set; }
+
+    Simulation ISeededRun.World => this;
+
+    private static DataType[] Types { get; } =
+        [DataType.Counter, DataType.Set, DataType.Map, DataType.Register, DataType.Set, DataType.Flag, DataType.GSet, DataType.Hll];
 
     /// <summary>Returns the exception that ends a run; null if no invariant is violated.</summary>
     public static Exception? BrokenBy(SimPlan plan)
@@ -91,23 +104,6 @@ internal sealed partial class Simulation
         {
             return broken;
         }
-    }
-
-    /// <summary>Runs a seed. Throws if an invariant is violated, with a trace if one was requested.</summary>
-    public static void Run(SimPlan plan)
-    {
-        if (BrokenBy(plan) is not { } broken) return;
-        var again = new Simulation(plan, trace: true);
-        try
-        {
-            again.Run();
-        }
-        catch (Exception same)
-        {
-            throw new InvariantException($"seed {plan.Seed} ({plan}):\n{again.TraceText}\n{same}");
-        }
-
-        throw new InvariantException($"seed {plan.Seed} does not replay: {broken.Message}");
     }
 
     public void Run()
@@ -221,8 +217,8 @@ internal sealed partial class Simulation
 
     private void ClientWrites(SimNode node)
     {
-        var i = _random.Next(_keys.Length);
-        var (key, type) = (_keys[i], Types[i]);
+        var key = PickKey();
+        var type = TypeOf(key);
         if (!node.IsAlive) return;
         var element = Pick(["p", "q", "r"]);
         DotSet? observed = null;
@@ -242,7 +238,9 @@ internal sealed partial class Simulation
 
             operation = (type, remove) switch
             {
-                (DataType.Counter, _) => new Operation.Increment(_random.Next(-3, 5)),
+                (DataType.Counter, _) => NextIncrement(),
+                (DataType.GSet, _) => new Operation.AddToGSet(Operation.Utf8(element, $"e{_lastOp}")),
+                (DataType.Hll, _) => new Operation.AddToHll(Operation.Utf8($"e{_lastOp}")),
                 (DataType.Register, _) => Operation.AssignText($"v{_lastOp}"),
                 (DataType.Flag, _) => new Operation.SetFlag(!remove),
                 (DataType.Set, false) => Operation.AddToSet(element),
@@ -256,6 +254,11 @@ internal sealed partial class Simulation
         var first = Write(node, key, type, operation, observed, observed is null ? null : PathOf(type, element, Expires(key)), RandomQuorum(), ClientTimeout(), id: id);
         if (id is not null && Chance(.6)) Repeat(first, Plan.RetryWindow!.Value);
     }
+
+    private Key PickKey() => Plan.BusyType is { } busy && Chance(.5) ? Pick([.. _keys.Where(key => TypeOf(key) == busy)]) : Pick(_keys);
+
+    /// <summary>Each increment is another power of four, so that a sum shows which increments it contains, and how often.</summary>
+    private Operation.Increment NextIncrement() => new(Pick([-1, -1, 0, 1, 1, 1]) * (1L << (2 * (_increments++ % 30))));
 
     public WriteId NewWriteId() => new(ClientClock.ToUnixTimeMilliseconds(), Random64() >> 17);
 
@@ -291,6 +294,7 @@ internal sealed partial class Simulation
             SentAt = repeats?.SentAt ?? Now,
         };
         Trace($"client: op {op.Number} {operation.GetType().Name} on {key} at {node.Name} {observed} {id?.Number:x}");
+        Ops.Add(op);
         node.Write(op, isChosen);
         return op;
     }
@@ -309,7 +313,7 @@ internal sealed partial class Simulation
 
     private Operation MapUpdate(string element) => _random.Next(3) switch
     {
-        0 => Operation.UpdateField(DataType.Counter, "n", new Operation.Increment(1)),
+        0 => Operation.UpdateField(DataType.Counter, "n", NextIncrement()),
         1 => new Operation.UpdateMap([new FieldUpdate(FieldName.Of(DataType.Set, element), Operation.AddToSet("in"))], []),
         _ => Operation.UpdateField(DataType.Map, "m", Operation.UpdateField(DataType.Register, element, Operation.AssignText("deep"))),
     };
@@ -337,13 +341,12 @@ internal sealed partial class Simulation
 
     private void ClientReads()
     {
-        var i = _random.Next(_keys.Length);
-        var node = Pick(_nodes);
+        var (key, node) = (PickKey(), Pick(_nodes));
         if (!node.IsAlive) return;
         var r = Chance(.8) ? Plan.N - Plan.W + 1 : _random.Next(1, Plan.N + 1);
         var pr = Chance(.1) ? _random.Next(1, Plan.N + 1) : 0;
-        var tokens = Chance(.3) ? _tokens.Where(token => token.Key == _keys[i]).ToList() : [];
-        Read(node, _keys[i], new ReadQuorum(Plan.N, r, pr), tokens.Count > 0 ? Pick(tokens).Clock : null, ClientTimeout());
+        var tokens = Chance(.3) ? _tokens.Where(token => token.Key == key).ToList() : [];
+        Read(node, key, new ReadQuorum(Plan.N, r, pr), tokens.Count > 0 ? Pick(tokens).Clock : null, ClientTimeout());
     }
 
     private TimeSpan ClientTimeout() => Chance(.2) ? TimeSpan.FromMilliseconds(100) + Delay(300) : TimeSpan.FromSeconds(1);
@@ -404,6 +407,14 @@ internal sealed partial class Simulation
     public void Watch()
     {
         foreach (var node in _nodes) node.Watch();
+    }
+
+    /// <summary>Advances in small steps until a condition is true. Returns false if it is not in time.</summary>
+    public bool AdvanceUntil(Func<bool> isSo, TimeSpan within)
+    {
+        var end = Now + within;
+        while (!isSo() && Now < end) Advance(TimeSpan.FromMilliseconds(50));
+        return isSo();
     }
 
     /// <summary>Processes events one by one until a condition is true.</summary>

@@ -81,6 +81,9 @@ internal sealed class WriteAttempt : IWriteTrace
     /// <summary>True once the write is durable on the node.</summary>
     public bool IsCommitted { get; private set; }
 
+    /// <summary>False if this attempt certainly changed nothing and found nothing done.</summary>
+    public bool MayBeApplied => IsCommitted || (IsStaged && Ending is not WriteReply.Refused);
+
     public Delta? Delta { get; private set; }
 
     public Write? Write { get; private set; }

@@ -69,6 +69,9 @@ internal class ShardRules
     /// </summary>
     public virtual bool IsNextPart(int last, int number) => number == last + 1;
 
+    /// <summary>The schedule syncs with every peer in its turn.</summary>
+    public virtual bool SyncsWith(NodeName peer) => true;
+
     /// <summary>A request that had to wait for the pace is made when there is room.</summary>
     public virtual bool IsMadeLater => true;
 

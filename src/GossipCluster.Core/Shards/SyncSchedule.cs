@@ -120,6 +120,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
         hosted.ClockSeen = clock;
         foreach (var node in PeersOf(hosted))
         {
+            if (!shard.Rules.SyncsWith(node)) continue;
             var peer = hosted.PeerOf(node);
             var known = hosted.Protocol.Watermarks.KnownTo(node);
             if (hosted.Protocol.Role.HasSynced) peer.NoteLacking(clock, known, shard.Now);
@@ -128,18 +129,21 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
         }
     }
 
-    /// <summary>
-    /// A primary that is not up to date yet asks every member, because nodes that are no longer primaries may hold its data.
-    /// </summary>
-    private IEnumerable<NodeName> PeersOf(HostedReplica hosted) =>
-        hosted.Protocol.Role.IsUpToDate ? hosted.Protocol.Watermarks.OtherPrimaries : shard.View.Ring.Members.Select(member => member.Name).Where(name => name != shard.Self);
+    /// <summary>A primary that is still new asks every member, because nodes that are no longer primaries may hold its data.</summary>
+    private IEnumerable<NodeName> PeersOf(HostedReplica hosted) => IsNew(hosted)
+        ? shard.View.Ring.Members.Select(member => member.Name).Where(name => name != shard.Self)
+        : hosted.Protocol.Watermarks.OtherPrimaries;
+
+    /// <summary>None of the three implies another, and syncs with the other primaries alone may never bring the missing one.</summary>
+    private static bool IsNew(HostedReplica hosted) =>
+        hosted.Protocol.Role is not { HasSynced: true, IsUpToDate: true, IsRingConfirmed: true };
 
     private SyncRank? RankOf(HostedReplica hosted, PeerSync peer, bool differs, bool isAtRest, bool isInWindow)
     {
         if (peer.RequestedAt is not { } requested) return SyncRank.Never;
         if (peer.IsHealed) return SyncRank.Healed;
         var since = shard.Now - requested;
-        if (!hosted.Protocol.Role.IsUpToDate) return since >= _options.SyncInterval ? SyncRank.Never : null;
+        if (IsNew(hosted)) return since >= _options.SyncInterval ? SyncRank.Never : null;
 
         // While a clock changes, acknowledgements are in transit, and most differences disappear by themselves.
         if (differs) return since >= (isAtRest ? _options.SyncInterval : 10 * _options.SyncInterval) ? SyncRank.Differs : null;

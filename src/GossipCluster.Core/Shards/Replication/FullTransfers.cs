@@ -80,6 +80,7 @@ internal sealed class FullTransfers(Replica replica, ReplicaRole role, GroupComm
         {
             // Everything has arrived from other nodes meanwhile. The source no longer keeps the state that it was sending.
             EndFrom(from);
+            sync.SendNewNames(from, part.Stamp.Clock, effects);
             sync.Start(from, effects);
         }
         else if (part.Record.Kind == RecordKind.TransferEnd)

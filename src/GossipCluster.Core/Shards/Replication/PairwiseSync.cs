@@ -38,11 +38,20 @@ internal sealed class PairwiseSync(Replica replica, ReplicaRole role, GroupCommi
     /// <summary>Starts a sync if the peer offers something new. Otherwise tells the peer that this replica has everything.</summary>
     public void Receive(NodeName from, PeerMessage.Offer offer, List<ReplicaEffect> effects)
     {
-        // A fallback requests nothing, so it would not learn the new names in any other way. With the old names it could never
-        // find out that everything has arrived.
-        if (replica.CompactionsFor(offer.Stamp.Clock) is { Count: > 0 } compactions) effects.Add(new ReplicaEffect.Send(from, new PeerMessage.IdCompactions(compactions)));
+        SendNewNames(from, offer.Stamp.Clock, effects);
         if (replica.HasAll(offer.Stamp.Clock)) effects.Add(new ReplicaEffect.Send(from, new PeerMessage.Know(commit.Stamp)));
         else Start(from, effects);
+    }
+
+    /// <summary>Sends a peer the compactions of the retired ids in its clock.</summary>
+    /// <remarks>
+    /// A fallback requests nothing, so it would not learn the new names in any other way. With the old names it could never find out that
+    /// everything has arrived, and would answer every sync request with a full transfer.
+    /// </remarks>
+    public void SendNewNames(NodeName peer, DotSet clock, List<ReplicaEffect> effects)
+    {
+        var compactions = replica.CompactionsFor(clock);
+        if (compactions.Count > 0) effects.Add(new ReplicaEffect.Send(peer, new PeerMessage.IdCompactions(compactions)));
     }
 
     /// <summary>Answers with the next part of what a peer lacks. <paramref name="joins"/> says whether it can read joined deltas.</summary>

@@ -1,0 +1,94 @@
+using System.Text;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+
+namespace GossipCluster.Simulation.Tests.Checks;
+
+/// <summary>Compares the final values of counters, grow-only sets and HyperLogLogs with what clients have written.</summary>
+internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
+{
+    private readonly List<ClientWrite> _writes = ClientWrite.All(world, key, replica.Clock);
+
+    /// <summary>Checks a counter, or the counter in a map.</summary>
+    public void CheckCounter()
+    {
+        var value = replica.Read(key);
+        if (value is DataValue.Map map) value = map.Fields.Select(field => field.Value).OfType<DataValue.Counter>().SingleOrDefault();
+        var sum = (value as DataValue.Counter)?.Sum ?? 0;
+        var increments = _writes.Where(write => AmountOf(write.Operation) != 0).ToList();
+        var certain = increments.Where(write => write.Fate == Fate.Present).Sum(write => AmountOf(write.Operation));
+        var optional = increments.Where(write => IsOptional(Promise.CounterSums, write)).Select(write => AmountOf(write.Operation)).ToList();
+        world.Checks.That(
+            Promise.CounterSums,
+            IsSumOfSome(sum - certain, optional),
+            $"{key} is {sum}, but the sum of the increments is {certain} and some of {string.Join(' ', optional)}");
+    }
+
+    public void CheckGrowOnlySet()
+    {
+        var elements = (replica.Read(key) as DataValue.Elements)?.Texts.ToHashSet() ?? [];
+        var (certain, possible) = ElementsOf(Promise.GrowOnlyElements, operation => (operation as Operation.AddToGSet)?.Add);
+        world.Checks.That(
+            Promise.GrowOnlyElements,
+            certain.IsSubsetOf(elements) && possible.IsSupersetOf(elements),
+            $"{key} has {Show(elements)}, but it must have {Show(certain)} and may have {Show(possible)}");
+    }
+
+    /// <summary>The estimate grows with each element, so it lies between those of the certain and of the possible elements.</summary>
+    public void CheckHyperLogLog()
+    {
+        var estimate = (replica.Read(key) as DataValue.Hll)?.Estimate ?? 0;
+        var (certain, possible) = ElementsOf(Promise.Estimates, operation => (operation as Operation.AddToHll)?.Add);
+        world.Checks.That(
+            Promise.Estimates,
+            EstimateOf(certain) <= estimate && estimate <= EstimateOf(possible),
+            $"{key} counts {estimate}, but it must count {Show(certain)} and may count {Show(possible)}");
+    }
+
+    private (HashSet<string> Certain, HashSet<string> Possible) ElementsOf(
+        Promise promise, Func<Operation, IReadOnlyList<ReadOnlyMemory<byte>>?> added)
+    {
+        HashSet<string> certain = [], possible = [];
+        foreach (var write in _writes)
+        {
+            if (added(write.Operation)?.Select(element => Encoding.UTF8.GetString(element.Span)) is not { } elements) continue;
+            if (write.Fate == Fate.Present) certain.UnionWith(elements);
+            if (write.Fate == Fate.Present || IsOptional(promise, write)) possible.UnionWith(elements);
+        }
+
+        return (certain, possible);
+    }
+
+    private bool IsOptional(Promise promise, ClientWrite write) => world.Checks.Excuses(promise, write.Fate == Fate.Lost) || write.Fate == Fate.Open;
+
+    private static long AmountOf(Operation operation) => operation switch
+    {
+        Operation.Increment increment => increment.By,
+        Operation.UpdateMap { Update: [{ Operation: Operation.Increment increment }] } => increment.By,
+        _ => 0,
+    };
+
+    /// <summary>Random runs increment by powers of four, so the sum shows which increments count, and few candidates remain.</summary>
+    private static bool IsSumOfSome(Int128 sum, List<long> amounts)
+    {
+        HashSet<Int128> rests = [sum];
+        var left = amounts.Aggregate(Int128.Zero, (all, amount) => all + Math.Abs(amount));
+        foreach (var amount in amounts.OrderByDescending(Math.Abs))
+        {
+            left -= Math.Abs(amount);
+            rests = [.. rests.SelectMany(rest => (Int128[])[rest, rest - amount]).Where(rest => Int128.Abs(rest) <= left)];
+        }
+
+        return rests.Contains(0);
+    }
+
+    private static long EstimateOf(IEnumerable<string> elements)
+    {
+        var registers = new HllRegisters();
+        foreach (var element in elements) registers.Add(Encoding.UTF8.GetBytes(element), out _);
+        return registers.Estimate();
+    }
+
+    private static string Show(IEnumerable<string> elements) => $"{{{string.Join(' ', elements.Order(StringComparer.Ordinal))}}}";
+}
