@@ -43,7 +43,17 @@ internal static partial class DirectedChains
         [Mutant.ExpiredAccepted] = new(AddThatIsRepeatedTooLate, "was removed, but"),
         [Mutant.FeedGapsIgnored] = new(ChangeThatAWatcherMissed, "but the watcher received"),
         [Mutant.FullQueueIsUnsynced] = new(WriteAtAFullQueue, "as if it had not"),
+        [Mutant.PeerStarved] = new(WriteThatOnlyASyncCanSpread, "no quiescence"),
     };
+
+    /// <summary>Only one node has a write, and no client asks for its key again.</summary>
+    private static void WriteThatOnlyASyncCanSpread(Mutant mutant)
+    {
+        var world = new Scenario(mutant, nodes: 3, n: 3);
+        world.Unheard(() => world.Add(world.Nodes[0], "p"));
+
+        world.End();
+    }
 
     /// <summary>The disk of the primary hangs before a record that needs a batch of its own, so new writes fill its queue. The fallback must not take over.</summary>
     private static void WriteAtAFullQueue(Mutant mutant)

@@ -5,7 +5,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <summary>Limits never go below zero (docs/decisions/0037).</summary>
+/// <summary>Limits never go below zero (docs/design.md#0037).</summary>
 public sealed class LimitTests
 {
     internal static readonly Mutant[] Mutants = [Mutant.NoCensus, Mutant.RightsWithoutMajority, Mutant.VotesUnread, Mutant.SoldOnOneDisk, Mutant.SoldInAnyRing];

@@ -68,7 +68,7 @@ internal sealed class RedisRun : ISeededRun
 
         _world.Quiesce();
         foreach (var node in _world.Nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
-        foreach (var read in _reads.Where(read => IsAnswered(read.Op))) CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op, _hasFaults);
+        foreach (var read in _reads.Where(read => IsAnswered(read.Op))) CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op);
         for (var kind = 0; kind < Kinds.Length; kind++)
         {
             var last = Send(kind, Kinds[kind].Read, onlyReads: true);
@@ -125,7 +125,7 @@ internal sealed class RedisRun : ISeededRun
     }
 
     /// <summary>Checks that a read shows these writes and removes, and nothing that was refused or done twice.</summary>
-    private void CheckRead(int kind, int[] writes, int[] removes, ClientOp read, bool mayHaveGaps = false)
+    private void CheckRead(int kind, int[] writes, int[] removes, ClientOp read)
     {
         var (values, text) = (NumbersOf(((WriteReply.Written)read.Reply!).Replies![0]).ToList(), $"op {read.Number} reads the {Kinds[kind].Name}");
         var possible = _writes.Where(write => write.Kind == kind && MayBeApplied(write.Op)).Select(write => write.Number).ToList();
@@ -133,10 +133,6 @@ internal sealed class RedisRun : ISeededRun
         {
             Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
             _world.Checks.That(Promise.CommandsCount, values[0] >= writes.Length, $"{text} without an acknowledged write");
-
-            // A replica that has missed a sum of a node shows the one before it and the one after it (docs/decisions/0028).
-            var hasGap = mayHaveGaps && read.Attempts.Exists(attempt => attempt.Before.Any(range => range.First > 1));
-            if (_world.Checks.Excuses(Promise.NoIncrementTwice, hasGap)) return;
             _world.Checks.That(Promise.NoIncrementTwice, values[0] <= possible.Count, $"{text} with too many increments");
             return;
         }

@@ -2,7 +2,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <summary>Redis commands in a cluster (docs/decisions/0043).</summary>
+/// <summary>Redis commands in a cluster (docs/design.md#0043).</summary>
 public sealed class RedisTests
 {
     [Fact]

@@ -124,7 +124,7 @@ internal sealed partial class Simulation
             !item.IsNote && live.ContainsKey(oracle.Present(item.Dot)) && !live.Values.Any(note => note.Removes(item, oracle)));
     }
 
-    /// <summary>The cases in which quorums need not overlap (docs/decisions/0028); null if they must.</summary>
+    /// <summary>The cases in which quorums need not overlap (docs/design.md#0028); null if they must.</summary>
     private string? WhyNotOwed(ClientRead read, int upToDate, WriteAttempt attempt)
     {
         var (n, ringOfWrite) = (read.Quorum.N, Rings[attempt.Ring]);

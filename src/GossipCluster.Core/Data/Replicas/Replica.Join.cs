@@ -8,6 +8,9 @@ namespace GossipCluster.Core.Data.Replicas;
 
 public sealed partial class Replica
 {
+    /// <inheritdoc cref="ShareGaps.MaySkipShare"/>
+    internal bool MaySkipShare(Record record) => ShareGaps.MaySkipShare(record, _table, dots => IsSeen(dots.Slot, dots.First, dots.Last));
+
     /// <summary>Rule 3 (join): adds each item whose dot is new, removes each superseded item, and adds all dots of the delta to the clock.</summary>
     /// <returns>Always null: a valid delta is never refused.</returns>
     private async Sliced<WireError?> Join(Delta delta, ItemTree tree, Slicer slicer)

@@ -99,12 +99,17 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, Replication
     public void Finish<T>(Sliced<T> work, List<ReplicaEffect> effects) => Then(work, static (_, _) => { }, effects);
 
     /// <summary>Stages records of a peer, except compactions of ids. The result says whether they contained anything new, and whether all were accepted.</summary>
-    public async Sliced<(bool IsNew, bool IsAccepted)> StageFromPeer(IReadOnlyList<Record> records)
+    /// <param name="records">The records.</param>
+    /// <param name="hasPast">
+    /// False if earlier changes of the key may be missing. A primary then leaves out what may skip a share: the answer does not count, and
+    /// a second attempt or a sync brings everything. A fallback cannot, because it lacks even what all primaries have.
+    /// </param>
+    public async Sliced<(bool IsNew, bool IsAccepted)> StageFromPeer(IReadOnlyList<Record> records, bool hasPast = true)
     {
         var (slicer, before, refused) = (StartSlices(), replica.GatheredCount, 0);
         for (var i = 0; i < records.Count; i++)
         {
-            if (records[i].Kind == RecordKind.IdCompaction) continue;
+            if (records[i].Kind == RecordKind.IdCompaction || (!hasPast && role.IsPrimary && replica.MaySkipShare(records[i]))) continue;
             if (!IsFromPeers(records[i].Kind) || await replica.Stage(records[i], slicer) is not null) refused++;
         }
 

@@ -215,7 +215,7 @@ public sealed class ReplicaProtocol
         {
             case PeerMessage.Replicate replicate:
                 if (!Ids.TryLearn(replicate.Records, effects) || Defers(from, message)) return;
-                Commit.Then(Commit.StageFromPeer(replicate.Records), (Commit, from, replicate), Acknowledge, effects);
+                Commit.Then(Commit.StageFromPeer(replicate.Records, replicate.IsWhole), (Commit, from, replicate), Acknowledge, effects);
                 break;
             case PeerMessage.Replicated replicated:
                 NoteStamp(from, replicated.Stamp, effects);
