@@ -16,10 +16,14 @@ internal sealed partial class Scenario
     private readonly Simulation _world;
 
     /// <summary>Creates a cluster of one partition in which all nodes are up and every primary has synced.</summary>
-    public Scenario(Mutant mutant, int nodes, int n, int logEntriesMax = 1000, int logDeltaBytesMax = 1 << 20, int partBytesMax = 64 << 10, bool isWatched = false, bool expires = false, int deferredMax = 1000)
+    /// <remarks>The ring has the first <c>members</c> of the <see cref="Nodes"/>, by default all of them.</remarks>
+    public Scenario(
+        Mutant mutant, int nodes, int n, int logEntriesMax = 1000, int logDeltaBytesMax = 1 << 20, int partBytesMax = 64 << 10,
+        bool isWatched = false, bool expires = false, int deferredMax = 1000, int? members = null)
     {
         _world = new Simulation(PlanOf(nodes, n) with
         {
+            FirstMembers = members ?? nodes,
             Mutant = mutant,
             Replica = new ReplicaOptions { LogEntriesMax = logEntriesMax, LogDeltaBytesMax = logDeltaBytesMax },
             Replication = new ReplicationOptions { PartBytesMax = partBytesMax, DeferredMax = deferredMax },
@@ -143,7 +147,8 @@ internal sealed partial class Scenario
     public ClientOp IncrementBy(SimNode client) => _world.Write(client, Counter, DataType.Counter, new Operation.Increment(1));
 
     /// <summary>Adds through a node that need not be the coordinator.</summary>
-    public ClientOp AddBy(SimNode client, string element) => _world.Write(client, Set, DataType.Set, Operation.AddToSet(element));
+    public ClientOp AddBy(SimNode client, string element, TimeSpan? timeout = null) =>
+        _world.Write(client, Set, DataType.Set, Operation.AddToSet(element), timeout: timeout);
 
     public ClientOp UpdateMap(SimNode at, Operation update)
     {

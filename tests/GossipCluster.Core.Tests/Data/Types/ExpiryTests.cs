@@ -462,6 +462,18 @@ public sealed class ExpiryTests
         Assert.Equal("nothing", value);
     }
 
+    [Fact]
+    public void A_key_that_expires_after_it_was_read_in_slices_has_no_value()
+    {
+        Write(_a, DataType.Set, Operation.AddToSet("x"), Minute);
+        var scanned = _a.SnapshotOf(Datum).PrepareScan(withValue: true)(Slicer.Unlimited).GetResult();
+        Assert.NotNull(scanned.Value);
+
+        _now += Minute;
+
+        Assert.Null(scanned.Value);
+    }
+
     private WriteContext Context(TimeSpan? renewed) => new(_now, TimeToLive: new TimeToLive(TimeToLive.Never, renewed));
 
     private void Write(Replica replica, DataType type, Operation operation, TimeSpan? timeToLive = null, WriteId? id = null, DotSet? observed = null)

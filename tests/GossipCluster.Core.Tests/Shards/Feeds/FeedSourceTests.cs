@@ -76,6 +76,27 @@ public sealed class FeedSourceTests
     }
 
     [Fact]
+    public void A_removed_element_is_not_sent_although_the_note_about_its_remove_uses_another_name_for_its_dot()
+    {
+        var (writer, set) = (TestReplicas.New(1), KeyOf("set"));
+        writer.Write(DataType.Set, set, Operation.AddToSet("kept", "removed"));
+        var beforeArrival = TestReplicas.Now with { Observed = writer.Clock, AcceptsUnseen = true };
+        _replica.Stage(DataType.Set, set, Operation.RemoveFromSet("removed"), beforeArrival);
+        _replica.CommitAll();
+        writer.StageIdentity(new ReplicaId(writer.Self.Node, 7));
+        writer.CommitAll();
+        Assert.True(writer.TryStageCompaction());
+        writer.CommitAll();
+        TestReplicas.Sync(_replica, writer);
+
+        Ask(FeedRequestKind.CatchUp);
+        Step();
+
+        Assert.True(FeedStates.TryRead(Assert.Single(_told).Part.States!.Value, out var read, out _));
+        Assert.Equal(["kept"], Assert.IsType<DataValue.Elements>(read.Keys[0].Value).Texts);
+    }
+
+    [Fact]
     public void Changes_are_collected_while_the_window_is_full_and_sent_with_their_current_state()
     {
         Ask(FeedRequestKind.Live);
@@ -102,6 +123,23 @@ public sealed class FeedSourceTests
         for (var i = 0; i < 100 && _source.StreamCount > 0; i++) all.AddRange(Told(out _));
 
         Assert.Equal(Enumerable.Range(0, 20).Select(i => $"k{i}=1").Order(StringComparer.Ordinal), all.Order(StringComparer.Ordinal));
+        Assert.Equal(0, _source.StreamCount);
+    }
+
+    [Fact]
+    public void A_catch_up_ends_without_a_position_if_a_fallback_drops_its_data_between_two_parts()
+    {
+        _source = new FeedSource(_replica, new FeedLimits { PartBytesMax = 1 });
+        Increment("k1");
+        Increment("k2");
+        Ask(FeedRequestKind.CatchUp);
+        Assert.Single(Told(out _));
+
+        _replica.StageEmptied();
+        _replica.CommitAll();
+
+        Assert.Empty(Told(out var position));
+        Assert.Null(position);
         Assert.Equal(0, _source.StreamCount);
     }
 
