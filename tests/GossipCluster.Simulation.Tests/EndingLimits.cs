@@ -4,7 +4,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <summary>Two limits of a <see cref="LimitRun"/> that end and begin again with their initial stock: one is deleted, and one expires.</summary>
+/// <summary>Two limits of a <see cref="LimitRun"/> that begin again with their initial stock: one is deleted, and one expires.</summary>
 internal sealed class EndingLimits(Simulation world, Random random, Func<SimNode> pickNode)
 {
     private const int Initial = 6;
@@ -49,7 +49,7 @@ internal sealed class EndingLimits(Simulation world, Random random, Func<SimNode
     {
         var deletes = Oracle.WritesOf(Deleted).Where(write => write.Items.Any(IsRecordOfDelete)).ToList();
         var sales = SalesOf(Deleted);
-        foreach (var stock in sales.GroupBy(sale => string.Join(' ', deletes.Where(delete => IsBefore(delete, sale)).Select(delete => delete.Own))))
+        foreach (var stock in sales.GroupBy(KnownDeletes))
         {
             var sold = Sum(stock);
             world.Checks.That(Promise.DeletedNotOversold, sold <= Initial, $"{Deleted} is oversold: {sold} after the deletes {stock.Key}");
@@ -57,6 +57,8 @@ internal sealed class EndingLimits(Simulation world, Random random, Func<SimNode
 
         var (all, most) = (Sum(sales), Initial * (1 + deletes.Count));
         world.Checks.That(Promise.DeletedNotOversold, all <= most, $"{Deleted} is oversold: {all} of {most}");
+
+        string KnownDeletes(Write sale) => string.Join(' ', deletes.Where(delete => IsBefore(delete, sale)).Select(delete => delete.Own));
     }
 
     /// <summary>At no time do the sales that have not expired on any node exceed the stock.</summary>
@@ -70,10 +72,10 @@ internal sealed class EndingLimits(Simulation world, Random random, Func<SimNode
         }
     }
 
-    private List<Write> SalesOf(Key key) => [.. Oracle.WritesOf(key).Where(write => write is { IsAcknowledged: true, Op.Operation.Takes: > 0 })];
+    private List<Write> SalesOf(Key key) =>
+        [.. Oracle.WritesOf(key).Where(write => write is { IsAcknowledged: true, Op.Operation.Takes: > 0 })];
 
-    private bool IsBefore(Write delete, Write sale) =>
-        Oracle.Present(sale.Attempt!.Before).Overlaps(Oracle.Present(delete));
+    private bool IsBefore(Write delete, Write sale) => Oracle.Present(sale.Attempt!.Before).Overlaps(Oracle.Present(delete));
 
     private ClientOp Repeat(Key key, Operation operation)
     {
@@ -85,8 +87,11 @@ internal sealed class EndingLimits(Simulation world, Random random, Func<SimNode
         }
     }
 
-    private ClientOp Send(Key key, Operation operation, TimeSpan timeout) => world.Write(
-        pickNode(), key, DataType.Limit, operation, timeout: timeout, timeToLive: new TimeToLive(key == Expiring ? Life : TimeToLive.Never));
+    private ClientOp Send(Key key, Operation operation, TimeSpan timeout)
+    {
+        var timeToLive = new TimeToLive(key == Expiring ? Life : TimeToLive.Never);
+        return world.Write(pickNode(), key, DataType.Limit, operation, timeout: timeout, timeToLive: timeToLive);
+    }
 
     private static Operation.ChangeLimit Take(long amount) => new(-amount, Initial);
 

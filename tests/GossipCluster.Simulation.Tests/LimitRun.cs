@@ -166,7 +166,8 @@ internal sealed class LimitRun : ISeededRun
         _world.Converge();
         var rest = ((DataValue.Limit)_world.Nodes.First(node => node.Protocols[0].IsPrimary).ReplicaOf(0).Read(key)!).Remaining;
         var most = InitialOf(key) + Sum(key, sign: 1, MayBeApplied) - Sum(key, sign: -1, IsAcknowledged);
-        var least = InitialOf(key) + Sum(key, sign: 1, op => op.Attempts.Exists(attempt => attempt.Write is { HadNoCopy: false })) - Sum(key, sign: -1, MayBeApplied);
+        var added = Sum(key, sign: 1, op => op.Attempts.Exists(attempt => attempt.Write is { HadNoCopy: false }));
+        var least = InitialOf(key) + added - Sum(key, sign: -1, MayBeApplied);
         _world.Checks.That(Promise.NotOversold, rest <= most, $"{key} is oversold: {rest} are left, but at most {most} may be");
 
         // A later account includes a decrement whose receipt is lost. If the client repeats that decrement, it is not refunded.

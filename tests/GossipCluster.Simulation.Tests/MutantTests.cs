@@ -6,7 +6,7 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>Tests of the simulator: it detects every rule that is broken on purpose.</summary>
 public sealed class MutantTests(ITestOutputHelper output)
 {
-    /// <summary>For each mutant that random runs detect often, a seed that does. The others have a scenario in <see cref="DirectedChains"/>.</summary>
+    /// <summary>For each mutant that random runs detect often, a seed that does. The others have a scenario.</summary>
     private static readonly Dictionary<Mutant, int> KnownSeeds = new()
     {
         [Mutant.OneDot] = 0,

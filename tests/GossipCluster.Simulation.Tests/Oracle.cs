@@ -237,6 +237,9 @@ internal sealed record Write(ReplicaId Writer, long First, Key Key, ReadOnlyMemo
     /// <summary>The nodes that have lost a copy of the write with a disk.</summary>
     public HashSet<NodeName> LostOn { get; } = [];
 
+    /// <summary>True if a node has lost the write because it got an older copy of its disk, and not an empty one.</summary>
+    public bool WasRolledBack { get; set; }
+
     /// <summary>True if every copy was lost at some time. A late message may have brought the write back.</summary>
     public bool HadNoCopy { get; set; }
 

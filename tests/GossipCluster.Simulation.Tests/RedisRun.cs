@@ -68,7 +68,11 @@ internal sealed class RedisRun : ISeededRun
 
         _world.Quiesce();
         foreach (var node in _world.Nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
-        foreach (var read in _reads.Where(read => IsAnswered(read.Op))) CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op);
+        foreach (var read in _reads.Where(read => IsAnswered(read.Op)))
+        {
+            CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op);
+        }
+
         for (var kind = 0; kind < Kinds.Length; kind++)
         {
             var last = Send(kind, Kinds[kind].Read, onlyReads: true);

@@ -45,7 +45,7 @@ internal static class Seeds
         if (count >= JudgedCountMin) Assert.Empty(report.Weak);
     }
 
-    /// <summary>Checks that a seed detects a mutant. If the code has changed and the known seed no longer does, tries the next ones.</summary>
+    /// <summary>Checks that a seed detects a mutant. Other code gives other runs, so the next seeds are tried too.</summary>
     public static void AssertAny(int known, Func<int, bool> detects)
     {
         var seed = Enumerable.Range(known, SearchedMax).FirstOrDefault(detects, -1);
@@ -63,7 +63,7 @@ internal static class Seeds
         var seed = failures.Keys.Min();
         var again = create(seed, true);
         var ending = Xunit.Record.Exception(again.Run)?.ToString() ?? $"seed {seed} does not replay";
-        var list = failures.OrderBy(failure => failure.Key).Select(failure => $"seed {failure.Key}: {failure.Value.Message.Split('\n')[0]}");
+        var list = failures.Keys.Order().Select(failed => $"seed {failed}: {failures[failed].Message.Split('\n')[0]}");
         return $"{again.World.Plan}\n{again.World.TraceText}\n{ending}\n\n{string.Join('\n', list)}";
     }
 

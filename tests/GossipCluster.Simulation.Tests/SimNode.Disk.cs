@@ -94,15 +94,18 @@ internal sealed partial class SimNode
 
         void Write(Action report)
         {
-            var before = batch.Records.Any(record => record.Kind is RecordKind.Emptied or RecordKind.HintsDropped) ? ClockOf(partition) : null;
-            var mayDropMore = batch.Records is not [{ Kind: RecordKind.Emptied }] || (before is not null && ReplicaOf(partition).CannotAttribute);
+            var deletes = batch.Records.Any(record => record.Kind is RecordKind.Emptied or RecordKind.HintsDropped);
+            var before = deletes ? ClockOf(partition) : null;
+
+            // Hints that cannot be attributed to keys are dropped as a whole once a write quorum has them.
+            var needsAll = batch.Records is [{ Kind: RecordKind.Emptied }] && !ReplicaOf(partition).CannotAttribute;
             foreach (var record in batch.Records) Register(partition, record);
             disk.Log[partition].Add([.. batch.Records]);
             report();
             if (before is null) return;
             var dots = before.Except(ClockOf(partition));
             (Forgotten[partition], ForgetCount) = (Forgotten[partition].Union(dots), ForgetCount + 1);
-            world.CheckForgotten(this, partition, view, dots, needsAll: !mayDropMore);
+            world.CheckForgotten(this, partition, view, dots, needsAll);
             world.Lost.FindLostWrites(partition);
         }
     }

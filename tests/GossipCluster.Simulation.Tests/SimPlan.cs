@@ -87,7 +87,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The data type that gets half of the writes; null if all keys get the same share.</summary>
     public DataType? BusyType { get; init; }
 
-    /// <summary>True if replicas that seem equal are compared often. Otherwise as rarely as on real nodes, which is never in a run.</summary>
+    /// <summary>True if replicas that seem equal are compared often. Otherwise as rarely as on real nodes.</summary>
     public bool ComparesOften { get; init; }
 
     /// <summary>True if a bucket type holds limits.</summary>

@@ -62,7 +62,8 @@ internal sealed class SimRules(Simulation world) : ShardRules
 
     public override bool IsNextPart(int last, int number) => base.IsNextPart(last, number) || (world.Mutant == Mutant.FeedGapsIgnored && number > last);
 
-    public override bool SyncsWith(NodeName peer) => world.IsScheduled && !(world.Mutant == Mutant.PeerStarved && peer == world.Nodes[0].Name);
+    public override bool SyncsWith(NodeName peer) =>
+        world.IsScheduled && !(world.Mutant == Mutant.PeerStarved && peer == world.Nodes[0].Name);
 
     public override bool IsMadeLater => world.Mutant != Mutant.PaceForgets;
 

@@ -79,10 +79,11 @@ internal sealed partial class Simulation
         // Each dot has its own effect (rule 2), so the dots of one write may be on different nodes.
         var elsewhere = oracle.Present(others.Aggregate(holder, (all, node) => all.Union(node.ClockOf(partition))));
         var before = oracle.Present(attempt.Before);
-        var alone = elsewhere.Dominates(before) ? [] : oracle.WritesOf(attempt.Op.Key, before).Where(write => !write.IsIn(elsewhere, oracle));
+        var past = elsewhere.Dominates(before) ? [] : oracle.WritesOf(attempt.Op.Key, before);
 
         // The coordinator may rely on the report of a node that has lost the write with its disk since.
-        var unsent = alone.FirstOrDefault(write => !Checks.Excuses(Promise.PastIsOnTwoDisks, others.Exists(node => write.LostOn.Contains(node.Name))));
+        var unsent = past.Where(write => !write.IsIn(elsewhere, oracle))
+            .FirstOrDefault(write => !Checks.Excuses(Promise.PastIsOnTwoDisks, others.Exists(node => write.LostOn.Contains(node.Name))));
         Checks.That(
             Promise.PastIsOnTwoDisks,
             unsent is null,
@@ -118,12 +119,14 @@ internal sealed partial class Simulation
                 // A node that sees a newer ring may have handed the data to the primaries of that ring.
                 var had = Node(primary).View == stopping.View ? HasOrLost(Node(primary), partition) : EverHad(Node(primary), partition);
                 var lacking = Oracles[partition].Present(clocks[partition]).Except(had);
-                Checks.That(Promise.StopsHandOff, lacking.IsEmpty, $"{stopping.Name} has handed off and stops, but {primary} lacks {lacking}");
+                Checks.That(Promise.StopsHandOff, lacking.IsEmpty, $"{stopping.Name} has drained, but {primary} lacks {lacking}");
             }
         }
     }
 
-    private DotSet HasOrLost(SimNode node, int partition) => Oracles[partition].Present(node.ClockOf(partition)).Union(Lost.On(node, partition));
+    private DotSet HasOrLost(SimNode node, int partition) =>
+        Oracles[partition].Present(node.ClockOf(partition)).Union(Lost.On(node, partition));
 
-    private DotSet EverHad(SimNode node, int partition) => HasOrLost(node, partition).Union(Oracles[partition].Present(node.Forgotten[partition]));
+    private DotSet EverHad(SimNode node, int partition) =>
+        HasOrLost(node, partition).Union(Oracles[partition].Present(node.Forgotten[partition]));
 }

@@ -134,7 +134,8 @@ internal sealed partial class Simulation
         foreach (var write in Oracles[partition].Writes.Where(write => write.IsAcknowledged))
         {
             if (Checks.Excuses(Promise.WritesSurvive, write.HadNoCopy && Lost.Outnumbers(write, write.Attempt!))) continue;
-            Checks.That(Promise.WritesSurvive, IsIn(write, replica, partition), $"the acknowledged write {write.Own} (op {write.Op!.Number}) is lost");
+            var isThere = IsIn(write, replica, partition);
+            Checks.That(Promise.WritesSurvive, isThere, $"the acknowledged write {write.Own} (op {write.Op!.Number}) is lost");
         }
     }
 
@@ -166,7 +167,7 @@ internal sealed partial class Simulation
                 });
             }
 
-            Advance(TimeSpan.FromMilliseconds(100));
+            Advance(TimeSpan.FromMilliseconds(100 * (round + 1)));
             Converge();
         }
 
@@ -202,16 +203,20 @@ internal sealed partial class Simulation
         foreach (var element in (string[])["p", "q", "r"])
         {
             var (path, isThere) = (PathOf(DataType.Set, element, Expires(key)), elements.Contains(element));
-            var adds = writes.SelectMany(write => write.Items.Where(item => item.Path.AsSpan().SequenceEqual(path)).Select(item => (Write: write, Item: item))).ToList();
+            var adds = writes.SelectMany(write => write.Items, (write, item) => (Write: write, Item: item))
+                .Where(add => add.Item.Path.AsSpan().SequenceEqual(path)).ToList();
             var isUnremoved = adds.GroupBy(add => (object?)add.Write.Op?.Repeats ?? add.Write.Op ?? (object)add.Write)
-                .Any(attempts => !attempts.Any(add => oracle.KillersOf(add.Item.Dot, replica.Clock).Any(killer => killer.Op is { Operation.Removes: true })));
+                .Any(attempts => !attempts.Any(add => IsRemoved(add.Item)));
             var isUnexpired = adds.Exists(add => MayExist(key, add.Item, now));
             var isAddedAfter = adds.Exists(add => add.Write.IsAcknowledged && add.Write.Op!.SentAt > lastRemove
                 && !Checks.Excuses(Promise.SetElements, add.Write.HadNoCopy) && MustExist(key, add.Item, replica, now));
             Checks.That(Promise.SetElements, isUnremoved || !isThere, $"'{element}' of {key} was removed, but is still there");
             Checks.That(Promise.SetElements, isUnexpired || !isThere, $"'{element}' of {key} has expired, but is still there");
-            Checks.That(Promise.SetElements, isThere || !isAddedAfter, $"'{element}' of {key} was added after the last remove, but is not there");
+            Checks.That(Promise.SetElements, isThere || !isAddedAfter, $"'{element}' of {key} was added last, but is missing");
         }
+
+        bool IsRemoved(Oracle.LiveItem item) =>
+            oracle.KillersOf(item.Dot, replica.Clock).Any(killer => killer.Op is { Operation.Removes: true });
     }
 
     /// <summary>Every context token that any reader received can still be used at any node. A key that expires would begin again.</summary>
@@ -259,7 +264,8 @@ internal sealed partial class Simulation
 
     private string ValueOf(Key key) => Render(PrimaryOf(key).Read(key));
 
-    private Replica PrimaryOf(Key key) => _nodes.Select(node => node.Protocols[PartitionOf(key)]).First(protocol => protocol.IsPrimary).Replica;
+    private Replica PrimaryOf(Key key) =>
+        _nodes.Select(node => node.Protocols[PartitionOf(key)]).First(protocol => protocol.IsPrimary).Replica;
 
     /// <summary>Checks that every request was answered, and that writes which were reported as refused were not applied.</summary>
     private void CheckAnswered()

@@ -44,7 +44,8 @@ internal sealed partial class Simulation
             foreach (var violation in invariantCheck.Violations) Broken.Add(violation.Rule);
 
             if (Plan.Mutant != Mutant.None) continue;
-            var violations = invariantCheck.Violations.Where(violation => !Checks.Excuses(Promise.NoFalseAlarms, IsLoss(violation, partition))).ToList();
+            var violations = invariantCheck.Violations
+                .Where(violation => !Checks.Excuses(Promise.NoFalseAlarms, IsLoss(violation, partition))).ToList();
             Checks.That(Promise.NoFalseAlarms, violations.Count == 0, $"{node.Name}/{partition} reports {string.Join(", ", violations)}");
         }
 

@@ -100,7 +100,8 @@ internal sealed partial class Simulation
         var oracle = Oracles[read.Partition];
         foreach (var write in read.Owed)
         {
-            var isMissed = !clock.Dominates(oracle.Present(write)) && (read.Outcome is ReadOutcome.Found || IsLiveAnywhere(write, read.Partition));
+            var isMissed = !clock.Dominates(oracle.Present(write))
+                && (read.Outcome is ReadOutcome.Found || IsLiveAnywhere(write, read.Partition));
             if (WhyNotOwed(read, upToDate, write.Attempt!) is { } reason)
             {
                 if (isMissed) Count($"a read has missed what was acknowledged: {reason}");
@@ -140,11 +141,12 @@ internal sealed partial class Simulation
     }
 
     /// <summary>
-    /// True if a disk with the write was lost, and some primary may not have it again yet. A node cannot know that its disk is an older
-    /// copy, so it still answers as an up-to-date replica.
+    /// True if a write lost all its copies, or one of them to an older disk, and some primary may not have it again yet. A node cannot
+    /// know that its disk is an older copy, so it still answers as an up-to-date replica.
     /// </summary>
-    private bool LacksLostCopy(ClientRead read, Write write) => write.LostOn.Count > 0
-        && (read.LossesBefore != LossesSoFar || !read.Held.Exists(held => held.Write == write && held.Holders.Count == read.Primaries.Length));
+    private bool LacksLostCopy(ClientRead read, Write write) => (write.HadNoCopy || write.WasRolledBack)
+        && (read.LossesBefore != LossesSoFar
+            || !read.Held.Exists(held => held.Write == write && held.Holders.Count == read.Primaries.Length));
 
     /// <summary>Fallbacks may replace only primaries that are unreachable or have been silent for a long time.</summary>
     private void CheckUpToDate(ClientRead read, ReadOutcome.Found found)

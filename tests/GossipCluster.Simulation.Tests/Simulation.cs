@@ -4,7 +4,6 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
@@ -30,8 +29,6 @@ internal sealed partial class Simulation : ISeededRun
     private readonly Key[] _keys;
     private long _order;
     private int _eventCount;
-    private ulong _lastOp;
-    private int _increments;
     private bool _calm;
     private TimeSpan _skipped;
 
@@ -213,151 +210,6 @@ internal sealed partial class Simulation : ISeededRun
         else if (x < .54) ClientReads();
         else if (x < .80) Housekeeping();
         else if (x < .92) Nemesis();
-    }
-
-    private void ClientWrites(SimNode node)
-    {
-        var key = PickKey();
-        var type = TypeOf(key);
-        if (!node.IsAlive) return;
-        var element = Pick(["p", "q", "r"]);
-        DotSet? observed = null;
-        Operation operation;
-        if (Chance(.06))
-        {
-            operation = Operation.Delete.Instance;
-        }
-        else
-        {
-            var remove = Chance(.35);
-            if (remove && type is DataType.Set or DataType.Map or DataType.Flag)
-            {
-                var token = _tokens.Where(t => t.Key == key).Select(t => t.Clock).ToList();
-                if (token.Count > 0 && Chance(.8)) observed = Pick(token);
-            }
-
-            operation = (type, remove) switch
-            {
-                (DataType.Counter, _) => NextIncrement(),
-                (DataType.GSet, _) => new Operation.AddToGSet(Operation.Utf8(element, $"e{_lastOp}")),
-                (DataType.Hll, _) => new Operation.AddToHll(Operation.Utf8($"e{_lastOp}")),
-                (DataType.Register, _) => Operation.AssignText($"v{_lastOp}"),
-                (DataType.Flag, _) => new Operation.SetFlag(!remove),
-                (DataType.Set, false) => Operation.AddToSet(element),
-                (DataType.Set, true) => Operation.RemoveFromSet(element),
-                (_, false) => MapUpdate(element),
-                _ => Operation.RemoveField(DataType.Set, element),
-            };
-        }
-
-        var id = Plan.RetryWindow is not null && Chance(.7) ? NewWriteId() : (WriteId?)null;
-        var first = Write(node, key, type, operation, observed, observed is null ? null : PathOf(type, element, Expires(key)), RandomQuorum(), ClientTimeout(), id: id);
-        if (id is not null && Chance(.6)) Repeat(first, Plan.RetryWindow!.Value);
-    }
-
-    private Key PickKey() => Plan.BusyType is { } busy && Chance(.5) ? Pick([.. _keys.Where(key => TypeOf(key) == busy)]) : Pick(_keys);
-
-    /// <summary>Each increment is another power of four, so that a sum shows which increments it contains, and how often.</summary>
-    private Operation.Increment NextIncrement() => new(Pick([-1, -1, 0, 1, 1, 1]) * (1L << (2 * (_increments++ % 30))));
-
-    public WriteId NewWriteId() => new(ClientClock.ToUnixTimeMilliseconds(), Random64() >> 17);
-
-    /// <summary>The client sends a write again, up to four times, to any node, whether it was answered or not.</summary>
-    private void Repeat(ClientOp first, TimeSpan window)
-    {
-        for (var times = _random.Next(1, 5); times > 0; times--)
-        {
-            // Some of them come too late.
-            After(window * _random.NextDouble() * 1.2, () =>
-            {
-                var node = Pick(_nodes);
-                if (!_calm && node.IsAlive) Write(node, first.Key, first.Type, first.Operation, first.Observed, first.RemovedPath, first.Quorum, first.Timeout, id: IdOfRetry(first), repeats: first);
-            });
-        }
-    }
-
-    private WriteId? IdOfRetry(ClientOp first) => Mutant == Mutant.IdsIgnored ? first.Id!.Value with { Number = Random64() >> 17 } : first.Id;
-
-    public ClientOp Write(
-        SimNode node, Key key, DataType type, Operation operation, DotSet? observed = null, byte[]? removedPath = null, WriteQuorum? quorum = null, TimeSpan? timeout = null, bool isChosen = false,
-        bool returnsValue = false, WriteId? id = null, ClientOp? repeats = null, TimeToLive? timeToLive = null)
-    {
-        var op = new ClientOp(++_lastOp, PartitionOf(key), type, key, operation, observed)
-        {
-            RemovedPath = removedPath,
-            Quorum = quorum ?? new WriteQuorum(Plan.N, Plan.W, Plan.W, 0, 0),
-            Timeout = timeout ?? TimeSpan.FromSeconds(1),
-            ReturnsValue = returnsValue,
-            Id = id,
-            Repeats = repeats,
-            TimeToLive = repeats is null ? timeToLive ?? TimeToLiveOf(key) : repeats.TimeToLive,
-            SentAt = repeats?.SentAt ?? Now,
-        };
-        Trace($"client: op {op.Number} {operation.GetType().Name} on {key} at {node.Name} {observed} {id?.Number:x}");
-        Ops.Add(op);
-        node.Write(op, isChosen);
-        return op;
-    }
-
-    /// <summary>Usually the plan's quorum; sometimes a weaker one, or one that may be impossible.</summary>
-    private WriteQuorum RandomQuorum()
-    {
-        var w = Chance(.85) ? Plan.W : _random.Next(1, Plan.N + 1);
-        return new WriteQuorum(
-            Plan.N,
-            w,
-            Chance(.8) ? w : _random.Next(0, Plan.N + 1),
-            Chance(.07) ? _random.Next(1, Plan.N + 1) : 0,
-            Chance(.07) ? _random.Next(1, Plan.N + 1) : 0);
-    }
-
-    private Operation MapUpdate(string element) => _random.Next(3) switch
-    {
-        0 => Operation.UpdateField(DataType.Counter, "n", NextIncrement()),
-        1 => new Operation.UpdateMap([new FieldUpdate(FieldName.Of(DataType.Set, element), Operation.AddToSet("in"))], []),
-        _ => Operation.UpdateField(DataType.Map, "m", Operation.UpdateField(DataType.Register, element, Operation.AssignText("deep"))),
-    };
-
-    public static byte[] PathOf(DataType type, string element, bool canExpire = false)
-    {
-        var path = new ItemPath.Builder();
-        path.Start(ItemPath.RootOf(type, canExpire));
-        if (type == DataType.Map)
-        {
-            path.EnterField(FieldName.Of(DataType.Set, element));
-        }
-        else if (type == DataType.Flag)
-        {
-            path.Append(ItemPath.Value);
-        }
-        else
-        {
-            path.Append(ItemPath.Element);
-            path.Append(Encoding.UTF8.GetBytes(element));
-        }
-
-        return path.Bytes.ToArray();
-    }
-
-    private void ClientReads()
-    {
-        var (key, node) = (PickKey(), Pick(_nodes));
-        if (!node.IsAlive) return;
-        var r = Chance(.8) ? Plan.N - Plan.W + 1 : _random.Next(1, Plan.N + 1);
-        var pr = Chance(.1) ? _random.Next(1, Plan.N + 1) : 0;
-        var tokens = Chance(.3) ? _tokens.Where(token => token.Key == key).ToList() : [];
-        Read(node, key, new ReadQuorum(Plan.N, r, pr), tokens.Count > 0 ? Pick(tokens).Clock : null, ClientTimeout());
-    }
-
-    private TimeSpan ClientTimeout() => Chance(.2) ? TimeSpan.FromMilliseconds(100) + Delay(300) : TimeSpan.FromSeconds(1);
-
-    /// <summary>Starts a client's read at a node.</summary>
-    public ClientRead Read(SimNode node, Key key, ReadQuorum quorum, DotSet? token = null, TimeSpan? timeout = null, bool awaitsRepair = false)
-    {
-        var read = new ClientRead(this, node, PartitionOf(key), key, TypeOf(key), quorum, token) { Timeout = timeout ?? TimeSpan.FromSeconds(1), AwaitsRepair = awaitsRepair };
-        Trace($"client: read {key} at {node.Name} {token}");
-        node.Read(read);
-        return read;
     }
 
     /// <summary>The type of a key. Scenarios may also use other keys, whose type matters to no check.</summary>

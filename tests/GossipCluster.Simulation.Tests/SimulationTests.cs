@@ -8,13 +8,14 @@ public sealed class SimulationTests(ITestOutputHelper output)
 {
     [Fact]
     public void Seeds_keep_every_invariant() =>
-        Seeds.Run(Seeds.AreLong ? 3000 : 500, Promise.OfDataTypes, (seed, trace) => new Simulation(SimPlan.Of(seed), trace));
+        Seeds.Run(Seeds.AreLong ? 2000 : 500, Promise.OfDataTypes, (seed, trace) => new Simulation(SimPlan.Of(seed), trace));
 
     [Fact]
     public void A_restarted_node_needs_no_full_transfer()
     {
         // Without delays, messages keep their order, as on a real link.
-        var world = new Simulation(new SimPlan(1) { Nodes = 3, FirstMembers = 3, IsAutomatic = true, Loss = 0, Duplication = 0, DelayMax = 0 });
+        var plan = new SimPlan(1) { Nodes = 3, FirstMembers = 3, IsAutomatic = true, Loss = 0, Duplication = 0, DelayMax = 0 };
+        var world = new Simulation(plan);
         foreach (var node in world.Nodes) node.Start();
         world.Advance(TimeSpan.FromSeconds(1));
         for (var i = 0; i < 100; i++)

@@ -9,7 +9,8 @@ internal sealed class CheckReport(IEnumerable<Promise> promises)
     private readonly Lock _adding = new();
 
     /// <summary>The promises that were never checked, or effective in fewer than nine of ten runs to which they apply.</summary>
-    public IEnumerable<Promise> Weak => _rows.Where(row => row.Effective == 0 || 10 * row.Effective < 9 * row.Runs).Select(row => row.Promise);
+    public IEnumerable<Promise> Weak =>
+        _rows.Where(row => row.Effective == 0 || 10 * row.Effective < 9 * row.Runs).Select(row => row.Promise);
 
     public void Add(SimPlan plan, CheckCounts run)
     {
@@ -30,7 +31,8 @@ internal sealed class CheckReport(IEnumerable<Promise> promises)
         .Select(row => Line(row.Promise.Name, row.Checked, row.Excused, row.Runs, row.Effective))
         .Prepend(Line("promise", "checked", "excused", "runs", "effective")));
 
-    private static string Line(params object[] cells) => string.Format(CultureInfo.InvariantCulture, "{0,-45}{1,12}{2,10}{3,9}{4,11}", cells);
+    private static string Line(params object[] cells) =>
+        string.Format(CultureInfo.InvariantCulture, "{0,-45}{1,12}{2,10}{3,9}{4,11}", cells);
 
     private sealed record Row(Promise Promise)
     {

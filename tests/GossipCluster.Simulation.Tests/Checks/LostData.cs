@@ -21,7 +21,12 @@ internal sealed class LostData(Simulation world)
         {
             var gone = oracle.Present(before[partition]).Except(oracle.Present(node.ClockOf(partition)));
             _lost[(node.Name, partition)] = On(node, partition).Union(gone);
-            foreach (var write in oracle.Writes.Where(write => gone.Overlaps(oracle.Present(write)))) write.LostOn.Add(node.Name);
+            foreach (var write in oracle.Writes.Where(write => gone.Overlaps(oracle.Present(write))))
+            {
+                write.LostOn.Add(node.Name);
+                write.WasRolledBack |= disk.Id is not null;
+            }
+
             oracle.LoseNames([.. world.Nodes.Select(each => each.ReplicaOf(partition))]);
             FindLostWrites(partition);
         }

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Simulation.Tests.Checks;
 
-/// <summary>Checks the final state of a partition: if a remove was applied, everything that its client had seen of the element is gone.</summary>
+/// <summary>Checks the final state of a partition: what the client of a remove had seen of the element is gone.</summary>
 internal sealed class RemoveChecks(Simulation world, int partition, Replica replica)
 {
     private readonly Oracle _oracle = world.Oracles[partition];
@@ -13,7 +13,8 @@ internal sealed class RemoveChecks(Simulation world, int partition, Replica repl
     {
         foreach (var attempt in world.Ops.Where(op => op.Partition == partition).SelectMany(op => op.Attempts))
         {
-            if (attempt is not { Op.RemovedPath: { } path, Observed: { } observed } || (attempt.Write is null && !attempt.IsAcknowledged)) continue;
+            if (attempt is not { Op.RemovedPath: { } path, Observed: { } observed }) continue;
+            if (attempt.Write is null && !attempt.IsAcknowledged) continue;
 
             // Whether the remove itself may be lost is the subject of another check.
             if (world.Checks.Excuses(Promise.RemovesHold, attempt.Write?.IsIn(replica.Clock, _oracle) == false)) continue;
@@ -22,7 +23,9 @@ internal sealed class RemoveChecks(Simulation world, int partition, Replica repl
                 .Where(item => seen.Contains(_oracle.Present(item.Dot)) && !IsHidden(item, _live))
                 .FirstOrDefault(item => !world.Checks.Excuses(Promise.RemovesHold, WasGoneByLostWrite(item, attempt)));
             world.Checks.That(
-                Promise.RemovesHold, left is null, $"{left?.Dot} of {left?.Key} was observed and removed by op {attempt.Op.Number}, but still exists");
+                Promise.RemovesHold,
+                left is null,
+                $"{left?.Dot} of {left?.Key} was observed and removed by op {attempt.Op.Number}, but still exists");
         }
     }
 

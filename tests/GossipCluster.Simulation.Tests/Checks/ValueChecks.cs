@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -9,6 +10,10 @@ namespace GossipCluster.Simulation.Tests.Checks;
 internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
 {
     private readonly List<ClientWrite> _writes = ClientWrite.All(world, key, replica.Clock);
+    private readonly List<Write> _lost = [.. world.Lost.Of(key, replica.Clock)];
+    private readonly DotSet _clock = world.Oracles[world.PartitionOf(key)].Present(replica.Clock);
+
+    private Oracle Oracle => world.Oracles[world.PartitionOf(key)];
 
     /// <summary>Checks a counter, or the counter in a map.</summary>
     public void CheckCounter()
@@ -18,7 +23,15 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
         var sum = (value as DataValue.Counter)?.Sum ?? 0;
         var increments = _writes.Where(write => AmountOf(write.Operation) != 0).ToList();
         var certain = increments.Where(write => write.Fate == Fate.Present).Sum(write => AmountOf(write.Operation));
-        var optional = increments.Where(write => IsOptional(Promise.CounterSums, write)).Select(write => AmountOf(write.Operation)).ToList();
+        var optional = increments.Where(write => IsOptional(Promise.CounterSums, write))
+            .Select(write => AmountOf(write.Operation)).ToList();
+        foreach (var write in increments)
+        {
+            var doubled = write.Writes.SelectMany(SharesWith).Distinct()
+                .Where(share => world.Checks.Excuses(Promise.CounterSums, IsStranded(share)));
+            optional.AddRange(doubled.Select(_ => AmountOf(write.Operation)));
+        }
+
         world.Checks.That(
             Promise.CounterSums,
             IsSumOfSome(sum - certain, optional),
@@ -60,7 +73,23 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
         return (certain, possible);
     }
 
-    private bool IsOptional(Promise promise, ClientWrite write) => world.Checks.Excuses(promise, write.Fate == Fate.Lost) || write.Fate == Fate.Open;
+    /// <summary>The items that include an increment: its own, and those of the writes that replaced them.</summary>
+    private IEnumerable<Oracle.LiveItem> SharesWith(Write write) => _lost.Count == 0 ? [] : write.Items.Where(IsAmount)
+        .SelectMany(item => Oracle.KillersOf(item.Dot).SelectMany(SharesWith).Prepend(item));
+
+    /// <summary>True for a share whose successor lost all its copies, while a later share exists that includes both.</summary>
+    private bool IsStranded(Oracle.LiveItem share) => !Oracle.KillersOf(share.Dot, replica.Clock).Any()
+        && Oracle.KillersOf(share.Dot).Where(_lost.Contains).SelectMany(SharesWith)
+            .Any(later => _clock.Contains(Oracle.Present(later.Dot)));
+
+    private static bool IsAmount(Oracle.LiveItem item)
+    {
+        ItemPath.LastNodeOf(item.Path, out var type);
+        return type == DataType.Counter && !item.IsNote;
+    }
+
+    private bool IsOptional(Promise promise, ClientWrite write) =>
+        world.Checks.Excuses(promise, write.Fate == Fate.Lost) || write.Fate == Fate.Open;
 
     private static long AmountOf(Operation operation) => operation switch
     {

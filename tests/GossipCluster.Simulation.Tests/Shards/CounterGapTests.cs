@@ -1,6 +1,6 @@
 namespace GossipCluster.Simulation.Tests.Shards;
 
-/// <summary>A node's share of a counter includes its earlier shares. A replica that misses one must not keep the shares around it.</summary>
+/// <summary>A share of a counter includes the earlier ones. A replica that misses one must not keep the shares around it.</summary>
 public sealed class CounterGapTests
 {
     [Fact]

@@ -57,5 +57,6 @@ internal static class ShareGaps
     }
 
     private static bool IsPlaceOfShares(ReadOnlySpan<byte> path) =>
-        (path[ItemPath.LastNodeOf(path, out var type)], type) is (ItemPath.Value, DataType.Counter) or (ItemPath.Element, DataType.SortedSet);
+        (path[ItemPath.LastNodeOf(path, out var type)], type)
+        is (ItemPath.Value, DataType.Counter) or (ItemPath.Element, DataType.SortedSet);
 }
