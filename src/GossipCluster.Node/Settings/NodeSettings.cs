@@ -29,7 +29,7 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
     private const string FileSuffix = "_FILE";
 
     // All areas are validated at the start, even if their settings are read later.
-    private static readonly Type[] Areas =
+    internal static readonly Type[] Areas =
         [typeof(Actors.Links.LinkOptions), typeof(ShardOptions), typeof(RepairOptions), typeof(AuditOptions), typeof(Actors.Feeds.WatchOptions), typeof(StorageOptions), typeof(MetadataOptions), typeof(Actors.Dissemination.DisseminationSettings), typeof(MembershipOptions), typeof(TestingOptions), typeof(DamageOptions), typeof(HttpOptions)];
 
     private static readonly JsonSerializerOptions Quoting = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
