@@ -12,8 +12,8 @@ namespace GossipCluster.EndToEnd.Tests.Releases;
 /// <summary>Reads what one node has sent to another on a direct connection.</summary>
 internal static class RecordedFrame
 {
-    /// <summary>The kinds of the messages in a frame. Fails if one cannot be read.</summary>
-    public static List<string> KindsIn(byte[] frame)
+    /// <summary>The kinds of the messages in a frame. Null if one cannot be read.</summary>
+    public static List<string>? KindsIn(byte[] frame)
     {
         if (FrameTransport.TryReadGreeting(frame, out _, out _)) return ["Greeting"];
         var reader = new WireReader(frame);
@@ -22,7 +22,8 @@ internal static class RecordedFrame
         while (!reader.Failed && reader.Remaining > 0)
         {
             var kind = (MessageKind)reader.ReadByte();
-            kinds.Add($"{kind}.{Read(kind, reader.ReadPrefixed()).GetType().Name}");
+            if (Read(kind, reader.ReadPrefixed()) is not { } message) return null;
+            kinds.Add($"{kind}.{message.GetType().Name}");
         }
 
         Assert.False(reader.Failed, reader.Error.ToString());
@@ -30,13 +31,13 @@ internal static class RecordedFrame
     }
 
     // In these small clusters, the address of a replica takes two bytes.
-    private static object Read(MessageKind kind, ReadOnlySpan<byte> body) => kind switch
+    private static object? Read(MessageKind kind, ReadOnlySpan<byte> body) => kind switch
     {
         MessageKind.Replica when PeerMessageWire.TryRead(body[2..], out var message, out _) => message,
         MessageKind.Coordination when CoordinationWire.TryRead(body[2..], out var message, out _) => message,
         MessageKind.Audit when AuditWire.TryRead(body[2..], out var message, out _) => message,
         MessageKind.Metadata when MetadataEnvelope.TryRead(body, out var envelope, out _) => envelope.Message,
         MessageKind.Dissemination when DisseminationWire.TryRead(body, out var envelope, out _) => envelope.Message,
-        _ => throw new InvalidDataException($"This message of the kind {kind} cannot be read: {Convert.ToHexString(body)}"),
+        _ => null,
     };
 }

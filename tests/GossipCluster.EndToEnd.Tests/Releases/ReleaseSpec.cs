@@ -1,69 +1,176 @@
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.EndToEnd.Tests.Specs;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>Keeps the promises of docs/upgrading.md, with what <see cref="ReleaseRecorder"/> has saved of each release. Never change those files.</summary>
+/// <summary>This version reads the data and the messages of each release.</summary>
 public sealed class ReleaseSpec : ClusterTest
 {
+    /// <summary>The first format. Its data is promised to open, but not its messages and contexts.</summary>
+    private const string First = "6db27b2";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    public static TheoryData<string> Releases => ["0.1"];
+    private PostgresDatabase? _database;
+
+    public static TheoryData<string> Releases => ["0.1", "3072a2a"];
+
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a"];
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public void Its_messages_can_be_read(string release) =>
-        Assert.All(Pairs(release, "frames.txt"), pair => Assert.Equal(pair[0].Split(','), RecordedFrame.KindsIn(Convert.FromHexString(pair[1]))));
+    public void Its_messages_can_be_read(string release) => Assert.All(
+        File.ReadLines(Recording.Of(release).PathOf("frames.txt")).Select(line => line.Split(' ')),
+        row => Assert.Equal(row[0].Split(','), RecordedFrame.KindsIn(Convert.FromHexString(row[1]))));
 
-    /// <summary>GOSSIPCLUSTER_OLD_NODE names the program of the release. Without it, this version plays the release: it uses only the capabilities that the release had.</summary>
+    /// <summary>When a node writes snapshots depends on timing, so a recording could lack them.</summary>
+    [Theory]
+    [InlineData(First)]
+    [MemberData(nameof(Releases))]
+    public void Its_recording_has_early_keys_in_snapshots_and_late_keys_in_the_log(string release)
+    {
+        var recording = Recording.Of(release);
+        string[] sqlite = [.. recording.Lines("n1.log.sql"), .. recording.Lines("n1.snapshots.sql")];
+        string[][] databases = recording.Lines(PostgresDump.FileName) is [_, ..] postgres ? [sqlite, postgres] : [sqlite];
+
+        Assert.All(databases, rows =>
+        {
+            Assert.Contains(rows, row => Has(row, "snapshots", "early"u8));
+            Assert.Contains(rows, row => Has(row, "commit_log", "late"u8));
+        });
+
+        static bool Has(string row, string table, ReadOnlySpan<byte> key) => row.Contains(table, StringComparison.Ordinal)
+            && row.Contains(Convert.ToHexString(key), StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>The node runs alone, so that no other node can supply what it fails to read.</summary>
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Its_data_directory_opens_whole(string release)
+    {
+        var recording = Recording.Of(release);
+
+        var node = await OpenAsync(recording);
+
+        await recording.AssertAnswersAsync(node);
+        await recording.AssertTokensAsync(node);
+        await AssertWritesBuildOnTheDataAsync(node, recording.Rows("answers.txt", 2).Select(row => row[0]));
+    }
+
+    [Fact]
+    public async Task Data_of_the_first_format_opens_whole_and_its_contexts_are_refused_with_a_reason()
+    {
+        var recording = Recording.Of(First);
+
+        var node = await OpenAsync(recording);
+
+        await recording.AssertAnswersAsync(node, withContexts: false);
+        var refused = await node.GetAsync(recording.Rows("answers.txt", 2).First()[0]);
+        Assert.Equal(400, refused.Status);
+        Assert.StartsWith("The context is damaged, or was made for another key", refused.Body, StringComparison.Ordinal);
+        await AssertWritesBuildOnTheDataAsync(node, paths: []);
+    }
+
+    [Fact]
+    public async Task A_cluster_of_the_first_format_starts_and_its_copies_are_equal()
+    {
+        TakesLong();
+        var recording = Recording.Of(First);
+        var cluster = Start(3, new ClusterPlan { Later = ["n1", "n2", "n3"], Extra = Recording.Arguments });
+
+        foreach (var node in cluster) await RestoreAsync(recording, node);
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+
+        await RollingUpgrade.AssertCopiesAreEqualAsync(cluster, Cancel);
+        foreach (var node in cluster) await recording.AssertAnswersAsync(node, withContexts: false);
+    }
+
+    [Theory]
+    [MemberData(nameof(ReleasesWithBackupsAndTables))]
+    public async Task Its_PostgreSQL_tables_open_whole(string release)
+    {
+        TakesLong();
+        var recording = Recording.Of(release);
+        _database = await PostgresDatabase.CreateAsync(Cancel);
+        await recording.RestoreTablesAsync(_database.Connection, Cancel);
+        var plan = PlanOf(recording) with { EnvironmentOf = _ => PostgresDatabase.EnvironmentOf(_database.Connection) };
+
+        var node = Start(3, plan)[2];
+        await node.RestartAsync();
+        await node.WaitReadyAsync(Patience, Cancel);
+
+        await recording.AssertAnswersAsync(node);
+        await recording.AssertTokensAsync(node);
+        await AssertWritesBuildOnTheDataAsync(node, recording.Rows("answers.txt", 2).Select(row => row[0]));
+    }
+
+    [Theory]
+    [MemberData(nameof(ReleasesWithBackupsAndTables))]
+    public async Task Its_backup_is_restored_whole(string release)
+    {
+        TakesLong();
+        var recording = Recording.Of(release);
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Redis = true }))[0];
+        var backups = node.DataFolder + "-backups";
+        recording.RestoreBackups(backups);
+
+        var result = await GossipCli.RunAsync(node, ["backup", "restore", backups], Cancel);
+
+        Assert.True(result.ExitCode == 0, result.Error);
+        await recording.AssertAnswersAsync(node, withContexts: false);
+    }
+
+    /// <summary>This version plays the release: it uses only the capabilities that the release had.</summary>
     [Theory]
     [MemberData(nameof(Releases))]
     public async Task Its_cluster_is_upgraded_node_by_node_under_load(string release)
     {
         TakesLong();
-        var program = Environment.GetEnvironmentVariable("GOSSIPCLUSTER_OLD_NODE");
-        var newer = string.Join(',', Capabilities.All.ToNames().Except(File.ReadLines(PathOf(release, "capabilities.txt")), StringComparer.Ordinal));
+        var recording = Recording.Of(release);
+        var newer = string.Join(',', Capabilities.All.ToNames().Except(recording.Lines("capabilities.txt")));
+        Dictionary<string, string> asOld = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = newer };
         HashSet<string> old = ["n1", "n2", "n3"];
-        var cluster = Start(3, new ClusterPlan
-        {
-            Later = old,
-            Extra = ReleaseRecorder.Arguments,
-            EnvironmentOf = name => old.Contains(name) && program is null
-                ? new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = newer }
-                : [],
-        });
-        foreach (var node in cluster)
-        {
-            DataDump.Restore(PathOf(release, node.Name), node.DataFolder);
-            node.Install(program);
-            await node.RestartAsync();
-        }
-
+        var plan = PlanOf(recording, isOpen: true) with { EnvironmentOf = name => old.Contains(name) ? asOld : [] };
+        var cluster = Start(3, plan);
+        foreach (var node in cluster) await RestoreAsync(recording, node);
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
-        using var load = new RetryingLoad([.. cluster], Cancel);
-        foreach (var node in cluster)
-        {
-            var done = load.Done;
-            await Eventually.TrueAsync(_ => Task.FromResult(load.Done < done + 200 ? "too few requests" : null), Patience, Cancel);
-            await node.StopAsync();
-            old.Remove(node.Name);
-            node.Install(null);
-            await node.RestartAsync();
-            await cluster.WaitRingCompleteAsync(Patience, Cancel);
-        }
 
-        await load.StopAsync();
-        Assert.Empty(load.Failures);
-        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
-        foreach (var node in cluster)
-        {
-            await load.AssertNothingLostAsync(node);
-            foreach (var pair in Pairs(release, "answers.txt")) Assert.Equal(pair[1], (await Healing.GetAsync(node, pair[0] + "&r=1", Cancel)).GetRawText());
-        }
+        await RollingUpgrade.RunAsync(cluster, recording, upgrade: node => old.Remove(node.Name), Cancel);
     }
 
-    private static string PathOf(string release, string file) => Path.Combine(AppContext.BaseDirectory, "Releases", release, file);
+    protected override ValueTask CleanUpAsync() => _database?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private static IEnumerable<string[]> Pairs(string release, string file) => File.ReadLines(PathOf(release, file)).Select(line => line.Split(' ', 2));
+    private static ClusterPlan PlanOf(Recording recording, bool isOpen = false) => new()
+    {
+        Later = ["n1", "n2", "n3"],
+        Redis = recording.HasRedis,
+        Extra = Recording.Arguments,
+        Environment = recording.EnvironmentOf(isOpen),
+    };
+
+    private async Task<ClusterNode> OpenAsync(Recording recording)
+    {
+        var node = Start(3, PlanOf(recording))[0];
+        await RestoreAsync(recording, node);
+        await node.WaitReadyAsync(Patience, Cancel);
+        return node;
+    }
+
+    private static Task RestoreAsync(Recording recording, ClusterNode node)
+    {
+        DataDump.Restore(recording.PathOf(node.Name), node.DataFolder);
+        return node.RestartAsync();
+    }
+
+    /// <summary>Removes an element from a snapshot and one from the log, with the recorded context if one of the paths has it.</summary>
+    private static async Task AssertWritesBuildOnTheDataAsync(ClusterNode node, IEnumerable<string> paths)
+    {
+        foreach (var key in (string[])["/types/sets/buckets/b/datatypes/early?", "/types/sets/buckets/b/datatypes/late?"])
+        {
+            var context = paths.SingleOrDefault(path => path.StartsWith(key, StringComparison.Ordinal))?.Split("&context=")[1];
+            var json = context is null ? """{"add":"jam","remove":"tea"}""" : $$"""{"add":"jam","remove":"tea","context":"{{context}}"}""";
+            var answer = await node.ChangeAsync(HttpMethod.Post, $"{key}w=1&returnbody=true", json);
+            Assert.Contains("\"value\":[\"jam\"]", answer, StringComparison.Ordinal);
+        }
+    }
 }

@@ -1,0 +1,77 @@
+using System.Text.Json.Nodes;
+using GossipCluster.EndToEnd.Tests.Nemesis.Running;
+using GossipCluster.EndToEnd.Tests.Specs;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.EndToEnd.Tests.Releases;
+
+/// <summary>The steps of docs/upgrading.md, while HTTP and Redis clients write.</summary>
+internal static class RollingUpgrade
+{
+    private const int RequestsBetweenSteps = 200;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    /// <summary>Upgrades all nodes, and asserts that no acknowledged write and no earlier data is lost.</summary>
+    /// <param name="cluster">Running nodes of the old version.</param>
+    /// <param name="recording">What the old version has answered.</param>
+    /// <param name="upgrade">Installs the new version on a stopped node.</param>
+    /// <param name="cancel">Stops the clients.</param>
+    /// <returns>How many requests were made.</returns>
+    public static async Task<string> RunAsync(
+        ProcessCluster cluster, Recording recording, Action<ClusterNode> upgrade, CancellationToken cancel)
+    {
+        using var load = new RetryingLoad([.. cluster], cancel);
+        using var gate = new LoadGate(clients: 2);
+        var redis = recording.HasRedis ? new RedisClients(gate, () => cluster) : null;
+
+        var steps = StepsAsync();
+        await Task.WhenAll(steps, redis?.RunAsync(steps, cancel) ?? Task.CompletedTask);
+        await load.StopAsync();
+
+        Assert.Empty(load.Failures);
+        await AssertCopiesAreEqualAsync(cluster, cancel);
+        foreach (var node in cluster)
+        {
+            await load.AssertNothingLostAsync(node);
+            await recording.AssertAnswersAsync(node);
+        }
+
+        var ofRedis = redis is null ? "Redis: not served" : await redis.CheckAsync(cluster, Patience, cancel);
+        return $"HTTP: {load.Done} requests were answered. {ofRedis}.";
+
+        async Task StepsAsync()
+        {
+            await WaitForRequestsAsync();
+            foreach (var node in cluster)
+            {
+                await node.StopAsync();
+                upgrade(node);
+                await node.RestartAsync();
+                await cluster.WaitRingCompleteAsync(Patience, cancel);
+                await WaitForRequestsAsync();
+            }
+        }
+
+        Task WaitForRequestsAsync()
+        {
+            var enough = load.Done + RequestsBetweenSteps;
+            return Eventually.TrueAsync(_ => Task.FromResult(load.Done < enough ? "too few requests" : null), Patience, cancel);
+        }
+    }
+
+    /// <summary>Waits until the nodes have the same changes. Then an audit compares the data itself.</summary>
+    public static async Task AssertCopiesAreEqualAsync(ProcessCluster cluster, CancellationToken cancel)
+    {
+        await Healing.WaitConvergedAsync(cluster, Patience, cancel);
+        await Eventually.TrueAsync(
+            async _ =>
+            {
+                var audit = await cluster[0].ChangeAsync(HttpMethod.Post, "/cluster/audit?wait=60s", "{}");
+                var partitions = JsonNode.Parse(audit)!["partitions"]!.AsArray();
+                Assert.True(partitions.All(partition => (long)partition!["differences_total"]! == 0), audit);
+                return partitions.All(partition => (string?)partition!["result"] == "equal") ? null : audit;
+            },
+            Patience,
+            cancel);
+    }
+}
