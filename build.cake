@@ -1,4 +1,4 @@
-// One command does each thing: dotnet tool restore && dotnet cake --target=Build|Test|Simulate|EndToEnd|SplitClusters|MultiNodeFull|Nemesis|Healing|Bench|Compare|Pack|Publish|Format|Ci
+// One command does each thing: dotnet tool restore && dotnet cake --target=NAME. To list the targets: dotnet cake --description
 var target = Argument("target", "Test");
 var configuration = Argument("configuration", "Release");
 var seeds = Argument("seeds", 200_000);
@@ -20,9 +20,25 @@ void Run(string command, string arguments, IDictionary<string, string> environme
     if (code != 0) throw new CakeException($"{command} {arguments} ended with {code}.");
 }
 
+// The callback gets a temporary folder with the files of the commit.
+void WithSourceOf(string commit, Action<string> use)
+{
+    var source = System.IO.Directory.CreateTempSubdirectory("gossip-base-").FullName;
+    try
+    {
+        Run("git", $"archive --output=\"{source}/base.tar\" {commit}");
+        Run("tar", $"-xf \"{source}/base.tar\" -C \"{source}\"");
+        use(source);
+    }
+    finally
+    {
+        System.IO.Directory.Delete(source, recursive: true);
+    }
+}
+
 Task("Build")
-    .Description("Builds everything, warnings as errors.")
-    .Does(() => Run("dotnet", $"build GossipCluster.sln -c {configuration}"));
+    .Description("Builds everything with analyzers, warnings as errors.")
+    .Does(() => Run("dotnet", $"build GossipCluster.sln -c {configuration} -p:Analyze=true"));
 
 Task("Test")
     .Description("The README's test command.")
@@ -71,34 +87,37 @@ Task("Healing")
     .Description("How long healing takes after each kind of fault; with a cut of ten minutes among them.")
     .Does(() => Run("dotnet", "run -c Release --project tests/GossipCluster.EndToEnd.Tests -- -explicit only -diagnostics -class *.HealingFigures"));
 
+Task("Upgrade")
+    .Description("Upgrades a cluster of the real program of a commit to this tree, node by node under load: --from=COMMIT.")
+    .Does(() => WithSourceOf(Argument<string>("from"), source =>
+    {
+        Run("dotnet", $"publish \"{source}/src/GossipCluster.Node\" -c Release -p:RunAnalyzers=false -o \"{source}/node\"");
+        Run(
+            "dotnet",
+            $"run -c {configuration} --project tests/GossipCluster.EndToEnd.Tests -- -explicit only -diagnostics -class *.OldProgramSpec",
+            new Dictionary<string, string> { ["GOSSIPCLUSTER_OLD_NODE"] = $"{source}/node/GossipCluster.Node.dll" });
+    }));
+
 Task("Bench")
     .Description("Benchmarks: --filter=*Increment* (default: all).")
     .Does(() => Run("dotnet", $"run -c Release --project tests/GossipCluster.Benchmarks -- --filter {filter}"));
 
 Task("Compare")
     .Description("CPU time of an operation, this tree against a commit: --base=COMMIT (default: HEAD), --workloads=write,read,..., --rounds=N, --keys=N.")
-    .Does(() =>
+    .Does(() => WithSourceOf(Argument("base", "HEAD"), source =>
     {
-        var commit = Argument("base", "HEAD");
-        var source = System.IO.Directory.CreateTempSubdirectory("gossip-base-").FullName;
-        try
-        {
-            CleanDirectory("artifacts/compare");
-            Run("git", $"archive --output={source}/base.tar {commit}");
-            Run("tar", $"-xf {source}/base.tar -C {source}");
-            Run("dotnet", $"publish {source}/src/GossipCluster.Node -c Release -p:RunAnalyzers=false -o artifacts/compare/base");
-            Run("dotnet", "publish src/GossipCluster.Node -c Release -o artifacts/compare/new");
+        CleanDirectory("artifacts/compare");
+        Run("dotnet", $"publish {source}/src/GossipCluster.Node -c Release -p:RunAnalyzers=false -o artifacts/compare/base");
+        Run("dotnet", "publish src/GossipCluster.Node -c Release -o artifacts/compare/new");
 
-            // Each version runs as it was shipped.
-            var asShipped = System.IO.File.ReadAllText($"{source}/docker/Dockerfile").Contains("DOTNET_GCgen0size") ? "" : ",DOTNET_GCgen0size=0";
-            var options = string.Concat(new[] { "workloads", "rounds", "keys" }.Where(HasArgument).Select(name => $" --{name} {Argument<string>(name)}"));
-            Run("dotnet", $"run -c Release --project tests/GossipCluster.Benchmarks -- compare artifacts/compare/base{asShipped} artifacts/compare/new{options}");
-        }
-        finally
-        {
-            System.IO.Directory.Delete(source, recursive: true);
-        }
-    });
+        // Each version runs as it was shipped.
+        var dockerfile = System.IO.File.ReadAllText($"{source}/docker/Dockerfile");
+        var asShipped = dockerfile.Contains("DOTNET_GCgen0size") ? "" : ",DOTNET_GCgen0size=0";
+        var given = new[] { "workloads", "rounds", "keys" }.Where(HasArgument);
+        var options = string.Concat(given.Select(name => $" --{name} {Argument<string>(name)}"));
+        var programs = $"artifacts/compare/base{asShipped} artifacts/compare/new";
+        Run("dotnet", $"run -c Release --project tests/GossipCluster.Benchmarks -- compare {programs}{options}");
+    }));
 
 Task("Pack")
     .Description("The packages for applications, with symbols, into artifacts/packages: --package-version=N.")
