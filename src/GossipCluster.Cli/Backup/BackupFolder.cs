@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text.Json;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -15,33 +14,42 @@ internal sealed class BackupFolder(string path)
 {
     private const string ManifestName = "backup.json";
     private const string IncompletePrefix = ".incomplete-";
-
-    private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, WriteIndented = true };
+    private const string IdFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     /// <summary>All complete backups whose manifest can be read, the oldest first.</summary>
     public IReadOnlyList<BackupManifest> All => [.. Folders.Select(TryRead).OfType<BackupManifest>()];
 
-    /// <summary>The folders of backups whose manifest is damaged or of a newer version of <c>gossip</c>.</summary>
-    public IReadOnlyList<string> Unreadable => [.. Folders.Where(folder => TryRead(folder) is null)];
+    /// <summary>True if there is no finished backup, whether damaged or not.</summary>
+    public bool IsEmpty => !Folders.Any();
 
-    private IEnumerable<string> Folders =>
-        Directory.Exists(path) ? Directory.EnumerateDirectories(path).Where(folder => File.Exists(Path.Combine(folder, ManifestName))).Order(StringComparer.Ordinal) : [];
+    /// <summary>One sentence for each backup that cannot be used, because its manifest is damaged or it was not finished.</summary>
+    public IEnumerable<string> Unusable => Subfolders
+        .Where(folder => Path.GetFileName(folder).StartsWith(IncompletePrefix, StringComparison.Ordinal))
+        .Select(folder => $"{folder} is unfinished: the backup is still running, or was interrupted.")
+        .Concat(Folders.Where(folder => TryRead(folder) is null).Select(WhyUnreadable));
+
+    private IEnumerable<string> Folders => Subfolders.Where(folder => IsId(Path.GetFileName(folder)));
+
+    private IEnumerable<string> Subfolders =>
+        Directory.Exists(path) ? Directory.EnumerateDirectories(path).Order(StringComparer.Ordinal) : [];
 
     /// <summary>A backup and those that it builds on, the newest first.</summary>
-    /// <param name="id">The backup; null for the newest.</param>
-    /// <exception cref="CommandException">The backup, or one that it builds on, does not exist.</exception>
+    /// <param name="id">The backup; null for the newest, even if it is damaged.</param>
+    /// <exception cref="CommandException">The backup, or one that it builds on, does not exist or has a damaged manifest.</exception>
     public IReadOnlyList<BackupManifest> ChainOf(string? id)
     {
-        var all = All;
-        var next = id ?? (all is [.., var newest] ? newest.Id : null) ?? throw new CommandException($"There is no backup in {path}. To make one: gossip backup create {path}");
+        var folders = Folders.ToDictionary(folder => Path.GetFileName(folder), StringComparer.Ordinal);
+        var next = id ?? folders.Keys.Max(StringComparer.Ordinal)
+            ?? throw new CommandException($"There is no backup in {path}. To make one: gossip backup create {path}");
         var chain = new List<BackupManifest>();
         while (next is not null)
         {
-            var found = all.FirstOrDefault(backup => backup.Id == next) ?? throw new CommandException(chain.Count == 0
+            var folder = folders.GetValueOrDefault(next) ?? throw new CommandException(chain.Count == 0
                 ? $"There is no backup {next} in {path}. To see them: gossip backup list {path}"
-                : $"The backup {chain[^1].Id} builds on {next}, which is missing in {path} or damaged.");
-            chain.Add(found);
-            next = found.Parent;
+                : $"The backup {chain[^1].Id} builds on {next}, which is missing in {path}.");
+            chain.Add(TryRead(folder)
+                ?? throw new CommandException($"{WhyUnreadable(folder)} To see the others: gossip backup list {path}"));
+            next = chain[^1].Parent;
         }
 
         return chain;
@@ -85,7 +93,7 @@ internal sealed class BackupFolder(string path)
         var folder = Path.Combine(path, IncompletePrefix + backup.Id);
         using (var manifest = File.Create(Path.Combine(folder, ManifestName)))
         {
-            JsonSerializer.Serialize(manifest, backup, Json);
+            manifest.Write(backup.ToBytes());
             manifest.Flush(flushToDisk: true);
         }
 
@@ -115,46 +123,20 @@ internal sealed class BackupFolder(string path)
     }
 
     /// <summary>The name of a backup that begins now.</summary>
-    public static string IdOf(DateTimeOffset now) => now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+    public static string IdOf(DateTimeOffset now) => now.UtcDateTime.ToString(IdFormat, CultureInfo.InvariantCulture);
 
     private static BackupManifest? TryRead(string folder)
     {
-        try
-        {
-            return JsonSerializer.Deserialize<BackupManifest>(File.ReadAllBytes(Path.Combine(folder, ManifestName)), Json) is { Format: BackupManifest.CurrentFormat, Files: not null } backup ? backup : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+        var file = Path.Combine(folder, ManifestName);
+        return File.Exists(file) && BackupManifest.TryRead(File.ReadAllBytes(file)) is { } backup && backup.Id == Path.GetFileName(folder)
+            ? backup
+            : null;
     }
+
+    private static string WhyUnreadable(string folder) => File.Exists(Path.Combine(folder, ManifestName))
+        ? $"{Path.Combine(folder, ManifestName)} is damaged, or was made by a newer version of gossip."
+        : $"{folder} is damaged: it has no {ManifestName}.";
+
+    private static bool IsId(string name) =>
+        DateTime.TryParseExact(name, IdFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 }
-
-/// <summary>What a backup contains.</summary>
-/// <param name="Format">The version of the form of manifest and files.</param>
-/// <param name="Id">The name of its folder: the time at which it began, in UTC.</param>
-/// <param name="Parent">The backup that it builds on; null if it contains everything itself.</param>
-/// <param name="Cluster">The id of the cluster.</param>
-/// <param name="Types">The bucket types, as in <c>GET /cluster/backup</c>.</param>
-/// <param name="Buckets">The buckets with properties of their own.</param>
-/// <param name="Files">One for each partition in which something has changed.</param>
-internal sealed record BackupManifest(int Format, string Id, string? Parent, string Cluster, JsonElement Types, JsonElement Buckets, IReadOnlyList<BackupFile> Files)
-{
-    /// <summary>The only format so far.</summary>
-    public const int CurrentFormat = 1;
-
-    /// <summary>How many keys the files have.</summary>
-    public long KeyCount => Files.Sum(file => file.Keys);
-
-    /// <summary>The size of the files.</summary>
-    public long ByteCount => Files.Sum(file => file.Bytes);
-}
-
-/// <summary>The keys of a partition.</summary>
-/// <param name="NVal">The n_val of its bucket types.</param>
-/// <param name="Partition">The number of the partition.</param>
-/// <param name="Name">The name of the file.</param>
-/// <param name="Keys">How many keys it has.</param>
-/// <param name="Bytes">Its size.</param>
-/// <param name="Sha256">Its checksum.</param>
-internal sealed record BackupFile(int NVal, int Partition, string Name, long Keys, long Bytes, string Sha256);

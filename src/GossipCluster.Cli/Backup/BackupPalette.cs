@@ -27,6 +27,14 @@ internal static class BackupPalette
 
     private static BackupFolder FolderOf(CommandRun run) => new(run.TextOf(Folder)!);
 
+    /// <summary>Returns the backup that the user has chosen, and names all others that cannot be used.</summary>
+    private static IReadOnlyList<BackupManifest> ChainOf(CommandRun run)
+    {
+        var chain = FolderOf(run).ChainOf(run.TextOf(Id));
+        foreach (var unusable in FolderOf(run).Unusable) run.Output.Progress(unusable);
+        return chain;
+    }
+
     private static async Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
     {
         using var copy = new BackupRun(run.Node, FolderOf(run), run.Output.Progress);
@@ -39,7 +47,7 @@ internal static class BackupPalette
     private static Task<int> ListAsync(CommandRun run, CancellationToken cancel)
     {
         var (folder, all) = (FolderOf(run), FolderOf(run).All);
-        foreach (var unreadable in folder.Unreadable) run.Output.Progress($"{unreadable} is damaged, or was made by a newer version of gossip.");
+        foreach (var unusable in folder.Unusable) run.Output.Progress(unusable);
         if (run.IsJson) run.JsonLine(new { backups = all.Select(Describe) });
         else run.Output.Table(["backup", "builds on", "keys", "bytes"], [.. all.Select(backup => (IReadOnlyList<string>)[backup.Id, backup.Parent ?? string.Empty, $"{backup.KeyCount}", $"{backup.ByteCount}"])]);
         return Task.FromResult(ExitCode.Done);
@@ -48,7 +56,7 @@ internal static class BackupPalette
     private static async Task<int> VerifyAsync(CommandRun run, CancellationToken cancel)
     {
         var folder = FolderOf(run);
-        var chain = folder.ChainOf(run.TextOf(Id));
+        var chain = ChainOf(run);
         var wrong = await folder.VerifyAsync(chain, cancel);
         if (run.IsJson) run.JsonLine(new { backup = chain[0].Id, problems = wrong });
         else if (wrong.Count == 0) run.Output.Line($"{chain[0].Id} is complete and undamaged.");
@@ -58,16 +66,16 @@ internal static class BackupPalette
 
     private static async Task<int> RestoreAsync(CommandRun run, CancellationToken cancel)
     {
-        var keys = await new RestoreRun(run.Node, FolderOf(run), run.Output.Progress).RunAsync(run.TextOf(Id), cancel);
-        if (run.IsJson) run.JsonLine(new { keys });
-        else run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"{keys} keys are restored."));
+        var (keys, expired) = await new RestoreRun(run.Node, FolderOf(run), run.Output.Progress).RunAsync(ChainOf(run), cancel);
+        if (run.IsJson) run.JsonLine(new { keys, expired });
+        else run.Output.Line($"{keys} keys are restored.{(expired > 0 ? $" {expired} more have expired since the backup." : "")}");
         return ExitCode.Done;
     }
 
     private static async Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
     {
         var folder = FolderOf(run);
-        var chain = folder.ChainOf(run.TextOf(Id));
+        var chain = ChainOf(run);
         var writer = run.Has(Put) ? new KeyWriter(run.Node, withCounters: false) : null;
         var count = 0;
         foreach (var (n, partition) in BackupReader.PartitionsOf(chain))

@@ -59,7 +59,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     /// <summary>The backups that a new one can build on: undamaged, and of the same cluster. Empty if there are none.</summary>
     private async Task<IReadOnlyList<BackupManifest>> BaseOfAsync(string cluster, CancellationToken cancel)
     {
-        if (folder.All.Count == 0) return [];
+        if (folder.IsEmpty) return [];
         try
         {
             var chain = folder.ChainOf(null);
@@ -96,7 +96,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     {
         var before = chain.SelectMany(backup => backup.Files.Select(file => (Backup: backup, File: file))).FirstOrDefault(one => one.File.NVal == partition.NVal && one.File.Partition == partition.Number);
         var known = before.File is null ? null : (await BackupReader.HeadOfAsync(folder.PathOf(before.Backup, before.File), cancel)).Leaves;
-        var name = $"n{partition.NVal}-p{partition.Number}.jsonl.gz";
+        var name = BackupFile.NameOf(partition.NVal, partition.Number);
         var path = Path.Combine(target, name);
         var trouble = "None of its nodes has a known address.";
         for (var round = 0; round < RoundsMax; round++)
@@ -134,12 +134,14 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
 
         // The last bytes say whether the export is complete.
         var tail = Array.Empty<byte>();
+        var lines = 0L;
         var buffer = ArrayPool<byte>.Shared.Rent(1 << 16);
         try
         {
             for (int length; (length = await ReadAsync(source, buffer, cancel)) > 0;)
             {
                 await packed.WriteAsync(buffer.AsMemory(0, length), cancel);
+                lines += buffer.AsSpan(0, length).Count((byte)'\n');
                 tail = [.. tail, .. buffer.AsSpan(Math.Max(0, length - End.Length), Math.Min(length, End.Length))];
                 tail = tail[Math.Max(0, tail.Length - End.Length)..];
             }
@@ -153,7 +155,9 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         await packed.DisposeAsync();
         file.Flush(flushToDisk: true);
         file.Close();
-        return await BackupReader.HeadOfAsync(path, cancel);
+
+        // The node also counts keys that were deleted or have expired, and sends no lines for them.
+        return await BackupReader.HeadOfAsync(path, cancel) with { Keys = lines - 2 };
     }
 
     /// <summary>Distinguishes a lost connection, after which another node can help, from a full disk of this machine.</summary>

@@ -27,10 +27,11 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
 
     /// <summary>Adds a key, unless it has expired. It is written now, or with the next ones.</summary>
     /// <exception cref="CommandException">The cluster refuses a value, or does not answer.</exception>
-    public async Task AddAsync(BackupKey key, CancellationToken cancel)
+    /// <returns>False if the key has expired.</returns>
+    public async Task<bool> AddAsync(BackupKey key, CancellationToken cancel)
     {
         var timeToLive = (key.Expires - DateTimeOffset.UtcNow)?.TotalSeconds;
-        if (timeToLive <= 0) return;
+        if (timeToLive <= 0) return false;
         if (key.Expires?.Year == DateTimeOffset.MaxValue.Year) timeToLive = 0;
         var counts = 0;
         foreach (var operation in Rebuild.OperationsOf(key, withCounters))
@@ -45,6 +46,8 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
             _length += json.Length;
             if (_waiting.Count >= OperationsMax || _length >= LengthMax) await FlushAsync(cancel);
         }
+
+        return true;
     }
 
     /// <summary>Sends the pending writes.</summary>

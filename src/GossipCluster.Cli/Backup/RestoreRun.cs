@@ -17,13 +17,12 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     private static readonly DataKey Marker = new("sets", "gossip-restore", "running");
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>Restores a backup. Returns the number of keys.</summary>
-    /// <param name="id">The backup; null for the newest.</param>
+    /// <summary>Restores a backup. Returns how many keys were written, and how many had expired.</summary>
+    /// <param name="chain">From <see cref="BackupFolder.ChainOf"/>.</param>
     /// <param name="cancel">Ends the run.</param>
     /// <exception cref="CommandException">The cluster holds data, the backup is damaged, or the cluster refuses a value.</exception>
-    public async Task<long> RunAsync(string? id, CancellationToken cancel)
+    public async Task<(long Keys, long Expired)> RunAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
     {
-        var chain = folder.ChainOf(id);
         if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
         await RequireEmptyAsync(cancel);
         await ClaimAsync(cancel);
@@ -38,13 +37,13 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         }
 
         using var cluster = await WholeClusterAsync(cancel);
-        var (keys, next) = (0L, DateTime.UtcNow + ProgressInterval);
+        var (keys, expired, next) = (0L, 0L, DateTime.UtcNow + ProgressInterval);
         await Parallel.ForEachAsync(BackupReader.PartitionsOf(chain), new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel }, async (partition, stop) =>
         {
             var writer = new KeyWriter(cluster, withCounters: true);
             await foreach (var key in BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, stop))
             {
-                await writer.AddAsync(key, stop);
+                if (!await writer.AddAsync(key, stop)) Interlocked.Increment(ref expired);
                 if (Interlocked.Increment(ref keys) % 1_000 != 0 || DateTime.UtcNow < next) continue;
                 next = DateTime.UtcNow + ProgressInterval;
                 progress($"{Interlocked.Read(ref keys)} keys");
@@ -57,7 +56,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         foreach (var bucket in chain[0].Buckets.EnumerateArray())
             await PutAsync($"/types/{Escape(bucket, "type")}/buckets/{Escape(bucket, "bucket")}/props", JsonObject.Create(bucket.GetProperty("props"))!, cancel);
         await node.DeleteAsync(Marker, cancel: cancel);
-        return keys;
+        return (keys - expired, expired);
     }
 
     private static string Escape(JsonElement json, string name) => Uri.EscapeDataString(json.GetProperty(name).GetString()!);

@@ -87,6 +87,21 @@ public sealed class BackupTests : ClusterTest
     }
 
     [Fact]
+    public async Task Backup_and_restore_count_the_same_keys_although_deleted_ones_have_left_notes()
+    {
+        LongTests.Require();
+        var old = await StartCompleteAsync(1);
+        await old.Client.Counters.IncrementAsync("pages", "kept", cancel: Cancel);
+        await old.Client.Counters.IncrementAsync("pages", "deleted", cancel: Cancel);
+        await old.Client.DeleteAsync(new DataKey("counters", "pages", "deleted"), cancel: Cancel);
+
+        var created = await JsonAsync(old, "create", _folder);
+        var restored = await JsonAsync(await StartCompleteAsync(1), "restore", _folder);
+
+        Assert.Equal((1, 1), (created.GetProperty("keys").GetInt32(), restored.GetProperty("keys").GetInt32()));
+    }
+
+    [Fact]
     public async Task Damaged_and_missing_files_are_found_before_anything_is_restored()
     {
         var cluster = await StartCompleteAsync(1);

@@ -1,0 +1,82 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GossipCluster.Cli.Backup;
+
+namespace GossipCluster.Cli.Tests.Backup;
+
+/// <summary>A damaged or unfinished backup is named, and no older one takes its place.</summary>
+public sealed class BackupFolderTests : IDisposable
+{
+    private const string Older = "20261220T031500Z";
+    private const string Newest = "20261221T031500Z";
+
+    private readonly string _path = Directory.CreateTempSubdirectory("gossip-backup-").FullName;
+    private readonly BackupFolder _folder;
+
+    public BackupFolderTests()
+    {
+        _folder = new BackupFolder(_path);
+        var types = JsonElement.Parse("""[{"name":"carts","props":{"n_val":3}}]""");
+        BackupFile[] files = [new(3, 1, BackupFile.NameOf(3, 1), Keys: 17, Bytes: 400, Sha256: "ab")];
+        foreach (var (id, parent) in ((string, string?)[])[(Older, null), (Newest, Older)])
+        {
+            _folder.Begin(id);
+            _folder.Complete(new BackupManifest(Format: 1, id, parent, "cluster", types, JsonElement.Parse("[]"), files));
+        }
+    }
+
+    private string Manifest => Path.Combine(_path, Newest, "backup.json");
+
+    [Fact]
+    public void Every_changed_bit_and_every_cut_of_a_manifest_is_found()
+    {
+        var whole = File.ReadAllBytes(Manifest);
+        Assert.NotNull(BackupManifest.TryRead(whole));
+
+        for (var at = 0; at < whole.Length; at++)
+        {
+            Assert.Null(BackupManifest.TryRead(whole[..at]));
+            for (var bit = 0; bit < 8; bit++)
+            {
+                Assert.Null(BackupManifest.TryRead([.. whole[..at], (byte)(whole[at] ^ (1 << bit)), .. whole[(at + 1)..]]));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_damaged_newest_backup_is_an_error_and_the_older_one_can_be_chosen(bool isManifestMissing)
+    {
+        if (isManifestMissing) File.Delete(Manifest);
+        else File.WriteAllBytes(Manifest, File.ReadAllBytes(Manifest)[..200]);
+
+        Assert.Contains(Newest, Assert.Throws<CommandException>(() => _folder.ChainOf(null)).Message, StringComparison.Ordinal);
+        Assert.Contains(Newest, Assert.Single(_folder.Unusable), StringComparison.Ordinal);
+        Assert.Equal(Older, Assert.Single(_folder.ChainOf(Older)).Id);
+    }
+
+    [Fact]
+    public void An_unfinished_backup_is_named()
+    {
+        _folder.Begin("20261222T031500Z");
+
+        Assert.Contains("20261222T031500Z is unfinished", Assert.Single(_folder.Unusable), StringComparison.Ordinal);
+        Assert.Equal([Newest, Older], _folder.ChainOf(null).Select(backup => backup.Id));
+    }
+
+    [Fact]
+    public void A_manifest_without_a_checksum_is_read_unless_it_contradicts_itself()
+    {
+        var old = JsonNode.Parse(File.ReadAllText(Manifest))!.AsObject();
+        Assert.True(old.Remove("checksum"));
+        Assert.Equal(17, BackupManifest.TryRead(Encoding.UTF8.GetBytes(old.ToJsonString()))?.KeyCount);
+
+        old["files"]![0]!["partition"] = 11;
+
+        Assert.Null(BackupManifest.TryRead(Encoding.UTF8.GetBytes(old.ToJsonString())));
+    }
+
+    public void Dispose() => Directory.Delete(_path, recursive: true);
+}
