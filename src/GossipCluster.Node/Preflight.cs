@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using GossipCluster.Actors.Storage;
+using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
@@ -17,7 +19,7 @@ internal static class Preflight
         if (ListenError(new HostPort(ServedHost(http), http.Port)) is { } httpError) yield return $"--http: this node cannot listen on {options.Http}: {httpError}";
         if (HostPort.TryParse(options.Redis, out var redis) && ListenError(redis) is { } redisError) yield return $"--redis: this node cannot listen on {redis}: {redisError}";
         if (CertificateError(options) is { } certificateError) yield return $"--http-certificate '{options.HttpCertificate}' cannot be used: {certificateError}";
-        if (DirectoryError(options.Data) is { } dataError) yield return $"--data '{options.Data}' cannot be used: {dataError}";
+        if (DirectoryError(options) is { } dataError) yield return $"--data '{options.Data}' cannot be used: {dataError}";
     }
 
     // If the host is a name, HTTP is served on all addresses. This also works before DNS knows the name.
@@ -54,14 +56,16 @@ internal static class Preflight
         }
     }
 
-    private static string? DirectoryError(string path)
+    private static string? DirectoryError(NodeOptions options)
     {
+        var path = options.Data;
         try
         {
             // Other users of the machine cannot read the data. A directory that exists keeps its mode.
             if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
             else Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            return null;
+            var provider = Enum.Parse<StorageProvider>(options.StorageProvider, ignoreCase: true);
+            return DataDirectory.Claim(new StorageOptions { Provider = provider, DataDirectory = path, Owner = options.Name });
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {

@@ -31,6 +31,7 @@ internal sealed class PostgresDatabase(StorageOptions options) : SqlDatabase
         try
         {
             connection.Open();
+            WaitForDiskAtCommit(connection);
             if (TryLock(connection)) return connection;
 
             // The server may still have a connection of ours that is broken on this side, and with it the lock.
@@ -55,6 +56,18 @@ internal sealed class PostgresDatabase(StorageOptions options) : SqlDatabase
         // Npgsql cancels a late call over a second connection. If the server does not answer, this limits how long it waits for that one.
         settings.Timeout = settings.Timeout == 0 ? seconds : Math.Min(settings.Timeout, seconds);
         return settings.ToString();
+    }
+
+    /// <summary>With <c>synchronous_commit=off</c>, a crash of the server loses acknowledged writes. Other levels are safe.</summary>
+    /// <remarks>
+    /// The plugin's connections need not wait. The server makes commits durable in order, so the deletion of a part of the log never
+    /// survives a crash without the snapshot that replaced it.
+    /// </remarks>
+    private static void WaitForDiskAtCommit(NpgsqlConnection connection)
+    {
+        using var command = new NpgsqlCommand(
+            "SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'", connection);
+        command.ExecuteScalar();
     }
 
     private bool TryLock(NpgsqlConnection connection)

@@ -26,6 +26,27 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
 
     public override bool LosesClaimWithConnection => false;
 
+    /// <summary>The node whose log is in the directory: <see cref="StorageOptions.Owner"/> if there are several, null if none.</summary>
+    public static string? FindOwner(StorageOptions options)
+    {
+        var file = Path.Combine(options.DataDirectory, LogFile);
+        if (!File.Exists(file)) return null;
+        try
+        {
+            using var connection = Open(new SqliteConnectionStringBuilder { DataSource = file, Pooling = false }.ToString());
+            using var command = connection.CreateCommand();
+            command.CommandText = "SELECT persistence_id FROM commit_log WHERE persistence_id = @own "
+                + "UNION ALL SELECT persistence_id FROM commit_log LIMIT 1";
+            command.Parameters.AddWithValue("@own", $"{options.Owner}/log");
+            return command.ExecuteScalar() is string id ? id[..Math.Max(0, id.LastIndexOf('/'))] : null;
+        }
+        catch (SqliteException)
+        {
+            // The table does not exist yet, or the file is damaged. The storage reports that when it opens the file.
+            return null;
+        }
+    }
+
     public override DbConnection Connect()
     {
         if (_lock is null)

@@ -1,4 +1,5 @@
 using GossipCluster.Actors.Storage;
+using GossipCluster.Actors.Storage.Postgres;
 using GossipCluster.Core.Shards;
 using GossipCluster.MultiNode.TestKit;
 
@@ -27,6 +28,22 @@ public sealed class PostgresDatabaseSpec
         await shard.Increment(Address, "after");
         await shard.Flush();
         await AssertReadBack(database, storage, shard);
+    }
+
+    [Theory]
+    [InlineData("off", "on")]
+    [InlineData("remote_apply", "remote_apply")]
+    public void The_log_waits_for_the_disk_whatever_the_server_would_do(string configured, string used)
+    {
+        using var database = TestDatabase.Create(StorageProvider.PostgreSql);
+        var settings = $"{database.Options.ConnectionString};Options=-c synchronous_commit={configured}";
+        using var postgres = new PostgresDatabase(database.Options with { ConnectionString = settings });
+
+        using var connection = postgres.Connect();
+
+        using var show = connection.CreateCommand();
+        show.CommandText = "SHOW synchronous_commit";
+        Assert.Equal(used, show.ExecuteScalar());
     }
 
     [Fact]
