@@ -9,9 +9,11 @@ using Xunit.v3;
 namespace GossipCluster.Tests;
 
 /// <summary>Reports one skipped test for each reason: <c>dotnet test</c> prints three lines for each, and a hundred tests lack the same database or the same time.</summary>
+/// <remarks>The hidden tests are missing from the counts. So with CI=true, as in <c>.ci/run</c>, all are reported.</remarks>
 internal sealed class SkippedOnce : XunitTestFramework
 {
-    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(base.CreateExecutor(assembly));
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
+        Environment.GetEnvironmentVariable("CI") == "true" ? base.CreateExecutor(assembly) : new Executor(base.CreateExecutor(assembly));
 
     private sealed class Executor(ITestFrameworkExecutor executor) : ITestFrameworkExecutor
     {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests;
 
@@ -8,7 +9,7 @@ internal static class StandIns
     /// <summary>A program that has the command line of a node and answers some of its requests.</summary>
     public static string Binary => Metadata("StandIn");
 
-    public static string Gossip => Metadata("Gossip");
+    public static string Gossip => GossipCli.Published ?? Metadata("Gossip");
 
     private static string Metadata(string key) =>
         typeof(StandIns).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == key).Value!;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace GossipCluster.MultiNode.TestKit;
 
-/// <summary>A permit to run clusters in a test. All test processes share one permit per processor, so that tests do not fail because of overload.</summary>
+/// <summary>A permit to run clusters in a test. All test processes share a few permits, so that no test fails from overload.</summary>
 /// <remarks>A permit is a file lock, which the system releases even if the process crashes. A test takes one permit for all its clusters, which prevents deadlocks.</remarks>
 public sealed class ClusterTurn : IDisposable
 {
@@ -11,6 +11,9 @@ public sealed class ClusterTurn : IDisposable
     private readonly FileStream _lock;
 
     private ClusterTurn(FileStream @lock) => _lock = @lock;
+
+    // Most tests mainly wait, once their nodes have started. Published nodes start with much less CPU time, so more tests fit.
+    private static int Count => Environment.ProcessorCount * (ProcessCluster.Published is null ? 1 : 2);
 
     /// <summary>Waits for a permit. End the test's clusters before you dispose the permit.</summary>
     public static ClusterTurn Take()
@@ -21,7 +24,7 @@ public sealed class ClusterTurn : IDisposable
         if (Environment.TickCount64 - Interlocked.Read(ref _givenBackAt) < 3 * CheckInterval.TotalMilliseconds) Thread.Sleep(3 * CheckInterval);
         while (true)
         {
-            for (var turn = 0; turn < Environment.ProcessorCount; turn++)
+            for (var turn = 0; turn < Count; turn++)
             {
                 try
                 {

@@ -10,6 +10,14 @@ public static class GossipCli
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
+    /// <summary>The gossip.dll beside the published node, if there is one, because it starts faster.</summary>
+    public static string? Published =>
+        ProcessCluster.Published is { } node && Path.Combine(Path.GetDirectoryName(node)!, "gossip.dll") is var file && File.Exists(file)
+            ? file
+            : null;
+
+    private static string Binary => Published ?? typeof(NodeBinary).Assembly.Location;
+
     /// <summary>Runs <c>gossip</c> and waits for its exit.</summary>
     /// <param name="node">The node to connect to.</param>
     /// <param name="arguments">Command and arguments.</param>
@@ -54,7 +62,7 @@ public static class GossipCli
     private static Process Start(ClusterNode node, IReadOnlyList<string> arguments)
     {
         var start = new ProcessStartInfo("dotnet") { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        foreach (var argument in (string[])[typeof(NodeBinary).Assembly.Location, .. arguments, "--node", node.Url.AbsoluteUri.TrimEnd('/')]) start.ArgumentList.Add(argument);
+        foreach (var argument in (string[])[Binary, .. arguments, "--node", node.Url.AbsoluteUri.TrimEnd('/')]) start.ArgumentList.Add(argument);
         if (node.Token is not null) start.Environment[AdminToken.Variable] = node.Token;
         var process = Platform.Start(start);
         process.StandardInput.Close();

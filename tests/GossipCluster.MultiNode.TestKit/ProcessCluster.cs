@@ -131,6 +131,9 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     }
 
     /// <summary>The published node, if there is one, because it starts faster. Otherwise the node from the same build.</summary>
-    public static string BuiltAlong => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_PUBLISHED_NODE")
-        ?? typeof(ProcessCluster).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "NodeBinary").Value!;
+    public static string BuiltAlong => Published ?? typeof(ProcessCluster).Assembly
+        .GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "NodeBinary").Value!;
+
+    /// <summary>The GossipCluster.Node.dll of a node that was compiled ahead; null if there is none.</summary>
+    internal static string? Published => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_PUBLISHED_NODE");
 }

@@ -5,24 +5,20 @@ namespace GossipCluster.Packaging.Tests.Images;
 
 /// <summary>The folder <c>/app</c> of the image.</summary>
 /// <remarks>
-/// With GOSSIPCLUSTER_LONG=1, it is built as in the Dockerfile: the COPY instructions fill an empty folder, and the RUN instructions build there.
-/// Otherwise it is a copy of the existing build output.
+/// It is built as in the Dockerfile: the COPY instructions fill an empty folder, and the RUN instructions build there.
+/// If <see cref="ImageBuild"/> has done that already, it is a copy of the result.
 /// </remarks>
 internal static class ImageFiles
 {
     public static async Task<string> MakeAsync(Dockerfile dockerfile, string folder)
     {
         var app = Path.Combine(folder, "app");
-        if (LongTests.AreOn) await BuildAsync(dockerfile, Path.Combine(folder, "source"), app);
-        else
-        {
-            foreach (var project in (string[])["GossipCluster.Node", "GossipCluster.Cli"]) Copy(Repository.PathOf("src", project, Repository.BuildOutput), app);
-        }
-
+        if (Environment.GetEnvironmentVariable(ImageBuild.Variable) is { } built) Copy(built, app);
+        else await BuildAsync(dockerfile, Path.Combine(folder, "source"), app);
         return app;
     }
 
-    private static async Task BuildAsync(Dockerfile dockerfile, string source, string app)
+    public static async Task BuildAsync(Dockerfile dockerfile, string source, string app)
     {
         var ignored = File.ReadAllLines(Repository.PathOf(".dockerignore"));
         foreach (var instruction in dockerfile.Instructions.Where(instruction => instruction.Stage == 0))

@@ -32,6 +32,7 @@ public sealed class ImageTests : IAsyncLifetime
     [Fact]
     public async Task Three_nodes_of_the_image_form_a_cluster_that_keeps_its_data_and_stops_on_SIGTERM()
     {
+        LongTests.Require();
         var (image, compose) = (Dockerfile.Read(), new ComposeFile());
         var app = await ImageFiles.MakeAsync(image, _folder);
         var addresses = AddressesOf(compose.Nodes);
