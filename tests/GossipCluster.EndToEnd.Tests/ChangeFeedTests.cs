@@ -7,14 +7,15 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.EndToEnd.Tests;
 
 /// <summary>The change feed on real processes. See docs/change-feed.md.</summary>
-public sealed class ChangeFeedTests : ClusterTest
+[Collection(nameof(SharedCluster))]
+public sealed class ChangeFeedTests(SharedCluster shared) : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task A_watcher_receives_changes_from_other_nodes_in_order_for_each_key()
     {
-        var cluster = await StartCompleteAsync();
+        var cluster = await shared.CompleteAsync();
         await cluster[1].Client.Counters.IncrementAsync("pages", "user-0", cancel: Cancel);
         await cluster[1].Client.Counters.IncrementAsync("pages", "other", cancel: Cancel);
         await using var feed = new Feed(cluster[0].Client, new DataKey("counters", "pages", null), new WatchOptions { Prefix = "user-", Snapshot = true }, Cancel);
@@ -34,6 +35,7 @@ public sealed class ChangeFeedTests : ClusterTest
     [Fact(DisplayName = "A watch continues on another node after kill -9 of the first, and misses no change")]
     public async Task A_watch_resumes_on_another_node()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync();
         using var client = new GossipClusterClient(cluster.Select(node => node.Url.ToString()).ToArray());
         await using var feed = new Feed(client, new DataKey("counters", "pages", null), new WatchOptions(), Cancel);
@@ -106,6 +108,7 @@ public sealed class ChangeFeedTests : ClusterTest
     [Fact]
     public async Task A_slow_reader_is_told_how_many_keys_it_missed_and_receives_them_later()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(1, new ClusterPlan
         {
             Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__WATCH__WAITING_KEYS_MAX"] = "16", ["GOSSIPCLUSTER__WATCH__BATCH_BYTES_MAX"] = "65536" },
@@ -141,6 +144,7 @@ public sealed class ChangeFeedTests : ClusterTest
     [Fact]
     public async Task A_stopping_node_ends_its_feeds_with_a_reason_and_does_not_wait_for_watchers()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(1, new ClusterPlan());
         using var http = new HttpClient();
         using var response = await http.GetAsync(new Uri(cluster[0].Url, "/types/counters/buckets/pages/watch"), HttpCompletionOption.ResponseHeadersRead, Cancel);

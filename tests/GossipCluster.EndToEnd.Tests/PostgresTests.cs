@@ -12,6 +12,7 @@ public sealed class PostgresTests : ClusterTest
     [Fact]
     public async Task Killing_all_nodes_on_PostgreSQL_at_once_under_load_loses_no_acknowledged_write()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(3, new ClusterPlan { Environment = PostgresDatabase.EnvironmentOf(_database!.Connection) });
         using var load = new Load(cluster, Cancel);
         await load.RunUntilAsync(Load.Duration / 2, Cancel);

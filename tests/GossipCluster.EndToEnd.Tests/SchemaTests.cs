@@ -7,7 +7,8 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.EndToEnd.Tests;
 
 /// <summary>Bucket types on real processes: when a change is acknowledged, it applies on all nodes, and all nodes agree on it.</summary>
-public sealed class SchemaTests : ClusterTest
+[Collection(nameof(SharedCluster))]
+public sealed class SchemaTests(SharedCluster shared) : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private readonly HttpClient _http = new();
@@ -15,7 +16,7 @@ public sealed class SchemaTests : ClusterTest
     [Fact]
     public async Task A_new_type_works_on_all_nodes_at_once_and_one_of_two_concurrent_changes_is_refused()
     {
-        var cluster = await StartCompleteAsync();
+        var cluster = await shared.CompleteAsync();
         for (var round = 0; round < 9; round++)
         {
             var type = string.Create(CultureInfo.InvariantCulture, $"t{round}");

@@ -12,6 +12,7 @@ public sealed class SelfHealingTests : ClusterTest
     [Fact]
     public async Task A_node_that_was_down_soon_receives_all_writes_that_it_missed()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync();
         await cluster[2].KillAsync();
         await Healing.IncrementAsync(cluster[0], Counters, times: 5, Cancel);

@@ -6,7 +6,7 @@ namespace GossipCluster.MultiNode.TestKit;
 public abstract class ClusterTest : IAsyncLifetime
 {
     // On two busy cores, five nodes that start at the same time can need more than a minute.
-    private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(3);
+    internal static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(3);
 
     private readonly List<ProcessCluster> _clusters = [];
     private ClusterTurn? _turn;

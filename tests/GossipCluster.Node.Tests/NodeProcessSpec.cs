@@ -51,6 +51,7 @@ public sealed class NodeProcessSpec : IDisposable
     [Fact(DisplayName = "A node stops when its parent process ends")]
     public async Task A_node_follows_its_parent()
     {
+        LongTests.Require();
         using var parent = Platform.Start("sleep", "300");
         var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--data", _data.FullName, "--parent", $"{parent.Id}", "--log-format", "json");
         var formed = System.Text.Json.JsonDocument.Parse(await LineAsync(node, "The ring has 1 members: n1")).RootElement;
@@ -79,6 +80,7 @@ public sealed class NodeProcessSpec : IDisposable
     [Fact]
     public async Task A_start_that_fails_ends_the_process_with_a_message()
     {
+        LongTests.Require();
         using var listener = new TcpListener(System.Net.IPAddress.Loopback, 0);
         listener.Start();
         var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:4053", "--remote-bind", $"{listener.LocalEndpoint}", "--data", _data.FullName);
@@ -97,7 +99,7 @@ public sealed class NodeProcessSpec : IDisposable
     [InlineData(800)]
     public async Task SIGTERM_while_a_node_starts_ends_the_process(int milliseconds)
     {
-        if (milliseconds > 0) LongTests.Require();
+        LongTests.Require();
         using var ports = PortRange.Take();
         var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", $"127.0.0.1:{ports.First}", "--data", _data.FullName);
         await ListensAsync(ports.First);
@@ -110,6 +112,7 @@ public sealed class NodeProcessSpec : IDisposable
     [Fact]
     public async Task SIGTERM_ends_a_node_whose_first_seed_does_not_answer()
     {
+        LongTests.Require();
         var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--seeds", "127.0.0.1:1", "--data", _data.FullName);
         await LineAsync(node, "facts from disk");
 
@@ -119,6 +122,7 @@ public sealed class NodeProcessSpec : IDisposable
     [Fact]
     public async Task Nodes_form_a_cluster_over_IPv6()
     {
+        LongTests.Require();
         Assert.SkipUnless(Socket.OSSupportsIPv6, "This machine has no IPv6.");
         using var ports = PortRange.Take();
         var seeds = $"[::1]:{ports.First},[::1]:{ports.First + 1}";
@@ -185,6 +189,7 @@ public sealed class NodeProcessSpec : IDisposable
     [Fact]
     public async Task A_second_node_with_the_same_name_is_refused_until_the_first_one_has_ended()
     {
+        LongTests.Require();
         using var ports = PortRange.Take();
         var first = StartAs(ports, "n1", 0);
         var second = StartAs(ports, "n2", 1);

@@ -16,6 +16,7 @@ public sealed class BackupTests : ClusterTest
     [Fact]
     public async Task A_cluster_is_backed_up_under_load_and_restored_into_another_one()
     {
+        TakesLong();
         var old = await StartCompleteAsync();
         var client = old.Client;
         await RunAsync(old, ExitCode.Done, "types", "create", "carts", "set", "n_val=2", "priority=3");
@@ -104,6 +105,7 @@ public sealed class BackupTests : ClusterTest
     [Fact]
     public async Task Damaged_and_missing_files_are_found_before_anything_is_restored()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(1);
         await cluster.Client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
         var id = (await JsonAsync(cluster, "create", _folder)).GetProperty("id").GetString()!;

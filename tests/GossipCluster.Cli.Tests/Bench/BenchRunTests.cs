@@ -25,6 +25,7 @@ public sealed class BenchRunTests : ClusterTest
     [Fact]
     public async Task A_run_with_a_rate_completes_all_scheduled_operations()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(nodes: 1, StandIns.Binary);
 
         var report = await BenchAsync(ExitCode.Done, "--node", Url(cluster), "--mix", "read", "--warmup", "1s", "--duration", "2s", "--rate", "200");
@@ -48,6 +49,7 @@ public sealed class BenchRunTests : ClusterTest
     [Fact]
     public async Task Errors_of_dead_and_hanging_nodes_are_counted_and_the_run_continues()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(nodes: 3, StandIns.Binary);
         using var bench = new GossipProcess(Arguments("--node", string.Join(',', cluster.Select(node => node.Url.Authority).Select(node => $"http://{node}")),
             "--mix", "increment", "--warmup", "0s", "--duration", "4s", "--timeout", "1s", "--connections", "6"));
@@ -72,6 +74,7 @@ public sealed class BenchRunTests : ClusterTest
     [Fact]
     public async Task An_interrupted_run_reports_what_it_has_measured()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(nodes: 1, StandIns.Binary);
         using var bench = new GossipProcess(Arguments("--node", Url(cluster), "--warmup", "0s", "--duration", "1h"));
         await Eventually.TrueAsync(

@@ -56,6 +56,7 @@ public sealed class DevCommandTests : IDisposable
     [Fact]
     public async Task A_background_job_of_a_script_stops_on_SIGINT_too()
     {
+        LongTests.Require();
         using var dev = new GossipProcess(Arguments("json"), ignoresInterrupt: true);
         await dev.EventAsync("ready", Cancel);
 
@@ -68,6 +69,7 @@ public sealed class DevCommandTests : IDisposable
     [Fact]
     public async Task Nodes_answer_on_the_IPv6_loopback_address_too()
     {
+        LongTests.Require();
         Assert.SkipUnless(Socket.OSSupportsIPv6, "This machine has no IPv6.");
         using var dev = Dev();
         await dev.EventAsync("ready", Cancel);
@@ -82,6 +84,7 @@ public sealed class DevCommandTests : IDisposable
     [Fact]
     public async Task No_node_is_left_behind_when_the_command_is_killed()
     {
+        LongTests.Require();
         using var dev = Dev();
         var pids = Pids(await dev.EventAsync("ready", Cancel));
 
@@ -111,6 +114,7 @@ public sealed class DevCommandTests : IDisposable
     [InlineData(1)]
     public async Task A_node_that_has_ended_can_be_restarted(int count)
     {
+        LongTests.Require();
         using var dev = Dev("--nodes", $"{count}");
         var pids = Pids(await dev.EventAsync("ready", Cancel));
         Platform.Kill(pids[^1]);
@@ -146,6 +150,7 @@ public sealed class DevCommandTests : IDisposable
     [Fact]
     public async Task A_failed_restart_is_an_error()
     {
+        LongTests.Require();
         using var dev = Dev();
         var pids = Pids(await dev.EventAsync("ready", Cancel));
         Platform.Kill(pids[1]);
@@ -203,6 +208,7 @@ public sealed class DevCommandTests : IDisposable
     [Fact]
     public async Task Data_survives_a_restart_and_a_fresh_start_deletes_it()
     {
+        LongTests.Require();
         foreach (var (more, expected) in ((string, long)[])[("--output=json", 1), ("--output=json", 2), ("--fresh", 1)])
         {
             using var dev = Dev(more);

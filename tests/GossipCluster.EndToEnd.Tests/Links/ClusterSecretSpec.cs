@@ -14,6 +14,7 @@ public sealed class ClusterSecretSpec : ClusterTest
     [Fact(DisplayName = "A node with another secret cannot join, and one whose clock is five years off can")]
     public async Task Only_the_secret_counts()
     {
+        TakesLong();
         OwnClock.Require();
         var (ours, foreign) = (ClusterSecret.Create(), ClusterSecret.Create());
         using var clock = new OwnClock(TimeSpan.FromDays(-5 * 365));

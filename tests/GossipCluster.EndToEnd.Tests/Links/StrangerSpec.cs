@@ -25,6 +25,7 @@ public sealed class StrangerSpec : ClusterTest
     [Fact(DisplayName = "Strangers neither reach an actor nor get data, and clients notice nothing")]
     public async Task Strangers()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(3, new ClusterPlan { EnvironmentOf = _ => new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = _secret } });
         using var load = new RetryingLoad([.. cluster], Cancel);
         var victim = cluster[0];
@@ -51,6 +52,7 @@ public sealed class StrangerSpec : ClusterTest
     [Fact(DisplayName = "A member cannot stop or suspend the actors of another node, or create actors there")]
     public async Task A_hostile_member()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(2, new ClusterPlan { EnvironmentOf = _ => new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = _secret } });
         using var member = Stranger("enable-ssl = on", SslOf(_secret));
         var node = new Address("akka.ssl.tcp", "gossip-cluster", "127.0.0.1", new Uri($"tcp://{cluster[0].Remote}").Port);
@@ -74,6 +76,7 @@ public sealed class StrangerSpec : ClusterTest
     [Fact(DisplayName = "A node whose seeds have another secret exits and says so")]
     public async Task Wrong_secret()
     {
+        TakesLong();
         var cluster = Start(2, new ClusterPlan
         {
             Seeds = 1,

@@ -13,6 +13,7 @@ public sealed class TokenSpec : ClusterTest
     [Fact(DisplayName = "A token is valid on all nodes, and its feeds end when it is revoked on another node")]
     public async Task Tokens()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(2, new ClusterPlan { EnvironmentOf = _ => new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = _secret } });
         var created = await GossipCli.RunAsync(cluster[0], ["token", "create", "shop", "write:sets/cart-*"], Cancel);
         Assert.True(created.ExitCode == 0, created.Error);

@@ -9,6 +9,7 @@ public sealed class FormationSpec : MultiNodeSpec
     [Fact(DisplayName = "A cluster forms from one seed, and all its nodes can restart at once")]
     public Task Forms_from_one_seed() => PlayAsync(MultiNodeConfig.Of(3, new ClusterPlan { Seeds = 1 }), async play =>
     {
+        TakesLong();
         await play.Client.Sets.AddAsync("specs", "roles", play.Role.Name, cancel: Cancel);
         await play.EnterBarrierAsync("written");
         await play.TestConductor.KillAsync(play.Role);

@@ -14,6 +14,7 @@ public sealed class AccessTests : ClusterTest
     [Fact]
     public async Task A_token_allows_what_its_permissions_say_until_it_is_revoked()
     {
+        TakesLong();
         var environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create() };
         var node = (await StartCompleteAsync(1, new ClusterPlan { Redis = true, Environment = environment }))[0];
         var token = (await GossipCli.RunAsync(node, ["token", "create", "shop", "write:redis/0", "read:redis/1"], Cancel)).Output.Trim();

@@ -56,7 +56,7 @@ public sealed class RedisOracleTests(RedisNode node)
     private static async Task CompareAsync(RedisClient redis, RedisClient ours, Random random)
     {
         var history = new List<string>();
-        for (var round = 0; round < 600; round++)
+        for (var round = 0; round < (LongTests.AreOn ? 600 : 100); round++)
         {
             // Neighbours in the list are mostly about the same type.
             var near = random.Next(Commands.Length);

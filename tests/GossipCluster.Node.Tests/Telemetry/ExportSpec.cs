@@ -13,6 +13,7 @@ public sealed class ExportSpec
     [Fact]
     public async Task Metrics_traces_and_logs_go_to_the_collector_that_the_environment_names()
     {
+        LongTests.Require();
         var cancel = TestContext.Current.CancellationToken;
         var got = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await using var collector = await CollectorAsync(got, cancel);

@@ -1,10 +1,12 @@
 using System.Text.RegularExpressions;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Tests.Http.Cluster;
 
 namespace GossipCluster.Node.Tests.Telemetry;
 
 /// <summary>What Prometheus reads from a node. Each node has its own process, because ASP.NET's instruments end for all hosts of a process when one host ends.</summary>
-public sealed partial class ScrapeSpec : ClusterTest
+[Collection(RealClusterTests.Name)]
+public sealed partial class ScrapeSpec(RealCluster shared) : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private readonly HttpClient _http = new();
@@ -13,7 +15,7 @@ public sealed partial class ScrapeSpec : ClusterTest
     public async Task A_node_exports_all_metrics_of_the_page_and_the_alerts_and_never_a_key()
     {
         const string key = "a-key-that-nobody-tells";
-        var cluster = await StartCompleteAsync();
+        var cluster = shared.Nodes;
         await cluster[0].Client.Counters.IncrementAsync("pages", key, cancel: Cancel);
         await cluster[0].Client.Counters.ReadAsync("pages", key, cancel: Cancel);
         Assert.True((await cluster[0].Client.Sets.RemoveAsync("carts", key, "x", cancel: Cancel)).WasAbsent);

@@ -9,24 +9,15 @@ namespace GossipCluster.Node.Tests.Http.Cluster;
 /// <summary>Three real processes with disks and links. The tests send their requests to the second one.</summary>
 public sealed class RealCluster : IHttpNode, IAsyncLifetime
 {
-    private ProcessCluster? _cluster;
+    private readonly SharedCluster _shared = new();
 
-    public Uri Address => _cluster![1].Url;
+    public ProcessCluster Nodes { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync()
-    {
-        _cluster = ProcessCluster.Start(nodes: 3);
-        try
-        {
-            await _cluster.WaitRingCompleteAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
-        }
-        catch (Exception error)
-        {
-            throw new InvalidOperationException($"The cluster is not complete: {error.Message}\n{_cluster.Logs()}", error);
-        }
-    }
+    public Uri Address => Nodes[1].Url;
 
-    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask InitializeAsync() => Nodes = await _shared.CompleteAsync();
+
+    public ValueTask DisposeAsync() => _shared.DisposeAsync();
 }
 
 /// <summary>Runs the tests of the node in memory against a real cluster.</summary>

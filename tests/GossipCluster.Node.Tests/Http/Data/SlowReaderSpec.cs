@@ -13,6 +13,7 @@ public sealed class SlowReaderSpec : ClusterTest
     [Fact]
     public async Task A_client_that_does_not_read_its_responses_does_not_block_a_clean_stop()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(1, new ClusterPlan());
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 8192 };
         await socket.ConnectAsync(cluster[0].Url.Host, cluster[0].Url.Port, Cancel);

@@ -72,6 +72,7 @@ public sealed partial class BrowserTests(MemoryNode node) : IClassFixture<Memory
     /// <param name="host">A host name that the browser resolves to 127.0.0.1; null for the address of the site.</param>
     private async Task<string> OpenAsync(string path, Uri? site = null, string? host = null)
     {
+        LongTests.Require();
         var url = new UriBuilder(new Uri(site ?? node.Address, path));
         if (host is not null) url.Host = host;
         var browser = Platform.Require("chromium");
