@@ -15,7 +15,8 @@ public sealed class ReadmeTests
         var configuration = Path.GetFileName(Path.GetDirectoryName(framework))!;
         var project = Path.GetFullPath(Path.Combine(framework, "..", "..", ".."));
         string[] arguments = ["run", "--no-build", "-c", configuration, "--project", project, "--", "--help"];
-        using var run = Platform.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true });
+        using var run = Platform.Start(
+            new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false });
 
         var output = await run.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
         await run.WaitForExitAsync(TestContext.Current.CancellationToken);

@@ -62,7 +62,8 @@ public static class GossipCli
     private static Process Start(ClusterNode node, IReadOnlyList<string> arguments)
     {
         var start = new ProcessStartInfo("dotnet") { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        foreach (var argument in (string[])[Binary, .. arguments, "--node", node.Url.AbsoluteUri.TrimEnd('/')]) start.ArgumentList.Add(argument);
+        string[] all = [Binary, .. arguments, "--node", node.Url.AbsoluteUri.TrimEnd('/')];
+        foreach (var argument in all) start.ArgumentList.Add(argument);
         if (node.Token is not null) start.Environment[AdminToken.Variable] = node.Token;
         var process = Platform.Start(start);
         process.StandardInput.Close();

@@ -16,7 +16,7 @@ public sealed class GossipDev : IAsyncDisposable
     public GossipDev()
     {
         string[] arguments = [typeof(NodeBinary).Assembly.Location, "dev", "--output", "json", "--data", _data.FullName, "--port", $"{_ports.First}", "--remote-port", $"{_ports.First + 3}"];
-        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
         start.Environment[NodeBinary.Variable] = ProcessCluster.BuiltAlong;
         _process = Platform.Start(start);
     }

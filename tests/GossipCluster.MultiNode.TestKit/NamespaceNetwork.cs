@@ -186,8 +186,13 @@ public sealed class NamespaceNetwork : ILinkFaults, IDisposable
 
     private static (int Code, string Output) Start(string command, IReadOnlyList<string> arguments)
     {
-        var start = new ProcessStartInfo(command, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Platform.Start(start);
+        using var process = Platform.Start(
+            new ProcessStartInfo(command, arguments)
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            });
         var errors = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();

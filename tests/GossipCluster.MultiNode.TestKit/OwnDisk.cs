@@ -17,7 +17,8 @@ public sealed class OwnDisk(string node, int megabytes)
     {
         Platform.RequireLinux("mount namespaces");
         string[] mount = [.. Namespace.Skip(1), "mount", "-t", "tmpfs", "tmpfs", Path.GetTempPath()];
-        using var process = Platform.Start(new ProcessStartInfo(Namespace[0], mount) { RedirectStandardError = true });
+        var start = new ProcessStartInfo(Namespace[0], mount) { RedirectStandardError = true, UseShellExecute = false };
+        using var process = Platform.Start(start);
         process.WaitForExit();
         Assert.SkipUnless(process.ExitCode == 0, "This test mounts a disk in a user namespace, which this system does not allow.");
     }

@@ -53,7 +53,9 @@ public sealed class NodeProcessSpec : IDisposable
     {
         LongTests.Require();
         using var parent = Platform.Start("sleep", "300");
-        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--data", _data.FullName, "--parent", $"{parent.Id}", "--log-format", "json");
+        var node = Start(
+            "--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0",
+            "--data", _data.FullName, "--parent", $"{parent.Id}", "--log-format", "json");
         var formed = System.Text.Json.JsonDocument.Parse(await LineAsync(node, "The ring has 1 members: n1")).RootElement;
         Assert.Equal(("info", "gossip/metadata"), (formed.GetProperty("level").GetString(), formed.GetProperty("source").GetString()));
         Assert.Equal("""{"Members":1,"Names":"n1"}""", formed.GetProperty("parts").GetRawText());
@@ -83,7 +85,9 @@ public sealed class NodeProcessSpec : IDisposable
         LongTests.Require();
         using var listener = new TcpListener(System.Net.IPAddress.Loopback, 0);
         listener.Start();
-        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:4053", "--remote-bind", $"{listener.LocalEndpoint}", "--data", _data.FullName);
+        var node = Start(
+            "--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:4053",
+            "--remote-bind", $"{listener.LocalEndpoint}", "--data", _data.FullName);
 
         await LineAsync(node, "The ActorSystem could not be started. The process exits with code 1");
         Assert.Equal(ExitCode.Failed, await ExitOfAsync(node));
@@ -113,7 +117,9 @@ public sealed class NodeProcessSpec : IDisposable
     public async Task SIGTERM_ends_a_node_whose_first_seed_does_not_answer()
     {
         LongTests.Require();
-        var node = Start("--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0", "--seeds", "127.0.0.1:1", "--data", _data.FullName);
+        var node = Start(
+            "--name", "n1", "--http", "http://127.0.0.1:0", "--remote", "127.0.0.1:0",
+            "--seeds", "127.0.0.1:1", "--data", _data.FullName);
         await LineAsync(node, "facts from disk");
 
         Assert.InRange(await TimeToStopAsync(node), TimeSpan.Zero, StopMax);
@@ -242,6 +248,7 @@ public sealed class NodeProcessSpec : IDisposable
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            UseShellExecute = false,
             Environment = { ["GOSSIPCLUSTER__PARENT"] = $"{Environment.ProcessId}" },
         });
         _nodes.Add(node);

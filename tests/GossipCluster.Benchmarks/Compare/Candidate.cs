@@ -171,7 +171,8 @@ internal sealed partial class Candidate : IAsyncDisposable
     /// <summary>The bytes sent so far, for each end of a connection between nodes.</summary>
     private async Task<long[]> ReadSocketsAsync(CancellationToken cancel)
     {
-        using var ss = Platform.Start(new ProcessStartInfo("ss", "--tcp --numeric --info --oneline") { RedirectStandardOutput = true });
+        using var ss = Platform.Start(
+            new ProcessStartInfo("ss", "--tcp --numeric --info --oneline") { RedirectStandardOutput = true, UseShellExecute = false });
         var lines = (await ss.StandardOutput.ReadToEndAsync(cancel)).Split('\n').Where(line => _cluster.Any(node => line.Contains(node.Remote[node.Remote.LastIndexOf(':')..] + " ", StringComparison.Ordinal)));
         return [.. lines.Select(line => SocketLine.Match(line)).Where(match => match.Success).Select(match => long.Parse(match.Groups["bytes"].Value, CultureInfo.InvariantCulture))];
     }

@@ -140,7 +140,8 @@ public sealed class DevCommandTests : IDisposable
         var hint = await LineAsync(dev, line => line.StartsWith(Hint, StringComparison.Ordinal));
 
         var shell = Platform.Shell(hint[Hint.Length..]);
-        using var start = Platform.Start(new ProcessStartInfo(shell[0], shell[1..]) { RedirectStandardOutput = true });
+        using var start = Platform.Start(
+            new ProcessStartInfo(shell[0], shell[1..]) { RedirectStandardOutput = true, UseShellExecute = false });
 
         Assert.Equal("n1: ready\n", await start.StandardOutput.ReadToEndAsync(Cancel));
         Platform.Terminate(dev.Id);

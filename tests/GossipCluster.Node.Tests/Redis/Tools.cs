@@ -9,8 +9,8 @@ internal static class Tools
     /// <summary>Returns what a program prints, including errors.</summary>
     public static async Task<string> RunAsync(string name, params string[] args)
     {
-        var start = new ProcessStartInfo(name, args) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Platform.Start(start);
+        using var process = Platform.Start(
+            new ProcessStartInfo(name, args) { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false });
         try
         {
             return string.Concat(await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync()).WaitAsync(TimeSpan.FromMinutes(5)));
