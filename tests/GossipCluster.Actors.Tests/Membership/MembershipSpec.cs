@@ -8,7 +8,7 @@ namespace GossipCluster.Actors.Tests.Membership;
 
 public sealed class MembershipSpec
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Theory(DisplayName = "Three nodes with one seed form one ring, and a new bucket type reaches all of them by every route")]
     [InlineData(DisseminationRoute.Direct)]
@@ -90,7 +90,10 @@ public sealed class MembershipSpec
         await using var n1 = TestNode.Start("n1", [0]);
         var second = TestNode.Start("n2", [n1.Port]);
         var third = TestNode.Start("n3", [n1.Port]);
-        await EventuallyAsync("Akka.Cluster", () => new[] { n1, second, third }.All(node => node.Up.Split(' ').Length == 3));
+        await EventuallyAsync(
+            "Akka.Cluster",
+            () => new[] { n1, second, third }.All(node => node.Up.Split(' ').Length == 3),
+            () => $"{n1.Up} | {second.Up} | {third.Up}");
         await Task.WhenAll(second.CrashAsync(), third.CrashAsync());
 
         await using var n2 = second.Restart(second.Port, [n1.Port]);

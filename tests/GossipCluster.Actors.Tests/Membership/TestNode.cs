@@ -28,11 +28,16 @@ internal sealed class TestNode : IAsyncDisposable
         SplitAfter = TimeSpan.FromSeconds(2),
     };
 
+    // A new node that sees only itself until the join timeout starts its own Akka.Cluster. A real node heals that split by restarting its
+    // ActorSystem, but this one cannot. So new nodes wait for their seed, however busy the machine is.
+    private static readonly MembershipOptions OfNewcomer = MembershipOptions with { JoinTimeout = TimeSpan.FromMinutes(10) };
+
     private readonly MemoryDisk _disk;
 
     private TestNode(string name, int port, ImmutableArray<int> seedPorts, MemoryDisk disk, bool hasDistributedData, DisseminationRoute route)
     {
         _disk = disk;
+        var isNew = disk.Facts.Count == 0;
         Name = NodeName.Of(name);
         System = ActorSystem.Create("gossip-cluster", ConfigurationFactory.ParseString($$"""
             akka {
@@ -62,6 +67,7 @@ internal sealed class TestNode : IAsyncDisposable
         {
             Seeds = [.. seedPorts.Select(seed => new Address("akka.tcp", "gossip-cluster", "127.0.0.1", seed == 0 ? Port : seed))],
         };
+        var membership = node.IsFirstSeed || !isNew ? MembershipOptions : OfNewcomer;
         var collector = System.ActorOf(Props.Create(() => new Collector(Sides, Wanted)));
         System.EventStream.Subscribe(collector, typeof(SplitFound));
         System.EventStream.Subscribe(collector, typeof(RestartWanted));
@@ -74,7 +80,7 @@ internal sealed class TestNode : IAsyncDisposable
         Metadata = System.ActorOf(
             MetadataActor.CreateProps(node with { Start = start }, MetadataOptions, storage, links, disk.Facts, Directory, replicator, TimeProvider.System, disseminator), "metadata");
         Metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
-        System.ActorOf(MembershipActor.CreateProps(node, MembershipOptions, Metadata, MembershipHistory.None, TimeProvider.System), "membership");
+        System.ActorOf(MembershipActor.CreateProps(node, membership, Metadata, MembershipHistory.None, TimeProvider.System), "membership");
     }
 
     public NodeName Name { get; }
