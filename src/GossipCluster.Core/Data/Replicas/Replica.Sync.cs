@@ -255,7 +255,13 @@ public sealed partial class Replica
     {
         foreach (var range in entry.Ranges)
         {
-            if (!known.ContainsAll(_table[range.Slot], range.First, range.Last)) return false;
+            if (known.ContainsAll(_table[range.Slot], range.First, range.Last)) continue;
+
+            // A range that was trimmed before a compaction of ids keeps its old name in the entry.
+            foreach (ref readonly var present in Present(range))
+            {
+                if (!known.ContainsAll(_table[present.Slot], present.First, present.Last)) return false;
+            }
         }
 
         return true;

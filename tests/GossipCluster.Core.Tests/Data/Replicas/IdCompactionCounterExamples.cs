@@ -27,6 +27,25 @@ public sealed class IdCompactionCounterExamples
         Assert.NotEqual(SyncNeed.Nothing, peer.Missing(third, 1000).Need);
     }
 
+    [Fact(DisplayName = "A peer has the past of a key although a trimmed part of its entry was compacted since")]
+    public void A_trim_in_part_and_then_a_compaction()
+    {
+        var options = new ReplicaOptions { LogDeltaBytesMax = 1 };
+        var node = new Replica(Incarnation(1), options);
+        Add(node, K, "x");
+        var trimmed = node.Clock;
+        NewIncarnation(node, Incarnation(2));
+        Add(node, K, "y");
+        var peer = TestReplicas.New(1, options);
+        TestReplicas.Sync(peer, node);      // key states: one entry with the dots of both ids
+        peer.Trim(trimmed);
+        IdCompaction(node);
+
+        TestReplicas.Sync(peer, node);
+
+        Assert.True(peer.HasWithPast(K, delta: null, node.Clock));
+    }
+
     [Fact(DisplayName = "A fallback that learns a compaction can hand off all dots of it")]
     public void A_compaction_is_sent_whole()
     {
