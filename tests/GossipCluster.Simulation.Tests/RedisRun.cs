@@ -137,6 +137,7 @@ internal sealed class RedisRun : ISeededRun
         {
             Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
             _world.Checks.That(Promise.CommandsCount, values[0] >= writes.Length, $"{text} without an acknowledged write");
+            if (_world.Checks.Excuses(Promise.NoIncrementTwice, read.Attempts.Exists(HasGapInShares))) return;
             _world.Checks.That(Promise.NoIncrementTwice, values[0] <= possible.Count, $"{text} with too many increments");
             return;
         }
@@ -145,6 +146,15 @@ internal sealed class RedisRun : ISeededRun
         _world.Checks.That(Promise.CommandsCount, !missed.Any(), $"{text} without an acknowledged write");
         Check.That(!values.Intersect(removes).Any(), $"{text} with a removed member");
         Check.That(values.Count == values.Intersect(possible).Count(), $"{text} with a member that was refused or added twice");
+    }
+
+    /// <summary>True if a replica had a share, but not the write that made the one before it (docs/design.md#0032).</summary>
+    private bool HasGapInShares(WriteAttempt read)
+    {
+        var (oracle, key) = (_world.Oracles[0], read.Op.Key);
+        var clock = read.Before.Union(read.Found);
+        return oracle.WritesOf(key).Where(write => !write.IsIn(clock, oracle))
+            .Any(missed => missed.Items.Any(share => oracle.KillersOf(share.Dot, clock).Any()));
     }
 
     private int[] Acknowledged(int kind) => [.. _writes.Where(write => write.Kind == kind && IsAnswered(write.Op)).Select(write => write.Number)];
