@@ -67,7 +67,9 @@ internal static class RollingUpgrade
             async _ =>
             {
                 var audit = await cluster[0].ChangeAsync(HttpMethod.Post, "/cluster/audit?wait=60s", "{}");
-                var partitions = JsonNode.Parse(audit)!["partitions"]!.AsArray();
+
+                // A single copy has no peer to be compared with.
+                var partitions = JsonNode.Parse(audit)!["partitions"]!.AsArray().Where(one => (int)one!["n_val"]! > 1).ToList();
                 Assert.True(partitions.All(partition => (long)partition!["differences_total"]! == 0), audit);
                 return partitions.All(partition => (string?)partition!["result"] == "equal") ? null : audit;
             },
