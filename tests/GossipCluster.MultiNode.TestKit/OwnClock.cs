@@ -17,6 +17,9 @@ public sealed class OwnClock : IDisposable
         ["FAKETIME_TIMESTAMP_FILE"] = _file,
         ["FAKETIME_NO_CACHE"] = "1",
         ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+
+        // Turns off a workaround in libfaketime for timed waits. With it, an idle node keeps a processor busy.
+        ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
     };
 
     /// <summary>Skips the test if libfaketime is not installed.</summary>
