@@ -4,7 +4,8 @@ namespace GossipCluster.Actors.Storage.Service;
 
 /// <summary>Keeps a node from starting empty although its data directory shows that its data is under another name or provider.</summary>
 /// <remarks>
-/// With SQLite, the log itself names its node. Other providers keep nothing in the directory, so a file there notes the provider.
+/// A file in the directory notes the provider. A directory of an older version has none, and may hold an outdated SQLite log beside a
+/// node that has moved to PostgreSQL, so any provider is accepted once. With SQLite, the log itself names its node.
 /// </remarks>
 public static class DataDirectory
 {
@@ -18,19 +19,21 @@ public static class DataDirectory
         var (file, provider) = (Path.Combine(options.DataDirectory, ProviderFile), options.Provider.ToString().ToLowerInvariant());
         var noted = File.Exists(file) ? File.ReadAllText(file).Trim() : "";
         var owner = SqliteDatabase.FindOwner(options);
-        if (options.Provider != StorageProvider.Sqlite)
+        var isEmpty = noted.Length == 0 || (noted == "sqlite" && owner is null);
+        if (noted != provider && !isEmpty)
         {
-            if (noted == provider) return null;
-            if (owner == options.Owner) return OtherProvider("sqlite", provider);
-            Note(file, provider);
-            return null;
+            return $"this node has run with storage-provider {noted}, and {provider} does not have that data. Set storage-provider to "
+                + $"{noted}. If the node has no data there, or can refill itself from other nodes, give it an empty directory.";
         }
 
-        if (owner is null) return noted.Length > 0 ? OtherProvider(noted, provider) : null;
-        return owner == options.Owner
-            ? null
-            : $"it holds the data of the node '{owner}', so '{options.Owner}' would start empty. "
+        if (options.Provider == StorageProvider.Sqlite && owner is not null && owner != options.Owner)
+        {
+            return $"it holds the data of the node '{owner}', so '{options.Owner}' would start empty. "
                 + $"Keep the name '{owner}', or give the new node an empty directory.";
+        }
+
+        if (noted != provider) Note(file, provider);
+        return null;
     }
 
     private static void Note(string file, string provider)
@@ -41,11 +44,7 @@ public static class DataDirectory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The data is on the server, so the node also runs with a directory that it cannot write.
+            // A node also starts with a full disk, and with PostgreSQL it needs no directory that it can write.
         }
     }
-
-    private static string OtherProvider(string stored, string wanted) =>
-        $"the node keeps its data in {stored}, so it would start empty with {wanted}. Set storage-provider to {stored}. "
-        + "To change the provider, start the node on an empty directory while it can reach the other nodes.";
 }

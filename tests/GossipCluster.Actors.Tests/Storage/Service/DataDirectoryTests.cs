@@ -35,8 +35,18 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_an_older_version_has_moved_to_PostgreSql_starts_beside_its_outdated_log()
+    {
+        await WriteAsync(Sqlite);
+
+        Assert.Null(DataDirectory.Claim(Postgres));
+        Assert.Contains("Set storage-provider to postgresql", DataDirectory.Claim(Sqlite), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task PostgreSql_is_refused_if_the_data_is_in_SQLite()
     {
+        Assert.Null(DataDirectory.Claim(Sqlite));
         await WriteAsync(Sqlite);
 
         Assert.Contains("Set storage-provider to sqlite", DataDirectory.Claim(Postgres), StringComparison.Ordinal);
