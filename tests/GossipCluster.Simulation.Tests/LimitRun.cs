@@ -34,6 +34,7 @@ internal sealed class LimitRun : ISeededRun
             Partitions = 1,
             HasLimits = true,
             IsAutomatic = true,
+            IsScheduleFast = true,
             IsEncoded = seed % 4 == 0,
             Expires = false,
             DelayMax = Pick([3, 10, 60]),
@@ -171,9 +172,11 @@ internal sealed class LimitRun : ISeededRun
         _world.Checks.That(Promise.NotOversold, rest <= most, $"{key} is oversold: {rest} are left, but at most {most} may be");
 
         // A later account includes a decrement whose receipt is lost. If the client repeats that decrement, it is not refunded.
-        var unrefunded = _ops.Where(op => op.Key == key).SelectMany(op => op.Attempts)
-            .Where(attempt => _world.Checks.Excuses(Promise.StockIsKept, MayBeLost(attempt))).Sum(attempt => attempt.Op.Operation.Takes);
-        _world.Checks.That(Promise.StockIsKept, rest >= least - unrefunded, $"{key} has lost stock: {rest} are left of at least {least}");
+        var applied = _ops.Where(op => op.Key == key).SelectMany(op => op.Attempts).Where(attempt => attempt.MayBeApplied).ToList();
+        var lost = applied.FindAll(attempt => _world.Checks.Excuses(Promise.StockIsKept, MayBeLost(attempt)));
+        least -= lost.Sum(attempt => attempt.Op.Operation.Takes);
+        _world.Checks.Count(Promise.StockIsKept, applied.Count - lost.Count);
+        Check.That(rest >= least, $"{key} has lost stock: {rest} are left, but at least {least} must be");
         Check.That(Buy(key, rest).IsAcknowledged, $"the last {rest} of {key} cannot be sold");
         Check.That(Buy(key, 1).Problem == OperationProblem.LimitReached, $"{key} is oversold at the end");
     }

@@ -42,6 +42,7 @@ internal sealed class RedisRun : ISeededRun
             Nodes = 5,
             Partitions = 1,
             IsAutomatic = true,
+            IsScheduleFast = true,
             IsEncoded = seed % 2 == 0,
             IsUpgrade = false,
             Expires = false,
@@ -137,8 +138,11 @@ internal sealed class RedisRun : ISeededRun
         {
             Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
             _world.Checks.That(Promise.CommandsCount, values[0] >= writes.Length, $"{text} without an acknowledged write");
-            if (_world.Checks.Excuses(Promise.NoIncrementTwice, read.Attempts.Exists(HasGapInShares))) return;
-            _world.Checks.That(Promise.NoIncrementTwice, values[0] <= possible.Count, $"{text} with too many increments");
+
+            // Each gap can count the increments before it once more.
+            var gaps = read.Attempts.Max(GapsFromFallbacks);
+            if (!_world.Checks.Excuses(Promise.NoIncrementTwice, gaps > 0)) _world.Checks.Count(Promise.NoIncrementTwice, 1);
+            Check.That(values[0] <= possible.Count * (1 + gaps), $"{text} with too many increments");
             return;
         }
 
@@ -148,13 +152,12 @@ internal sealed class RedisRun : ISeededRun
         Check.That(values.Count == values.Intersect(possible).Count(), $"{text} with a member that was refused or added twice");
     }
 
-    /// <summary>True if a replica had a share, but not the write that made the one before it (docs/design.md#0032).</summary>
-    private bool HasGapInShares(WriteAttempt read)
+    /// <summary>Counts the writes that a replica lacked although a fallback had their successors (docs/design.md#0032).</summary>
+    private int GapsFromFallbacks(WriteAttempt read)
     {
-        var (oracle, key) = (_world.Oracles[0], read.Op.Key);
-        var clock = read.Before.Union(read.Found);
-        return oracle.WritesOf(key).Where(write => !write.IsIn(clock, oracle))
-            .Any(missed => missed.Items.Any(share => oracle.KillersOf(share.Dot, clock).Any()));
+        var (oracle, clock) = (_world.Oracles[0], read.Before.Union(read.Found));
+        return oracle.WritesOf(read.Op.Key).Where(write => !write.IsIn(clock, oracle)).Count(missed =>
+            missed.Items.SelectMany(share => oracle.KillersOf(share.Dot, clock)).Any(next => next.IsIn(oracle.OnFallbacks, oracle)));
     }
 
     private int[] Acknowledged(int kind) => [.. _writes.Where(write => write.Kind == kind && IsAnswered(write.Op)).Select(write => write.Number)];

@@ -25,22 +25,24 @@ internal static class Seeds
     public static bool AreLong => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1";
 
     /// <summary>Runs the seeds that GOSSIPCLUSTER_FIRST_SEED and GOSSIPCLUSTER_SEEDS select, and prints what was checked.</summary>
+    /// <remarks>A single seed also prints its trace.</remarks>
     /// <param name="countDefault">The number of seeds.</param>
     /// <param name="promises">Each must be checked effectively.</param>
     /// <param name="create">Creates the run of a seed, with or without a trace.</param>
     public static void Run(int countDefault, Promise[] promises, Func<int, bool, ISeededRun> create)
     {
         var (first, count) = (Setting("GOSSIPCLUSTER_FIRST_SEED") ?? 0, Setting("GOSSIPCLUSTER_SEEDS") ?? countDefault);
-        var report = new CheckReport(promises);
+        var (report, output) = (new CheckReport(promises), TestContext.Current.TestOutputHelper!);
         var failures = new ConcurrentDictionary<int, Exception>();
         Parallel.For(first, first + count, LowPriority.OneThreadPerCore, (seed, loop) =>
         {
-            var run = create(seed, false);
+            var run = create(seed, count == 1);
             if (Xunit.Record.Exception(run.Run) is not { } broken) report.Add(run.World.Plan, run.World.Checks);
             else if (failures.TryAdd(seed, broken) && failures.Count >= FailuresMax) loop.Stop();
+            if (count == 1 && failures.IsEmpty) output.WriteLine($"{run.World.Plan}\n{run.World.TraceText}");
         });
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"Seeds {first} to {first + count - 1}:\n{report}");
+        output.WriteLine($"Seeds {first} to {first + count - 1}:\n{report}");
         if (!failures.IsEmpty) Assert.Fail(Describe(failures, create));
         if (count >= JudgedCountMin) Assert.Empty(report.Weak);
     }

@@ -87,6 +87,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The data type that gets half of the writes; null if all keys get the same share.</summary>
     public DataType? BusyType { get; init; }
 
+    /// <summary>False if a run that <see cref="IsAutomatic"/> has the schedule of real nodes, as all other runs do.</summary>
+    public bool IsScheduleFast { get; init; } = true;
+
     /// <summary>True if replicas that seem equal are compared often. Otherwise as rarely as on real nodes.</summary>
     public bool ComparesOften { get; init; }
 
@@ -113,7 +116,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
         MessageLifetimeMax = TimeSpan.FromMilliseconds(DelayMax),
         Audit = new AuditOptions { Enabled = false },
         Feeds = new FeedLimits { PartBytesMax = 1 },
-        Repair = IsAutomatic ? FastRepairs : new RepairOptions(),
+        Repair = IsAutomatic && IsScheduleFast ? FastRepairs : new RepairOptions(),
     };
 
     /// <summary>The faults of a run last about a second, so the schedule runs twenty times as often as on real nodes.</summary>
@@ -171,6 +174,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             IsEncoded = seed % 3 == 0,
             ComparesOften = random.Next(4) == 0,
             BusyType = new DataType?[] { DataType.Counter, DataType.Set, DataType.Set, DataType.Hll, null, null }[random.Next(6)],
+            IsScheduleFast = random.Next(3) != 0,
         };
     }
 }

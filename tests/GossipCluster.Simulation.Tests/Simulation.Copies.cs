@@ -42,8 +42,9 @@ internal sealed partial class Simulation
         Check.That(written.Primaries >= op.Quorum.Pw && written.Copies >= op.Quorum.NodeConfirms, $"{text}, but the quorum is {op.Quorum}");
         foreach (var node in attempt.Copies.Select(Node))
         {
-            var hasIt = attempt.Write?.IsIn(EverHad(node, partition), Oracles[partition]) != false;
-            Checks.That(Promise.CopiesAreOnDisk, hasIt, $"{text}, but {node.Name} does not have it");
+            if (attempt.Write is not { } write) break;
+            var lacking = Oracles[partition].Present(write).Except(EverHad(node, partition));
+            CheckHad(Promise.CopiesAreOnDisk, node, partition, lacking, $"{text}, but {node.Name} does not have it");
         }
 
         if (written.Short) CheckNobodyElse(attempt, attempt.Members, text);
@@ -74,6 +75,7 @@ internal sealed partial class Simulation
     private void CheckPast(WriteAttempt attempt, DotSet holder)
     {
         var (partition, oracle) = (attempt.Op.Partition, Oracles[attempt.Op.Partition]);
+        if (oracle.WritesOf(attempt.Op.Key).All(write => write == attempt.Write)) return;
         var others = _nodes.Where(node => node != attempt.At).ToList();
 
         // Each dot has its own effect (rule 2), so the dots of one write may be on different nodes.
@@ -82,12 +84,11 @@ internal sealed partial class Simulation
         var past = elsewhere.Dominates(before) ? [] : oracle.WritesOf(attempt.Op.Key, before);
 
         // The coordinator may rely on the report of a node that has lost the write with its disk since.
-        var unsent = past.Where(write => !write.IsIn(elsewhere, oracle))
-            .FirstOrDefault(write => !Checks.Excuses(Promise.PastIsOnTwoDisks, others.Exists(node => write.LostOn.Contains(node.Name))));
-        Checks.That(
+        Checks.None(
             Promise.PastIsOnTwoDisks,
-            unsent is null,
-            $"op {attempt.Op.Number} is acknowledged, but only {attempt.At.Name} has {unsent?.Own}, on which it may build");
+            past.Where(write => !write.IsIn(elsewhere, oracle)),
+            write => others.Exists(node => write.LostOn.Contains(node.Name)),
+            write => $"op {attempt.Op.Number} is acknowledged, but only {attempt.At.Name} has {write.Own}, on which it may build");
     }
 
     /// <summary>Checks that a fallback deleted only data that the primaries had, in the ring that it saw when it decided.</summary>
@@ -98,13 +99,14 @@ internal sealed partial class Simulation
     /// <param name="needsAll">False if the node made room for hints. Then a write quorum of the primaries is enough.</param>
     public void CheckForgotten(SimNode fallback, int partition, int view, DotSet dots, bool needsAll)
     {
-        var (oracle, primaries) = (Oracles[partition], Rings[view].PreferenceList(partition).Primaries(Plan.N).ToArray());
-        var had = primaries.Select(Node).Select(node => node.View == view ? HasOrLost(node, partition) : EverHad(node, partition)).ToList();
-        var deleted = oracle.Present(dots);
-        var lacking = needsAll
-            ? had.Select(deleted.Except).FirstOrDefault(rest => !rest.IsEmpty)
-            : deleted.Dots().Where(dot => had.Count(clock => clock.Contains(dot)) < Plan.W).Select(DotSet.Of).FirstOrDefault();
-        Checks.That(Promise.FallbacksDeleteCopies, lacking is null, $"{fallback.Name} empties itself, but primaries lack {lacking}");
+        var primaries = Rings[view].PreferenceList(partition).Primaries(Plan.N).ToArray().Select(Node)
+            .Select(node => (Has: HadIn(view, node, partition), Lost: Lost.On(node, partition))).ToList();
+        var needed = needsAll ? primaries.Count : Plan.W;
+        Checks.None(
+            Promise.FallbacksDeleteCopies,
+            Oracles[partition].Present(dots).Dots().Where(dot => primaries.Count(primary => primary.Has.Contains(dot)) < needed),
+            dot => primaries.Count(primary => primary.Has.Contains(dot) || primary.Lost.Contains(dot)) >= needed,
+            dot => $"{fallback.Name} empties itself, but primaries lack {dot}");
     }
 
     /// <summary>Checks that reachable primaries have everything that a node reports as handed off before it stops.</summary>
@@ -115,18 +117,20 @@ internal sealed partial class Simulation
             foreach (var primary in stopping.Ring.PreferenceList(partition).Primaries(Plan.N))
             {
                 if (primary == stopping.Name || suspected.Contains(primary)) continue;
-
-                // A node that sees a newer ring may have handed the data to the primaries of that ring.
-                var had = Node(primary).View == stopping.View ? HasOrLost(Node(primary), partition) : EverHad(Node(primary), partition);
-                var lacking = Oracles[partition].Present(clocks[partition]).Except(had);
-                Checks.That(Promise.StopsHandOff, lacking.IsEmpty, $"{stopping.Name} has drained, but {primary} lacks {lacking}");
+                var lacking = Oracles[partition].Present(clocks[partition]).Except(HadIn(stopping.View, Node(primary), partition));
+                CheckHad(Promise.StopsHandOff, Node(primary), partition, lacking, $"{stopping.Name} has drained, but {primary} lacks data");
             }
         }
     }
 
-    private DotSet HasOrLost(SimNode node, int partition) =>
-        Oracles[partition].Present(node.ClockOf(partition)).Union(Lost.On(node, partition));
+    /// <summary>A node may lack what it has reported only if it has lost that with a disk.</summary>
+    private void CheckHad(Promise promise, SimNode node, int partition, DotSet lacking, string otherwise) =>
+        Checks.None(promise, lacking.Dots(), dot => Lost.On(node, partition).Contains(dot), dot => $"{otherwise}: {dot}");
+
+    /// <summary>What a primary of a ring has. If it sees another ring, it may have handed its data to the primaries of that one.</summary>
+    private DotSet HadIn(int view, SimNode node, int partition) =>
+        node.View == view ? Oracles[partition].Present(node.ClockOf(partition)) : EverHad(node, partition);
 
     private DotSet EverHad(SimNode node, int partition) =>
-        HasOrLost(node, partition).Union(Oracles[partition].Present(node.Forgotten[partition]));
+        Oracles[partition].Present(node.ClockOf(partition).Union(node.Forgotten[partition]));
 }

@@ -9,10 +9,11 @@ namespace GossipCluster.Simulation.Tests;
 
 internal sealed partial class Simulation
 {
-    // In virtual time, from the end of the faults.
-    private static readonly TimeSpan ConvergenceMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestsEndWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WatcherPatience = TimeSpan.FromSeconds(60);
+
+    /// <summary>In virtual time. A broken sync ends only after its patience, which the fast schedule hardly shortens.</summary>
+    private TimeSpan ConvergenceMax => TimeSpan.FromSeconds(Plan.Shard.Repair.SyncInterval < TimeSpan.FromSeconds(1) ? 15 : 30);
 
     /// <summary>Checks what must be true at the end of every run.</summary>
     public void End()
@@ -208,11 +209,13 @@ internal sealed partial class Simulation
             var isUnremoved = adds.GroupBy(add => (object?)add.Write.Op?.Repeats ?? add.Write.Op ?? (object)add.Write)
                 .Any(attempts => !attempts.Any(add => IsRemoved(add.Item)));
             var isUnexpired = adds.Exists(add => MayExist(key, add.Item, now));
-            var isAddedAfter = adds.Exists(add => add.Write.IsAcknowledged && add.Write.Op!.SentAt > lastRemove
-                && !Checks.Excuses(Promise.SetElements, add.Write.HadNoCopy) && MustExist(key, add.Item, replica, now));
             Checks.That(Promise.SetElements, isUnremoved || !isThere, $"'{element}' of {key} was removed, but is still there");
             Checks.That(Promise.SetElements, isUnexpired || !isThere, $"'{element}' of {key} has expired, but is still there");
-            Checks.That(Promise.SetElements, isThere || !isAddedAfter, $"'{element}' of {key} was added last, but is missing");
+            foreach (var (write, item) in adds.Where(add => add.Write.IsAcknowledged && add.Write.Op!.SentAt > lastRemove))
+            {
+                if (!MustExist(key, item, replica, now) || Checks.Excuses(Promise.LastAddsStay, write.HadNoCopy)) continue;
+                Checks.That(Promise.LastAddsStay, isThere, $"'{element}' of {key} was added after the last remove, but is missing");
+            }
         }
 
         bool IsRemoved(Oracle.LiveItem item) =>

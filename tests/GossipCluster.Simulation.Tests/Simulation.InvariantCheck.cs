@@ -44,9 +44,11 @@ internal sealed partial class Simulation
             foreach (var violation in invariantCheck.Violations) Broken.Add(violation.Rule);
 
             if (Plan.Mutant != Mutant.None) continue;
-            var violations = invariantCheck.Violations
-                .Where(violation => !Checks.Excuses(Promise.NoFalseAlarms, IsLoss(violation, partition))).ToList();
-            Checks.That(Promise.NoFalseAlarms, violations.Count == 0, $"{node.Name}/{partition} reports {string.Join(", ", violations)}");
+            Checks.None(
+                Promise.NoFalseAlarms,
+                invariantCheck.Violations,
+                violation => IsLoss(violation, partition),
+                violation => $"{node.Name}/{partition} reports {violation}");
         }
 
         _invariantChecks.RemoveAll(running => running.InvariantCheck.IsWalked);

@@ -12,8 +12,24 @@ internal sealed class CheckCounts
 
     public void That(Promise promise, bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] LazyText otherwise)
     {
-        CollectionsMarshal.GetValueRefOrAddDefault(_counts, promise, out _).Checked++;
+        Count(promise, 1);
         Check.That(holds, otherwise);
+    }
+
+    /// <summary>Counts the writes that one comparison checks without an excuse.</summary>
+    public void Count(Promise promise, int count) => CollectionsMarshal.GetValueRefOrAddDefault(_counts, promise, out _).Checked += count;
+
+    /// <summary>Checks a promise that fails for each offender without an excuse. With an excuse, it does not count as checked.</summary>
+    public void None<T>(Promise promise, IEnumerable<T> offenders, Func<T, bool> isExcused, Func<T, string> otherwise)
+    {
+        var hasExcuse = false;
+        foreach (var offender in offenders)
+        {
+            if (isExcused(offender)) hasExcuse = true;
+            else Check.That(false, otherwise(offender));
+        }
+
+        if (!Excuses(promise, hasExcuse)) Count(promise, 1);
     }
 
     /// <summary>Counts an excuse if there is one. Returns <paramref name="isExcused"/>.</summary>

@@ -2,27 +2,29 @@ using System.Globalization;
 
 namespace GossipCluster.Simulation.Tests.Checks;
 
-/// <summary>Adds up the checks of many runs. A check is effective in a run if it ran there at least once without an excuse.</summary>
+/// <summary>Adds up the checks of many runs. A check is effective in a run if it ran there more often than it was excused.</summary>
 internal sealed class CheckReport(IEnumerable<Promise> promises)
 {
     private readonly Row[] _rows = [.. promises.Select(promise => new Row(promise))];
     private readonly Lock _adding = new();
+    private int _runs;
 
-    /// <summary>The promises that were never checked, or effective in fewer than nine of ten runs to which they apply.</summary>
+    /// <summary>The promises that apply to fewer than one of ten runs, or are effective in fewer than nine of ten of those.</summary>
     public IEnumerable<Promise> Weak =>
-        _rows.Where(row => row.Effective == 0 || 10 * row.Effective < 9 * row.Runs).Select(row => row.Promise);
+        _rows.Where(row => 10 * row.Runs < _runs || 10 * row.Effective < 9 * row.Runs).Select(row => row.Promise);
 
     public void Add(SimPlan plan, CheckCounts run)
     {
         lock (_adding)
         {
+            _runs++;
             foreach (var row in _rows)
             {
                 var (checks, excuses) = run[row.Promise];
                 row.Checked += checks;
                 row.Excused += excuses;
                 if (checks + excuses > 0 || row.Promise.IsDueIn(plan)) row.Runs++;
-                if (checks > 0) row.Effective++;
+                if (checks > excuses) row.Effective++;
             }
         }
     }

@@ -10,6 +10,9 @@ internal enum Fate
     /// <summary>No node has applied the write.</summary>
     Absent,
 
+    /// <summary>Deletes have covered the write on every node that applied it, and all later writes that included it.</summary>
+    Deleted,
+
     /// <summary>The write counts once or not at all: a delete may have covered it, or nobody knows whether it was applied.</summary>
     Open,
 
@@ -28,6 +31,7 @@ internal sealed record ClientWrite(Operation Operation, Fate Fate, IReadOnlyList
     {
         var oracle = world.Oracles[world.PartitionOf(key)];
         var lost = world.Lost.Of(key, clock).ToList();
+        var live = oracle.StateAt(clock, [key]);
         var hasDeletes = oracle.WritesOf(key).Any(MayDelete);
         return [.. world.Ops.Where(op => op.Key == key).GroupBy(op => op.Repeats ?? op, (first, retries) =>
         {
@@ -41,7 +45,8 @@ internal sealed record ClientWrite(Operation Operation, Fate Fate, IReadOnlyList
             if (attempts.Count == 0) return Fate.Absent;
 
             // The change of an attempt that ended before it was durable is unknown, so any delete may have covered it.
-            if (writes.Exists(IsDeleted) || (hasDeletes && attempts.Exists(attempt => !attempt.IsCommitted))) return Fate.Open;
+            if (hasDeletes && attempts.Exists(attempt => !attempt.IsCommitted)) return Fate.Open;
+            if (writes.Exists(IsDeleted)) return writes.Exists(LivesOn) ? Fate.Open : Fate.Deleted;
             if (writes.Exists(write => write.IsIn(clock, oracle))) return Fate.Present;
             if (writes.Count > 0 || attempts.Exists(ReliesOnLostWrite)) return lost.Count > 0 ? Fate.Lost : Fate.Present;
             return attempts.Exists(attempt => attempt.IsCommitted) && !hasDeletes ? Fate.Present : Fate.Open;
@@ -50,8 +55,13 @@ internal sealed record ClientWrite(Operation Operation, Fate Fate, IReadOnlyList
         bool ReliesOnLostWrite(WriteAttempt attempt) => attempt.IsCommitted && lost.Exists(write => write.IsIn(attempt.Found, oracle));
 
         // A counter's share and the registers of a HyperLogLog move on to the writes that supersede them.
-        bool IsDeleted(Write write) => write.Items.Where(item => !item.IsNote)
-            .SelectMany(item => oracle.KillersOf(item.Dot)).Distinct().Any(killer => MayDelete(killer) || IsDeleted(killer));
+        IEnumerable<Write> Successors(Write write) =>
+            write.Items.Where(item => !item.IsNote).SelectMany(item => oracle.KillersOf(item.Dot)).Distinct();
+
+        bool IsDeleted(Write write) => Successors(write).Any(next => MayDelete(next) || IsDeleted(next));
+
+        bool LivesOn(Write write) =>
+            write.Items.Any(item => !item.IsNote && live.ContainsKey(oracle.Present(item.Dot))) || Successors(write).Any(LivesOn);
     }
 
     private static bool MayDelete(Write write) =>

@@ -16,7 +16,8 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     public static readonly Promise WritesSurvive = new("acknowledged writes exist at the end", Always);
     public static readonly Promise RemovesHold = new("removes remove what the client saw", IfItOccurs);
     public static readonly Promise CounterSums = new("counters count each increment once", Always);
-    public static readonly Promise SetElements = new("sets have the right elements", Always);
+    public static readonly Promise SetElements = new("sets lack what was removed or has expired", Always);
+    public static readonly Promise LastAddsStay = new("sets have what was added last", IfItOccurs);
     public static readonly Promise GrowOnlyElements = new("grow-only sets have the right elements", Always);
     public static readonly Promise Estimates = new("HyperLogLogs count each element once", Always);
     public static readonly Promise WatcherIsCurrent = new("the watcher has the last values", plan => plan.IsAutomatic);
@@ -36,7 +37,7 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     [
         CopiesAreOnDisk, PastIsOnTwoDisks, ReadsSeeAcknowledged, ReadsSeeMajority, FallbacksDeleteCopies, StopsHandOff, NoFalseAlarms,
         Converges, WritesSurvive, RemovesHold, CounterSums, SetElements, GrowOnlyElements, Estimates, WatcherIsCurrent,
-        IdsAreCompacted, AuditsRepair,
+        LastAddsStay, IdsAreCompacted, AuditsRepair,
     ];
 
     /// <summary>The promises of <see cref="LimitRun"/>.</summary>

@@ -20,12 +20,12 @@ internal sealed class RemoveChecks(Simulation world, int partition, Replica repl
             if (world.Checks.Excuses(Promise.RemovesHold, attempt.Write?.IsIn(replica.Clock, _oracle) == false)) continue;
             var seen = _oracle.PresentInContext(observed);
             var left = _live.Values.Where(item => item.Key == attempt.Op.Key && item.Path.AsSpan().StartsWith(path) && !item.IsNote)
-                .Where(item => seen.Contains(_oracle.Present(item.Dot)) && !IsHidden(item, _live))
-                .FirstOrDefault(item => !world.Checks.Excuses(Promise.RemovesHold, WasGoneByLostWrite(item, attempt)));
-            world.Checks.That(
+                .Where(item => seen.Contains(_oracle.Present(item.Dot)) && !IsHidden(item, _live));
+            world.Checks.None(
                 Promise.RemovesHold,
-                left is null,
-                $"{left?.Dot} of {left?.Key} was observed and removed by op {attempt.Op.Number}, but still exists");
+                left,
+                item => WasGoneByLostWrite(item, attempt),
+                item => $"{item.Dot} of {item.Key} was observed and removed by op {attempt.Op.Number}, but still exists");
         }
     }
 

@@ -23,8 +23,8 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
         var sum = (value as DataValue.Counter)?.Sum ?? 0;
         var increments = _writes.Where(write => AmountOf(write.Operation) != 0).ToList();
         var certain = increments.Where(write => write.Fate == Fate.Present).Sum(write => AmountOf(write.Operation));
-        var optional = increments.Where(write => IsOptional(Promise.CounterSums, write))
-            .Select(write => AmountOf(write.Operation)).ToList();
+        Count(Promise.CounterSums, increments);
+        var optional = increments.Where(write => write.Fate is Fate.Open or Fate.Lost).Select(write => AmountOf(write.Operation)).ToList();
         foreach (var write in increments)
         {
             var doubled = write.Writes.SelectMany(SharesWith).Distinct()
@@ -32,8 +32,7 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
             optional.AddRange(doubled.Select(_ => AmountOf(write.Operation)));
         }
 
-        world.Checks.That(
-            Promise.CounterSums,
+        Check.That(
             IsSumOfSome(sum - certain, optional),
             $"{key} is {sum}, but the sum of the increments is {certain} and some of {string.Join(' ', optional)}");
     }
@@ -42,8 +41,7 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
     {
         var elements = (replica.Read(key) as DataValue.Elements)?.Texts.ToHashSet() ?? [];
         var (certain, possible) = ElementsOf(Promise.GrowOnlyElements, operation => (operation as Operation.AddToGSet)?.Add);
-        world.Checks.That(
-            Promise.GrowOnlyElements,
+        Check.That(
             certain.IsSubsetOf(elements) && possible.IsSupersetOf(elements),
             $"{key} has {Show(elements)}, but it must have {Show(certain)} and may have {Show(possible)}");
     }
@@ -53,8 +51,7 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
     {
         var estimate = (replica.Read(key) as DataValue.Hll)?.Estimate ?? 0;
         var (certain, possible) = ElementsOf(Promise.Estimates, operation => (operation as Operation.AddToHll)?.Add);
-        world.Checks.That(
-            Promise.Estimates,
+        Check.That(
             EstimateOf(certain) <= estimate && estimate <= EstimateOf(possible),
             $"{key} counts {estimate}, but it must count {Show(certain)} and may count {Show(possible)}");
     }
@@ -63,11 +60,13 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
         Promise promise, Func<Operation, IReadOnlyList<ReadOnlyMemory<byte>>?> added)
     {
         HashSet<string> certain = [], possible = [];
-        foreach (var write in _writes)
+        var adds = _writes.FindAll(write => added(write.Operation) is not null);
+        Count(promise, adds);
+        foreach (var write in adds)
         {
-            if (added(write.Operation)?.Select(element => Encoding.UTF8.GetString(element.Span)) is not { } elements) continue;
+            var elements = added(write.Operation)!.Select(element => Encoding.UTF8.GetString(element.Span)).ToList();
             if (write.Fate == Fate.Present) certain.UnionWith(elements);
-            if (write.Fate == Fate.Present || IsOptional(promise, write)) possible.UnionWith(elements);
+            if (write.Fate is not (Fate.Absent or Fate.Deleted)) possible.UnionWith(elements);
         }
 
         return (certain, possible);
@@ -88,8 +87,14 @@ internal sealed class ValueChecks(Simulation world, Key key, Replica replica)
         return type == DataType.Counter && !item.IsNote;
     }
 
-    private bool IsOptional(Promise promise, ClientWrite write) =>
-        world.Checks.Excuses(promise, write.Fate == Fate.Lost) || write.Fate == Fate.Open;
+    /// <summary>Only a write that was applied and has a certain fate counts as checked.</summary>
+    private void Count(Promise promise, List<ClientWrite> writes)
+    {
+        foreach (var fate in writes.Select(write => write.Fate))
+        {
+            if (!world.Checks.Excuses(promise, fate == Fate.Lost) && fate is Fate.Present or Fate.Deleted) world.Checks.Count(promise, 1);
+        }
+    }
 
     private static long AmountOf(Operation operation) => operation switch
     {
