@@ -48,7 +48,7 @@ Task("Simulate")
     .Description("The long simulation: --seeds=N (default 200,000), --first-seed=N.")
     .Does(() => Run(
         "dotnet",
-        "run -c Release --project tests/GossipCluster.Simulation.Tests -- -method *.Seeds_keep_every_invariant",
+        "run -c Release --project tests/GossipCluster.Simulation.Tests -- -showLiveOutput -method *.Seeds_keep_every_invariant",
         new Dictionary<string, string> { ["GOSSIPCLUSTER_FIRST_SEED"] = $"{firstSeed}", ["GOSSIPCLUSTER_SEEDS"] = $"{seeds}" }));
 
 Task("EndToEnd")
