@@ -26,12 +26,6 @@ internal sealed partial class Simulation
     /// </summary>
     private void CheckAudit()
     {
-        // A compaction of ids makes replicas exchange states of keys, which would spread or hide the damage.
-        var protocols = _nodes.SelectMany(node => node.Protocols).ToList();
-        var isCompacted = AdvanceUntil(() => protocols.TrueForAll(protocol => protocol.Replica.RetiredIds.Count == 0), ConvergenceMax);
-        Checks.That(Promise.IdsAreCompacted, isCompacted, $"retired ids remain:\n{Differences()}");
-        Converge();
-
         // A separate generator, so that other random decisions do not change.
         var random = new Random(Plan.Seed);
         IsSpoiled = true;

@@ -21,6 +21,7 @@ internal sealed partial class Simulation
         Quiesce();
         CheckEnd();
         if (Plan.RetryWindow is { } window) CheckSettled(window);
+        if (Plan.Mutant == Mutant.None) CheckCompacted();
         ServeTokens();
         Converge();
         ServeReads();
@@ -220,6 +221,18 @@ internal sealed partial class Simulation
 
         bool IsRemoved(Oracle.LiveItem item) =>
             oracle.KillersOf(item.Dot, replica.Clock).Any(killer => killer.Op is { Operation.Removes: true });
+    }
+
+    /// <summary>
+    /// The later checks need a cluster at rest. While a compaction spreads, a write can miss its quorum (docs/design.md#0010), and syncs
+    /// would spread or hide the damage that the audit must find.
+    /// </summary>
+    private void CheckCompacted()
+    {
+        var protocols = _nodes.SelectMany(node => node.Protocols).ToList();
+        var isCompacted = AdvanceUntil(() => protocols.TrueForAll(protocol => protocol.Replica.RetiredIds.Count == 0), ConvergenceMax);
+        Checks.That(Promise.IdsAreCompacted, isCompacted, $"retired ids remain:\n{Differences()}");
+        Converge();
     }
 
     /// <summary>Every context token that any reader received can still be used at any node. A key that expires would begin again.</summary>
