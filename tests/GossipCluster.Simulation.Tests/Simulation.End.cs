@@ -225,9 +225,7 @@ internal sealed partial class Simulation
             Checks.That(Promise.SetElements, isUnexpired || !isThere, $"'{element}' of {key} has expired, but is still there");
             foreach (var (write, item) in adds.Where(add => add.Write.IsAcknowledged && add.Write.Op!.SentAt > lastRemove))
             {
-                // A write that two nodes made is one write: it is gone if a cover that names one of its items has ended.
-                var items = IsTimed(key) ? [item] : adds.Select(add => add.Item).Where(same => same == item || same.IsOfSameWrite(item));
-                if (!items.All(same => MustExist(key, same, replica, now)) || IsRemovedLate(item)) continue;
+                if (!IsAlive(item, adds) || IsRemovedLate(item)) continue;
                 if (Checks.Excuses(Promise.LastAddsStay, write.HadNoCopy)) continue;
                 Checks.That(Promise.LastAddsStay, isThere, $"'{element}' of {key} was added after the last remove, but is missing");
             }
@@ -235,6 +233,12 @@ internal sealed partial class Simulation
 
         bool IsRemoved(Oracle.LiveItem item) =>
             oracle.KillersOf(item.Dot, replica.Clock).Any(killer => killer.Op is { Operation.Removes: true });
+
+        // A cover may name only the add that replaced an item, or only what the same write added on another node.
+        bool IsAlive(Oracle.LiveItem item, List<(Write Write, Oracle.LiveItem Item)> adds) => IsTimed(key)
+            ? MustExist(key, item, replica, now)
+            : adds.Where(add => add.Item == item || add.Item.IsOfSameWrite(item)).All(add => MustExist(key, add.Item, replica, now))
+              && adds.Where(add => oracle.KillersOf(item.Dot).Contains(add.Write)).All(add => IsAlive(add.Item, adds));
 
         // A busy replica defers a remove. Without a context, the remove then takes what has arrived meanwhile.
         bool IsRemovedLate(Oracle.LiveItem item) => oracle.KillersOf(item.Dot, replica.Clock)
