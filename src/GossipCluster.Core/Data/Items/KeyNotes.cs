@@ -116,9 +116,11 @@ internal sealed class KeyNotes
         item.HasLifespan ? EndOf(item) <= _now : Covers?.Expired.Contains(_table[item.Slot], item.Counter) == true;
 
     /// <summary>True if an item does not count: it has expired, it was removed before it arrived, or the same write was removed elsewhere.</summary>
-    public bool Has(in ItemView item)
+    public bool Has(in ItemView item) => HasExpired(item) || IsRemoved(item);
+
+    /// <summary>True if a note about a remove names the item.</summary>
+    public bool IsRemoved(in ItemView item)
     {
-        if (HasExpired(item)) return true;
         var id = WriteId.Of(item.Path, item.Payload);
         if (HasId(item.Path, id)) return true;
         foreach (var (place, isBelow, dots, ids) in CollectionsMarshal.AsSpan(_unseen))

@@ -55,13 +55,16 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 var isNote = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload);
                 var hasExpired = !isNote && notes?.HasExpired(item) == true;
                 var id = WriteId.Of(item.Path, item.Payload);
-                var isRemoved = notes?.Has(item) == true;
+                var isRemoved = notes is not null && (isNote ? notes.Has(item) : notes.IsRemoved(item));
 
                 // Without a value, the record of when the key exists serves nobody, once everything has arrived that could belong to it.
                 var isAlone = ItemPath.IsAboutExpiry(item.Path) && !hasValue;
-                var isLeft = hasExpired ? IsOver(item, notes!)
+
+                // A removed item goes with its note even if it has expired, because the key may have been renewed elsewhere.
+                var isRemovedForGood = isRemoved && (id.IsEmpty || IsSettled(id));
+                var isLeft = hasExpired ? IsOver(item, notes!) || (isRemovedForGood && ItemPath.IsOfValue(item.Path))
                     : isAlone ? CompleteSince.Contains(table[item.Slot], item.Counter)
-                    : !isNote ? isRemoved && (id.IsEmpty || IsSettled(id))
+                    : !isNote ? isRemovedForGood
                     : item.Path[1] == ItemPath.Removed ? IsAllSettled(item.Payload[1..])
                     : item.Path[1] == ItemPath.Unseen ? !keepsDots && CompleteSince.Contains(table[item.Slot], item.Counter)
                     : IsSettled(id) && (isRemoved || !HasSeveralVersions(tree, item.Path));

@@ -564,6 +564,25 @@ public abstract partial class ExpiryTests
         Assert.Null(scanned.Value);
     }
 
+    [Fact]
+    public void A_removed_element_does_not_outlive_its_note_while_the_key_seems_expired()
+    {
+        var id = new WriteId(_now.ToUnixTimeMilliseconds(), 7);
+        Write(_a, DataType.Set, Operation.AddToSet("x", "y"), Minute, id);
+        Write(_b, DataType.Set, Operation.AddToSet("x", "y"), Minute, id);
+        Write(_a, DataType.Set, Operation.RemoveFromSet("x"));
+        SyncBoth();
+        Write(_b, DataType.Set, Operation.Touch.Instance, 30 * Minute);
+        _a.Settled.UpTo = _now.ToUnixTimeMilliseconds();
+        _now += Minute;
+
+        DeleteExpired(_a);
+        _a.CommitAll();
+        SyncBoth();
+
+        Assert.Equal("{y}", Text(_a));
+    }
+
     private static void DeleteExpired(Replica replica)
     {
         replica.Cleanup.FindExpired(10);
