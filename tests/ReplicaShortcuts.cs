@@ -1,5 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -20,8 +22,21 @@ internal static class ReplicaShortcuts
         }
     }
 
+    extension(FrozenReplica frozen)
+    {
+        public Items.Record Chunk(int from, int bytesMax, out int next)
+        {
+            (var chunk, next) = frozen.Chunk(from, bytesMax, Slicer.Unlimited).GetResult();
+            return chunk;
+        }
+    }
+
     extension(KeyReader reader)
     {
+        public bool TryJoin(Items.Record state, out WireError error) => reader.TryJoin(state, DotSet.Empty, out error);
+
+        public bool Covers(DotSet token) => reader.Covers(reader.Clock, token);
+
         public DotSet LiveDots
         {
             get

@@ -144,7 +144,7 @@ internal sealed class World
         var ofKey = _contexts.Where(context => context.Key == key).ToList();
         if (number % 3 == 0 || ofKey.Count == 0) return (null, null);
         var (text, _, known) = ofKey[number % ofKey.Count];
-        Assert.True(Tokens.TryDecode(key.Hash, text, out var clock, out var error), error.Sentence);
+        Assert.True(Tokens.TryDecode(key.Hash, text, out var clock, out var error), error);
         return (clock, known);
     }
 

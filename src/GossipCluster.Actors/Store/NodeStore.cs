@@ -123,9 +123,6 @@ public sealed class NodeStore : IStore
     /// <inheritdoc/>
     public IAsyncEnumerable<IReadOnlyList<string>?> KeysAsync(string type, string bucket, CancellationToken cancel) => List(type, bucket, null, cancel);
 
-    /// <summary>The keys of a bucket in one partition. Otherwise like <see cref="KeysAsync"/>.</summary>
-    public IAsyncEnumerable<IReadOnlyList<string>?> KeysInAsync(string type, string bucket, int partition, CancellationToken cancel) => List(type, bucket, partition, cancel);
-
     /// <inheritdoc/>
     public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(string type, string? bucket, int partition, CancellationToken cancel) =>
         List(type, bucket, partition, cancel);

@@ -7,8 +7,6 @@ internal static partial class Signal
 {
     public static void Terminate(int pid) => Send(pid, 15);
 
-    public static void Kill(int pid) => Send(pid, 9);
-
     /// <summary>Suspends the process until <see cref="Continue"/>. To other nodes it looks like a machine that hangs.</summary>
     public static void Pause(int pid) => Send(pid, OperatingSystem.IsLinux() ? 19 : 17);
 

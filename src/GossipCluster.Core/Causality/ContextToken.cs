@@ -1,33 +1,10 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.Diagnostics.CodeAnalysis;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Causality;
-
-/// <summary>What is wrong with a context token that a client sent.</summary>
-public enum TokenProblem
-{
-    /// <summary>Longer than <see cref="ContextToken.TextLengthMax"/> characters.</summary>
-    TooLong,
-
-    /// <summary>Not base64url without padding.</summary>
-    NotBase64,
-
-    /// <summary>The version is unknown: a newer node made the token, or the text is not a token.</summary>
-    UnknownVersion,
-
-    /// <summary>The check does not match: the token is damaged, or was made for another key or by somebody else.</summary>
-    NotOurs,
-
-    /// <summary>The check matches but the content cannot be parsed: a bug in the node that made the token.</summary>
-    Malformed,
-}
-
-/// <summary>Says why a token was refused.</summary>
-/// <param name="Problem">The reason, for programs.</param>
-/// <param name="Sentence">The reason and what to do, for people.</param>
-public readonly record struct TokenError(TokenProblem Problem, string Sentence);
 
 /// <summary>The replicas that a token refers to. A clock has a meaning only within one group of replicas.</summary>
 /// <param name="KeyHash">The hash of the key's flat bytes, which decides the partition.</param>
@@ -49,6 +26,9 @@ public sealed class ContextToken
 {
     /// <summary>The longest text that is accepted, in characters: room for a clock of about 400 replica ids.</summary>
     public const int TextLengthMax = 16_384;
+
+    private const string NotOurs = "The context is damaged, or was made for another key or by another cluster. "
+        + "Read this key again and use the context of that response.";
 
     private const byte Version = 2;
     private const int CheckBytes = TokenKeys.CheckBytes;
@@ -85,8 +65,8 @@ public sealed class ContextToken
     /// <param name="keyHash">The hash of the key that the request names.</param>
     /// <param name="text">The text that the client sent.</param>
     /// <param name="clock">The clock; empty on failure.</param>
-    /// <param name="error">Why the token was refused; only meaningful on failure.</param>
-    public bool TryDecode(ulong keyHash, ReadOnlySpan<char> text, out DotSet clock, out TokenError error)
+    /// <param name="error">Why the token was refused, and what to do.</param>
+    public bool TryDecode(ulong keyHash, ReadOnlySpan<char> text, out DotSet clock, [NotNullWhen(false)] out string? error)
     {
         if (!TryDecode(text, out var place, out clock, out error)) return false;
         if (place.KeyHash == keyHash) return true;
@@ -99,27 +79,28 @@ public sealed class ContextToken
     /// <param name="text">The text that the client sent.</param>
     /// <param name="place">The replicas that the token refers to.</param>
     /// <param name="clock">The clock; empty on failure.</param>
-    /// <param name="error">Why the token was refused; only meaningful on failure.</param>
-    public bool TryDecode(ReadOnlySpan<char> text, out TokenPlace place, out DotSet clock, out TokenError error)
+    /// <param name="error">Why the token was refused, and what to do.</param>
+    public bool TryDecode(ReadOnlySpan<char> text, out TokenPlace place, out DotSet clock, [NotNullWhen(false)] out string? error)
     {
-        (place, clock, error) = (default, DotSet.Empty, default);
+        (place, clock, error) = (default, DotSet.Empty, null);
         if (text.Length > TextLengthMax)
         {
-            error = new TokenError(TokenProblem.TooLong, $"The context has {text.Length} characters; at most {TextLengthMax} are allowed. Send it as it was received.");
+            error = $"The context has {text.Length} characters; at most {TextLengthMax} are allowed. Send it as it was received.";
             return false;
         }
 
         var bytes = new byte[Base64Url.GetMaxDecodedLength(text.Length)];
         if (text.ContainsAny(" \t\r\n=") || Base64Url.DecodeFromChars(text, bytes, out _, out var length) != OperationStatus.Done)
         {
-            error = new TokenError(TokenProblem.NotBase64, "The context is not base64url. Send it as it was received.");
+            error = "The context is not base64url. Send it as it was received.";
             return false;
         }
 
         var token = bytes.AsSpan(0, length);
         if (token.Length <= HeadBytes || token[0] != Version)
         {
-            error = new TokenError(TokenProblem.UnknownVersion, "The context was not made by this version of the store. Read the key again and use the context of that response.");
+            error = "The context was not made by this version of the store. "
+                + "Read the key again and use the context of that response.";
             return false;
         }
 
@@ -131,10 +112,7 @@ public sealed class ContextToken
 
         place = new TokenPlace(BinaryPrimitives.ReadUInt64LittleEndian(token[(2 + CheckBytes)..]), token[1 + CheckBytes]);
         if (DotSet.TryRead(token[HeadBytes..], out clock, out var malformed)) return true;
-        error = new TokenError(TokenProblem.Malformed, $"The context cannot be read. {malformed} Read the key again and use the context of that response.");
+        error = $"The context cannot be read. {malformed} Read the key again and use the context of that response.";
         return false;
     }
-
-    private static TokenError NotOurs => new(
-        TokenProblem.NotOurs, "The context is damaged, or was made for another key or by another cluster. Read this key again and use the context of that response.");
 }

@@ -31,11 +31,7 @@ public readonly record struct Dot(ReplicaId Replica, long Counter) : IComparable
 /// <summary>Consecutive counters of one replica id, both ends included.</summary>
 /// <param name="First">At least 1.</param>
 /// <param name="Last">At least <paramref name="First"/>.</param>
-public readonly record struct CounterRange(long First, long Last)
-{
-    /// <summary>The number of counters, at least 1.</summary>
-    public long Count => Last - First + 1;
-}
+public readonly record struct CounterRange(long First, long Last);
 
 /// <summary>Consecutive dots of one replica id, both ends included.</summary>
 /// <param name="Replica">The replica id that assigned the dots.</param>

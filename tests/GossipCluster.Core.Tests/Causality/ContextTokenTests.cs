@@ -5,6 +5,11 @@ namespace GossipCluster.Core.Tests.Causality;
 
 public sealed class ContextTokenTests
 {
+    private const string TooLong = "characters; at most";
+    private const string NotBase64 = "is not base64url";
+    private const string UnknownVersion = "was not made by this version";
+    private const string NotOurs = "is damaged, or was made for another key";
+
     private static readonly ContextToken Tokens = new(new TokenKeys("0123456789abcdef"u8.ToArray()));
     private static readonly TokenPlace Place = new(0x0123456789abcdef, 3);
     private const ulong Key = 0x0123456789abcdef;
@@ -26,10 +31,10 @@ public sealed class ContextTokenTests
         {
             var clock = DotSet.Of(counters.Select((counter, i) => new Dot(TestReplicas.Id(i % 5), counter)));
 
-            Assert.True(Tokens.TryDecode(key, Tokens.Encode(new TokenPlace(key, 5), clock), out var again, out var error), error.Sentence);
+            Assert.True(Tokens.TryDecode(key, Tokens.Encode(new TokenPlace(key, 5), clock), out var again, out var error), error);
 
             Assert.Equal(clock, again);
-            Assert.True(Tokens.TryDecode(Tokens.Encode(new TokenPlace(key, 5), clock), out var place, out again, out error), error.Sentence);
+            Assert.True(Tokens.TryDecode(Tokens.Encode(new TokenPlace(key, 5), clock), out var place, out again, out error), error);
             Assert.Equal((new TokenPlace(key, 5), clock), (place, again));
         },
         times: 500);
@@ -62,9 +67,9 @@ public sealed class ContextTokenTests
     [Fact(DisplayName = "A token for another key or from another cluster is refused")]
     public void Foreign_tokens_are_refused()
     {
-        AssertRefused(Key + 1, Tokens.Encode(Place, Clock), TokenProblem.NotOurs);
-        AssertRefused(0, Tokens.Encode(Place, Clock), TokenProblem.NotOurs);
-        AssertRefused(Key, new ContextToken(new TokenKeys("fedcba9876543210"u8.ToArray())).Encode(Place, Clock), TokenProblem.NotOurs);
+        AssertRefused(Key + 1, Tokens.Encode(Place, Clock), NotOurs);
+        AssertRefused(0, Tokens.Encode(Place, Clock), NotOurs);
+        AssertRefused(Key, new ContextToken(new TokenKeys("fedcba9876543210"u8.ToArray())).Encode(Place, Clock), NotOurs);
     }
 
     [Theory(DisplayName = "Text that is not base64url is refused with that reason")]
@@ -77,7 +82,7 @@ public sealed class ContextTokenTests
     [InlineData("ÄÖÜß")]
     [InlineData("\0\0\0\0")]
     [InlineData("\ud800\ud800\ud800\ud800")]
-    public void Other_text_is_refused(string text) => AssertRefused(Key, text, TokenProblem.NotBase64);
+    public void Other_text_is_refused(string text) => AssertRefused(Key, text, NotBase64);
 
     [Fact(DisplayName = "Text that is too long is refused without decoding it")]
     public void Huge_text_is_refused_without_work()
@@ -85,11 +90,11 @@ public sealed class ContextTokenTests
         var text = new string('A', 10_000_000);
 
         // The first refusal in a process also allocates what the runtime creates only once.
-        AssertRefused(Key, text, TokenProblem.TooLong);
-        var allocated = Hostile.Allocated(() => AssertRefused(Key, text, TokenProblem.TooLong));
+        AssertRefused(Key, text, TooLong);
+        var allocated = Hostile.Allocated(() => AssertRefused(Key, text, TooLong));
 
         Assert.InRange(allocated, 0, 10_000);
-        AssertRefused(Key, text[..ContextToken.TextLengthMax], TokenProblem.UnknownVersion);
+        AssertRefused(Key, text[..ContextToken.TextLengthMax], UnknownVersion);
     }
 
     [Theory(DisplayName = "A token with an unknown version is refused with that reason")]
@@ -98,7 +103,7 @@ public sealed class ContextTokenTests
     [InlineData("AQAAAAAAAAAA")]
     [InlineData("AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")]
     [InlineData("AAAAAAAAAAAAAAAA")]
-    public void Unknown_versions_are_refused(string text) => AssertRefused(Key, text, TokenProblem.UnknownVersion);
+    public void Unknown_versions_are_refused(string text) => AssertRefused(Key, text, UnknownVersion);
 
     [Fact(DisplayName = "Every problem has its own sentence")]
     public void Every_problem_has_a_sentence()
@@ -107,9 +112,10 @@ public sealed class ContextTokenTests
 
         var errors = texts.Select(text => AssertRefused(Key, text, null)).ToList();
 
-        Assert.Equal([TokenProblem.TooLong, TokenProblem.NotBase64, TokenProblem.UnknownVersion, TokenProblem.NotOurs], errors.Select(error => error.Problem));
-        Assert.Equal(4, errors.Select(error => error.Sentence).Distinct().Count());
-        Assert.All(errors, error => Assert.EndsWith(".", error.Sentence, StringComparison.Ordinal));
+        Assert.All(errors.Zip([TooLong, NotBase64, UnknownVersion, NotOurs]), pair =>
+            Assert.Contains(pair.Second, pair.First, StringComparison.Ordinal));
+        Assert.Equal(4, errors.Distinct().Count());
+        Assert.All(errors, error => Assert.EndsWith(".", error, StringComparison.Ordinal));
     }
 
     [Fact(DisplayName = "Random text never throws")]
@@ -121,11 +127,11 @@ public sealed class ContextTokenTests
     [Fact(DisplayName = "A secret of fewer than 16 bytes throws, because it is a programming error")]
     public void A_short_secret_throws() => Assert.Throws<ArgumentOutOfRangeException>(() => new TokenKeys("short"u8.ToArray()));
 
-    private static TokenError AssertRefused(ulong key, string text, TokenProblem? problem)
+    private static string AssertRefused(ulong key, string text, string? problem)
     {
         Assert.False(Tokens.TryDecode(key, text, out var clock, out var error), text);
         Assert.True(clock.IsEmpty);
-        if (problem is not null) Assert.Equal(problem, error.Problem);
+        if (problem is not null) Assert.Contains(problem, error, StringComparison.Ordinal);
         return error;
     }
 }

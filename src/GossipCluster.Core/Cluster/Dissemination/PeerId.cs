@@ -39,11 +39,7 @@ public readonly record struct PeerId(NodeName Node, ulong Epoch) : IComparable<P
     /// <summary>Writes the length of the name (1 byte), the name in ASCII and the epoch as a varint.</summary>
     internal void Write(WireWriter writer)
     {
-        var text = Node.Text;
-        writer.WriteByte((byte)text.Length);
-        var span = writer.GetSpan(text.Length + 1);
-        for (var i = 0; i < text.Length; i++) span[i] = (byte)text[i];
-        writer.Advance(text.Length);
+        NodeName.Form.Write(writer, Node);
         writer.WriteVarint(Epoch);
     }
 

@@ -32,11 +32,6 @@ public sealed class PreferenceList
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="n"/> is below 1: a programming error.</exception>
     public ReadOnlySpan<NodeName> Primaries(int n) => Members.AsSpan()[..PrimaryCount(n)];
 
-    /// <summary>The members that replace absent primaries, in the order in which they are asked. Allocates nothing.</summary>
-    /// <param name="n">The n_val of the bucket type, at least 1.</param>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="n"/> is below 1: a programming error.</exception>
-    public ReadOnlySpan<NodeName> Fallbacks(int n) => Members.AsSpan()[PrimaryCount(n)..];
-
     /// <summary>True if <paramref name="node"/> is one of the first <paramref name="n"/>. O(n).</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="n"/> is below 1: a programming error.</exception>
     public bool IsPrimary(NodeName node, int n) => Primaries(n).Contains(node);

@@ -150,16 +150,9 @@ public sealed class Delta : LoggedDelta
         public bool MoveNext()
         {
             if (_left-- <= 0) return false;
-            Path = Prefixed();
-            Payload = Prefixed();
+            Path = ItemView.ReadPrefixed(bytes, ref _offset);
+            Payload = ItemView.ReadPrefixed(bytes, ref _offset);
             return true;
-        }
-
-        private ReadOnlyMemory<byte> Prefixed()
-        {
-            var length = (int)ItemView.ReadVarint(bytes, ref _offset);
-            _offset += length;
-            return bytes.AsMemory(_offset - length, length);
         }
     }
 
@@ -192,9 +185,7 @@ public sealed class Delta : LoggedDelta
         {
             if (_groups-- <= 0) return false;
             IsBelow = _bytes[_offset++] == 1;
-            var length = (int)Varint();
-            PathMemory = _bytes.AsMemory(_offset, length);
-            _offset += length;
+            PathMemory = ItemView.ReadPrefixed(_bytes, ref _offset);
             _runs = (int)Varint();
             return true;
         }

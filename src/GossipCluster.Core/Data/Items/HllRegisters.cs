@@ -22,8 +22,6 @@ internal sealed class HllRegisters
 
     private readonly byte[] _ranks = new byte[Count];
 
-    public void Clear() => Array.Clear(_ranks);
-
     /// <summary>Counts an element. Returns true if a register increased.</summary>
     public bool Add(ReadOnlySpan<byte> element, out int index)
     {

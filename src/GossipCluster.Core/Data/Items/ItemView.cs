@@ -1,52 +1,35 @@
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>A view of one live item in its leaf. Copies nothing.</summary>
-internal readonly struct ItemView
+internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, int slot, long counter, int payloadOffset, int payloadLength)
 {
-    private readonly byte[] _leaf;
-    private readonly int _pathOffset;
-    private readonly int _pathLength;
-    private readonly int _payloadOffset;
-    private readonly int _payloadLength;
-
-    private ItemView(byte[] leaf, int pathOffset, int pathLength, int slot, long counter, int payloadOffset, int payloadLength)
-    {
-        _leaf = leaf;
-        _pathOffset = pathOffset;
-        _pathLength = pathLength;
-        Slot = slot;
-        Counter = counter;
-        _payloadOffset = payloadOffset;
-        _payloadLength = payloadLength;
-    }
-
     /// <summary>The index of the dot's replica id in the replica table.</summary>
-    public int Slot { get; }
+    public int Slot { get; } = slot;
 
     /// <summary>The counter of the item's dot.</summary>
-    public long Counter { get; }
+    public long Counter { get; } = counter;
 
-    public ReadOnlySpan<byte> Path => _leaf.AsSpan(_pathOffset, _pathLength);
+    public ReadOnlySpan<byte> Path => leaf.AsSpan(pathOffset, pathLength);
 
     /// <summary>The payload, without the <see cref="Lifespan"/>.</summary>
-    public ReadOnlySpan<byte> Payload => _leaf.AsSpan(_payloadOffset + LifespanBytes, _payloadLength - LifespanBytes);
+    public ReadOnlySpan<byte> Payload => leaf.AsSpan(payloadOffset + LifespanBytes, payloadLength - LifespanBytes);
 
-    public ReadOnlyMemory<byte> PathMemory => _leaf.AsMemory(_pathOffset, _pathLength);
+    public ReadOnlyMemory<byte> PathMemory => leaf.AsMemory(pathOffset, pathLength);
 
     /// <inheritdoc cref="Payload"/>
-    public ReadOnlyMemory<byte> PayloadMemory => _leaf.AsMemory(_payloadOffset + LifespanBytes, _payloadLength - LifespanBytes);
+    public ReadOnlyMemory<byte> PayloadMemory => leaf.AsMemory(payloadOffset + LifespanBytes, payloadLength - LifespanBytes);
 
     /// <summary>The payload as it is stored.</summary>
-    public ReadOnlyMemory<byte> StoredPayload => _leaf.AsMemory(_payloadOffset, _payloadLength);
+    public ReadOnlyMemory<byte> StoredPayload => leaf.AsMemory(payloadOffset, payloadLength);
 
     /// <inheritdoc cref="ItemPath.HasLifespan"/>
-    public bool HasLifespan => ItemPath.IsTimed(_leaf[_pathOffset]) || (_pathLength == 2 && ItemPath.IsAboutExpiry(Path));
+    public bool HasLifespan => ItemPath.IsTimed(leaf[pathOffset]) || (pathLength == 2 && ItemPath.IsAboutExpiry(Path));
 
     /// <summary>When the item exists. Only if it <see cref="HasLifespan"/>.</summary>
-    public Lifespan Lifespan => Lifespan.Read(_leaf.AsSpan(_payloadOffset));
+    public Lifespan Lifespan => Lifespan.Read(leaf.AsSpan(payloadOffset));
 
     /// <summary>The size of path and payload, in bytes.</summary>
-    public int ByteCount => _pathLength + _payloadLength;
+    public int ByteCount => pathLength + payloadLength;
 
     private int LifespanBytes => HasLifespan ? Lifespan.ByteCount : 0;
 
@@ -61,6 +44,14 @@ internal readonly struct ItemView
         var payloadLength = (int)ReadVarint(leaf, ref offset);
         item = new ItemView(leaf, pathOffset, pathLength, slot, counter, offset, payloadLength);
         offset += payloadLength;
+    }
+
+    /// <summary>Reads a length and so many bytes, which are known to be there.</summary>
+    public static ReadOnlyMemory<byte> ReadPrefixed(byte[] bytes, ref int offset)
+    {
+        var length = (int)ReadVarint(bytes, ref offset);
+        offset += length;
+        return bytes.AsMemory(offset - length, length);
     }
 
     /// <summary>Reads a varint that is known to be valid.</summary>
@@ -79,27 +70,18 @@ internal readonly struct ItemView
 }
 
 /// <summary>One change of a key's items. Edits are applied in the order of their paths.</summary>
-internal readonly struct ItemEdit
+internal readonly struct ItemEdit(bool isAdd, ReadOnlyMemory<byte> path, int slot, long counter, ReadOnlyMemory<byte> payload)
 {
-    private ItemEdit(bool isAdd, ReadOnlyMemory<byte> path, int slot, long counter, ReadOnlyMemory<byte> payload)
-    {
-        IsAdd = isAdd;
-        Path = path;
-        Slot = slot;
-        Counter = counter;
-        Payload = payload;
-    }
+    public bool IsAdd { get; } = isAdd;
 
-    public bool IsAdd { get; }
+    public ReadOnlyMemory<byte> Path { get; } = path;
 
-    public ReadOnlyMemory<byte> Path { get; }
+    public int Slot { get; } = slot;
 
-    public int Slot { get; }
-
-    public long Counter { get; }
+    public long Counter { get; } = counter;
 
     /// <summary>The payload as it is stored.</summary>
-    public ReadOnlyMemory<byte> Payload { get; }
+    public ReadOnlyMemory<byte> Payload { get; } = payload;
 
     /// <summary>The payload, without the <see cref="Lifespan"/>.</summary>
     public ReadOnlySpan<byte> Content => ItemPath.HasLifespan(Path.Span) ? Payload.Span[Lifespan.ByteCount..] : Payload.Span;

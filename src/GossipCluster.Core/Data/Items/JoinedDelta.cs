@@ -115,19 +115,12 @@ public sealed class JoinedDelta : LoggedDelta
     }
 
     /// <summary>Enumerates the dots as ranges. The bytes have been checked.</summary>
-    internal ref struct RangeReader
+    internal ref struct RangeReader(int[] slots, ReadOnlySpan<byte> bytes, int offset)
     {
-        private readonly int[] _slots;
-        private WireReader _reader;
+        private WireReader _reader = new(bytes[offset..]);
         private int _next;
         private int _left;
         private long _previous;
-
-        public RangeReader(int[] slots, ReadOnlySpan<byte> bytes, int offset)
-        {
-            _slots = slots;
-            _reader = new WireReader(bytes[offset..]);
-        }
 
         public int Slot { get; private set; }
 
@@ -139,8 +132,8 @@ public sealed class JoinedDelta : LoggedDelta
         {
             if (_left == 0)
             {
-                if (_next == _slots.Length) return false;
-                Slot = _slots[_next++];
+                if (_next == slots.Length) return false;
+                Slot = slots[_next++];
                 _left = (int)_reader.ReadVarint();
                 _previous = -1;
             }
@@ -198,7 +191,8 @@ public sealed class JoinedDelta : LoggedDelta
             if (IsLive)
             {
                 Last = First;
-                (Path, Payload) = (Prefixed(), Prefixed());
+                Path = ItemView.ReadPrefixed(_bytes, ref _offset);
+                Payload = ItemView.ReadPrefixed(_bytes, ref _offset);
                 _skip = --_items > 0 ? (long)Varint() : long.MaxValue;
             }
             else
@@ -212,20 +206,7 @@ public sealed class JoinedDelta : LoggedDelta
             return true;
         }
 
-        private ulong Varint()
-        {
-            var reader = new WireReader(_bytes.AsSpan(_offset));
-            var value = reader.ReadVarint();
-            _offset += reader.Position;
-            return value;
-        }
-
-        private ReadOnlyMemory<byte> Prefixed()
-        {
-            var length = (int)Varint();
-            _offset += length;
-            return _bytes.AsMemory(_offset - length, length);
-        }
+        private ulong Varint() => ItemView.ReadVarint(_bytes, ref _offset);
     }
 
     /// <summary>Enumerates the places.</summary>
@@ -237,10 +218,8 @@ public sealed class JoinedDelta : LoggedDelta
 
         public PlaceReader(byte[] bytes, int offset)
         {
-            var reader = new WireReader(bytes.AsSpan(offset));
-            _bytes = bytes;
-            Count = _left = (int)reader.ReadVarint();
-            _offset = offset + reader.Position;
+            (_bytes, _offset) = (bytes, offset);
+            Count = _left = (int)ItemView.ReadVarint(bytes, ref _offset);
         }
 
         /// <summary>The number of places.</summary>
@@ -254,10 +233,7 @@ public sealed class JoinedDelta : LoggedDelta
         {
             if (_left-- <= 0) return false;
             IsBelow = _bytes[_offset++] == 1;
-            var reader = new WireReader(_bytes.AsSpan(_offset));
-            var length = (int)reader.ReadVarint();
-            Path = _bytes.AsMemory(_offset + reader.Position, length);
-            _offset += reader.Position + length;
+            Path = ItemView.ReadPrefixed(_bytes, ref _offset);
             return true;
         }
     }

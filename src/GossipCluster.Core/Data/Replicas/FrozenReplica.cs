@@ -45,14 +45,8 @@ public sealed class FrozenReplica
     /// <summary>Builds a chunk of whole keys, starting at an index.</summary>
     /// <param name="from">0 to <see cref="KeyCount"/> - 1: where the previous chunk ended.</param>
     /// <param name="bytesMax">The size at which the chunk ends, in bytes. The last key may go beyond it.</param>
-    /// <param name="next">The index where the next chunk starts; <see cref="KeyCount"/> after the last chunk.</param>
-    public Record Chunk(int from, int bytesMax, out int next)
-    {
-        (var chunk, next) = Chunk(from, bytesMax, Slicer.Unlimited).GetResult();
-        return chunk;
-    }
-
-    /// <summary>Builds a chunk, with pauses inside keys that are larger than a slice. Also returns the index of the next one.</summary>
+    /// <param name="slicer">Pauses inside keys that are larger than a slice.</param>
+    /// <returns>The chunk, and the index where the next one starts: <see cref="KeyCount"/> after the last chunk.</returns>
     internal async Sliced<(Record Chunk, int Next)> Chunk(int from, int bytesMax, Slicer slicer)
     {
         (var body, _body) = (_body ?? new WireWriter(4 << 10), null);

@@ -37,8 +37,6 @@ public sealed class KeyReader
     /// <summary>Why the last state was refused; null if it was joined.</summary>
     internal WireError? Error { get; private set; }
 
-    internal ReplicaTable Table => _table;
-
     internal (ItemTree Items, ReplicaTable Table) Joined => (_tree, _table);
 
     /// <summary>
@@ -62,17 +60,10 @@ public sealed class KeyReader
         return true;
     }
 
-    /// <summary>Returns true if the joined state includes everything that the client has seen. Translates old names of dots.</summary>
-    /// <param name="token">The clock in the client's context token.</param>
-    public bool Covers(DotSet token) => Clock.Dominates(_table.Resolve(token));
-
     /// <summary>Returns true if a replica with this clock has everything that the client has seen. Translates old names of dots.</summary>
     /// <param name="clock">The clock of the replica.</param>
     /// <param name="token">The clock in the client's context token.</param>
     public bool Covers(DotSet clock, DotSet token) => _table.Resolve(clock).Dominates(_table.Resolve(token));
-
-    /// <summary>Joins a state that <see cref="Replica.StateOf"/> returned on one replica.</summary>
-    public bool TryJoin(Record state, out WireError error) => TryJoin(state, DotSet.Empty, out error);
 
     /// <summary>Joins a state that <see cref="Replica.StateOf"/> returned.</summary>
     /// <param name="state">The state.</param>

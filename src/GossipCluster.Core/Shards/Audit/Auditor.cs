@@ -50,14 +50,6 @@ internal sealed class Auditor(ReplicaProtocol protocol, Func<ulong> random, int 
         Advance(now, effects);
     }
 
-    /// <summary>Cancels everything without notifying peers, because the replica is about to be dropped.</summary>
-    public void Abandon()
-    {
-        _run?.Release();
-        _run = null;
-        foreach (var peer in _given.Keys.ToArray()) Close(peer);
-    }
-
     /// <summary>Handles a message of the auditor of the same partition on another node.</summary>
     public void Receive(NodeName from, AuditProtocol.Message message, TimeSpan now, List<AuditorEffect> effects)
     {

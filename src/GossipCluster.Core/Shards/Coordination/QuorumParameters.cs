@@ -24,12 +24,6 @@ public sealed record QuorumParameters
     /// <summary><c>node_confirms</c>.</summary>
     public QuorumValue NodeConfirms { get; init; }
 
-    /// <summary><c>notfound_ok</c>; null to use the bucket type's value.</summary>
-    public bool? NotFoundOk { get; init; }
-
-    /// <summary><c>basic_quorum</c>; null to use the bucket type's value.</summary>
-    public bool? BasicQuorum { get; init; }
-
     /// <summary>Reads all parameters for every method: an invalid <c>w</c> on a read is an error, too.</summary>
     /// <param name="query">Returns the query parameter with a name; null if the request does not have it.</param>
     /// <param name="errors">Receives one error for each invalid parameter.</param>
@@ -37,7 +31,7 @@ public sealed record QuorumParameters
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(errors);
-        return new QuorumParameters
+        var parameters = new QuorumParameters
         {
             R = Quorum("r"),
             Pr = Quorum("pr"),
@@ -45,9 +39,10 @@ public sealed record QuorumParameters
             Dw = Quorum("dw"),
             Pw = Quorum("pw"),
             NodeConfirms = Quorum("node_confirms"),
-            NotFoundOk = Boolean("notfound_ok"),
-            BasicQuorum = Boolean("basic_quorum"),
         };
+        CheckUnusedFlag("notfound_ok");
+        CheckUnusedFlag("basic_quorum");
+        return parameters;
 
         QuorumValue Quorum(string name)
         {
@@ -56,13 +51,10 @@ public sealed record QuorumParameters
             return value;
         }
 
-        bool? Boolean(string name)
+        void CheckUnusedFlag(string name)
         {
-            var text = query(name);
-            if (text is null || string.Equals(text, "default", StringComparison.OrdinalIgnoreCase)) return null;
-            if (string.Equals(text, "true", StringComparison.OrdinalIgnoreCase)) return true;
-            if (!string.Equals(text, "false", StringComparison.OrdinalIgnoreCase)) errors.Add(new QuorumError.NotABoolean(name));
-            return false;
+            if (query(name)?.ToLowerInvariant() is not (null or "default" or "true" or "false"))
+                errors.Add(new QuorumError.NotABoolean(name));
         }
     }
 }

@@ -33,11 +33,16 @@ public sealed record QuorumProperties
     /// <value>0 to n. Default: 0, so that writes are always possible.</value>
     public QuorumValue NodeConfirms { get; init; } = QuorumValue.Of(0);
 
-    /// <summary>See <see cref="ReadQuorum.NotFoundOk"/>.</summary>
+    /// <summary>
+    /// Accepted without effect. In Riak, false prevents one replica's "not found" from being the answer. Here it never is: "not found"
+    /// needs the answers of all reachable primaries, and one replica that has the key outweighs all others.
+    /// </summary>
     /// <value>Default: true, as in Riak.</value>
     public bool NotFoundOk { get; init; } = true;
 
-    /// <summary>See <see cref="ReadQuorum.BasicQuorum"/>.</summary>
+    /// <summary>
+    /// Accepted without effect. In Riak, true lets a majority of "not found" end the read early. Here a majority is no evidence of absence.
+    /// </summary>
     /// <value>Default: false, as in Riak.</value>
     public bool BasicQuorum { get; init; }
 

@@ -4,14 +4,7 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// <param name="N">How many replicas the key should have, 1 to <see cref="QuorumProperties.NMax"/>.</param>
 /// <param name="R">How many nodes must answer, 1 to N. Sloppy: fallbacks count, and fewer are sufficient if fewer are reachable.</param>
 /// <param name="Pr">How many primaries must answer, 0 to N. Strict.</param>
-/// <param name="NotFoundOk">
-/// Accepted without effect. In Riak, false prevents one replica's "not found" from being the answer. Here it never is: "not found" needs
-/// the answers of all reachable primaries, and one replica that has the key outweighs all others.
-/// </param>
-/// <param name="BasicQuorum">
-/// Accepted without effect. In Riak, true lets a majority of "not found" end the read early. Here a majority is no evidence of absence.
-/// </param>
-public readonly record struct ReadQuorum(int N, int R, int Pr, bool NotFoundOk = true, bool BasicQuorum = false)
+public readonly record struct ReadQuorum(int N, int R, int Pr)
 {
     /// <summary>Resolves the values of a request and its bucket type.</summary>
     /// <param name="n">n_val, 1 to <see cref="QuorumProperties.NMax"/>. Other values are a programming error.</param>
@@ -30,9 +23,7 @@ public readonly record struct ReadQuorum(int N, int R, int Pr, bool NotFoundOk =
         quorum = new ReadQuorum(
             n,
             Math.Max(1, QuorumProperties.Resolve("r", n, asked.R, properties.R, standard.R, errors)),
-            QuorumProperties.Resolve("pr", n, asked.Pr, properties.Pr, standard.Pr, errors),
-            asked.NotFoundOk ?? properties.NotFoundOk,
-            asked.BasicQuorum ?? properties.BasicQuorum);
+            QuorumProperties.Resolve("pr", n, asked.Pr, properties.Pr, standard.Pr, errors));
         return errors.Count == before;
     }
 }

@@ -44,14 +44,14 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     {
         clock = null;
         if (string.IsNullOrEmpty(token)) return null;
-        if (!_tokens.TryDecode(key.Hash, token, out var decoded, out var error)) return Refusal.BadContext(error.Sentence);
+        if (!_tokens.TryDecode(key.Hash, token, out var decoded, out var error)) return Refusal.BadContext(error);
         clock = decoded;
         return null;
     }
 
     /// <summary>Decodes a token without knowing its key. Returns the replicas and the clock that it covers.</summary>
     public Refusal? Decode(string token, out TokenPlace place, out DotSet clock) =>
-        _tokens.TryDecode(token, out place, out clock, out var error) ? null : Refusal.BadContext(error.Sentence);
+        _tokens.TryDecode(token, out place, out clock, out var error) ? null : Refusal.BadContext(error);
 
     /// <summary>Encodes the context token for a clock that was read with a key.</summary>
     /// <param name="key">The key.</param>

@@ -37,7 +37,7 @@ public sealed class PreferenceListTests
             var list = Ring.Of(members).PreferenceList(partition);
 
             Assert.Equal(members.Select(member => member.Name).Order(), list.Members.Order());
-            Assert.Equal(list.Members, [.. list.Primaries(n), .. list.Fallbacks(n)]);
+            Assert.Equal(list.Members.Take(n), list.Primaries(n).ToArray());
             Assert.Equal(Math.Min(n, members.Length), list.Primaries(n).Length);
         });
 

@@ -77,11 +77,11 @@ public sealed class ParameterTests(MemoryNode node) : IClassFixture<MemoryNode>
     }
 
     [Theory]
-    [InlineData("", 3, 2, 0, true, false)]
-    [InlineData("?r=1&pr=all&notfound_ok=FALSE&basic_quorum=True", 3, 1, 3, false, true)]
-    [InlineData("?r=0&notfound_ok=default", 3, 1, 0, true, false)]
-    [InlineData("?n_val=1&r=all", 3, 1, 0, true, false)]
-    public async Task Reads_use_the_requested_quorum(string query, int n, int r, int pr, bool notFoundOk, bool basicQuorum)
+    [InlineData("", 3, 2, 0)]
+    [InlineData("?r=1&pr=all&notfound_ok=FALSE&basic_quorum=True", 3, 1, 3)]
+    [InlineData("?r=0&notfound_ok=default", 3, 1, 0)]
+    [InlineData("?n_val=1&r=all", 3, 1, 0)]
+    public async Task Reads_use_the_requested_quorum(string query, int n, int r, int pr)
     {
         var key = node.NewKey();
         ReadCommand? seen = null;
@@ -93,7 +93,7 @@ public sealed class ParameterTests(MemoryNode node) : IClassFixture<MemoryNode>
 
         Assert.Equal(404, (await node.GetAsync(node.PathOf("counters", key) + query)).Status);
 
-        Assert.Equal(new ReadQuorum(n, r, pr, notFoundOk, basicQuorum), seen!.Quorum);
+        Assert.Equal(new ReadQuorum(n, r, pr), seen!.Quorum);
     }
 
     [Theory]
