@@ -72,7 +72,11 @@ internal sealed class PendingListing(int n, string type, string? bucket, int? pa
 
     public void Add(IReadOnlyList<string>? names) => parts.TryWrite(names);
 
-    public void End() => IsAnswered |= parts.TryComplete();
+    public void End()
+    {
+        IsAnswered = true;
+        parts.TryComplete();
+    }
 
     public void Abandon()
     {

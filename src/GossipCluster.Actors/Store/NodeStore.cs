@@ -150,8 +150,9 @@ public sealed class NodeStore : IStore
         {
             // Unbounded, because the names of one bucket limit it. If the client is slow, the names wait here; each node sends 48 KiB at a time.
             var parts = Channel.CreateUnbounded<IReadOnlyList<string>?>(new UnboundedChannelOptions { SingleReader = true });
-            shard.Tell(new PendingListing(bucketType.N, type, bucket, partition, parts.Writer), ActorRefs.NoSender);
-            if (_shards.HaveChanged(state)) parts.Writer.TryComplete();
+            var listing = new PendingListing(bucketType.N, type, bucket, partition, parts.Writer);
+            shard.Tell(listing, ActorRefs.NoSender);
+            if (_shards.HaveChanged(state)) listing.Abandon();
             await foreach (var part in parts.Reader.ReadAllAsync(cancel)) yield return part;
         }
     }

@@ -1,5 +1,11 @@
 using System.Text;
+using Akka.Actor;
 using GossipCluster.Actors.Feeds;
+using GossipCluster.Actors.Membership;
+using GossipCluster.Actors.Metadata;
+using GossipCluster.Actors.Store;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -31,6 +37,19 @@ public sealed class NodeStoreTests
         Assert.Equal(1, Assert.IsType<DataValue.Counter>(read.Value).Sum);
         Assert.Equal(["b"], buckets!);
         Assert.All(audits!.Partitions, audit => Assert.Equal((AuditResult.Equal, 2), (audit.Result, audit.With.Length)));
+    }
+
+    [Fact]
+    public async Task A_listing_is_incomplete_if_the_shards_stop_before_one_is_asked()
+    {
+        var name = NodeName.Of("n1");
+        var view = new ClusterView(name, Ring.Of([new RingMember(name)], partitionCount: 4, version: 1), []);
+        var store = new NodeStore(new ClusterDirectory(name, view.Ring.PartitionCount));
+        store.Publish([new StoppingShard(store)], view, new NodeStatus(name.Text, true, true, string.Empty, []));
+
+        var parts = await store.KeysAsync("counters", "b", Cancel).ToListAsync(Cancel);
+
+        Assert.Null(Assert.Single(parts));
     }
 
     [Fact]
@@ -139,5 +158,16 @@ public sealed class NodeStoreTests
 
             return [.. _events];
         }
+    }
+
+    /// <summary>The node stops its shards just as a request is sent to this one.</summary>
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "MA0097", Justification = "Akka defines how actor references compare.")]
+    private sealed class StoppingShard(NodeStore store) : MinimalActorRef
+    {
+        public override ActorPath Path => Nobody.Instance.Path;
+
+        public override IActorRefProvider Provider => Nobody.Instance.Provider;
+
+        protected override void TellInternal(object message, IActorRef sender) => store.Publish([], view: null, store.Status);
     }
 }
