@@ -32,7 +32,9 @@ internal sealed class OutgoingCopies(ShardContext shard)
     {
         while (_waiting is [var first, ..])
         {
-            var bytesMax = shard.View.Can(first.Peer, Capability.JoinedCopies) ? shard.Options.Replication.PartBytesMax : 0;
+            // The only primary of a partition keeps no log, so the past of a write cannot bring the others.
+            var joins = shard.View.Can(first.Peer, Capability.JoinedCopies) && first.Hosted.Protocol.Watermarks.OtherPrimaries.Count > 0;
+            var bytesMax = joins ? shard.Options.Replication.PartBytesMax : 0;
             var kept = 0;
             for (var i = 0; i < _waiting.Count; i++)
             {

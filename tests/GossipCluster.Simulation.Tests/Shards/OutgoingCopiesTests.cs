@@ -28,6 +28,20 @@ public sealed class OutgoingCopiesTests
     }
 
     [Fact]
+    public void A_node_that_has_just_become_the_only_primary_still_sends_every_write_of_its_batch()
+    {
+        var world = new Scenario(Mutant.None, nodes: 2, n: 1, turnTime: TimeSpan.Zero);
+        world.Hold<PeerMessage.SyncPart>();
+        world.AddUnsettled(world[1], "p");
+        world.AddUnsettled(world[1], "q");
+
+        world[1].See(world.PreferredFromHereOn(world[1]));
+        world.Settle();
+
+        Assert.Equal("{p q}", world.Value(world[0]));
+    }
+
+    [Fact]
     public void Primaries_that_coordinate_nothing_shorten_their_logs_without_a_sync()
     {
         var world = new Scenario(Mutant.None, nodes: 3, n: 3);

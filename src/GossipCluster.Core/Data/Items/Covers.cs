@@ -26,6 +26,7 @@ internal sealed class Covers
             var (dots, end) = (table.Resolve(DotSet.Read(ref reader)), notes.EndOf(cover));
             _latestFirst.Add((cover.Lifespan, end, dots));
             (end > notes.Now ? running : ended).Add(dots);
+            if (end > notes.Now) NextEnd = Math.Min(NextEnd, end);
         }
 
         _latestFirst.Sort(static (a, b) => (b.End, b.Lifespan.From).CompareTo((a.End, a.Lifespan.From)));
@@ -39,12 +40,15 @@ internal sealed class Covers
     /// <summary>The dots that only ended covers name.</summary>
     public DotSet Expired { get; }
 
+    /// <summary>When the first of the running covers ends.</summary>
+    public long NextEnd { get; } = Lifespan.Never;
+
     /// <summary>The lifespan of an item; null if no cover names it.</summary>
-    public Lifespan? Of(ReplicaId replica, long counter)
+    public Lifespan? Of(Dot item)
     {
         foreach (var (lifespan, _, dots) in _latestFirst)
         {
-            if (dots.Contains(replica, counter)) return lifespan;
+            if (dots.Contains(item.Replica, item.Counter)) return lifespan;
         }
 
         return null;

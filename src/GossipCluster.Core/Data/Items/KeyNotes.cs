@@ -88,7 +88,7 @@ internal sealed class KeyNotes
     }
 
     /// <summary>When an item exists, as its writer knew it; null if it has no time.</summary>
-    public Lifespan? LifespanOf(in ItemView item) => item.HasLifespan ? item.Lifespan : Covers?.Of(_table[item.Slot], item.Counter);
+    public Lifespan? LifespanOf(in ItemView item) => item.HasLifespan ? item.Lifespan : Covers?.Of(DotOf(item));
 
     /// <summary>
     /// When an item expires: with the key that existed when it was written. If the key was deleted at the same time and there is no record of it, as its writer knew it.
@@ -113,7 +113,7 @@ internal sealed class KeyNotes
 
     /// <summary>True if the item has expired.</summary>
     public bool HasExpired(in ItemView item) =>
-        item.HasLifespan ? EndOf(item) <= _now : Covers?.Expired.Contains(_table[item.Slot], item.Counter) == true;
+        item.HasLifespan ? EndOf(item) <= _now : Covers is { } covers && Contains(covers.Expired, item);
 
     /// <summary>True if an item does not count: it has expired, it was removed before it arrived, or the same write was removed elsewhere.</summary>
     public bool Has(in ItemView item) => HasExpired(item) || IsRemoved(item);
@@ -125,7 +125,7 @@ internal sealed class KeyNotes
         if (HasId(item.Path, id)) return true;
         foreach (var (place, isBelow, dots, ids) in CollectionsMarshal.AsSpan(_unseen))
         {
-            var isNamed = dots.Contains(_table[item.Slot], item.Counter) || (!id.IsEmpty && ids.Contains(WriteId.NumberOf(id)));
+            var isNamed = Contains(dots, item) || (!id.IsEmpty && ids.Contains(WriteId.NumberOf(id)));
             if (isNamed && IsAt(item.Path, place.Span, isBelow)) return true;
         }
 
@@ -206,6 +206,20 @@ internal sealed class KeyNotes
         lives.RemoveRange(last + 1, lives.Count - last - 1);
     }
 
+    /// <summary>The present name of an item's dot. The tree may be a snapshot from before a compaction of ids.</summary>
+    private Dot DotOf(in ItemView item)
+    {
+        var (slot, counter) = (item.Slot, item.Counter);
+        _table.Resolve(ref slot, ref counter);
+        return new Dot(_table[slot], counter);
+    }
+
+    private bool Contains(DotSet dots, in ItemView item)
+    {
+        var dot = DotOf(item);
+        return dots.Contains(dot.Replica, dot.Counter);
+    }
+
     private static bool IsAt(ReadOnlySpan<byte> path, ReadOnlySpan<byte> place, bool isBelow) => isBelow ? path[1..].StartsWith(place) : path[1..].SequenceEqual(place);
 
     /// <summary>If an item was removed before it arrived, so was everything else that the same write did at that place, on other nodes.</summary>
@@ -218,7 +232,7 @@ internal sealed class KeyNotes
         byte[] place = [note.Path[0], .. note.Path[2..]];
         foreach (ref readonly var item in isBelow ? _tree.Below(place) : _tree.At(place))
         {
-            if (dots.Contains(_table[item.Slot], item.Counter) && WriteId.Of(item.Path, item.Payload) is { IsEmpty: false } id) ids.Add(WriteId.NumberOf(id));
+            if (Contains(dots, item) && WriteId.Of(item.Path, item.Payload) is { IsEmpty: false } id) ids.Add(WriteId.NumberOf(id));
         }
 
         return new Unseen(note.PathMemory[2..], isBelow, dots, ids);

@@ -50,7 +50,7 @@ internal sealed class Cleanup(
             var tree = pending.TreeOf(key);
             if (tree.IsEmpty) continue;
             queues.Ended.Set(key, now);
-            if (ValueReader.EndOf(tree, durable.Table, now) is > 0 and var end) queues.Expiring.Add(key, end);
+            if (NextEndOf(tree, now) is > 0 and var end) queues.Expiring.Add(key, end);
             else if (tree.IsSameAs(durable.TreeOf(key))) feed.NoteExpired(key);
             else queues.Expiring.Add(key, now + 1); // Readers get the durable state, in which the key may not have expired.
         }
@@ -125,6 +125,11 @@ internal sealed class Cleanup(
         }
     }
 
+    /// <summary>When a key ends, or earlier if a part of it does; 0 if it has no value.</summary>
+    private long NextEndOf(ItemTree tree, long now) => tree.CanExpire && KeyNotes.Of(tree, durable.Table, now) is { } notes
+        ? Math.Min(ValueReader.EndOf(tree, notes), notes.Covers?.NextEnd ?? Lifespan.Never)
+        : Lifespan.Never;
+
     /// <summary>Deletes what is settled in one key, and queues the key if more must be deleted later.</summary>
     private async Sliced<(Delta? Delta, bool IsOpen)> StageSettled(Key key, bool deletes, Slicer slicer)
     {
@@ -132,7 +137,7 @@ internal sealed class Cleanup(
         if (tree.IsEmpty) return default;
         var isOpen = await settled.Delete(tree, time(), slicer) || (!deletes && !writes.IsDeltaEmpty);
         if (isOpen) queues.AddWithNotes(key);
-        else if (writes.IsDeltaEmpty && tree.CanExpire) queues.Expiring.Add(key, ValueReader.EndOf(tree, durable.Table, time()));
+        else if (writes.IsDeltaEmpty && tree.CanExpire) queues.Expiring.Add(key, NextEndOf(tree, time()));
         return (deletes ? await writes.End(key, tree, slicer) : null, isOpen);
     }
 }

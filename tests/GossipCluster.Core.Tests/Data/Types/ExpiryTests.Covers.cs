@@ -100,6 +100,43 @@ public abstract partial class ExpiryTests
         }
 
         [Fact]
+        public void A_snapshot_expires_although_its_dots_were_renamed_after_it_was_taken()
+        {
+            Write(_a, DataType.Set, Operation.AddToSet("x"), Minute);
+            var snapshot = _a.SnapshotOf(Datum);
+            _a.OwnRecords.StageIdentity(new ReplicaId(_a.Self.Node, 0xABC));
+            _a.CommitAll();
+            Assert.True(_a.Stage(_a.Compactions.OfRetiredIds()!.Value, out _));
+            _a.CommitAll();
+
+            _now += Minute;
+
+            Assert.Null(snapshot.Value);
+        }
+
+        [Fact]
+        public void What_a_cover_names_is_freed_although_its_record_is_gone_and_the_key_stays()
+        {
+            Write(_a, DataType.Set, Operation.AddToSet("x"), 30 * Minute);
+            SyncBoth();
+            Write(_a, DataType.Set, Operation.Touch.Instance, Minute);
+            _now += 2 * Minute;
+            Write(_b, DataType.Set, Operation.AddToSet("y"));
+            var third = new Replica(TestReplicas.Id(2));
+            Write(third, DataType.Set, Operation.AddToSet("z"));
+            TestReplicas.Sync(_a, third);
+            SyncBoth();
+            Reclaim();
+            Reclaim();
+
+            _now += 30 * Minute;
+            Reclaim();
+
+            Assert.Equal("{z}", Text(_a));
+            Assert.False(_a.Durable.Keys[Datum].CanExpire);
+        }
+
+        [Fact]
         public void A_busy_counter_that_expires_stays_small()
         {
             for (var i = 0; i < 1000; i++)
