@@ -250,6 +250,7 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
         {
             Weight = options.Weight,
             Zone = options.Zone,
+            Region = options.Region,
             Capabilities = _settings.Testing.Capabilities,
             Seeds = [.. options.Seeds.Select(seed => AddressOf(seed, self.Address))],
         };

@@ -53,6 +53,9 @@ internal sealed class ClientRead(Simulation world, SimNode at, int partition, Ke
     /// <summary>Primaries that have had the key, and have been reachable, since the read started.</summary>
     public HashSet<NodeName> UpToDate { get; set; } = [];
 
+    /// <summary>Nodes that the coordinator has considered unreachable at any time during the read.</summary>
+    public HashSet<NodeName> Suspected { get; } = [];
+
     /// <summary>The writes of the key that primaries had when the read started, with those primaries.</summary>
     public List<(Write Write, List<NodeName> Holders)> Held { get; } = [];
 

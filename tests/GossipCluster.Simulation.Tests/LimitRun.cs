@@ -26,7 +26,7 @@ internal sealed class LimitRun : ISeededRun
     private readonly SimNode _victim;
     private readonly bool _isRemoved;
 
-    public LimitRun(int seed, Mutant mutant = Mutant.None, bool trace = false)
+    public LimitRun(int seed, Mutant mutant = Mutant.None, bool trace = false, bool inRegions = false)
     {
         _random = new Random(seed);
         var plan = SimPlan.Of(seed, mutant) with
@@ -50,7 +50,7 @@ internal sealed class LimitRun : ISeededRun
             // The log must hold at least the writes of one round. Otherwise no decrement can be sent with its past.
             Replica = Pick([ReplicaOptions.Default, new ReplicaOptions { LogDeltaBytesMax = 1500, LogEntriesMax = 20 }]) with { SliceBytes = SimPlan.SliceBytesOf(seed) },
         };
-        _world = new Simulation(plan, trace);
+        _world = new Simulation(inRegions ? plan.InRegions() : plan, trace);
         _victim = _world.Node(_world.Rings[0].PreferenceList(0).Members[0]);
         _isRemoved = _random.Next(2) == 0;
         _ending = new EndingLimits(_world, _random, PickNode);
@@ -149,7 +149,7 @@ internal sealed class LimitRun : ISeededRun
         var ring = _world.Rings[^1];
         var removes = ring.Contains(node.Name) && node == _victim && _isRemoved && _world.Plan.N > 1;
         if (removes && _random.Next(4) != 0) Split([node]);
-        _world.AddRing(removes ? ring.Without(node.Name) : ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(new RingMember(node.Name)));
+        _world.AddRing(removes ? ring.Without(node.Name) : ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(_world.MemberOf(node.Name)));
 
         // A removed node learns it late.
         foreach (var each in _world.Nodes.Where(each => !removes || each != node)) _world.After(_world.Delay(100), () => each.See(_world.Rings.Count - 1));

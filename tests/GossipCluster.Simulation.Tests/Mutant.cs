@@ -221,4 +221,16 @@ public enum Mutant
 
     /// <summary>Early copies: only the last change of a key in a batch is sent.</summary>
     EarlyWithoutPending,
+
+    /// <summary>Regions: a copy in another region counts towards a quorum.</summary>
+    RemoteIsLocal,
+
+    /// <summary>Regions: writes are not sent to other regions, which get them only by sync.</summary>
+    NoRelay,
+
+    /// <summary>Regions: no sync brings a change with which a gateway has died.</summary>
+    RelayIsEnough,
+
+    /// <summary>Regions: replicas of another region make a new primary up to date.</summary>
+    RemoteVouches,
 }

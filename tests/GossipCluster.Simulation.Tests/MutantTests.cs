@@ -77,7 +77,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         Mutant[] tested =
         [
             Mutant.None, Mutant.NoBarrier, Mutant.OldBarrier, Mutant.ExpiredByOwnClock, Mutant.LoneSeedIsTheCluster,
-            .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants,
+            .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants, .. RegionTests.Mutants,
         ];
 
         Assert.Empty(Enum.GetValues<Mutant>().Except(tested));

@@ -34,7 +34,7 @@ internal sealed class RedisRun : ISeededRun
     private readonly Dictionary<int, ClientOp> _removes = [];
     private readonly List<(int Kind, int[] Before, int[] Removed, ClientOp Op)> _reads = [];
 
-    public RedisRun(int seed, Mutant mutant = Mutant.None, bool trace = false)
+    public RedisRun(int seed, Mutant mutant = Mutant.None, bool trace = false, bool inRegions = false)
     {
         (_random, _hasFaults) = (new Random(seed), seed % 3 != 0);
         var plan = SimPlan.Of(seed, mutant) with
@@ -51,6 +51,7 @@ internal sealed class RedisRun : ISeededRun
             EventsMax = 300_000,
             SliceInterval = TimeSpan.FromMilliseconds(.1),
         };
+        if (inRegions) plan = plan.InRegions();
         _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new() }, trace);
     }
 
@@ -71,7 +72,9 @@ internal sealed class RedisRun : ISeededRun
         foreach (var node in _world.Nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
         foreach (var read in _reads.Where(read => IsAnswered(read.Op)))
         {
-            CheckRead(read.Kind, _hasFaults ? [] : read.Before, _hasFaults ? [] : read.Removed, read.Op);
+            bool IsOwed(ClientOp write) => !_hasFaults && RegionOf(write) == RegionOf(read.Op);
+            int[] writes = [.. read.Before.Where(number => IsOwed(_writes.Find(write => write.Number == number).Op))];
+            CheckRead(read.Kind, writes, [.. read.Removed.Where(number => IsOwed(_removes[number]))], read.Op);
         }
 
         for (var kind = 0; kind < Kinds.Length; kind++)
@@ -119,7 +122,7 @@ internal sealed class RedisRun : ISeededRun
 
                 break;
             case 3:
-                _world.AddRing(ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(new RingMember(node.Name)));
+                _world.AddRing(ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(_world.MemberOf(node.Name)));
                 foreach (var each in _world.Nodes) _world.After(_world.Delay(100), () => each.See(_world.Rings.Count - 1));
                 break;
             case > 4:
@@ -160,10 +163,13 @@ internal sealed class RedisRun : ISeededRun
             missed.Items.SelectMany(share => oracle.KillersOf(share.Dot, clock)).Any(next => next.IsIn(oracle.OnFallbacks, oracle)));
     }
 
+    /// <summary>The region that has served a command.</summary>
+    private int RegionOf(ClientOp op) => op.Attempts[^1].Region;
+
     private int[] Acknowledged(int kind) => [.. _writes.Where(write => write.Kind == kind && IsAnswered(write.Op)).Select(write => write.Number)];
 
     /// <summary>In a split, a remove may not find its member. It then replies 0.</summary>
-    private int[] Removed() => [.. _removes.Where(remove => _hasFaults ? remove.Value.Reply is WriteReply.Written { Replies: [RedisReply.Whole { Value: 1 }] } : IsAnswered(remove.Value)).Select(remove => remove.Key)];
+    private int[] Removed() => [.. _removes.Where(remove => _hasFaults || _world.Plan.Regions > 1 ? remove.Value.Reply is WriteReply.Written { Replies: [RedisReply.Whole { Value: 1 }] } : IsAnswered(remove.Value)).Select(remove => remove.Key)];
 
     private static bool IsAnswered(ClientOp op) => op.Reply is WriteReply.Written { Replies: [not RedisReply.Failure, ..] };
 

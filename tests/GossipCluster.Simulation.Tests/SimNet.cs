@@ -44,11 +44,16 @@ internal sealed class SimNet(Simulation world)
         return held;
     }
 
+    /// <summary>The least delay between two regions, in milliseconds. Each pair has another one.</summary>
+    public int DistanceOf(int from, int to) => from == to ? 0 : world.Plan.RegionDelay * (from + to) / ((2 * world.Plan.Regions) - 3);
+
     public void StopHolding(HeldMessages held) => _holds.Remove(held);
 
     public void Post(SimMessage message)
     {
-        var arrival = world.Now + world.Delay(IsFaulty ? world.Plan.DelayMax : 3);
+        var distance = DistanceOf(world.RegionOf(message.From), world.RegionOf(message.To));
+        var jitter = world.Delay(IsFaulty ? world.Plan.DelayMax - distance : 3);
+        var arrival = world.Now + TimeSpan.FromMilliseconds(distance) + jitter;
 
         // A link keeps the order of one lane. Only the change feed relies on it.
         if (message.Content is CoordinationMessage.FeedPart)

@@ -117,7 +117,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     public void Read(ClientRead read)
     {
         if (!IsAlive) return;
-        read.Primaries = Ring.PreferenceList(read.Partition).Primaries(read.Quorum.N).ToArray();
+        read.Primaries = [.. Ring.PreferenceList(read.Partition).RegionsFor(Name).First().Take(read.Quorum.N)];
         read.RingVersion = Ring.Version;
         read.PatientUntil = world.Now + new ReadOptions { HedgeDelay = world.Plan.HedgeDelay, RequestTimeout = read.Timeout }.Patience;
         var request = NumberOfNextRequest();

@@ -20,6 +20,12 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
 
     public int FirstMembers { get; init; } = 5;
 
+    /// <summary>The nodes belong to so many regions in turn. With 1, the ring has no regions.</summary>
+    public int Regions { get; init; } = 1;
+
+    /// <summary>The least delay between the two most distant regions, in milliseconds. At most <see cref="DelayMax"/>.</summary>
+    public int RegionDelay { get; init; }
+
     public int Partitions { get; init; } = 1;
 
     public int N { get; init; } = 3;
@@ -146,6 +152,17 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
 
     /// <summary>In one run of five, slices are so small that writes, syncs and reads pause, and other inputs come in between.</summary>
     public static int SliceBytesOf(int seed) => seed % 5 == 2 ? 60 : ReplicaOptions.Default.SliceBytes;
+
+    /// <summary>The same plan on eight nodes in two or three regions. Some nodes, or a whole region, may join later.</summary>
+    public SimPlan InRegions() => this with
+    {
+        Nodes = 8,
+        FirstMembers = 3 + (Seed / 2 % 6),
+        Regions = 2 + (Seed % 2),
+        RegionDelay = Math.Min(DelayMax, 30),
+        IsUpgrade = false,
+        EventsMax = 4 * EventsMax,
+    };
 
     public static SimPlan Of(int seed, Mutant mutant = Mutant.None)
     {

@@ -21,6 +21,8 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
 
     public override int UpToDateNeeded(int otherPrimaries) => world.Mutant == Mutant.SecondHandUpToDate ? 1 : base.UpToDateNeeded(otherPrimaries);
 
+    public override bool Vouches(bool isLocal) => isLocal || world.Mutant == Mutant.RemoteVouches;
+
     public override bool JoinsFor(NodeName peer, bool canRead) => world.Mutant == Mutant.JoinsForAll || (base.JoinsFor(peer, canRead) && !(world.Plan.IsUpgrade && world.Node(peer).IsOld));
 
     public override bool MayCompact(bool allAgree) => world.Mutant == Mutant.CompactedUnasked || base.MayCompact(allAgree);
@@ -33,7 +35,7 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
     {
         if (world.Mutant == Mutant.AnyView) return watermarks.Learn(from, stamp.Clock, watermarks.RingVersion, isPrimary: true);
         if (!base.Learn(watermarks, replica, from, stamp)) return false;
-        if (world.Mutant == Mutant.EmptiedOnW && !watermarks.IsPrimary && watermarks.CountHaving(replica.Clock) >= world.Plan.W)
+        if (world.Mutant == Mutant.EmptiedOnW && !watermarks.IsPrimary && watermarks.CountHaving(replica.Clock, watermarks.OtherPrimaries) >= world.Plan.W)
         {
             foreach (var other in watermarks.OtherPrimaries) watermarks.Learn(other, replica.Clock, watermarks.RingVersion, isPrimary: true);
         }

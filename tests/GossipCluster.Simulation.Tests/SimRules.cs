@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
@@ -18,6 +20,14 @@ internal sealed class SimRules(Simulation world) : ShardRules
             self, replica, host, random, options with { JoinsDeltas = !(world.Plan.IsUpgrade && node.IsOld) },
             new SimReplicaRules(world, node, replica));
     }
+
+    public override IEnumerable<ImmutableArray<NodeName>> RegionsFor(NodeName self, PreferenceList list) => world.Mutant == Mutant.RemoteIsLocal
+        ? [[.. list.Regions.SelectMany(region => region.Index()).OrderBy(node => node.Index).Select(node => node.Item)]]
+        : base.RegionsFor(self, list);
+
+    public override bool Relays => world.Mutant != Mutant.NoRelay;
+
+    public override bool FetchesFromRegions => world.Mutant != Mutant.RelayIsEnough;
 
     public override WriteOptions OptionsFor(in WriteOptions options) => options with
     {

@@ -101,7 +101,7 @@ internal sealed partial class Simulation
     {
         var primaries = Rings[view].PreferenceList(partition).Primaries(Plan.N).ToArray().Select(Node)
             .Select(node => (Has: HadIn(view, node, partition), Lost: Lost.On(node, partition))).ToList();
-        var needed = needsAll ? primaries.Count : Plan.W;
+        var needed = needsAll ? primaries.Count : Math.Min(Plan.W, primaries.Count);
         Checks.None(
             Promise.FallbacksDeleteCopies,
             Oracles[partition].Present(dots).Dots().Where(dot => primaries.Count(primary => primary.Has.Contains(dot)) < needed),

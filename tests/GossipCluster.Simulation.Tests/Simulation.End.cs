@@ -112,7 +112,8 @@ internal sealed partial class Simulation
         for (var partition = 0; partition < Plan.Partitions; partition++)
         {
             var primaries = _nodes.Where(node => node.Protocols[partition].IsPrimary).ToList();
-            Check.That(primaries.Count == Math.Min(Plan.N, Rings[^1].Members.Length), "the ring has its primaries");
+            var places = Rings[^1].Members.CountBy(member => member.Region).Sum(region => Math.Min(Plan.N, region.Value));
+            Check.That(primaries.Count == places, "the ring has its primaries");
             foreach (var node in _nodes) Oracles[partition].CheckState(node.Protocols[partition].Replica, node.Name.Text);
             var replica = primaries[0].Protocols[partition].Replica;
             foreach (var other in primaries)
@@ -280,7 +281,7 @@ internal sealed partial class Simulation
             var read = Read(Pick(_nodes), key, new ReadQuorum(Plan.N, Plan.N - Plan.W + 1, 0));
             AdvanceUntil(() => read.Reply is not null, RequestsEndWithin);
             var isWhole = read.Outcome is ReadOutcome.Found { Short: false } or ReadOutcome.NotFound { Short: false };
-            Check.That(isWhole || Rings[^1].Members.Length < Plan.N, $"there are no faults, but a read of {key} at {read.At.Name} ends with {read.Outcome}");
+            Check.That(isWhole || read.Primaries.Length < Plan.N, $"there are no faults, but a read of {key} at {read.At.Name} ends with {read.Outcome}");
             if (Expires(key)) continue;
             var value = _nodes.First(node => node.Protocols[partition].IsPrimary).Protocols[partition].Replica.Read(key);
             Check.That(Render(read.Joined!.Value) == Render(value), $"{read.At.Name} reads {Render(read.Joined.Value)} of {key}, but the primaries have {Render(value)}");

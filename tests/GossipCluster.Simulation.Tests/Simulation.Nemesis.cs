@@ -68,6 +68,9 @@ internal sealed partial class Simulation
             case < .88:
                 if (node.IsAlive) node.SaveSnapshots();
                 break;
+            case < .90 when Plan.Regions > 1:
+                CutRegion(RegionOf(node.Name));
+                break;
             case < .96:
                 Cut(Pick(_nodes), Pick(_nodes), bothWays: Chance(.6));
                 break;
@@ -147,6 +150,23 @@ internal sealed partial class Simulation
 
     private bool IsIn(Write write, Core.Data.Replicas.Replica replica, int partition) => write.IsIn(replica.Clock, Oracles[partition]);
 
+    /// <summary>Removes all members of a region, unless it is the only one. If it has none, all of its nodes join.</summary>
+    private Ring WithRegionToggled(Ring ring, int region)
+    {
+        var others = ring.Members.Where(member => RegionOf(member.Name) != region).ToList();
+        var joining = _nodes.Where(node => RegionOf(node.Name) == region).Select(node => MemberOf(node.Name));
+        return Ring.Of(others.Count == ring.Members.Length || others.Count == 0 ? others.Concat(joining) : others, ring.PartitionCount);
+    }
+
+    /// <summary>Cuts a region off from all others.</summary>
+    public void CutRegion(int region)
+    {
+        foreach (var inside in _nodes.Where(node => RegionOf(node.Name) == region))
+        {
+            foreach (var outside in _nodes.Where(node => RegionOf(node.Name) != region)) Cut(inside, outside, bothWays: true);
+        }
+    }
+
     /// <summary>A node joins, leaves, is replaced or changes its weight.</summary>
     private void ChangeRing()
     {
@@ -155,11 +175,17 @@ internal sealed partial class Simulation
         var ring = Rings[^1];
         var outside = _nodes.Where(node => !ring.Contains(node.Name)).Select(node => node.Name).ToList();
         var member = Pick(ring.Members).Name;
+        if (Plan.Regions > 1 && Chance(.4))
+        {
+            AddRing(WithRegionToggled(ring, _random.Next(Plan.Regions)));
+            return;
+        }
+
         var next = _random.Next(4) switch
         {
-            0 when outside.Count > 0 => ring.With(new RingMember(Pick(outside))),
+            0 when outside.Count > 0 => ring.With(MemberOf(Pick(outside))),
             1 when ring.Members.Length > 2 => ring.Without(member),
-            2 when outside.Count > 0 => ring.Without(member).With(new RingMember(Pick(outside))),
+            2 when outside.Count > 0 => ring.Without(member).With(MemberOf(Pick(outside))),
             _ => ring.WithWeight(member, Pick([1, 100, 10_000])),
         };
         AddRing(next);

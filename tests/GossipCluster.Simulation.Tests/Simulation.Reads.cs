@@ -14,6 +14,7 @@ internal sealed partial class Simulation
     public void Remember(ClientRead read)
     {
         _openReads.Add(read);
+        read.Suspected.UnionWith(read.Primaries.Where(read.At.Suspects));
         read.LossesBefore = LossesSoFar;
         var oracle = Oracles[read.Partition];
         var clocks = read.Primaries.Select(name => (Name: name, Clock: oracle.Present(Node(name).ClockOf(read.Partition)))).ToList();
@@ -22,6 +23,7 @@ internal sealed partial class Simulation
             var own = oracle.Present(write);
             var holders = clocks.Where(primary => primary.Clock.Dominates(own)).Select(primary => primary.Name).ToList();
             if (holders.Count > 0) read.Held.Add((write, holders));
+            if (write.Attempt?.Region != RegionOf(read.Primaries[0])) continue;
             if (write.Attempt is { Written.Short: false, Op: { Outcome: WriteOutcome.Written } op } && op.Quorum.W + read.Quorum.R > read.Quorum.N) read.Owed.Add(write);
         }
 
@@ -40,7 +42,11 @@ internal sealed partial class Simulation
     /// <summary>A node cannot reach another one, or believes so.</summary>
     public void Interrupt(SimNode from, NodeName to)
     {
-        foreach (var read in _openReads.Where(read => read.At == from)) read.UpToDate.Remove(to);
+        foreach (var read in _openReads.Where(read => read.At == from))
+        {
+            read.UpToDate.Remove(to);
+            if (from.Suspects(to)) read.Suspected.Add(to);
+        }
     }
 
     /// <summary>Changes became durable at a node. If it no longer has a key, it does not count for reads of that key.</summary>
@@ -137,7 +143,7 @@ internal sealed partial class Simulation
         // New primaries count once a majority of the old ones sees the new ring. A minority may still answer by the old ring.
         if (upToDate <= n / 2 && read.RingVersion < ringOfWrite.Version) return "a minority with an older ring";
         var ring = Rings.First(ring => ring.Version == read.RingVersion);
-        var left = ringOfWrite.PreferenceList(read.Partition).Primaries(n).ToArray().Count(primary => !ring.Contains(primary));
+        var left = attempt.Primaries.Count(primary => !ring.Contains(primary));
         return left > n / 2 ? "its primaries left at once" : null;
     }
 
@@ -155,7 +161,8 @@ internal sealed partial class Simulation
         if (found.UpToDate >= read.Quorum.R || Now >= read.PatientUntil) return;
         foreach (var primary in read.Primaries)
         {
-            var isThere = !read.At.Suspects(primary);
+            // A read that goes on in another region does not come back to a primary that was away.
+            var isThere = !read.At.Suspects(primary) && (Plan.Regions == 1 || !read.Suspected.Contains(primary));
             Check.That(!isThere || read.Answers.Exists(answer => answer.Node == primary), $"a read of {read.Key} is answered by {found.UpToDate} up-to-date replicas, but {primary} is reachable");
         }
     }

@@ -44,7 +44,7 @@ internal sealed partial class Simulation : ISeededRun
         IsScheduled = plan.IsAutomatic;
         Oracles = [.. Enumerable.Range(0, plan.Partitions).Select(_ => new Oracle())];
         _nodes = [.. "ABCDEFGH".Take(plan.Nodes).Select(letter => new SimNode(this, NodeName.Of(letter.ToString())))];
-        Rings.Add(Ring.Of(_nodes.Take(plan.FirstMembers).Select(node => new RingMember(node.Name)), plan.Partitions, version: 1));
+        Rings.Add(Ring.Of(_nodes.Take(plan.FirstMembers).Select(node => MemberOf(node.Name)), plan.Partitions, version: 1));
         Watcher = plan.IsAutomatic || plan.IsWatched ? new SimWatcher(this, plan.N, plan.Partitions) : null;
         _keys = [.. Types.Select((type, i) => Key.Of(type.ToString(), "b", $"k{i}"))];
     }
@@ -124,6 +124,10 @@ internal sealed partial class Simulation : ISeededRun
     }
 
     public SimNode Node(NodeName name) => Array.Find(_nodes, node => node.Name == name)!;
+
+    public int RegionOf(NodeName name) => (name.Text[0] - 'A') % Plan.Regions;
+
+    public RingMember MemberOf(NodeName name) => new(name, Region: Plan.Regions > 1 ? $"r{RegionOf(name)}" : string.Empty);
 
     public bool Reaches(SimNode from, NodeName to) => Node(to).IsAlive && !Net.IsCut(from.Name, to) && !Net.IsCut(to, from.Name);
 

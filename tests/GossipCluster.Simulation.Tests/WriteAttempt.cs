@@ -22,7 +22,7 @@ internal sealed class WriteAttempt : IWriteTrace
     public WriteAttempt(Simulation world, ClientOp op, SimNode at, WriteAttempt? origin, bool isChosen)
     {
         (_world, Op, At, Origin, _isChosen) = (world, op, at, origin, isChosen);
-        Members = at.Ring.PreferenceList(op.Partition).Members;
+        Members = at.Ring.PreferenceList(op.Partition).RegionsFor(at.Name).First();
         Ring = at.View;
         Observed = op.Observed;
         op.Attempts.Add(this);
@@ -51,7 +51,9 @@ internal sealed class WriteAttempt : IWriteTrace
     /// <summary>The ring that its node saw at the start.</summary>
     public int Ring { get; }
 
-    /// <summary>The preference list that the node saw at the start.</summary>
+    public int Region => _world.RegionOf(Members[0]);
+
+    /// <summary>The preference list of its region that the node saw at the start.</summary>
     public IReadOnlyList<NodeName> Members { get; }
 
     /// <summary>The primaries in that list.</summary>
@@ -91,6 +93,9 @@ internal sealed class WriteAttempt : IWriteTrace
     /// <summary>The nodes that have the write and whose acknowledgement counts.</summary>
     public HashSet<NodeName> Copies { get; } = [];
 
+    /// <summary>The same for other regions.</summary>
+    public HashSet<NodeName> RemoteCopies { get; } = [];
+
     /// <summary>Nodes whose first answer did not count.</summary>
     public HashSet<NodeName> AskedAgain { get; } = [];
 
@@ -122,7 +127,12 @@ internal sealed class WriteAttempt : IWriteTrace
         (Before, Observed, IsStaged, StagedAt) = (write.Hosted.Replica.Pending.Clock.ToSet(), write.Observed, true, _world.Now);
     }
 
-    public void Call(string name, NodeName node, ulong number) => _world.Count($"write: {name}");
+    public void Call(string name, NodeName node, ulong number)
+    {
+        // A write that goes on in another region gets a new number.
+        _world.Attempts.TryAdd(number, this);
+        _world.Count($"write: {name}");
+    }
 
     public void Committed(Delta? delta, bool isContested)
     {
@@ -140,6 +150,12 @@ internal sealed class WriteAttempt : IWriteTrace
 
     public void Acknowledged(NodeName node, bool counts, bool isContested)
     {
+        if (_world.RegionOf(node) != Region && _world.Mutant != Mutant.RemoteIsLocal)
+        {
+            if (counts) RemoteCopies.Add(node);
+            return;
+        }
+
         if (counts) Add(node, isContested);
         else AskedAgain.Add(node);
 

@@ -41,7 +41,7 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
                 var member = akka is null ? null : MemberOf(akka, name, facts);
                 var report = Loads.GetValueOrDefault(name);
                 nodes.Add(new NodeState(
-                    new RingMember(name, ring.Weight, ring.Zone),
+                    table.MemberOf(name, ring),
                     ring.Standing,
                     name == view.Self || reachable.Contains(name.Text),
                     facts,

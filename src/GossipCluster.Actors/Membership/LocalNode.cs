@@ -27,6 +27,9 @@ public sealed record LocalNode(NodeName Name, ClusterIdentity Cluster, Address R
     /// <summary>Its zone when it first joins the ring.</summary>
     public string Zone { get; init; } = string.Empty;
 
+    /// <summary>Its region; empty if the operator gave none.</summary>
+    public string Region { get; init; } = string.Empty;
+
     /// <summary>The nodes to ask for the cluster, in the order that the operator gave. May contain this node.</summary>
     public ImmutableArray<Address> Seeds { get; init; } = [];
 
@@ -37,7 +40,7 @@ public sealed record LocalNode(NodeName Name, ClusterIdentity Cluster, Address R
     public bool IsFirstSeed => Seeds.IsEmpty || IsHere(Seeds[0]);
 
     /// <summary>This node as a member of the ring.</summary>
-    public RingMember Member => new(Name, Weight, Zone);
+    public RingMember Member => new(Name, Weight, Zone, Region);
 
     private bool IsHere(Address address) => address.Port == Remote.Port && string.Equals(address.Host, Remote.Host, StringComparison.OrdinalIgnoreCase);
 }

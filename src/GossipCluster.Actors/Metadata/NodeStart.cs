@@ -64,6 +64,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
             node.OtherSeeds.All(_seedsWithoutCluster.Contains),
             now,
             options.SeedTimeout);
+        if (RegionStart.Refuse(staged, node, step) is { } wrongRegion) return [Refuse(wrongRegion.Sentence)];
         if (step != EnterStep.AskSeeds && !TakesName(staged, now, effects)) return effects;
         switch (step)
         {
@@ -84,6 +85,10 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
                 WaitingFor = node.IsFirstSeed
                     ? "Asking the other seeds for a cluster before forming one."
                     : $"Waiting for a seed that knows the cluster: {string.Join(", ", node.OtherSeeds)}.";
+                break;
+            case EnterStep.Entered when RegionStart.NameOfFirstRegion(staged, node) is { } name:
+                effects.Add(new StartEffect.Log("The members of the ring are now the region {Region}", node.Region));
+                effects.Add(new StartEffect.Stage(name));
                 break;
             case EnterStep.Entered or EnterStep.StayOut:
                 break;
@@ -147,7 +152,8 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
 
     private void EnterRing(MetadataTable staged, List<StartEffect> effects)
     {
-        if (!staged.TryAdd(node.Member, mayReturn: false, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
+        if (RegionStart.OlderNodes(staged, node) is { } older) WaitingFor = older.Sentence;
+        else if (!staged.TryAdd(node.Member, mayReturn: false, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
         else if (entry is not null) effects.Add(new StartEffect.Stage(entry));
     }
 

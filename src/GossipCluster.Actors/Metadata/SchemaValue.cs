@@ -11,7 +11,7 @@ namespace GossipCluster.Actors.Metadata;
 /// <summary>The binary forms of a bucket type and of a bucket's properties: the values of the entries <c>type/name</c> and <c>bucket/type/name</c>.</summary>
 /// <remarks>
 /// Type: version byte, data type, n_val, properties; from version 2 on a priority; from version 3 on a flag that is 1 for a retired type; from version 4 on the time for retries, in seconds; from version 5 on the time to live of new keys in seconds plus 1, or 0 if they do not expire.
-/// Version 6 adds the flag <c>evict</c>; before, only <c>caches</c> has it.
+/// Version 6 adds the flag <c>evict</c>; before, only <c>caches</c> has it. Version 7 adds flags for <c>ttl</c> and <c>regions=all</c>.
 /// Bucket: version byte, then 1 and properties, or 0 for a bucket that has none of its own any more.
 /// Properties: eight quorum values and flags, then the HLL precision. Quorum values are stored as clients write them, because <c>quorum</c> must not become a number.
 /// </remarks>
@@ -25,12 +25,14 @@ internal static class SchemaValue
     private const byte RetryVersion = 4;
     private const byte ExpiryVersion = 5;
     private const byte EvictVersion = 6;
+    private const byte RegionsVersion = 7;
     private const int WordBytesMax = 32;
 
     public static byte[] Of(BucketType type)
     {
         var (priority, retired, retryWindow) = (type.Properties.Priority, type.Properties.Retired, type.Properties.RetryWindow);
-        var version = NamesEvict(type) ? EvictVersion
+        var version = type.Properties.WaitsForRegions ? RegionsVersion
+            : NamesEvict(type) ? EvictVersion
             : type.Properties.TimeToLive is not null ? ExpiryVersion
             : retryWindow != BucketProperties.RetryWindowDefault ? RetryVersion
             : retired ? RetiredVersion
@@ -42,14 +44,18 @@ internal static class SchemaValue
         if (version >= PriorityVersion) writer.WriteCount(priority);
         if (version >= RetiredVersion) writer.WriteByte(retired ? (byte)1 : (byte)0);
         if (version >= RetryVersion) writer.WriteCount((int)retryWindow.TotalSeconds);
-        if (version >= ExpiryVersion) writer.WriteCount(type.Properties.TimeToLive == TimeToLive.Never ? 0 : 1 + (int)type.Properties.TimeToLive!.Value.TotalSeconds);
+        var timeToLive = type.Properties.TimeToLive ?? TimeToLive.Never;
+        if (version >= ExpiryVersion) writer.WriteCount(timeToLive == TimeToLive.Never ? 0 : 1 + (int)timeToLive.TotalSeconds);
         if (version >= EvictVersion) writer.WriteByte(type.Properties.Evict ? (byte)1 : (byte)0);
+        if (version >= RegionsVersion) writer.WriteByte(type.Properties.TimeToLive is null ? (byte)0 : (byte)1);
+        if (version >= RegionsVersion) writer.WriteByte(type.Properties.WaitsForRegions ? (byte)1 : (byte)0);
         return writer.ToArray();
     }
 
     /// <summary>What every node must support before such a type may exist. Nodes that do not would lose the type.</summary>
     public static Capability? NeedOf(BucketType type) =>
-        NamesEvict(type) ? Capability.Eviction
+        type.Properties.WaitsForRegions ? Capability.Regions
+        : NamesEvict(type) ? Capability.Eviction
         : type.IsRedis || type.DataType is DataType.List or DataType.SortedSet ? Capability.Redis
         : type.DataType == DataType.Limit ? Capability.Limits
         : type.Properties.TimeToLive is not null ? Capability.Expiry
@@ -71,7 +77,7 @@ internal static class SchemaValue
     {
         var reader = new WireReader(value);
         var version = reader.ReadByte();
-        if (version is < Version or > EvictVersion) reader.Fail("a bucket type of version 1 to 6");
+        if (version is < Version or > RegionsVersion) reader.Fail("a bucket type of version 1 to 7");
         var dataType = (DataType)reader.ReadByte();
         if (!Enum.IsDefined(dataType)) reader.Fail("a data type");
         var n = reader.ReadInt(QuorumProperties.NMax, "an n_val");
@@ -82,6 +88,8 @@ internal static class SchemaValue
         if (version >= RetryVersion) properties = properties with { RetryWindow = TimeSpan.FromSeconds(reader.ReadInt(BucketProperties.RetrySecondsMax, "the time for retries")) };
         if (version >= ExpiryVersion) properties = properties with { TimeToLive = reader.ReadInt(BucketProperties.TimeToLiveSecondsMax + 1, "the time to live") is > 0 and var seconds ? TimeSpan.FromSeconds(seconds - 1) : TimeToLive.Never };
         properties = properties with { Evict = version >= EvictVersion ? ReadFlag(ref reader) : IsCaches(name, dataType, properties) };
+        if (version >= RegionsVersion && !ReadFlag(ref reader)) properties = properties with { TimeToLive = null };
+        if (version >= RegionsVersion) properties = properties with { WaitsForRegions = ReadFlag(ref reader) };
         return reader.AtEnd && properties.Quorums.Validate(n).Count == 0 ? new BucketType(name, dataType, n, properties) : null;
     }
 

@@ -115,6 +115,9 @@ public sealed record BucketProperties(QuorumProperties Quorums, int HllPrecision
     /// <value>Only for types whose keys can expire, except limits. Default: false, but true for the built-in type <c>caches</c>.</value>
     public bool Evict { get; init; }
 
+    /// <summary>True if writes wait for a quorum in every region. Only the value of the bucket type counts.</summary>
+    public bool WaitsForRegions { get; init; }
+
     /// <summary>The longest time to live, in seconds: 10 years.</summary>
     public const int TimeToLiveSecondsMax = 315_360_000;
 

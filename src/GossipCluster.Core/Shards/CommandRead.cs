@@ -14,11 +14,11 @@ internal sealed class CommandRead : KeyRequest
     private readonly ReachableNodes _reachable;
     private CoordinatorChoice _coordinator;
 
-    public CommandRead(RequestParts parts, HostedReplica hosted, WriteCommand command, in WriteOptions options)
+    public CommandRead(RequestParts parts, HostedReplica hosted, WriteCommand command, Candidates nodes, in WriteOptions options)
         : base(parts, hosted, command)
     {
-        _reachable = new ReachableNodes(hosted.Candidates);
-        _coordinator = new CoordinatorChoice(hosted.Candidates, _reachable, options);
+        _reachable = new ReachableNodes(nodes);
+        _coordinator = new CoordinatorChoice(nodes, _reachable, options);
     }
 
     public override TimeSpan NextDeadline => _coordinator.NextDeadline;

@@ -19,7 +19,7 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
     {
         if (error.Problem != OperationProblem.ContextNotSeen) return error;
         var protocol = request.Hosted.Protocol;
-        var holders = request.HasPassedBarrier ? protocol.Watermarks.OtherPrimaries : protocol.Role.OtherMembers;
+        var holders = request.HasPassedBarrier ? protocol.Role.LocalPrimaries : protocol.Role.OtherMembers;
 
         // A fallback accepts no data from peers.
         HashSet<NodeName> open = protocol.IsPrimary ? [.. holders.Where(shard.Reachable.Contains)] : [];
@@ -52,7 +52,7 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
 
         // Commands go to another primary instead. That one runs them on what it has, so that not all refuse them after a long split.
         var forwards = request is { HasPassedBarrier: true, Origin: null }
-            && request.Hosted.Protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains);
+            && request.Hosted.Protocol.Role.LocalPrimaries.Any(shard.Reachable.Contains);
         request.Resume(isSeen || (shard.Rules.AcceptsUnseen && !forwards) ? null : RefusalReason.NotSynced);
         return true;
     }

@@ -17,7 +17,7 @@ internal sealed class EarlyCopies(ShardContext shard, RunningRequests running)
         // A write takes all changes of its key along, so all writes to that key must be able to go.
         var keys = batch.Ops.Where(ofKey => ofKey.All(op => running[op] is RunningWrite write && MayGo(write))).ToList();
         var pending = batch.Batch.LogEntries.ToLookup(entry => entry.Key);
-        foreach (var peer in hosted.Protocol.Watermarks.OtherPrimaries)
+        foreach (var peer in hosted.Protocol.Role.LocalPrimaries)
         {
             if (!shard.Reachable.Contains(peer) || !shard.View.Can(peer, Capability.JoinedCopies)) continue;
             var (ops, records) = (new List<ulong>(), new List<Record>());

@@ -287,7 +287,7 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         var list = shard.View.Ring.PreferenceList(subscription.Address.Partition);
         var isPrimary = shard.IsPrimary(subscription.Address, shard.Self);
         if (isPrimary && replicas[subscription.Address].Protocol.Role.HasSynced) return shard.Self;
-        foreach (var node in list.Primaries(subscription.Address.N))
+        foreach (var node in list.RegionsFor(shard.Self).SelectMany(region => region.Take(subscription.Address.N)))
         {
             if (node != shard.Self && CanFollow(node)) return node;
         }

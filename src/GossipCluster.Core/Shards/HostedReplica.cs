@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Feeds;
@@ -14,7 +16,7 @@ internal sealed class HostedReplica : IReplicaHost
     private readonly RunningRequests _requests;
     private readonly HintRoom _hintRoom;
     private readonly RepairPacing _pacing;
-    private Candidates? _candidates;
+    private Candidates[]? _regions;
 
     public HostedReplica(
         ShardContext shard, ReplicaAddress address, Replica replica, RunningRequests requests, HintRoom hintRoom, RepairPacing pacing)
@@ -36,7 +38,12 @@ internal sealed class HostedReplica : IReplicaHost
     public bool WasPrimary => !Protocol.IsPrimary && SyncedOnDisk != SyncedRing.None;
 
     /// <summary>The nodes that can take part in a request. A member is unreachable until this node has a message from it.</summary>
-    public Candidates Candidates => _candidates ??= FindCandidates();
+    public Candidates Candidates => Regions[0];
+
+    /// <summary>The <see cref="Candidates"/> of each region, beginning with the own one.</summary>
+    public Candidates[] Regions => _regions ??= [.. _shard.Rules.RegionsFor(_shard.Self, PreferenceList).Select(FindCandidates)];
+
+    private PreferenceList PreferenceList => _shard.View.Ring.PreferenceList(Address.Partition);
 
     /// <summary>A Redis read of a large key that has paused, and those that wait for it.</summary>
     public Queue<CommandRead> LargeReads => field ??= new();
@@ -85,13 +92,14 @@ internal sealed class HostedReplica : IReplicaHost
     public bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;
 
     /// <summary>The ring or the reachable nodes have changed.</summary>
-    public void ForgetCandidates() => _candidates = null;
+    public void ForgetCandidates() => _regions = null;
 
-    private Candidates FindCandidates()
-    {
-        var members = _shard.View.Ring.PreferenceList(Address.Partition).Members;
-        return Candidates.Of(_shard.Self, members, Address.N, members.Except([_shard.Self, .. _shard.Reachable]).ToHashSet());
-    }
+    /// <summary>The index of the next of the <see cref="Regions"/> that has a reachable primary; -1 if there is none.</summary>
+    public int RegionAfter(int region) =>
+        region < Regions.Length ? Array.FindIndex(Regions, region + 1, nodes => nodes.FirstReachablePrimary is not null) : -1;
+
+    private Candidates FindCandidates(ImmutableArray<NodeName> members) =>
+        Candidates.Of(_shard.Self, members, Address.N, members.Except([_shard.Self, .. _shard.Reachable]).ToHashSet());
 
     long IReplicaHost.RefusedUpTo => _shard.RefusedUpTo;
     TimeSpan IReplicaHost.RetryWindow => _shard.View.RetryWindow;

@@ -85,8 +85,9 @@ internal sealed class HostedReplicas(ShardContext shard, RunningRequests request
     {
         var ring = shard.View.Ring;
         if (!shard.View.HasRing || hosted.Address.Partition >= ring.PartitionCount) return;
-        NodeName[] primaries = [.. ring.PreferenceList(hosted.Address.Partition).Primaries(hosted.Address.N)];
-        hosted.Protocol.ChangeRing(ring.Version, primaries, [.. ring.Members.Select(member => member.Name)]);
+        var list = ring.PreferenceList(hosted.Address.Partition);
+        NodeName[] members = [.. ring.Members.Select(member => member.Name)];
+        hosted.Protocol.ChangeRing(ring.Version, [.. list.Primaries(hosted.Address.N)], members, list.RegionsFor(shard.Self).First());
         hosted.Protocol.Role.WasAlone |= shard.IsProvisional;
         hosted.Protocol.Role.Resume(hosted.SyncedOnDisk.Version, hosted.SyncedOnDisk.IsUpToDate, hosted.SyncedOnDisk.IsRingConfirmed);
         SyncedFacts.Note(shard, hosted);

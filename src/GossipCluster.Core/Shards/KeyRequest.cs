@@ -31,6 +31,9 @@ internal sealed record RequestOrigin(NodeName Node, ulong Call, TimeSpan BeginBy
 /// <summary>A request may go on. With a <paramref name="Refusal"/>, it must look for another coordinator.</summary>
 internal sealed record Resumed(KeyRequest Request, RefusalReason? Refusal) : ShardEffect;
 
+/// <summary>No node of a region has taken a request. The next of <see cref="HostedReplica.Regions"/> gets the rest of its time.</summary>
+internal sealed record PassedOn(KeyRequest Request, int Region) : ShardEffect;
+
 /// <summary>What a <see cref="RunningWrite"/> and a <see cref="CommandRead"/> share: each runs on one replica, here or elsewhere.</summary>
 internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, WriteCommand command)
 {
@@ -60,6 +63,9 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     /// <summary>The version of the ring from which its nodes were chosen.</summary>
     public long RingVersion { get; } = parts.Shard.View.Ring.Version;
+
+    /// <summary>The index of the region that serves it, in <see cref="HostedReplica.Regions"/>.</summary>
+    public int Region { get; set; }
 
     public RequestPhase Phase { get; protected set; }
 
@@ -190,12 +196,21 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         if (left < TimeoutMin) left = TimeoutMin;
         Phase = RequestPhase.Routing;
         Trace?.Call("forward", to, Number);
+        var quorum = hosted.Regions.Length > 1 ? command.Quorum : command.Quorum with { InAllRegions = false };
         Shard.Effects.Send(to, hosted.Address, new CoordinationMessage.Forward(
-            Number, Key, command.Type, Operation, command.Quorum, left, beginBy, Observed, command.ReturnValue, Id, command.TimeToLive));
+            Number, Key, command.Type, Operation, quorum, left, beginBy, Observed, command.ReturnValue, Id, command.TimeToLive));
     }
 
     protected void Answer(WriteOutcome outcome)
     {
+        if (outcome is WriteOutcome.NoCoordinator && Origin is null && Shard.Now < EndsAt && hosted.RegionAfter(Region) is > 0 and var next)
+        {
+            Phase = RequestPhase.Ended;
+            parts.Running.Remove(this);
+            Shard.Enqueue(hosted.Address, new PassedOn(this, next));
+            return;
+        }
+
         End(outcome);
         if (Origin is null) Reply(WriteReplies.For(this, outcome, Shard));
         else if (Replies is null) Reply(new CoordinationMessage.Relayed(Origin.Call, outcome, hosted.Replica.Clock, null));
@@ -213,7 +228,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     protected void Reply(WriteReply reply)
     {
-        parts.Pace.Answered(Shard.Now - StartedAt);
+        if (Region == 0) parts.Pace.Answered(Shard.Now - StartedAt);
         Client!.Send(reply);
     }
 

@@ -47,6 +47,14 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         shard.Effects.Send(from, address, new CoordinationMessage.NotTaken(forward.Call, reason));
     }
 
+    /// <summary>Starts a request again in another region. Nothing of it was applied.</summary>
+    public void Begin(PassedOn passed)
+    {
+        var request = passed.Request;
+        var command = request.Command with { Timeout = request.EndsAt - shard.Now, Id = request.Id };
+        Begin(command, request.Hosted, request.Client, origin: null, request.Trace, passed.Region);
+    }
+
     public void Acknowledged(ReplicaEffect.Acknowledged answer)
     {
         for (var i = 0; i < answer.Ops.Count; i++) (parts.Running[answer.Ops[i]] as RunningWrite)?.Acknowledged(answer);
@@ -81,11 +89,12 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     private static bool IsRepeatable(WriteCommand command) => command.Operation.IsRepeatable
         || (command.Id is not null && command.Operation.Takes == 0 && (!command.Operation.Removes || command.Observed is not null));
 
-    private void Begin(WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace)
+    private void Begin(
+        WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace, int region = 0)
     {
         var (quorum, options) = (command.Quorum, new WriteOptions
         {
-            HedgeDelay = parts.Latency.HedgeDelay,
+            HedgeDelay = region == 0 ? parts.Latency.HedgeDelay : LatencyEstimate.RemoteHedgeDelay,
             RequestTimeout = command.Timeout,
             NeedsState = command.Operation.Removes && command.Observed is null,
             Repeatable = IsRepeatable(command),
@@ -93,12 +102,21 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         });
         foreach (var admission in parts.Admissions) admission.Plan(command, ref quorum, ref options);
         options = shard.Rules.OptionsFor(options);
+        var nodes = hosted.Regions[region];
         KeyRequest request = command.Operation is Operation.RunCommands { OnlyReads: true }
-            ? new CommandRead(parts, hosted, command, options)
-            : new RunningWrite(parts, hosted, command, new WriteCoordination(hosted.Candidates, quorum, options));
-        (request.Client, request.Origin, request.Trace) = (client, origin, trace);
+            ? new CommandRead(parts, hosted, command, nodes, options)
+            : new RunningWrite(parts, hosted, command, new WriteCoordination(nodes, quorum, options, OtherRegions(hosted, quorum)));
+        (request.Client, request.Origin, request.Trace, request.Region) = (client, origin, trace, region);
         parts.Running.Add(request);
         request.Advance(WriteInput.Start);
+    }
+
+    private static RegionCopies[]? OtherRegions(HostedReplica hosted, WriteQuorum quorum)
+    {
+        if (!quorum.InAllRegions) return null;
+        var regions = new RegionCopies[hosted.Regions.Length - 1];
+        for (var i = 0; i < regions.Length; i++) regions[i] = new RegionCopies(hosted.Regions[i + 1], quorum);
+        return regions;
     }
 
     private WriteReply? Refuse(WriteCommand command, ReplicaAddress address)

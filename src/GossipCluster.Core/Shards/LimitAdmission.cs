@@ -22,11 +22,21 @@ internal sealed class LimitAdmission(ShardContext shard, Census census, Escrow e
     public override void Plan(WriteCommand command, ref WriteQuorum quorum, ref WriteOptions options)
     {
         if (command.Type != DataType.Limit) return;
-        var primaries = Math.Min(quorum.N, shard.View.Ring.Members.Length);
+        var list = shard.View.Ring.PreferenceList(shard.View.Ring.PartitionOf(command.Key.Hash));
+        var primaries = Math.Min(quorum.N, list.RegionsFor(shard.Self).First().Length);
         options = options with { NeedsState = NeedsState(command) };
-        if (command.Operation is not Operation.ChangeLimit) quorum = quorum with { Pw = Math.Max(quorum.Pw, (primaries / 2) + 1) };
+        if (command.Operation is not Operation.ChangeLimit)
+        {
+            // A majority in each region is a majority of all primaries. The other regions may be larger than this one.
+            var w = list.Regions.Length > 1 ? Math.Max(quorum.W, (quorum.N / 2) + 1) : quorum.W;
+            quorum = quorum with { W = w, Pw = Math.Max(quorum.Pw, (primaries / 2) + 1), InAllRegions = true };
+        }
         else if (command.Operation.Takes > 0)
-            quorum = quorum with { NodeConfirms = Math.Max(quorum.NodeConfirms, Math.Min(primaries, shard.Rules.CopiesOfDecrement)) };
+        {
+            var copies = shard.Rules.CopiesOfDecrement;
+            quorum = quorum with { NodeConfirms = Math.Max(quorum.NodeConfirms, Math.Min(primaries, copies)) };
+            if (primaries < copies) quorum = quorum with { InAllRegions = true };
+        }
     }
 
     public override bool Admits(KeyRequest request)

@@ -20,6 +20,12 @@ internal sealed class PeerSync
     /// <summary>Since when the peer has been unreachable; null if it is reachable.</summary>
     public TimeSpan? LostAt { get; set; }
 
+    /// <summary>Since when a sync with this peer in another region has been due, but left to the gateway; null if none is.</summary>
+    public TimeSpan? LeftToGatewayAt { get; set; }
+
+    /// <summary>The clock that the peer was last sent in place of a sync.</summary>
+    public DotSet? Reported { get; set; }
+
     /// <summary>True while a sync is running and counts against the limit.</summary>
     public bool IsRunning { get; set; }
 

@@ -25,6 +25,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private readonly Dictionary<ulong, RunningRead> _running = [];
     private readonly List<ReadEffect> _steps = [];
     private readonly LatencyEstimate _latency = new();
+    private readonly RegionReads _regions = new(shard);
 
     public int Count => _running.Count;
 
@@ -45,7 +46,11 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
         // A large key is slow on every replica. If this node counted as late, a peer would have to send the whole key.
         var hedgeDelay = isLarge ? command.Timeout / 2 : _latency.HedgeDelay;
-        var options = shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = hedgeDelay, RequestTimeout = command.Timeout, HasToken = command.AtLeast is not null || command.Quorum.Pr > 0 });
+
+        // If another region is asked too, only a state from this one shows what was deleted here.
+        var hasToken = command.AtLeast is not null || command.Quorum.Pr > 0 || hosted.Regions.Length > 1;
+        var options =
+            shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = hedgeDelay, RequestTimeout = command.Timeout, HasToken = hasToken });
         var machine = new ReadCoordination(hosted.Candidates, command.Quorum, options);
         var read = new RunningRead(shard.NextNumber(), client, hosted, machine, command)
         {
@@ -134,10 +139,11 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                     shard.Effects.Send(effect.Node, read.Hosted.Address, new CoordinationMessage.ReadDigest(read.Request, read.Key, read.RingVersion));
                     break;
                 case ReadEffectKind.CheckCover:
-                    CheckCover(read, effect.States);
+                    CheckCover(read, RegionReads.WithEarlier(read, effect.States));
                     break;
                 case ReadEffectKind.Answer:
-                    Answer(read, effect.Outcome!);
+                    if (_regions.Conclude(read, effect.Outcome!) is { } outcome) Answer(read, outcome);
+                    else FeedSoon(read, ReadInput.Start);
                     break;
                 default:
                     throw new UnreachableException($"No handler for the effect {effect.Kind}.");
@@ -200,8 +206,12 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private void Answer(RunningRead read, ReadOutcome outcome)
     {
         var latency = shard.Now - read.StartedAt;
-        _latency.Record(latency);
-        pacing.Pace.Answered(latency);
+        if (read.Region == 0)
+        {
+            _latency.Record(latency);
+            pacing.Pace.Answered(latency);
+        }
+
         _running.Remove(read.Request);
         read.Trace?.End(outcome);
         switch (outcome)

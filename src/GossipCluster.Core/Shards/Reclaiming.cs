@@ -5,7 +5,7 @@ namespace GossipCluster.Core.Shards;
 
 /// <summary>Frees memory: deletes keys that have expired and, if memory is short, those that expire first (docs/design.md#0036).</summary>
 /// <remarks>The deletes go to the other primaries like writes, but nobody waits for them. Sync brings those that are lost.</remarks>
-internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas)
+internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, RegionRelay relay)
 {
     // Requests wait for a step: about 2 ms. With a step at every tick, a shard finds and deletes 12,000 expired keys a second.
     private const int KeysPerStep = 500;
@@ -73,12 +73,13 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas)
         return count <= FewItems ? Slicer.Unlimited : hosted.Protocol.Commit.StartSlices();
     }
 
-    private static void Replicate(HostedReplica hosted, Delta? delta)
+    private void Replicate(HostedReplica hosted, Delta? delta)
     {
         if (delta is null) return;
         hosted.Protocol.Commit.WhenDurable(() =>
         {
-            foreach (var peer in hosted.Protocol.Watermarks.OtherPrimaries) hosted.Protocol.ReplicateTo(peer, op: 0, delta.Key, delta);
+            foreach (var peer in hosted.Protocol.Role.LocalPrimaries) hosted.Protocol.ReplicateTo(peer, op: 0, delta.Key, delta);
+            relay.Add(hosted, delta);
         });
     }
 

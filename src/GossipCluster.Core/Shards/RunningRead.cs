@@ -17,7 +17,14 @@ internal sealed class RunningRead(
 
     public HostedReplica Hosted { get; } = hosted;
 
-    public ReadCoordination Machine { get; } = machine;
+    /// <summary>The coordination in the region that is being asked.</summary>
+    public ReadCoordination Machine { get; set; } = machine;
+
+    /// <summary>The index of that region in <see cref="HostedReplica.Regions"/>.</summary>
+    public int Region { get; set; }
+
+    /// <summary>The own region's outcome and the states of all regions so far; null while the own region is being asked.</summary>
+    public (ReadOutcome Outcome, ReadOutcome.Found Found)? Earlier { get; set; }
 
     public ReadCommand Command { get; } = command;
 

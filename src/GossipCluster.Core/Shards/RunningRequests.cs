@@ -5,8 +5,8 @@ namespace GossipCluster.Core.Shards;
 
 /// <summary>The parts of a shard that a <see cref="KeyRequest"/> uses.</summary>
 internal sealed record RequestParts(
-    ShardContext Shard, RunningRequests Running, Admission[] Admissions, OutgoingCopies Copies, LatencyEstimate Latency, HintRoom HintRoom,
-    RepairPace Pace, SlicedWork Work)
+    ShardContext Shard, RunningRequests Running, Admission[] Admissions, OutgoingCopies Copies, RegionRelay Relay, LatencyEstimate Latency,
+    HintRoom HintRoom, RepairPace Pace, SlicedWork Work)
 {
     /// <summary>The next steps of the write that is advancing. One list is enough, because no step advances a write itself.</summary>
     public List<WriteEffect> Steps { get; } = [];

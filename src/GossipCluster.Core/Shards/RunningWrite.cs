@@ -64,6 +64,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         var isContested = Shard.Rules.IsContested(protocol.Role.IsRingConfirmed, protocol.Watermarks.RingVersion, RingVersion);
         Trace?.Committed(_delta, isContested);
         Advance(WriteInput.Committed(isContested));
+        if (_delta is not null && !coordination.WaitsForRegions) Parts.Relay.Add(Hosted, _delta);
         foreach (var admission in Parts.Admissions) admission.Committed(this);
         if (_early is null) return;
         foreach (var answer in _early.Values)

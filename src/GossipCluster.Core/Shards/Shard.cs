@@ -74,6 +74,7 @@ internal sealed class Shard
             switch (next.Effect)
             {
                 case Resumed resumed: resumed.Request.Continue(resumed.Refusal); break;
+                case PassedOn passed: Parts.Requests.Begin(passed); break;
                 case ReplicaEffect.Committed done when Parts.Running[done.Op] is { } request: request.Committed(done); break;
                 case ReplicaEffect.Committed done: Parts.Escrow.Committed(done); break;
                 case ReplicaEffect.Sealed batch: Parts.EarlyCopies.Send(Parts.Replicas[next.Replica], batch); break;

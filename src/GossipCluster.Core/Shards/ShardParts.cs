@@ -8,6 +8,7 @@ internal sealed class ShardParts
     public ShardParts(ShardContext shard, IAuditJournal journal)
     {
         var latency = new LatencyEstimate();
+        var relay = new RegionRelay(shard);
         Work = new SlicedWork(shard);
         Pacing = new RepairPacing(shard);
         HintRoom = new HintRoom(shard);
@@ -20,12 +21,12 @@ internal sealed class ShardParts
         Admissions = [Barriers, Pulls, new LimitAdmission(shard, Census, Escrow)];
         Copies = new OutgoingCopies(shard);
         EarlyCopies = new EarlyCopies(shard, Running);
-        Requests = new KeyRequests(shard, Replicas, new(shard, Running, Admissions, Copies, latency, HintRoom, Pacing.Pace, Work));
+        Requests = new KeyRequests(shard, Replicas, new(shard, Running, Admissions, Copies, relay, latency, HintRoom, Pacing.Pace, Work));
         Waits = new ConvergenceWaits(shard, Replicas);
         Reads = new Reads(shard, Replicas, Waits, Pacing, Work);
         Listing = new Listing(shard, Replicas, Work);
 
-        Syncs = new SyncSchedule(shard, Replicas, Pacing);
+        Syncs = new SyncSchedule(shard, Replicas, Pacing, new RegionSync(shard));
         Hints = new Hints(shard, Replicas, HintRoom);
         Handoff = new Handoff(shard, Replicas, Hints);
         Draining = new Draining(shard, Replicas, Hints);
@@ -33,7 +34,7 @@ internal sealed class ShardParts
         Invariants = new InvariantChecks(shard, Replicas, journal);
         Audits = new Audits(shard, Replicas, Work, Invariants, journal);
 
-        Reclaiming = new Reclaiming(shard, Replicas);
+        Reclaiming = new Reclaiming(shard, Replicas, relay);
         Snapshots = new Snapshots(Replicas);
         Exports = new Exports(shard, Replicas, Work);
         FeedSources = new FeedSources(shard, Replicas, Work);

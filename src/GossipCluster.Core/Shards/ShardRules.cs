@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
@@ -16,6 +18,15 @@ internal class ShardRules
     public virtual ReplicaProtocol ProtocolFor(
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options) =>
         new(self, replica, host, random, options, ReplicaRules.Default);
+
+    /// <summary>A request counts only the nodes of one region, and that is the own one if it can serve the request.</summary>
+    public virtual IEnumerable<ImmutableArray<NodeName>> RegionsFor(NodeName self, PreferenceList list) => list.RegionsFor(self);
+
+    /// <summary>Other regions get every write at once.</summary>
+    public virtual bool Relays => true;
+
+    /// <summary>A gateway fetches what its region lacks, because a relay may be lost.</summary>
+    public virtual bool FetchesFromRegions => true;
 
     /// <summary>The options of a write's coordination.</summary>
     public virtual WriteOptions OptionsFor(in WriteOptions options) => options;

@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Shards;
 /// Order: peers that were never compared, peers that are back after an outage, peers whose clocks differ, then peers whose last comparison
 /// is the oldest. A check is cheap if all replicas are equal.
 /// </remarks>
-internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, RepairPacing pacing)
+internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, RepairPacing pacing, RegionSync regions)
 {
     // How long a peer that failed during a full transfer may take to come back and resume it.
     private static readonly TimeSpan TransferKeptFor = TimeSpan.FromMinutes(10);
@@ -68,14 +68,24 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     /// <summary>Starts as many syncs as may run at once.</summary>
     public void StartDue()
     {
-        while (RunningCount < _options.SyncSessionsMax && _due.TryDequeue(out var due, out _))
+        List<((HostedReplica, NodeName), (SyncRank, TimeSpan))> later = [];
+        while (RunningCount < _options.SyncSessionsMax && _due.TryDequeue(out var due, out var rank))
         {
             var peer = due.Hosted.PeerOf(due.Peer);
             if (peer.IsRunning || !shard.Reachable.Contains(due.Peer)) continue;
+            if (RegionSync.MustWait(due.Hosted, due.Peer))
+            {
+                later.Add((due, rank));
+                continue;
+            }
+
             (peer.IsRunning, peer.IsHealed, peer.RequestedAt, peer.ReceivedAt) = (true, false, shard.Now, shard.Now);
+            peer.LeftToGatewayAt = null;
             RunningCount++;
             due.Hosted.Protocol.Sync.Start(due.Peer);
         }
+
+        _due.EnqueueRange(later);
     }
 
     /// <summary>Makes the next check compare every replica with every peer.</summary>
@@ -90,7 +100,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
         foreach (var hosted in replicas.All)
         {
             if (!hosted.Peers.TryGetValue(node, out var peer)) continue;
-            (peer.LostAt, peer.IsCaughtUp) = (isReachable ? null : shard.Now, false);
+            (peer.LostAt, peer.IsCaughtUp, peer.LeftToGatewayAt, peer.Reported) = (isReachable ? null : shard.Now, false, null, null);
             if (isReachable) peer.IsHealed = true;
             else
             {
@@ -125,6 +135,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
             var known = hosted.Protocol.Watermarks.KnownTo(node);
             if (hosted.Protocol.Role.HasSynced) peer.NoteLacking(clock, known, shard.Now);
             if (!shard.Reachable.Contains(node) || peer.IsRunning || RankOf(hosted, peer, !known.Equals(clock), isAtRest, isInWindow) is not { } rank) continue;
+            if (!regions.MayFetch(hosted, node, IsNew(hosted))) continue;
             _due.Enqueue((hosted, node), (rank, peer.SyncedAt ?? peer.RequestedAt ?? TimeSpan.MinValue));
         }
     }
@@ -141,7 +152,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     private SyncRank? RankOf(HostedReplica hosted, PeerSync peer, bool differs, bool isAtRest, bool isInWindow)
     {
         if (peer.RequestedAt is not { } requested) return SyncRank.Never;
-        if (peer.IsHealed) return SyncRank.Healed;
+        if (peer.IsHealed) return IsNew(hosted) ? SyncRank.Never : SyncRank.Healed;
         var since = shard.Now - requested;
         if (IsNew(hosted)) return since >= _options.SyncInterval ? SyncRank.Never : null;
 

@@ -117,6 +117,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         var (quorums, errors) = (directory.PropertiesOf(type, bucket).Quorums, new List<QuorumError>());
         _ = ReadQuorum.TryResolve(type.N, QuorumParameters.None, quorums, errors, out read);
         _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, quorums, errors, out write);
+        write = write with { InAllRegions = type.Properties.WaitsForRegions };
         if (type.IsRedis) return errors is [var error, ..] ? error.Sentence : null;
         return "This cluster has a bucket type 'redis' for other data. "
             + "Redis clients need it to have the data type map and the property ttl.";

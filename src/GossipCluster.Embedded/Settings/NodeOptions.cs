@@ -83,6 +83,10 @@ internal sealed record NodeOptions
     /// <value>Up to 64 characters. Default: none.</value>
     public string Zone { get; init; } = string.Empty;
 
+    /// <summary>The data centre of the node. Each region holds all copies of every key, and serves its own requests.</summary>
+    /// <value>Up to 64 characters. Default: none.</value>
+    public string Region { get; init; } = string.Empty;
+
     /// <summary>The database for the node's data.</summary>
     /// <value>sqlite or postgresql. Default: sqlite, which needs no installation.</value>
     public string StorageProvider { get; init; } = "sqlite";

@@ -29,6 +29,11 @@ internal static class NodeOptionsRules
         if (SecretErrorOf(options) is { } secretError) yield return secretError;
         if (!Ring.TryCreate([new RingMember(NodeName.Of("n"), Zone: options.Zone)], 1, 0, out _, out var error1) && error1 is RingError.MalformedZone)
             yield return $"--zone '{options.Zone}' is not valid. A zone has at most {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - / and :.";
+        if (!Ring.TryCreate([new RingMember(NodeName.Of("n"), Region: options.Region)], 1, 0, out _, out _))
+        {
+            yield return $"--region '{options.Region}' is not valid. "
+                + $"A region has at most {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - / and :.";
+        }
 
         if (options.StorageProvider is not ("sqlite" or "postgresql")) yield return $"--storage-provider must be sqlite or postgresql, not '{options.StorageProvider}'.";
         else if (options.StorageProvider == "postgresql" && options.StorageConnectionString.Length == 0)

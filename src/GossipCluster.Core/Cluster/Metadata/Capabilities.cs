@@ -51,6 +51,9 @@ public enum Capability : byte
 
     /// <summary>Reads the copies of several writes in one message.</summary>
     JoinedCopies = 14,
+
+    /// <summary>Reads members and bucket types with regions, and relays writes.</summary>
+    Regions = 15,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -60,7 +63,7 @@ public readonly record struct Capabilities(ulong Bits)
     private static readonly string[] Names =
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
-        "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies",
+        "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
     ];
 
     /// <summary>All capabilities of this version.</summary>

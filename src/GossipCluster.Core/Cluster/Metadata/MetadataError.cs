@@ -66,6 +66,13 @@ public abstract record MetadataError
         public override string Sentence => $"Some nodes do not support '{Capabilities.NameOf(Need)}', or have not reported it yet: {string.Join(", ", Nodes)}. Upgrade all nodes first.";
     }
 
+    /// <summary>The region of a node does not fit the ring.</summary>
+    public sealed record Region(string Reason) : MetadataError
+    {
+        /// <inheritdoc/>
+        public override string Sentence => Reason;
+    }
+
     /// <summary>An access token cannot be created or changed like this.</summary>
     public sealed record Token(string Reason) : MetadataError
     {

@@ -14,6 +14,9 @@ public static class MetadataName
     /// <summary>The prefix of ring entries.</summary>
     public const string RingPrefix = "ring/";
 
+    /// <summary>The name of the region of members whose ring entries have none. No node can have this name.</summary>
+    public const string FirstRegion = RingPrefix + "@region";
+
     /// <summary>The prefix of node facts.</summary>
     public const string NodePrefix = "node/";
 

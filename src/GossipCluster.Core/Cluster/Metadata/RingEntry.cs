@@ -20,18 +20,21 @@ public enum RingStanding : byte
 /// <param name="Standing">Whether the node is in the ring or has left it.</param>
 /// <param name="Weight">See <see cref="RingMember"/>.</param>
 /// <param name="Zone">See <see cref="RingMember"/>.</param>
-public sealed record RingEntry(RingStanding Standing, int Weight, string Zone)
+/// <param name="Region">Empty for the first region: see <see cref="RegionMetadata"/>.</param>
+public sealed record RingEntry(RingStanding Standing, int Weight, string Zone, string Region = "")
 {
     private const byte Version = 1;
+    private const byte RegionVersion = 2;
 
     /// <summary>Encodes the value of the entry.</summary>
     public byte[] ToValue()
     {
         var writer = new WireWriter(RingMember.ZoneLengthMax + 8);
-        writer.WriteByte(Version);
+        writer.WriteByte(Region.Length == 0 ? Version : RegionVersion);
         writer.WriteByte((byte)Standing);
         writer.WriteCount(Weight);
         MetadataEntry.WriteText(writer, Zone);
+        if (Region.Length > 0) MetadataEntry.WriteText(writer, Region);
         return writer.ToArray();
     }
 
@@ -39,11 +42,13 @@ public sealed record RingEntry(RingStanding Standing, int Weight, string Zone)
     public static RingEntry? FromValue(ReadOnlySpan<byte> value)
     {
         var reader = new WireReader(value);
-        if (reader.ReadByte() != Version) reader.Fail("a ring entry of version 1");
+        var version = reader.ReadByte();
+        if (version is not (Version or RegionVersion)) reader.Fail("a ring entry of version 1 or 2");
         var standing = (RingStanding)reader.ReadByte();
         if (standing is not (RingStanding.Member or RingStanding.Left)) reader.Fail("a member or a node that has left");
         var weight = reader.ReadInt(RingMember.WeightMax, "a weight");
         var zone = MetadataEntry.ReadText(ref reader, RingMember.ZoneLengthMax);
-        return reader.AtEnd ? new RingEntry(standing, weight, zone) : null;
+        var region = version == RegionVersion ? MetadataEntry.ReadText(ref reader, RingMember.ZoneLengthMax) : string.Empty;
+        return reader.AtEnd ? new RingEntry(standing, weight, zone, region) : null;
     }
 }

@@ -27,7 +27,10 @@ public static class RingMetadata
         foreach (var entry in table.Under(MetadataName.RingPrefix))
         {
             entry.Write(writer);
-            if (MemberOf(entry) is { } member) members.Add(member);
+            if (MemberOf(table, entry) is { } member) members.Add(member);
+
+            // An older node cannot read this member, so it has another ring and must not have the same version.
+            if (RingEntry.FromValue(entry.Value.Span) is { Standing: RingStanding.Member, Region.Length: > 0 }) writer.WriteByte(1);
         }
 
         hash.Append(writer.Written);
@@ -70,7 +73,7 @@ public static class RingMetadata
         else if (table.StandingOf(member.Name) != RingStanding.Member && MembersOf(table).Count() >= Core.Cluster.Placement.Ring.MembersMax) error = new MetadataError.Ring(new RingError.TooManyMembers());
         if (error is not null) return false;
 
-        return TryReplace(table, member.Name, new RingEntry(RingStanding.Member, member.Weight, member.Zone), author, out entry, out error);
+        return TryReplace(table, member.Name, table.EntryOf(member, RingStanding.Member), author, out entry, out error);
     }
 
     /// <summary>Creates the entry that changes the weight of a member; null if the member already has that weight.</summary>
@@ -89,7 +92,7 @@ public static class RingMetadata
         ArgumentNullException.ThrowIfNull(table);
         (entry, error) = (null, new MetadataError.Ring(new RingError.UnknownMember(node)));
         return table.Find(MetadataName.Ring(node)) is { } known && RingEntry.FromValue(known.Value.Span) is { } ring
-            && table.TryAdd(new RingMember(node, ring.Weight, ring.Zone), mayReturn: true, author, out entry, out error);
+            && table.TryAdd(table.MemberOf(node, ring), mayReturn: true, author, out entry, out error);
     }
 
     /// <summary>Creates the entry that removes a member permanently, so that its data moves to other members; null if it has already left.</summary>
@@ -111,7 +114,7 @@ public static class RingMetadata
             return false;
         }
 
-        return TryReplace(table, node, new RingEntry(RingStanding.Left, known.Weight, known.Zone), author, out entry, out error);
+        return TryReplace(table, node, table.EntryOf(known, RingStanding.Left), author, out entry, out error);
     }
 
     private static bool TryReplace(
@@ -126,13 +129,14 @@ public static class RingMetadata
         return error is null;
     }
 
-    private static IEnumerable<RingMember> MembersOf(MetadataTable table) => table.Under(MetadataName.RingPrefix).Select(MemberOf).OfType<RingMember>();
+    private static IEnumerable<RingMember> MembersOf(MetadataTable table) =>
+        table.Under(MetadataName.RingPrefix).Select(entry => MemberOf(table, entry)).OfType<RingMember>();
 
-    private static RingMember? MemberOf(MetadataEntry entry)
+    private static RingMember? MemberOf(MetadataTable table, MetadataEntry entry)
     {
         if (!MetadataName.TryNodeOf(entry.Name, MetadataName.RingPrefix, out var node)) return null;
         if (RingEntry.FromValue(entry.Value.Span) is not { Standing: RingStanding.Member } ring) return null;
-        var member = new RingMember(node, ring.Weight, ring.Zone);
+        var member = table.MemberOf(node, ring);
         return member.Error() is null ? member : null;
     }
 }

@@ -4,7 +4,8 @@ using GossipCluster.Core.Causality;
 namespace GossipCluster.Core.Cluster.Placement;
 
 /// <summary>
-/// All members of a ring in the order in which they hold one partition. The first n are the primaries of the partition, the others are its fallbacks.
+/// All members of a ring in the order in which they hold one partition.
+/// The first n of each region are primaries, the others fallbacks.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -17,24 +18,34 @@ namespace GossipCluster.Core.Cluster.Placement;
 /// weights. When a node joins a ring of one zone, it is inserted into the list and nothing else changes. With several zones, members of the new
 /// node's own zone that rank below it also move back by one round. All other members keep their order.
 /// </para>
+/// <para>Each region is ordered by itself, so a region that joins or leaves moves nothing in the others.</para>
 /// </remarks>
 public sealed class PreferenceList
 {
-    private PreferenceList(ImmutableArray<NodeName> members) => Members = members;
+    private PreferenceList(ImmutableArray<ImmutableArray<NodeName>> regions) =>
+        (Regions, Members) = (regions, regions is [var only] ? only : [.. regions.SelectMany(region => region)]);
 
-    /// <summary>Every member of the ring once, best first.</summary>
+    /// <summary>The members of each region, best first. The regions are sorted by name.</summary>
+    public ImmutableArray<ImmutableArray<NodeName>> Regions { get; }
+
+    /// <summary>Every member of the ring once, region by region.</summary>
     public ImmutableArray<NodeName> Members { get; }
 
-    /// <summary>
-    /// The members that should hold the partition; fewer than <paramref name="n"/> only if the ring is smaller. Allocates nothing.
-    /// </summary>
+    /// <summary>The members that should hold the partition: <paramref name="n"/> of each region, or all of a smaller one.</summary>
     /// <param name="n">The n_val of the bucket type, at least 1.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="n"/> is below 1: a programming error.</exception>
-    public ReadOnlySpan<NodeName> Primaries(int n) => Members.AsSpan()[..PrimaryCount(n)];
+    public ReadOnlySpan<NodeName> Primaries(int n)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(n, 1);
+        return Regions.Length > 1 ? PrimariesOfRegions(n) : Members.AsSpan()[..Math.Min(n, Members.Length)];
+    }
 
-    /// <summary>True if <paramref name="node"/> is one of the first <paramref name="n"/>. O(n).</summary>
+    /// <summary>True if <paramref name="node"/> is one of the <see cref="Primaries"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="n"/> is below 1: a programming error.</exception>
     public bool IsPrimary(NodeName node, int n) => Primaries(n).Contains(node);
+
+    /// <summary>The <see cref="Regions"/> in the order in which they serve a node: its own first.</summary>
+    public IEnumerable<ImmutableArray<NodeName>> RegionsFor(NodeName node) => Regions.OrderBy(region => !region.Contains(node));
 
     /// <summary>Computes the list. O(m log m) in the number of members.</summary>
     /// <param name="members">The members sorted by name, without duplicates.</param>
@@ -49,12 +60,14 @@ public sealed class PreferenceList
         }
 
         Array.Sort(bids, Rendezvous.Compare);
-        return new PreferenceList([.. SpreadOverZones([.. bids.Select(bid => members[bid.Place])])]);
+        var regions = bids.Select(bid => members[bid.Place]).GroupBy(member => member.Region);
+        return new PreferenceList([.. regions.OrderBy(region => region.Key, StringComparer.Ordinal).Select(SpreadOverZones)]);
     }
 
     // Taking the best member of each unused zone, and starting over when all zones are used, is the same as ordering by rank within the zone, then by bid.
-    private static IEnumerable<NodeName> SpreadOverZones(ImmutableArray<RingMember> bestFirst)
+    private static ImmutableArray<NodeName> SpreadOverZones(IEnumerable<RingMember> region)
     {
+        RingMember[] bestFirst = [.. region];
         var taken = new Dictionary<string, int>(StringComparer.Ordinal);
         var round = new int[bestFirst.Length];
         for (var index = 0; index < round.Length; index++)
@@ -65,12 +78,8 @@ public sealed class PreferenceList
         }
 
         // OrderBy is stable, so within a round the better bid stays first.
-        return Enumerable.Range(0, round.Length).OrderBy(index => round[index]).Select(index => bestFirst[index].Name);
+        return [.. Enumerable.Range(0, round.Length).OrderBy(index => round[index]).Select(index => bestFirst[index].Name)];
     }
 
-    private int PrimaryCount(int n)
-    {
-        ArgumentOutOfRangeException.ThrowIfLessThan(n, 1);
-        return Math.Min(n, Members.Length);
-    }
+    private NodeName[] PrimariesOfRegions(int n) => [.. Regions.SelectMany(region => region.Take(n))];
 }

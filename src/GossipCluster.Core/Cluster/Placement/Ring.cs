@@ -32,11 +32,15 @@ public sealed class Ring : IEquatable<Ring>
         Members = members;
         PartitionCount = partitionCount;
         Version = version;
+        Regions = [.. members.Select(member => member.Region).Distinct().Order(StringComparer.Ordinal)];
         _lists = new PreferenceList?[partitionCount];
     }
 
     /// <summary>The members, sorted by name. Empty before the first join; then every preference list is empty too.</summary>
     public ImmutableArray<RingMember> Members { get; }
+
+    /// <summary>The names of the members' regions, sorted. A ring without regions has the one region "".</summary>
+    public ImmutableArray<string> Regions { get; }
 
     /// <summary>The number of partitions, Q: <see cref="Partitions.CountMin"/> to <see cref="Partitions.CountMax"/>. It never changes in a cluster.</summary>
     public int PartitionCount { get; }

@@ -54,6 +54,14 @@ public abstract record RingError
             $"The zone of '{Name}' is not valid. A zone has 0 to {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - / and :.";
     }
 
+    /// <summary>The name of a region is too long or contains a character that is not allowed.</summary>
+    public sealed record MalformedRegion(NodeName Name) : RingError
+    {
+        /// <inheritdoc/>
+        public override string Sentence =>
+            $"The region of '{Name}' is not valid. A region has up to {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - / and :.";
+    }
+
     /// <summary>There are more members than <see cref="Ring.MembersMax"/>.</summary>
     public sealed record TooManyMembers : RingError
     {

@@ -48,6 +48,8 @@ public sealed class Candidates
 
     internal ulong Fallbacks => All & ~Primaries;
 
+    internal NodeName? FirstReachablePrimary => (Primaries & ~Down) is var up and not 0 ? First(up) : null;
+
     /// <summary>Creates the candidates of a partition. Allocates nothing for rings of up to <see cref="CountMax"/> nodes.</summary>
     /// <param name="self">The node that coordinates.</param>
     /// <param name="preference">The partition's whole preference list: not empty, no duplicates.</param>

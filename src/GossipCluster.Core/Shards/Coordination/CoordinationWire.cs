@@ -16,6 +16,9 @@ public static class CoordinationWire
     // Far longer than any sentence that a node sends. Protects against a faulty peer.
     private const int SentenceBytesMax = 4096;
 
+    // A flag in the last number of a quorum. Only rings with regions may use it, because older nodes refuse it.
+    private const int InAllRegions = 0x80;
+
     private static readonly Form<Operation> Operation = new((ref reader) => OperationWire.Read(ref reader)!, OperationWire.Write);
     private static readonly Form<FeedScope> Scope = new((ref reader) => FeedScope.Read(ref reader)!, (writer, scope) => scope.Write(writer));
 
@@ -36,7 +39,8 @@ public static class CoordinationWire
 
     private static readonly Form<WriteQuorum> Quorum = Fields(
         Copies, Copies, Copies, Copies, Copies,
-        (n, w, dw, pw, nodeConfirms) => new WriteQuorum(n, w, dw, pw, nodeConfirms), quorum => (quorum.N, quorum.W, quorum.Dw, quorum.Pw, quorum.NodeConfirms))
+        (n, w, dw, pw, last) => new WriteQuorum(n, w, dw, pw, last & ~InAllRegions) { InAllRegions = (last & InAllRegions) != 0 },
+        quorum => (quorum.N, quorum.W, quorum.Dw, quorum.Pw, quorum.NodeConfirms | (quorum.InAllRegions ? InAllRegions : 0)))
         .Where(quorum => quorum.N <= QuorumProperties.NMax, $"n_val from 1 to {QuorumProperties.NMax}")
         .Where(quorum => quorum.W >= 1 && Math.Max(Math.Max(quorum.W, quorum.Dw), Math.Max(quorum.Pw, quorum.NodeConfirms)) <= quorum.N, "a quorum of at most n_val");
 
@@ -46,7 +50,7 @@ public static class CoordinationWire
             Copies, Copies, Copies, Flag,
             (copies, primaries, durable, isShort) => new WriteOutcome.Written(copies, primaries, durable, isShort), o => (o.Copies, o.Primaries, o.Durable, o.Short))),
         (2, Fields(
-            Number(0, (int)UnmetQuorum.Disk, "a part of a quorum"), Copies, Copies,
+            Number(0, (int)UnmetQuorum.Region, "a part of a quorum"), Copies, Copies,
             (kind, got, wanted) => new WriteOutcome.Unsatisfied((UnmetQuorum)kind, got, wanted), o => ((int)o.Kind, o.Got, o.Wanted))),
         (3, Copies.As(copies => new WriteOutcome.TimedOut(copies), o => o.Copies)),
         (4, Fields(

@@ -18,6 +18,9 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// </remarks>
 public sealed class LatencyEstimate
 {
+    /// <summary>The hedge delay for nodes of another region: more than a round trip between continents.</summary>
+    internal static readonly TimeSpan RemoteHedgeDelay = TimeSpan.FromMilliseconds(400);
+
     /// <summary>The number of samples at which all counts are halved.</summary>
     public const int SampleCountMax = 2048;
 

@@ -54,6 +54,9 @@ internal sealed class ReadCoordination
         }
     }
 
+    /// <inheritdoc cref="ReadDecision.SoFar"/>
+    public ReadOutcome.Found SoFar => _decision.SoFar;
+
     /// <summary>True while fallbacks may not yet replace a primary that is reachable but silent.</summary>
     private bool IsPatient => _patientUntil > TimeSpan.MinValue;
 

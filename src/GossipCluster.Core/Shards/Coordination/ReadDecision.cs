@@ -25,6 +25,9 @@ internal struct ReadDecision(Candidates candidates, ReadCalls calls, ReadQuorum 
     /// <summary>How many nodes should be resolved or pending: R, and more while the result does not cover the client's token.</summary>
     public int Wanted { get; private set; } = quorum.R;
 
+    /// <summary>What the nodes have answered so far, whether it is enough or not.</summary>
+    public ReadOutcome.Found SoFar => new(calls.States(), Copies, Primaries, Candidates.Count(calls.UpToDate), Copies < quorum.R);
+
     /// <summary>Nodes that may still become resolved.</summary>
     private ulong Open => calls.Reachable.Nodes & ~(calls.Resolved | calls.Blocked);
 
@@ -67,7 +70,7 @@ internal struct ReadDecision(Candidates candidates, ReadCalls calls, ReadQuorum 
         // Other nodes can replace an up-to-date replica that is unreachable, but not one that is slow.
         var upToDate = Candidates.Count(calls.UpToDate);
         if (isPatient && !isOverdue && upToDate < quorum.R && (Open & calls.QuorumSources) != 0) return null;
-        return _isCovered ? new ReadOutcome.Found(calls.States(), Copies, Primaries, upToDate, Copies < quorum.R) : CoverToken(isOverdue, effects);
+        return _isCovered ? SoFar : CoverToken(isOverdue, effects);
     }
 
     private ReadOutcome? DecideAbsent(bool isOverdue, List<ReadEffect> effects)

@@ -26,6 +26,9 @@ public enum UnmetQuorum
 
     /// <summary>Copies of a write, because disks accept no writes.</summary>
     Disk,
+
+    /// <summary>Primaries in another region that hold a write.</summary>
+    Region,
 }
 
 /// <summary>The error texts for clients, without the final newline.</summary>
@@ -40,6 +43,7 @@ internal static class UnmetQuorumSentences
         UnmetQuorum.Dw => $"DW-value unsatisfied: {got}/{wanted}",
         UnmetQuorum.Pw => $"PW-value unsatisfied: {got}/{wanted}",
         UnmetQuorum.NodeConfirms => $"node_confirms-value unsatisfied: {got}/{wanted}",
+        UnmetQuorum.Region => $"Too few primaries in another region are available: {got}/{wanted}",
         UnmetQuorum.R => $"R-value unsatisfied: {got}/{wanted}",
         UnmetQuorum.Pr => $"PR-value unsatisfied: {got}/{wanted}",
         _ => "No reachable replica has all changes that the context covers; retry when more nodes are reachable",

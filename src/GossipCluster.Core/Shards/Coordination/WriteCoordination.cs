@@ -19,6 +19,7 @@ internal sealed class WriteCoordination
 {
     private readonly Candidates _candidates;
     private readonly ReachableNodes _reachable;
+    private readonly RegionCopies[] _regions;
 
     // Structs, so that a write allocates less. Never copy them.
     private CoordinatorChoice _coordinator;
@@ -27,12 +28,12 @@ internal sealed class WriteCoordination
 
     /// <summary>Creates a write that has not started.</summary>
     /// <exception cref="ArgumentException">The candidates and the quorum have different n: a programming error.</exception>
-    public WriteCoordination(Candidates candidates, WriteQuorum quorum, WriteOptions options)
+    public WriteCoordination(Candidates candidates, WriteQuorum quorum, WriteOptions options, RegionCopies[]? regions = null)
     {
         if (candidates.N != quorum.N) throw new ArgumentException("Candidates and quorum must have the same n.", nameof(quorum));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.HedgeDelay, TimeSpan.Zero, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.RequestTimeout, TimeSpan.Zero, nameof(options));
-        (_candidates, _reachable) = (candidates, new ReachableNodes(candidates));
+        (_candidates, _reachable, _regions) = (candidates, new ReachableNodes(candidates), regions ?? []);
         _coordinator = new CoordinatorChoice(candidates, _reachable, options);
         _copies = new WriteCopies(candidates, _reachable, quorum, options.HedgeDelay, options.Patience);
     }
@@ -56,8 +57,21 @@ internal sealed class WriteCoordination
         _ => _coordinator.NextDeadline,
     };
 
+    /// <summary>True if the write itself goes to the primaries of other regions, and needs no relay.</summary>
+    public bool WaitsForRegions => _regions.Length > 0;
+
+    private WriteOutcome? UnmetRegion => Array.Find(_regions, region => region.Unmet is not null)?.Unmet;
+
     /// <summary>True if the node was to get a copy, so that its answer counts.</summary>
-    public bool HasAsked(NodeName node) => _copies.HasAsked(_candidates.BitOf(node));
+    public bool HasAsked(NodeName node)
+    {
+        foreach (var region in _regions)
+        {
+            if (region.HasAsked(node)) return true;
+        }
+
+        return _copies.HasAsked(_candidates.BitOf(node));
+    }
 
     /// <summary>Processes one input and appends the effects, in order.</summary>
     /// <param name="input">The input. Duplicates, late inputs and inputs of nodes that were not asked have no effect.</param>
@@ -85,9 +99,17 @@ internal sealed class WriteCoordination
                 break;
         }
 
+        foreach (var region in _regions) region.Handle(input);
         if (_phase != Phase.Replicating) Follow(_coordinator.Handle(input, now), effects);
-        if (_phase == Phase.Replicating && _copies.Advance(now, effects) is { } outcome) Answer(outcome, effects);
+        if (_phase == Phase.Replicating && Replicate(now, effects) is { } outcome) Answer(outcome, effects);
         if (_phase != Phase.Answered && now >= _coordinator.Deadline) Answer(new WriteOutcome.TimedOut(_copies.Count), effects);
+    }
+
+    private WriteOutcome? Replicate(TimeSpan now, List<WriteEffect> effects)
+    {
+        var outcome = _copies.Advance(now, effects);
+        foreach (var region in _regions) region.Send(effects);
+        return outcome is not WriteOutcome.Written || Array.TrueForAll(_regions, region => region.IsMet) ? outcome : UnmetRegion;
     }
 
     private void Follow(WriteEffect? choice, List<WriteEffect> effects)
@@ -98,7 +120,7 @@ internal sealed class WriteCoordination
                 _phase = Phase.Choosing;
                 effects.Add(forward);
                 break;
-            case { Kind: WriteEffectKind.StageLocally } when _copies.CheckStrictQuorums() is { } unmet:
+            case { Kind: WriteEffectKind.StageLocally } when (_copies.CheckStrictQuorums() ?? UnmetRegion) is { } unmet:
                 Answer(unmet, effects);
                 break;
             case { Kind: WriteEffectKind.StageLocally } stage:

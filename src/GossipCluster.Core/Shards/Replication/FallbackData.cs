@@ -55,13 +55,15 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
             }
 
             entries++;
-            if (checkedKeys.Add(key) && replica.OwnRecords.DotsOfKey(key) is { IsEmpty: false } dots && Watermarks.CountHaving(dots) >= w)
+            if (checkedKeys.Add(key) && replica.OwnRecords.DotsOfKey(key) is { IsEmpty: false } dots && IsOnQuorum(dots, w))
                 keys.Add(key);
         }
 
         _searchFrom = 0;
         return keys;
     }
+
+    private bool IsOnQuorum(DotSet dots, int w) => Watermarks.CountHaving(dots, role.LocalPrimaries) >= w;
 
     private void StageEmptied()
     {
@@ -73,7 +75,7 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
 
     private void StageDropped(int w, int keysMax)
     {
-        if (HasData && replica.OwnRecords.CannotAttribute && Watermarks.CountHaving(replica.Clock) >= w)
+        if (HasData && replica.OwnRecords.CannotAttribute && IsOnQuorum(replica.Clock, w))
         {
             // It is no longer known which key each change belongs to, so either all keys or none can be dropped.
             HintsDropped += replica.KeyCount;

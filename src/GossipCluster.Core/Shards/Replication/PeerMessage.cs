@@ -52,6 +52,11 @@ public abstract record PeerMessage
         public override IReadOnlyList<ulong> Ops { get; } = Ops;
     }
 
+    /// <summary>Writes for another region, without their past. No answer.</summary>
+    /// <param name="Records">The deltas, and the compactions of ids that they use.</param>
+    /// <param name="ToGateway">True if the receiver passes them on to the other primaries of its region.</param>
+    public sealed record Relay(IReadOnlyList<Record> Records, bool ToGateway = true) : PeerMessage;
+
     /// <summary>The write is joined and durable.</summary>
     /// <param name="Op">From the request.</param>
     /// <param name="Counts">True if this is an acknowledgement.</param>

@@ -42,7 +42,8 @@ public static class PeerMessageWire
         (14, Fields(ListOf(Varint), Stamp, (ops, stamp) => new ReplicatedAll(ops, stamp), m => (m.Ops, m.Stamp))),
         (15, Fields(
             ListOf(Varint), Records, Flag,
-            (ops, records, isWhole) => new ReplicateAll(ops, records, isWhole), m => (m.Ops, m.Records, m.IsWhole)))));
+            (ops, records, isWhole) => new ReplicateAll(ops, records, isWhole), m => (m.Ops, m.Records, m.IsWhole))),
+        (16, Fields(Records, Flag, (records, toGateway) => new Relay(records, toGateway), m => (m.Records, m.ToGateway)))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, PeerMessage message) => Message.Write(writer, message);

@@ -70,10 +70,12 @@ internal sealed class ReplicaProtocol
     /// <param name="ringVersion">Its version.</param>
     /// <param name="primaries">The partition's primaries in that ring.</param>
     /// <param name="members">All members of that ring.</param>
-    public void ChangeRing(long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> members)
+    /// <param name="region">The members in this node's region; null if the ring has no regions.</param>
+    public void ChangeRing(
+        long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> members, IReadOnlyList<NodeName>? region = null)
     {
         if (ringVersion == Watermarks.RingVersion) return;
-        var startsAgain = Role.ChangeRing(ringVersion, primaries, members, Sync.RequestsSoFar);
+        var startsAgain = Role.ChangeRing(ringVersion, primaries, members, region ?? members, Sync.RequestsSoFar);
         Settling.CancelRound();
         Transfers.EndToAllBut(startsAgain ? [] : Role.OtherMembers);
     }
@@ -198,6 +200,11 @@ internal sealed class ReplicaProtocol
             case PeerMessage.Copies copies:
                 if (!Ids.TryLearn(copies.Records) || Defers(from, message)) return;
                 Commit.Then(Commit.StageFromPeer(copies.Records, copies.IsWhole), (Commit, from, copies), Acknowledge);
+                break;
+            case PeerMessage.Relay relay:
+                if (!Role.AcceptsData || !Ids.TryLearn(relay.Records) || Defers(from, message)) return;
+                if (relay.ToGateway) foreach (var peer in Role.LocalPrimaries) _host.Send(peer, relay with { ToGateway = false });
+                Commit.Finish(Commit.StageFromPeer(relay.Records, hasPast: false));
                 break;
             case PeerMessage.Replicated replicated:
                 NoteStamp(from, replicated.Stamp);

@@ -16,6 +16,8 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
     // The number of the last sync request before this replica became a primary.
     private long _requestsBefore;
 
+    private IReadOnlyList<NodeName> _region = [];
+
     public NodeName Self => self;
 
     /// <summary>What the other primaries are known to have.</summary>
@@ -23,6 +25,9 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
 
     /// <summary>The partition's primaries, in the order of the preference list.</summary>
     public IReadOnlyList<NodeName> Primaries { get; private set; } = [];
+
+    /// <summary>The other primaries in this node's region. Quorums and their majorities count only these.</summary>
+    public IReadOnlyList<NodeName> LocalPrimaries { get; private set; } = [];
 
     /// <summary>All members of the ring except this node.</summary>
     public IReadOnlyList<NodeName> OtherMembers { get; private set; } = [];
@@ -62,20 +67,27 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
     /// </summary>
     public bool WasAlone { get; set; }
 
-    /// <summary>This node sees a new ring. Returns true if the sync state was reset, because the replica is or was a fallback.</summary>
+    /// <summary>True for a member of this node's region.</summary>
+    public bool IsLocal(NodeName node) => _region.Contains(node);
+
+    /// <summary>This node sees a new ring. Returns true if the sync state was reset, because the replica is or was a fallback, or is alone.</summary>
     /// <param name="ringVersion">Its version.</param>
     /// <param name="primaries">The partition's primaries in that ring.</param>
     /// <param name="members">All members of that ring.</param>
+    /// <param name="region">The members in this node's region.</param>
     /// <param name="requestsSoFar">The number of the last sync request.</param>
-    public bool ChangeRing(long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> members, long requestsSoFar)
+    public bool ChangeRing(
+        long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> members, IReadOnlyList<NodeName> region,
+        long requestsSoFar)
     {
         var wasPrimary = IsPrimary;
         Watermarks.ChangeRing(ringVersion, self, primaries);
         (Primaries, OtherMembers) = (primaries, [.. members.Where(member => member != self)]);
+        (_region, LocalPrimaries) = (region, [.. Watermarks.OtherPrimaries.Intersect(region)]);
         _sawRing.Clear();
         _syncedInRing.Clear();
         WasAlone &= IsPrimary && primaries.Count > 1;
-        if (IsPrimary && wasPrimary) return false;
+        if (IsPrimary && wasPrimary && OtherMembers.Count > 0) return false;
         _synced.Clear();
         _syncedUpToDate.Clear();
         _requestsBefore = requestsSoFar;
@@ -110,10 +122,11 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
             WasAlone = false;
         }
 
-        if (!IsPrimary || IsRingConfirmed || !stamp.IsUpToDate || stamp.RingVersion != Watermarks.RingVersion || !_sawRing.Add(from)) return;
+        if (!IsPrimary || IsRingConfirmed || !stamp.IsUpToDate || stamp.RingVersion != Watermarks.RingVersion) return;
+        if (!Vouches(from) || !_sawRing.Add(from)) return;
 
         // A majority of the N primaries, so that readers with another ring cannot find a majority. 2 of 3, and 2 of 2.
-        IsRingConfirmed = _sawRing.Count >= ((Watermarks.OtherPrimaries.Count + 1) / 2) + 1;
+        IsRingConfirmed = _sawRing.Count >= ((LocalPrimaries.Count + 1) / 2) + 1;
     }
 
     /// <summary>Everything that a peer had when it answered a sync request is durable here.</summary>
@@ -124,12 +137,15 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
         if (!IsPrimary) return;
         var isCurrent = stamp.RingVersion == Watermarks.RingVersion;
         if (isCurrent) _syncedInRing.Add(peer);
-        if (isCurrent && stamp.IsUpToDate) _syncedUpToDate.Add(peer);
+        if (isCurrent && stamp.IsUpToDate && Vouches(peer)) _syncedUpToDate.Add(peer);
         HasSynced |= OtherMembers.All(_synced.Contains) || (isCurrent && stamp is { IsPrimary: true, HasSynced: true });
 
         // A member that does not see this ring yet still takes part in writes and reads by an older one.
         var hasAll = OtherMembers.All(_syncedInRing.Contains);
-        IsUpToDate |= hasAll || _syncedUpToDate.Count >= rules.UpToDateNeeded(Watermarks.OtherPrimaries.Count);
+        IsUpToDate |= hasAll || _syncedUpToDate.Count >= rules.UpToDateNeeded(LocalPrimaries.Count);
         IsRingConfirmed |= hasAll;
     }
+
+    /// <summary>Only replicas of this region know what it has acknowledged. With regions, the region of a removed node is unknown.</summary>
+    private bool Vouches(NodeName peer) => rules.Vouches(IsLocal(peer) || OtherMembers.All(IsLocal));
 }

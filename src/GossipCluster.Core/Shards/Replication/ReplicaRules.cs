@@ -20,6 +20,9 @@ internal class ReplicaRules
     /// <summary>So many of the N primaries that every majority contains one of them. 2 of 3, and 1 of 2.</summary>
     public virtual int UpToDateNeeded(int otherPrimaries) => (otherPrimaries + 2) / 2;
 
+    /// <summary>Only a replica of the own region counts towards the majority that makes a new primary up to date.</summary>
+    public virtual bool Vouches(bool isLocal) => isLocal;
+
     /// <summary>Records a reported clock. Returns false if it does not count: rule 7 (ring version).</summary>
     public virtual bool Learn(Watermarks watermarks, Replica replica, NodeName from, Stamp stamp) =>
         watermarks.Learn(from, replica.Resolve(stamp.Clock), stamp.RingVersion, stamp.IsPrimary);

@@ -73,6 +73,6 @@ public sealed class Watermarks
     /// <summary>How many other primaries have reported a clock that counts.</summary>
     public int NamedCount => _known.Count;
 
-    /// <summary>How many other primaries are known to have all of these changes.</summary>
-    public int CountHaving(DotSet dots) => _others.Count(other => KnownTo(other).Dominates(dots));
+    /// <summary>How many of some primaries are known to have all of these changes.</summary>
+    public int CountHaving(DotSet dots, IReadOnlyList<NodeName> among) => among.Count(other => KnownTo(other).Dominates(dots));
 }

@@ -57,6 +57,7 @@ internal static class ClusterEndpoints
                 Name = member.Name.Text,
                 member.Weight,
                 member.Zone,
+                Region = RegionOf(member),
                 Primary = counts.ToDictionary(count => count.N, count => count.Primary[index]),
                 Share = Math.Round((double)counts.Sum(count => count.Primary[index]) / places, 4),
             }),
@@ -82,9 +83,9 @@ internal static class ClusterEndpoints
     /// <summary>Preview a change of the ring</summary>
     /// <remarks>
     /// Shows how much data a change would move, without making it. Set one of the parameters: `leave=NAME`, `weight=NAME:W` or `join=NAME[:W[:ZONE]]`. `places` counts replicas: one
-    /// for each partition, n_val and copy.
+    /// for each partition, n_val and copy. In a cluster with regions, `join` also needs `region=NAME`.
     /// </remarks>
-    internal static IResult Plan(string? leave, string? weight, string? join, bool? primaries, ICluster cluster)
+    internal static IResult Plan(string? leave, string? weight, string? join, string? region, bool? primaries, ICluster cluster)
     {
         var state = cluster.State;
         var badPlan = Refusal.BadParameter("A plan needs exactly one of the parameters leave=NAME, weight=NAME:W and join=NAME[:W[:ZONE]].");
@@ -105,7 +106,11 @@ internal static class ClusterEndpoints
         }
         else if (weight is not null && parts.Length == 2) state.Ring.TryWithWeight(name, number, out after, out error);
         else if (join is not null)
-            state.Ring.TryWith(new RingMember(name, parts.Length > 1 ? number : known.Weight, parts.Length > 2 ? parts[2] : known.Zone), out after, out error);
+        {
+            var (zone, joined) = (parts.Length > 2 ? parts[2] : known.Zone, region ?? known.Region);
+            if (state.Ring.RefuseRegion(joined) is { } wrong) return Refusal.RingRefused(wrong.Sentence);
+            state.Ring.TryWith(new RingMember(name, parts.Length > 1 ? number : known.Weight, zone, joined), out after, out error);
+        }
         else return badPlan;
 
         if (after is null) return error is RingError.UnknownMember ? Refusal.UnknownMember(name.Text) : Refusal.RingRefused(error!.Sentence);
@@ -113,7 +118,7 @@ internal static class ClusterEndpoints
         return Answer.Json(new
         {
             RingVersion = VersionOf(state.Ring.Version),
-            Members = after.Members.Select(member => new { Name = member.Name.Text, member.Weight, member.Zone }),
+            Members = after.Members.Select(member => new { Name = member.Name.Text, member.Weight, member.Zone, Region = RegionOf(member) }),
             Primaries = primaries == true ? PrimariesOf(after, state) : null,
             Places = plan.PlaceCount,
             Moved = plan.MovedCount,
@@ -122,15 +127,19 @@ internal static class ClusterEndpoints
         });
     }
 
-    /// <summary>The primaries of each partition for the greatest n_val in use. A smaller n_val uses the beginning of each list.</summary>
+    /// <summary>The primaries of each partition for the greatest n_val in use. A smaller n_val uses the first of each region.</summary>
     private static IEnumerable<IEnumerable<string>> PrimariesOf(Ring ring, ClusterState state) => Enumerable.Range(0, ring.PartitionCount)
-        .Select(partition => ring.PreferenceList(partition).Members.Take(state.NVals.LastOrDefault()).Select(node => node.Text));
+        .Select(partition => ring.PreferenceList(partition).Regions.SelectMany(region => region.Take(state.NVals.LastOrDefault())))
+        .Select(nodes => nodes.Select(node => node.Text));
+
+    private static string? RegionOf(RingMember member) => member.Region.Length == 0 ? null : member.Region;
 
     private static object Describe(NodeState node, NodeName self) => new
     {
         Name = node.Member.Name.Text,
         node.Member.Weight,
         node.Member.Zone,
+        Region = RegionOf(node.Member),
         Standing = NameOf(node.Standing),
         Self = node.Member.Name == self,
         Reachable = node.IsReachable,

@@ -21,7 +21,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
 
     public void Map(IEndpointRouteBuilder data) => data.MapPost("/batch", (Delegate)RunAsync)
         .WithQuery(
-            "w", "dw", "pw", "node_confirms", "r", "pr", "n_val", "returnbody", "include_context", "value", "read_repair",
+            "w", "dw", "pw", "node_confirms", "regions", "r", "pr", "n_val", "returnbody", "include_context", "value", "read_repair",
             "timeout", "view")
         .RequireAuthorization(AccessRules.AnyToken)
         .WithExamples(("three operations", """{"operations":[{"type":"counters","bucket":"pages","key":"home","op":{"increment":1}},{"type":"sets","bucket":"tags","key":"home","read":true},{"type":"sets","bucket":"tags","key":"old","delete":true}]}"""));

@@ -24,7 +24,8 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
 
     private static readonly string[] ReadParameters =
         ["r", "pr", "n_val", "include_context", "value", "context", "read_repair", "timeout", "view"];
-    private static readonly string[] WriteParameters = ["w", "dw", "pw", "node_confirms", "n_val", "returnbody", "include_context", "value", "timeout", "ttl"];
+    private static readonly string[] WriteParameters =
+        ["w", "dw", "pw", "node_confirms", "regions", "n_val", "returnbody", "include_context", "value", "timeout", "ttl"];
     private static readonly (string Name, string Json)[] Operations =
     [
         ("counter: increment", """{"increment":5}"""),
@@ -47,7 +48,8 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         data.MapPost(Route, (Delegate)WriteAsync).WithQuery(WriteParameters).WithExamples(Operations);
         data.MapPost(bucket + "/datatypes", (Delegate)CreateAsync).WithQuery(WriteParameters).WithExamples(Operations);
         data.MapRead(bucket + "/datatypes", () => Results.NotFound()).ExcludeFromDescription();
-        data.MapDelete(bucket + "/keys/{key}", (Delegate)DeleteAsync).WithQuery("w", "dw", "pw", "node_confirms", "n_val", "timeout");
+        data.MapDelete(bucket + "/keys/{key}", (Delegate)DeleteAsync)
+            .WithQuery("w", "dw", "pw", "node_confirms", "regions", "n_val", "timeout");
     }
 
     /// <summary>Read a datum</summary>

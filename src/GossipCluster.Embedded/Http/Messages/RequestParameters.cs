@@ -8,6 +8,9 @@ namespace GossipCluster.Node.Http.Messages;
 /// <summary>The query parameters of reads and writes.</summary>
 internal readonly record struct RequestParameters
 {
+    /// <summary>The parameter regions; null if the request does not have it.</summary>
+    public bool? InAllRegions { get; init; }
+
     /// <summary>The parameters r, pr, w, dw, pw, node_confirms, notfound_ok and basic_quorum.</summary>
     public QuorumParameters Quorums { get; private init; }
 
@@ -46,9 +49,13 @@ internal readonly record struct RequestParameters
         var quorums = QuorumParameters.Parse(query.First, badQuorums);
         if (badQuorums.Count > 0) return Refusal.BadParameter(badQuorums[0].Sentence);
 
+        var regions = query.First("regions");
+        if (regions is not null && WaitsForRegions(regions) is null) return Refusal.BadParameter("regions query parameter must be local or all");
+
         string? error = null;
         parameters = new RequestParameters
         {
+            InAllRegions = WaitsForRegions(regions),
             Quorums = quorums,
             Timeout = query.First("timeout") is { } timeout ? ParseTimeout(timeout, options.TimeoutMax, ref error) : options.TimeoutDefault,
             ReturnBody = ParseBoolean(query, "returnbody", false, ref error),
@@ -84,9 +91,12 @@ internal readonly record struct RequestParameters
         if (!WriteQuorum.TryResolve(N ?? type.N, Quorums, properties.Quorums, errors, out quorum)) return Refusal.BadParameter(errors[0].Sentence);
 
         // With a smaller n_val the request waits for fewer replicas, but the data is still stored on all replicas of the type.
-        quorum = quorum with { N = type.N };
+        quorum = quorum with { N = type.N, InAllRegions = InAllRegions ?? type.Properties.WaitsForRegions };
         return null;
     }
+
+    /// <summary>Reads the parameter or property <c>regions</c>; null if it has neither value.</summary>
+    public static bool? WaitsForRegions(string? text) => text?.ToUpperInvariant() switch { "ALL" => true, "LOCAL" => false, _ => null };
 
     private Refusal? RefuseN(BucketType type) => N > type.N
         ? Refusal.BadParameter(string.Create(CultureInfo.InvariantCulture, $"n_val query parameter must not be larger than the bucket type's n value of {type.N}"))

@@ -33,13 +33,14 @@ internal sealed class ReplicaEndpoints(StoreGateway gateway, ICluster cluster, I
         var target = $"/types/{Uri.EscapeDataString(path.Type)}/buckets/{Uri.EscapeDataString(path.Bucket)}/keys/{Uri.EscapeDataString(path.Key)}/replicas?local=true";
         if (asRedis) target += "&view=full";
         var partition = state.Ring.PartitionOf(key.Hash);
-        var copies = await Task.WhenAll(state.Ring.PreferenceList(partition).Members.Take(2 * n).Select(async (name, index) =>
+        var list = state.Ring.PreferenceList(partition);
+        var copies = await Task.WhenAll(list.Regions.SelectMany(region => region.Take(2 * n)).Select(async name =>
         {
             var copy = name == state.Self ? await OwnCopyAsync(name, key, n, asRedis, http.RequestAborted)
                 : state.Find(name) is { } node ? await members.GetAsync<Copy>(node, target, http) : null;
 
             // A node that is starting passes the request on to another one.
-            return (copy?.Node == name.Text ? copy : new Copy(name.Text)) with { Primary = index < n };
+            return (copy?.Node == name.Text ? copy : new Copy(name.Text)) with { Primary = list.IsPrimary(name, n) };
         }));
         return Answer.Json(new
         {

@@ -95,7 +95,8 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
     private static bool MissesPartition(IEnumerable<NodeOverview> reached, Ring ring, int n)
     {
         var away = ring.Members.Select(member => member.Name).ExceptBy(reached.Select(node => node.Name), name => name.Text, StringComparer.Ordinal).ToHashSet();
-        return away.Count >= Math.Max(1, n) && Enumerable.Range(0, ring.PartitionCount).Any(partition => ring.PreferenceList(partition).Members.Take(n).All(away.Contains));
+        return away.Count >= Math.Max(1, n) && Enumerable.Range(0, ring.PartitionCount)
+            .Any(partition => ring.PreferenceList(partition).Regions.All(region => region.Take(n).All(away.Contains)));
     }
 
     private static IEnumerable<Statement> Failures(List<NodeOverview> members)

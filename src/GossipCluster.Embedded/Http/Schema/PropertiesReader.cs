@@ -7,6 +7,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Node.Http.Data.Types;
+using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Schema;
 
@@ -43,7 +44,7 @@ internal sealed class PropertiesReader
     /// <returns>Null, or the errors by property; empty if the whole body is invalid.</returns>
     public static SortedDictionary<string, string>? Read(ReadOnlyMemory<byte> body, BucketType type, BucketProperties current, string? bucket, out BucketProperties properties)
     {
-        current = current with { Evict = type.Properties.Evict };
+        current = current with { Evict = type.Properties.Evict, WaitsForRegions = type.Properties.WaitsForRegions };
         var reader = new PropertiesReader(type, bucket, current with { Priority = type.Properties.Priority, Retired = type.Properties.Retired, RetryWindow = type.Properties.RetryWindow, TimeToLive = type.Properties.TimeToLive });
         var reasons = reader.Read(body);
         properties = reader._properties;
@@ -106,6 +107,7 @@ internal sealed class PropertiesReader
         "evict" => Unless(
             value.ValueKind == (_properties.Evict ? JsonValueKind.True : JsonValueKind.False),
             "belongs to the bucket type. Change it there"),
+        "regions" => TakeRegions(value.ValueKind == JsonValueKind.String ? RequestParameters.WaitsForRegions(value.GetString()) : null),
         "n_val" => TakeN(value),
         "datatype" => TakeType(value),
         "hll_precision" => TakePrecision(value),
@@ -129,6 +131,14 @@ internal sealed class PropertiesReader
     {
         if (value.ValueKind is not (JsonValueKind.True or JsonValueKind.False)) return "not_boolean";
         _properties = with(value.GetBoolean());
+        return null;
+    }
+
+    private string? TakeRegions(bool? waits)
+    {
+        if (waits is null) return "must be 'local' or 'all'";
+        if (_bucket is not null) return Unless(waits == _properties.WaitsForRegions, "belongs to the bucket type. Change it there");
+        _properties = _properties with { WaitsForRegions = waits.Value };
         return null;
     }
 

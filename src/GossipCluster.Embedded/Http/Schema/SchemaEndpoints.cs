@@ -76,6 +76,7 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         props["datatype"] = TypeJson.Of(type.DataType).Name;
         props["dw"] = Quorum(quorums.Dw);
         if (type.Properties.TimeToLive is not null) props["evict"] = type.Properties.Evict;
+        if (type.Properties.WaitsForRegions) props["regions"] = "all";
         if (type.DataType == DataType.Hll) props["hll_precision"] = properties.HllPrecision;
         props["n_val"] = type.N;
         props["node_confirms"] = Quorum(quorums.NodeConfirms);

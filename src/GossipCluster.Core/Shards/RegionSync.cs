@@ -1,0 +1,46 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards;
+
+/// <summary>Limits the syncs with other regions, so that a change crosses to a region about once (docs/design.md#0047).</summary>
+/// <remarks>The <i>gateway</i> is the first reachable primary of a region. It fetches, and the other primaries get the data from it.</remarks>
+internal sealed class RegionSync(ShardContext shard)
+{
+    // After so many intervals, other primaries fetch too. The gateway may be the only node that cannot reach the other region.
+    private const int IntervalsOfGateway = 30;
+
+    /// <summary>True if a sync that is due may be queued. Otherwise the peer only learns this replica's clock, to trim its log.</summary>
+    public bool MayFetch(HostedReplica hosted, NodeName node, bool isNew)
+    {
+        var role = hosted.Protocol.Role;
+        if (role.IsLocal(node)) return true;
+        if (!shard.Rules.FetchesFromRegions && !isNew) return false;
+
+        // The own region refills a lost disk.
+        if (!role.HasSynced && role.LocalPrimaries.Any(local => shard.Reachable.Contains(local) && !hosted.PeerOf(local).IsCaughtUp))
+            return false;
+        if (hosted.Candidates.FirstReachablePrimary == shard.Self) return true;
+
+        var peer = hosted.PeerOf(node);
+        peer.LeftToGatewayAt ??= shard.Now;
+        var hasWaited = shard.Now - peer.LeftToGatewayAt >= IntervalsOfGateway * shard.Options.Repair.SyncInterval;
+        if (role.HasSynced && (isNew || hasWaited)) return true;
+        Report(hosted, node, peer);
+        return false;
+    }
+
+    /// <summary>True while the replica fetches from another region. A second sync would bring the same changes again.</summary>
+    public static bool MustWait(HostedReplica hosted, NodeName node) =>
+        IsRemotePrimary(hosted, node) && hosted.Peers.Any(peer => peer.Value.IsRunning && IsRemotePrimary(hosted, peer.Key));
+
+    private static bool IsRemotePrimary(HostedReplica hosted, NodeName node) =>
+        !hosted.Protocol.Role.IsLocal(node) && hosted.Protocol.Role.Primaries.Contains(node);
+
+    private void Report(HostedReplica hosted, NodeName node, PeerSync peer)
+    {
+        if (hosted.Replica.Clock.Equals(peer.Reported)) return;
+        peer.Reported = hosted.Replica.Clock;
+        shard.Effects.Send(node, hosted.Address, new PeerMessage.Know(hosted.Protocol.Commit.Stamp));
+    }
+}

@@ -1,0 +1,260 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Simulation.Tests.Checks;
+
+namespace GossipCluster.Simulation.Tests;
+
+public sealed class RegionTests
+{
+    private static readonly Key Stock = Key.Of("limits", "b", "stock");
+
+    private static readonly Dictionary<Mutant, (Action<Mutant> Run, string Shows)> Chains = new()
+    {
+        [Mutant.RemoteIsLocal] = (ServeLocally, "waited for another region"),
+        [Mutant.NoRelay] = (RelayAtOnce, "has not arrived"),
+        [Mutant.RelayIsEnough] = (LoseRelay, "has not arrived"),
+        [Mutant.RemoteVouches] = (ReplaceDiskInCut, "is up to date"),
+    };
+
+    internal static IEnumerable<Mutant> Mutants => Chains.Keys;
+
+    public static TheoryData<Mutant> Rules => [.. Mutants];
+
+    [Fact]
+    public void Seeds_in_regions_keep_every_invariant() =>
+        Seeds.Run(Seeds.AreLong ? 400 : 100, Promise.OfDataTypes, (seed, trace) => new Simulation(SimPlan.Of(seed).InRegions(), trace));
+
+    [Fact]
+    public void Limits_in_regions_sell_nothing_twice() =>
+        Seeds.Run(Seeds.AreLong ? 60 : 20, Promise.OfLimits, (seed, trace) => new LimitRun(seed, trace: trace, inRegions: true));
+
+    [Fact]
+    public void Redis_commands_in_regions_take_effect_once() =>
+        Seeds.Run(Seeds.AreLong ? 60 : 20, Promise.OfRedis, (seed, trace) => new RedisRun(seed, trace: trace, inRegions: true));
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public void A_scenario_passes_only_if_its_rule_holds(Mutant mutant)
+    {
+        var (run, shows) = Chains[mutant];
+
+        run(Mutant.None);
+
+        Assert.Contains(shows, Assert.Throws<InvariantException>(() => run(mutant)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_change_crosses_to_the_other_region_once()
+    {
+        var world = new RegionScenario();
+        var crossings = world.WatchCrossings();
+
+        for (var i = 0; i < 200; i++) world.Add(world[i % 2, i / 2 % 4], $"e{i}");
+        world.Pass(60);
+
+        Assert.InRange(crossings.Sum(RecordsIn), 200, 220);
+    }
+
+    [Fact]
+    public void What_was_written_during_a_cut_crosses_once_after_it()
+    {
+        var world = new RegionScenario();
+        world.World.CutRegion(0);
+        for (var i = 0; i < 100; i++)
+        {
+            var reply = world.Write(world[i % 2, i / 2 % 4], Scenario.KeyOf(i), DataType.Counter, new Operation.Increment(1));
+            Assert.False(Assert.IsType<WriteReply.Written>(reply).IsShort);
+        }
+
+        world.Pass(600);
+        var crossings = world.WatchCrossings();
+
+        world.World.Net.HealAll();
+        world.Pass(5);
+
+        Assert.All(world.PrimariesOf(0).Concat(world.PrimariesOf(1)), node => Assert.Equal(100, node.ReplicaOf(0).KeyCount));
+        world.Pass(60);
+        Assert.Equal(100, crossings.Sum(RecordsIn));
+    }
+
+    [Fact]
+    public void A_lost_disk_is_refilled_from_its_own_region()
+    {
+        var world = new RegionScenario();
+        world.Add(world[0, 0], "p");
+        world.Pass(60);
+        var crossings = world.WatchCrossings();
+
+        world.World.LoseDisk(world[1, 0]);
+        world.World.Watch();
+        world[1, 0].Start();
+        world.Pass(60);
+
+        Assert.Equal(("{p}", 0), (world.ValueAt(world[1, 0]), crossings.Sum(RecordsIn)));
+    }
+
+    [Fact]
+    public void A_new_region_serves_through_the_other_until_it_is_filled_by_one_transfer()
+    {
+        var world = new RegionScenario(hasSecondRegion: false);
+        world.Add(world[0, 0], "p");
+        world.Command(world[0, 0], "SET old");
+        world.Pass(60);
+        var crossings = world.WatchCrossings();
+        var filling = world.World.Net.Hold(message => message.Content is PeerMessage.SyncRequest && world.World.RegionOf(message.From) == 1);
+        world.Change(world.Whole);
+
+        world.Add(world[1, 0], "q");
+        Assert.Equal("{p q}", world.Read(world[1, 3]));
+        Assert.Equal("old", TextOf(world.Command(world[1, 1], "GET", onlyReads: true)));
+        Assert.IsType<WriteReply.Written>(world.Write(world[1, 1], world.Set, DataType.Set, Operation.RemoveFromSet("p")));
+
+        filling.Release();
+        world.Pass(30);
+        var start = world.World.Now;
+        Assert.Equal("{q}", world.Read(world[1, 3]));
+        Assert.InRange(world.World.Now - start, TimeSpan.Zero, RegionScenario.Distance);
+        Assert.Single(crossings, message => message.Content is PeerMessage.TransferPart { Record.Kind: RecordKind.TransferEnd });
+    }
+
+    [Fact]
+    public void Another_region_serves_a_key_whose_primaries_are_all_down()
+    {
+        var world = new RegionScenario();
+        world.Add(world[0, 0], "p");
+        world.Command(world[0, 0], "SET old");
+        world.Pass(1);
+
+        world.Kill(world.PrimariesOf(0));
+        world.Add(world[0, 3], "q");
+
+        Assert.Equal("{p q}", world.Read(world[0, 3]));
+        Assert.Equal("old", TextOf(world.Command(world[0, 3], "GET", onlyReads: true)));
+    }
+
+    [Fact]
+    public void A_read_with_a_context_includes_the_writes_of_another_region_or_says_that_it_cannot()
+    {
+        var world = new RegionScenario();
+        world.World.CutRegion(0);
+        world.World.Watch();
+        var context = Assert.IsType<WriteReply.Written>(world.Add(world[0, 0], "p")).Clock;
+
+        Assert.Equal("nothing", world.Read(world[1, 0]));
+        Assert.StartsWith("No reachable replica has all changes", world.Read(world[1, 0], context), StringComparison.Ordinal);
+
+        world.World.Net.Hold(message => message.Content is PeerMessage);
+        world.World.Net.HealAll();
+        world.World.Watch();
+        Assert.Equal("{p}", world.Read(world[1, 0], context));
+    }
+
+    [Fact]
+    public void A_write_that_waits_for_all_regions_is_on_a_quorum_of_each_or_is_refused()
+    {
+        var world = new RegionScenario();
+
+        var reply = world.Write(world[0, 3], world.Set, DataType.Set, Operation.AddToSet("p"), inAllRegions: true);
+
+        Assert.IsType<WriteReply.Written>(reply);
+        Assert.InRange(world.PrimariesOf(1).Count(node => world.ValueAt(node) == "{p}"), 2, 3);
+
+        world.Kill(world[1, 0], world[1, 1]);
+        reply = world.Write(world[0, 0], world.Set, DataType.Set, Operation.AddToSet("q"), inAllRegions: true);
+
+        Assert.Equal(new WriteReply.Unsatisfied("Too few primaries in another region are available: 1/2"), reply);
+        Assert.Equal("{p}", world.Read(world[0, 0]));
+    }
+
+    [Fact]
+    public void Each_region_sells_from_its_own_rights_during_a_cut()
+    {
+        var world = new RegionScenario();
+        WriteReply Buy(int region) => world.Write(world[region, 0], Stock, DataType.Limit, new Operation.ChangeLimit(-1, 1200));
+        Assert.All([Buy(0), Buy(1)], reply => Assert.IsType<WriteReply.Written>(reply));
+
+        world.World.CutRegion(0);
+        world.World.Watch();
+
+        Assert.All(Enumerable.Range(0, 40), i => Assert.IsType<WriteReply.Written>(Buy(i % 2)));
+        Assert.IsType<WriteReply.Unsatisfied>(world.Write(world[0, 0], Stock, DataType.Limit, Operation.Delete.Instance));
+    }
+
+    private static void ServeLocally(Mutant mutant)
+    {
+        var world = new RegionScenario(mutant);
+        foreach (var node in world.World.Nodes)
+        {
+            var held = world.World.Net.Hold(message => world.World.RegionOf(message.From) != world.World.RegionOf(message.To));
+            Action[] requests =
+            [
+                () => Check.That(world.Add(node, node.Name.Text) is WriteReply.Written, "a write fails"),
+                () => Check.That(world.Read(node).Contains(node.Name.Text, StringComparison.Ordinal), "a region misses its own write"),
+                () => world.Command(node, $"SET {node.Name}"),
+                () => Check.That(TextOf(world.Command(node, "GET", onlyReads: true)) == node.Name.Text, "GET misses the SET of its region"),
+            ];
+            foreach (var request in requests)
+            {
+                var start = world.World.Now;
+                var broken = Xunit.Record.Exception(request);
+                Check.That(world.World.Now - start < RegionScenario.Distance, $"a request at {node.Name} waited for another region");
+                Assert.Null(broken);
+            }
+
+            held.Release();
+            world.Pass(1);
+        }
+    }
+
+    private static void RelayAtOnce(Mutant mutant)
+    {
+        var world = new RegionScenario(mutant);
+        world.Add(world[0, 1], "p");
+
+        world.World.Advance(RegionScenario.Distance + TimeSpan.FromMilliseconds(20));
+
+        Check.That(world.PrimariesOf(1).All(node => world.ValueAt(node) == "{p}"), "the write has not arrived in the other region");
+    }
+
+    private static void LoseRelay(Mutant mutant)
+    {
+        var world = new RegionScenario(mutant);
+        world.Add(world[0, 1], "p");
+
+        world.Kill(world[1, 0]);
+        world.Pass(5);
+
+        Check.That(world.ValueAt(world[1, 2]) == "{p}", "the write has not arrived in the other region");
+    }
+
+    /// <summary>Only the second primary has a write of its region, and the first one, which also had it, comes back empty.</summary>
+    private static void ReplaceDiskInCut(Mutant mutant)
+    {
+        var world = new RegionScenario(mutant);
+        world.World.Net.Hold(message => message.From == world[0, 1].Name && message.To != world[0, 0].Name);
+        world.Add(world[0, 1], "p");
+        world.Kill(world[0, 1]);
+        world.World.LoseDisk(world[0, 0]);
+        world.World.Watch();
+
+        world[0, 0].Start();
+        world.Pass(10);
+
+        Check.That(!world[0, 0].Protocols[0].Role.IsUpToDate, "a replica that lacks a write of its region is up to date");
+    }
+
+    private static string TextOf(WriteReply reply) =>
+        reply is WriteReply.Written { Replies: [RedisReply.Bulk text] } ? System.Text.Encoding.UTF8.GetString(text.Bytes.Span) : $"{reply}";
+
+    private static int RecordsIn(SimMessage message) => message.Content switch
+    {
+        PeerMessage.Relay relay => relay.Records.Count,
+        PeerMessage.Copies copies => copies.Records.Count,
+        PeerMessage.SyncPart part => part.Records.Count,
+        PeerMessage.TransferPart or PeerMessage.Repair => 1,
+        _ => 0,
+    };
+}
