@@ -149,7 +149,8 @@ internal sealed class LimitRun : ISeededRun
         var ring = _world.Rings[^1];
         var removes = ring.Contains(node.Name) && node == _victim && _isRemoved && _world.Plan.N > 1;
         if (removes && _random.Next(4) != 0) Split([node]);
-        _world.AddRing(removes ? ring.Without(node.Name) : ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(_world.MemberOf(node.Name)));
+        _world.AddRing(removes ? ring.Without(node.Name) : ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000]))
+            : ring.With(_world.MemberOf(node.Name)));
 
         // A removed node learns it late.
         foreach (var each in _world.Nodes.Where(each => !removes || each != node)) _world.After(_world.Delay(100), () => each.See(_world.Rings.Count - 1));

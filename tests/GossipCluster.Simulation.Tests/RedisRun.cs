@@ -122,7 +122,8 @@ internal sealed class RedisRun : ISeededRun
 
                 break;
             case 3:
-                _world.AddRing(ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(_world.MemberOf(node.Name)));
+                _world.AddRing(
+                    ring.Contains(node.Name) ? ring.WithWeight(node.Name, Pick([1, 10_000])) : ring.With(_world.MemberOf(node.Name)));
                 foreach (var each in _world.Nodes) _world.After(_world.Delay(100), () => each.See(_world.Rings.Count - 1));
                 break;
             case > 4:
@@ -169,7 +170,10 @@ internal sealed class RedisRun : ISeededRun
     private int[] Acknowledged(int kind) => [.. _writes.Where(write => write.Kind == kind && IsAnswered(write.Op)).Select(write => write.Number)];
 
     /// <summary>In a split, a remove may not find its member. It then replies 0.</summary>
-    private int[] Removed() => [.. _removes.Where(remove => _hasFaults || _world.Plan.Regions > 1 ? remove.Value.Reply is WriteReply.Written { Replies: [RedisReply.Whole { Value: 1 }] } : IsAnswered(remove.Value)).Select(remove => remove.Key)];
+    private int[] Removed() =>
+        [.. _removes.Where(remove =>
+        _hasFaults || _world.Plan.Regions > 1 ? remove.Value.Reply is WriteReply.Written { Replies: [RedisReply.Whole { Value: 1 }] }
+        : IsAnswered(remove.Value)).Select(remove => remove.Key)];
 
     private static bool IsAnswered(ClientOp op) => op.Reply is WriteReply.Written { Replies: [not RedisReply.Failure, ..] };
 

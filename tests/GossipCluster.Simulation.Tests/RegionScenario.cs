@@ -73,7 +73,8 @@ internal sealed class RegionScenario
     }
 
     public WriteReply Command(SimNode at, string command, bool onlyReads = false) => ReplyTo(World.Write(
-        at, Key.Of("redis", "0", "k"), DataType.Map, new Operation.RunCommands([Operation.Utf8(command.Split(' '))], onlyReads, R: 2, Seed: 1),
+        at, Key.Of("redis", "0", "k"), DataType.Map,
+            new Operation.RunCommands([Operation.Utf8(command.Split(' '))], onlyReads, R: 2, Seed: 1),
         timeout: Timeout, timeToLive: new TimeToLive(TimeToLive.Never)));
 
     /// <summary>Reads the set with a quorum, and returns its value or the error.</summary>

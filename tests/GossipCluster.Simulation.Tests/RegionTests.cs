@@ -104,7 +104,8 @@ public sealed class RegionTests
         world.Command(world[0, 0], "SET old");
         world.Pass(60);
         var crossings = world.WatchCrossings();
-        var filling = world.World.Net.Hold(message => message.Content is PeerMessage.SyncRequest && world.World.RegionOf(message.From) == 1);
+        var filling =
+            world.World.Net.Hold(message => message.Content is PeerMessage.SyncRequest && world.World.RegionOf(message.From) == 1);
         world.Change(world.Whole);
 
         world.Add(world[1, 0], "q");

@@ -35,7 +35,8 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
     {
         if (world.Mutant == Mutant.AnyView) return watermarks.Learn(from, stamp.Clock, watermarks.RingVersion, isPrimary: true);
         if (!base.Learn(watermarks, replica, from, stamp)) return false;
-        if (world.Mutant == Mutant.EmptiedOnW && !watermarks.IsPrimary && watermarks.CountHaving(replica.Clock, watermarks.OtherPrimaries) >= world.Plan.W)
+        if (world.Mutant == Mutant.EmptiedOnW && !watermarks.IsPrimary
+            && watermarks.CountHaving(replica.Clock, watermarks.OtherPrimaries) >= world.Plan.W)
         {
             foreach (var other in watermarks.OtherPrimaries) watermarks.Learn(other, replica.Clock, watermarks.RingVersion, isPrimary: true);
         }

@@ -21,7 +21,8 @@ internal sealed class SimRules(Simulation world) : ShardRules
             new SimReplicaRules(world, node, replica));
     }
 
-    public override IEnumerable<ImmutableArray<NodeName>> RegionsFor(NodeName self, PreferenceList list) => world.Mutant == Mutant.RemoteIsLocal
+    public override IEnumerable<ImmutableArray<NodeName>> RegionsFor(NodeName self, PreferenceList list) =>
+        world.Mutant == Mutant.RemoteIsLocal
         ? [[.. list.Regions.SelectMany(region => region.Index()).OrderBy(node => node.Index).Select(node => node.Item)]]
         : base.RegionsFor(self, list);
 

@@ -281,7 +281,8 @@ internal sealed partial class Simulation
             var read = Read(Pick(_nodes), key, new ReadQuorum(Plan.N, Plan.N - Plan.W + 1, 0));
             AdvanceUntil(() => read.Reply is not null, RequestsEndWithin);
             var isWhole = read.Outcome is ReadOutcome.Found { Short: false } or ReadOutcome.NotFound { Short: false };
-            Check.That(isWhole || read.Primaries.Length < Plan.N, $"there are no faults, but a read of {key} at {read.At.Name} ends with {read.Outcome}");
+            Check.That(isWhole || read.Primaries.Length < Plan.N,
+                $"there are no faults, but a read of {key} at {read.At.Name} ends with {read.Outcome}");
             if (Expires(key)) continue;
             var value = _nodes.First(node => node.Protocols[partition].IsPrimary).Protocols[partition].Replica.Read(key);
             Check.That(Render(read.Joined!.Value) == Render(value), $"{read.At.Name} reads {Render(read.Joined.Value)} of {key}, but the primaries have {Render(value)}");

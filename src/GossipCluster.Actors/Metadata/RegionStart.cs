@@ -32,7 +32,8 @@ internal static class RegionStart
         node.Region.Length > 0 && RingOf(table, node).Find(node.Name) is { } member ? table.StartIn(member, node.Region) : default;
 
     private static bool KnowsRegions(MetadataTable table, NodeName name) =>
-        table.Find(MetadataName.Node(name)) is { } facts && PeerFactsValue.Read(facts.Value.Span)?.Capabilities.Has(Capability.Regions) == true;
+        table.Find(MetadataName.Node(name)) is { } facts
+            && PeerFactsValue.Read(facts.Value.Span)?.Capabilities.Has(Capability.Regions) == true;
 
     private static Ring RingOf(MetadataTable table, LocalNode node) => table.Ring(node.Cluster.PartitionCount);
 }

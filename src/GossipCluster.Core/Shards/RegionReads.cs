@@ -20,9 +20,11 @@ internal sealed class RegionReads(ShardContext shard)
 
         // If the own region has an answer, the client gets it in time even if the other one is silent.
         var left = read.EndsAt - shard.Now;
-        var options = new ReadOptions { HedgeDelay = LatencyEstimate.RemoteHedgeDelay, RequestTimeout = left - (left / 4), HasToken = true };
+        var options =
+            new ReadOptions { HedgeDelay = LatencyEstimate.RemoteHedgeDelay, RequestTimeout = left - (left / 4), HasToken = true };
         (read.Region, read.Earlier) = (next, (IsAnswer(outcome) ? outcome : own, found));
-        read.Machine = new ReadCoordination(read.Hosted.Regions[next], read.Command.Quorum with { Pr = 0 }, shard.Rules.OptionsFor(options));
+        read.Machine =
+            new ReadCoordination(read.Hosted.Regions[next], read.Command.Quorum with { Pr = 0 }, shard.Rules.OptionsFor(options));
         return null;
     }
 

@@ -4,7 +4,9 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards;
 
 /// <summary>Limits the syncs with other regions, so that a change crosses to a region about once (docs/design.md#0047).</summary>
-/// <remarks>The <i>gateway</i> is the first reachable primary of a region. It fetches, and the other primaries get the data from it.</remarks>
+/// <remarks>
+/// The <i>gateway</i> is the first reachable primary of a region. It fetches, and the other primaries get the data from it.
+/// </remarks>
 internal sealed class RegionSync(ShardContext shard)
 {
     // After so many intervals, other primaries fetch too. The gateway may be the only node that cannot reach the other region.

@@ -105,10 +105,54 @@ public sealed class NodeStartTests
         Assert.Empty(Run(start, TimeSpan.FromHours(1)));
     }
 
+    [Theory]
+    [InlineData("", "us", "The members of the cluster have no region yet.")]
+    [InlineData("eu", "", "The cluster has regions (eu). Start this node with --region.")]
+    public void A_node_does_not_join_a_ring_if_only_one_of_them_has_a_region(string ofRing, string ofNode, string sentence)
+    {
+        LearnCluster(ofRing);
+
+        var refused = Assert.IsType<StartEffect.Refuse>(Assert.Single(Run(NodeOf(seeds: [Address(2)], ofNode), Start)));
+
+        Assert.StartsWith(sentence, refused.Sentence, StringComparison.Ordinal);
+        Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
+    }
+
+    [Fact]
+    public void The_first_member_that_restarts_with_a_region_names_it_for_all_and_another_name_is_refused()
+    {
+        LearnCluster();
+        Run(NodeOf(seeds: [Address(2)]), Start);
+
+        Run(NodeOf(seeds: [Address(2)], "eu"), Start);
+
+        Assert.Equal(["eu", "eu"], _table.Durable.Ring(64).Members.Select(member => member.Region));
+        var refused = Assert.IsType<StartEffect.Refuse>(Assert.Single(Run(NodeOf(seeds: [Address(2)], "us"), Start)));
+        Assert.StartsWith("'n1' is in the region eu, not in us.", refused.Sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_second_region_waits_until_every_member_is_upgraded()
+    {
+        LearnCluster("eu");
+        var facts = new PeerFacts(1, Address(2), "http://n2", "0") { Capabilities = Capabilities.All.Without(Capability.Regions) };
+        Save(MetadataEntry.Of(MetadataName.Node(N2), 1, N2, PeerFactsValue.Of(facts)));
+        var start = NodeOf(seeds: [Address(2)], "us");
+
+        Run(start, Start);
+        Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
+        Assert.StartsWith("Some nodes do not support 'regions'", start.WaitingFor, StringComparison.Ordinal);
+
+        Save(MetadataEntry.Of(MetadataName.Node(N2), 2, N2, PeerFactsValue.Of(facts with { Capabilities = Capabilities.All })));
+        Run(start, Start);
+        Assert.Equal(["eu", "us"], _table.Durable.Ring(64).Regions);
+    }
+
     private static Address Address(int port) => new("akka.tcp", "test", "127.0.0.1", port);
 
-    private static NodeStart NodeOf(ImmutableArray<Address> seeds) =>
-        new(new LocalNode(N1, new ClusterIdentity("gossip", 64), Address(1), 11, "http://n1", "1.0.0") { Seeds = seeds }, Options, clusterId: 7, hadName: false);
+    private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "") => new(
+        new LocalNode(N1, new ClusterIdentity("gossip", 64), Address(1), 11, "http://n1", "1.0.0") { Seeds = seeds, Region = region },
+        Options, clusterId: 7, hadName: false);
 
     /// <summary>Takes the next steps, and writes to disk at once.</summary>
     private IReadOnlyList<StartEffect> Run(NodeStart start, TimeSpan now)
@@ -124,10 +168,10 @@ public sealed class NodeStartTests
         _table.Confirm(MetadataName.FactOf(entry.Name), out _);
     }
 
-    private void LearnCluster()
+    private void LearnCluster(string region = "")
     {
         Save(MetadataEntry.Of(MetadataName.Cluster, 1, N2, new ClusterFacts(new ClusterIdentity("gossip", 64), 5).ToValue()));
-        Assert.True(_table.Staged.TryAdd(new RingMember(N2), mayReturn: false, N2, out var entry, out _));
+        Assert.True(_table.Staged.TryAdd(new RingMember(N2, Region: region), mayReturn: false, N2, out var entry, out _));
         Save(entry!);
     }
 

@@ -21,4 +21,15 @@ public sealed class SchemaValueTests
         Assert.Equal((version, version == 6), (value[0], SchemaValue.NeedOf(type) == Capability.Eviction));
         Assert.Equal(type, SchemaValue.ReadType(name, value));
     }
+
+    [Theory]
+    [InlineData("sets")]
+    [InlineData("caches")]
+    public void A_type_that_waits_for_all_regions_keeps_its_other_properties(string name)
+    {
+        var plain = BucketType.BuiltIn.Single(type => type.Name == name);
+        var type = plain with { Properties = plain.Properties with { WaitsForRegions = true } };
+
+        Assert.Equal((type, Capability.Regions), (SchemaValue.ReadType(name, SchemaValue.Of(type)), SchemaValue.NeedOf(type)));
+    }
 }

@@ -12,7 +12,8 @@ namespace GossipCluster.Core.Cluster.Placement;
 /// <param name="Zone">
 /// What fails as one: a rack, a room, an availability zone. Up to <see cref="ZoneLengthMax"/> characters. All members without a zone share the zone "".
 /// </param>
-/// <param name="Region">The data centre, named like a zone. Each region holds all copies of every key. "" in a ring without regions.</param>
+/// <param name="Region">The data centre, named like a zone. Each region holds all copies of every key. "" in a ring without
+/// regions.</param>
 public sealed record RingMember(NodeName Name, int Weight = RingMember.WeightDefault, string Zone = "", string Region = "")
 {
     /// <summary>The least weight. There is no weight 0: a member that should hold no data leaves the ring.</summary>

@@ -2,7 +2,9 @@ using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Shards.Coordination;
 
-/// <summary>The copies of a write in another region, if its quorum is <see cref="WriteQuorum.InAllRegions"/>. Only primaries count.</summary>
+/// <summary>
+/// The copies of a write in another region, if its quorum is <see cref="WriteQuorum.InAllRegions"/>. Only primaries count.
+/// </summary>
 /// <remarks>Sets of nodes are bits, as in <see cref="Candidates"/>.</remarks>
 internal sealed class RegionCopies(Candidates nodes, WriteQuorum quorum)
 {

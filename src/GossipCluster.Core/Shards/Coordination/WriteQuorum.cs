@@ -9,7 +9,9 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// <param name="NodeConfirms">How many nodes must have a copy, 0 to N. Strict: for clients that prefer an error to fewer copies.</param>
 public readonly record struct WriteQuorum(int N, int W, int Dw, int Pw, int NodeConfirms)
 {
-    /// <summary>True if the write also waits for W primaries in every other region, or for all of a region that has fewer. Strict.</summary>
+    /// <summary>
+    /// True if the write also waits for W primaries in every other region, or for all of a region that has fewer. Strict.
+    /// </summary>
     public bool InAllRegions { get; init; }
 
     /// <summary>Resolves the values of a request and its bucket type.</summary>

@@ -70,7 +70,9 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
     /// <summary>True for a member of this node's region.</summary>
     public bool IsLocal(NodeName node) => _region.Contains(node);
 
-    /// <summary>This node sees a new ring. Returns true if the sync state was reset, because the replica is or was a fallback, or is alone.</summary>
+    /// <summary>
+    /// This node sees a new ring. Returns true if the sync state was reset, because the replica is or was a fallback, or is alone.
+    /// </summary>
     /// <param name="ringVersion">Its version.</param>
     /// <param name="primaries">The partition's primaries in that ring.</param>
     /// <param name="members">All members of that ring.</param>
@@ -146,6 +148,8 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
         IsRingConfirmed |= hasAll;
     }
 
-    /// <summary>Only replicas of this region know what it has acknowledged. With regions, the region of a removed node is unknown.</summary>
+    /// <summary>
+    /// Only replicas of this region know what it has acknowledged. With regions, the region of a removed node is unknown.
+    /// </summary>
     private bool Vouches(NodeName peer) => rules.Vouches(IsLocal(peer) || OtherMembers.All(IsLocal));
 }

@@ -118,7 +118,8 @@ internal static class ClusterEndpoints
         return Answer.Json(new
         {
             RingVersion = VersionOf(state.Ring.Version),
-            Members = after.Members.Select(member => new { Name = member.Name.Text, member.Weight, member.Zone, Region = RegionOf(member) }),
+            Members = after.Members.Select(member =>
+                new { Name = member.Name.Text, member.Weight, member.Zone, Region = RegionOf(member) }),
             Primaries = primaries == true ? PrimariesOf(after, state) : null,
             Places = plan.PlaceCount,
             Moved = plan.MovedCount,

@@ -50,7 +50,8 @@ internal readonly record struct RequestParameters
         if (badQuorums.Count > 0) return Refusal.BadParameter(badQuorums[0].Sentence);
 
         var regions = query.First("regions");
-        if (regions is not null && WaitsForRegions(regions) is null) return Refusal.BadParameter("regions query parameter must be local or all");
+        if (regions is not null && WaitsForRegions(regions) is null)
+            return Refusal.BadParameter("regions query parameter must be local or all");
 
         string? error = null;
         parameters = new RequestParameters
