@@ -38,6 +38,21 @@ tests:
             exp_annotations:
               summary: "n2 is too slow for what n1 sends. Reduce its load or its weight."
 
+  - name: A region that stays behind raises one alarm for all nodes
+    interval: 1m
+    input_series:
+      - series: gossipcluster_regions_behind_age_seconds{instance="n1", from="eu", region="us"}
+        values: 0+60x20
+      - series: gossipcluster_regions_behind_age_seconds{instance="n2", from="eu", region="us"}
+        values: 0+30x20
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: RegionIsBehind
+        exp_alerts:
+          - exp_labels: {from: eu, region: us}
+            exp_annotations:
+              summary: "us has lacked changes of eu for 10m 0s. Run gossip entropy."
+
   - name: A node that does not answer raises an alarm
     interval: 1m
     input_series:

@@ -72,6 +72,12 @@ groups:
         annotations:
           summary: "Reachable nodes have lacked a change that {{ $labels.instance }} has for {{ $value | humanizeDuration }}. Run gossip entropy."
 
+      - alert: RegionIsBehind
+        expr: max by (from, region) (gossipcluster_regions_behind_age_seconds) > 60
+        for: 5m
+        annotations:
+          summary: "{{ $labels.region }} has lacked changes of {{ $labels.from }} for {{ $value | humanizeDuration }}. Run gossip entropy."
+
       - alert: ReplicasIncomplete
         expr: sum by (instance) (gossipcluster_replicas_unsynced) > 0
         for: 1h

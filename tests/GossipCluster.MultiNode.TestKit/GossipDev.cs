@@ -14,13 +14,15 @@ public sealed class GossipDev : IAsyncDisposable
     private readonly Process _process;
 
     /// <summary>Starts the command.</summary>
-    public GossipDev()
+    /// <param name="more">More arguments, for at most three nodes.</param>
+    public GossipDev(params string[] more)
     {
         string[] arguments =
         [
             typeof(NodeBinary).Assembly.Location, "dev", "--output", "json", "--data", _data.FullName,
             "--port", $"{HttpPort}", "--remote-port", $"{HttpPort + 3}", "--redis-port", $"{RedisPort}",
             "--dashboard-port", $"{HttpPort + 6}", "--ready-timeout", $"{ClusterTest.StartPatience.TotalSeconds}s",
+            .. more,
         ];
         var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
         start.Environment[NodeBinary.Variable] = ProcessCluster.BuiltAlong;

@@ -144,7 +144,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _log.Info("Recovered {Replicas} replicas and {Facts} facts from disk", recovered.Replicas.Count, recovered.Facts.Count);
         _readiness.Progress = string.Empty;
         var incarnation = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        _links = StartPart(LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames), "links", loop: 0);
+        _links = StartPart(LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames, _parts.Store.Traffic), "links", loop: 0);
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.None, Self));
         BeginMetadata(recovered, incarnation);
         BeginShards(recovered);

@@ -13,6 +13,7 @@ internal sealed class LinkMetrics : IDisposable
     public static readonly Tally Resets = new(Meter, "gossipcluster.links.resets", "{reset}", "Times that the connections to a peer were reset, because they were open and nothing arrived.");
 
     private volatile IReadOnlyList<LinkCounts> _peers = [];
+    private volatile IReadOnlyList<RegionBytes> _regions = [];
 
     static LinkMetrics()
     {
@@ -24,13 +25,17 @@ internal sealed class LinkMetrics : IDisposable
         Meter.CreateObservableCounter(
             "gossipcluster.links.dropped", () => Each(peer => peer.BytesDropped), "By", "Bytes that were dropped, because the peer was unreachable or its queue was full. Repaired later.");
         Meter.CreateObservableCounter("gossipcluster.links.frames.lost", () => Each(peer => peer.FramesLost), "{frame}", "Frames that the peer did not acknowledge in time.");
+        Meter.CreateObservableCounter("gossipcluster.regions.sent", SentToRegions, "By", "Bytes that the links sent to another region.");
     }
 
     public LinkMetrics() => Links.Add(this);
 
-    public void Publish(IReadOnlyList<LinkCounts> peers) => _peers = peers;
+    public void Publish(IReadOnlyList<LinkCounts> peers, IReadOnlyList<RegionBytes> regions) => (_peers, _regions) = (peers, regions);
 
     public void Dispose() => Links.Remove(this);
+
+    private static IEnumerable<Measurement<long>> SentToRegions() => Links.Many(links =>
+        links._regions.Select(sent => new Measurement<long>(sent.Bytes, new("from", sent.From), new("region", sent.Region))));
 
     private static IEnumerable<Measurement<T>> Each<T>(Func<LinkCounts, T> value)
         where T : struct =>

@@ -42,12 +42,14 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private readonly IFrameTransport? _transport;
     private readonly DirectConnections _direct;
     private readonly ReassemblyRoom _room;
+    private readonly RegionTraffic _traffic;
     private List<LinkProtocol.Envelope>?[] _arrived = [];
     private bool _flushing;
 
-    public LinksActor(NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport, Served served)
+    public LinksActor(
+        NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport, RegionTraffic traffic, Served served)
     {
-        (_self, _incarnation, _options, _served) = (self, incarnation, options, served);
+        (_self, _incarnation, _options, _traffic, _served) = (self, incarnation, options, traffic, served);
         _arrived = new List<LinkProtocol.Envelope>?[served.Shards.Length];
         _room = new ReassemblyRoom(LargeMessagesMax * (long)options.MessageBytesMax);
         _ownAddress = _provider.DefaultAddress.ToString();
@@ -81,10 +83,12 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     /// <param name="incarnation">Greater than at earlier starts: milliseconds since 1970.</param>
     /// <param name="options">Limits and timeouts.</param>
     /// <param name="transport">Null to send all frames through Akka.Remote.</param>
-    public static Props CreateProps(NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport = null)
+    /// <param name="traffic">Receives the number of bytes sent; null if nobody reads it.</param>
+    public static Props CreateProps(
+        NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport = null, RegionTraffic? traffic = null)
     {
-        var served = new Served();
-        return Props.Create(() => new LinksActor(self, incarnation, options, transport, served));
+        var (served, sent) = (new Served(), traffic ?? new RegionTraffic());
+        return Props.Create(() => new LinksActor(self, incarnation, options, transport, sent, served));
     }
 
     protected override void PostRestart(Exception reason)
@@ -234,6 +238,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
         while (link.TryNextFrame(_ownAddress, Now, _frame))
         {
+            _traffic.Add(link.Peer, _frame.Written.Length);
             if (connection is not null) connection.Send(_frame.Written);
             else RemoteOf(link).Tell(new LinkFrame(_frame.ToArray()), Self);
         }
@@ -279,7 +284,8 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         var reachable = _links.Values.Where(link => link.IsReachable).Select(link => link.Address).ToHashSet(StringComparer.Ordinal);
         foreach (var address in _direct.CloseSilent(reachable, Now)) ReportReset(address);
 
-        _metrics.Publish([.. _links.Values.Select(link => link.Counts)]);
+        _traffic.Sum(_served.View?.Ring, _self, Now);
+        _metrics.Publish([.. _links.Values.Select(link => link.Counts)], _traffic.Regions);
     }
 
     private void Judge(PeerLink link)

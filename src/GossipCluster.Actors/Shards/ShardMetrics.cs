@@ -36,6 +36,8 @@ internal sealed class ShardMetrics : IDisposable
         Gauge("hints.age", "s", counts => counts.HintAgeSeconds, "Age of the oldest hint.");
         Count("hints.dropped", "{key}", counts => counts.HintsDropped, "Keys whose hints were dropped because of a limit. A write quorum had each of them.");
         Count("hints.refused", "{write}", counts => counts.HintsRefused, "Writes that were not accepted as hints because of a limit.");
+        RegionGauge("regions.behind", "{change}", lag => lag.Changes, "Changes that no primary of another region is known to have.");
+        RegionGauge("regions.behind.age", "s", lag => (long)lag.Age.TotalSeconds, "Minimum age of the oldest change that a region lacks.");
     }
 
     public ShardMetrics(int shard)
@@ -53,6 +55,13 @@ internal sealed class ShardMetrics : IDisposable
 
     private static void Count(string name, string unit, Func<ShardCounts, long> value, string description) =>
         Meter.CreateObservableCounter($"gossipcluster.{name}", () => Each(value), unit, description);
+
+    private static void RegionGauge(string name, string unit, Func<RegionLag, long> value, string description) =>
+        Meter.CreateObservableGauge($"gossipcluster.{name}", () => EachRegion(value), unit, description);
+
+    private static IEnumerable<Measurement<long>> EachRegion(Func<RegionLag, long> value) => Shards.Many(shard =>
+        from lag in shard._counts.Regions
+        select new Measurement<long>(value(lag), shard._tag, new("from", lag.From), new("region", lag.Region)));
 
     private static IEnumerable<Measurement<long>> Each(Func<ShardCounts, long> value) => Shards.Each(shard => new Measurement<long>(value(shard._counts), shard._tag));
 }

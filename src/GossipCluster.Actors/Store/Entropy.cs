@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Actors.Links;
 using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Actors.Store;
@@ -12,4 +13,10 @@ public sealed record NodeEntropy(string Node, ImmutableArray<ReplicaEntropy> Rep
 {
     /// <summary>The number of changes that this node or another primary still lacks. 0 means that the replicas have converged.</summary>
     public long Dots => Replicas.Sum(replica => replica.Peers.Sum(peer => peer.DotsLacking + peer.DotsAhead));
+
+    /// <summary>How far each other region is behind, in the partitions that this node counts.</summary>
+    public ImmutableArray<RegionLag> Regions { get; init; } = [];
+
+    /// <summary>What this node sends to each other region.</summary>
+    public IReadOnlyList<RegionBytes> Sent { get; init; } = [];
 }

@@ -21,7 +21,8 @@ public sealed class NodeStore : IStore
     /// <param name="watch">The settings of the change feed.</param>
     public NodeStore(ISchema schema, WatchOptions? watch = null)
     {
-        (Schema, _feeds, _repairs) = (schema, new StoreFeeds(_shards, watch ?? new WatchOptions()), new StoreRepairs(_shards));
+        (Schema, _feeds) = (schema, new StoreFeeds(_shards, watch ?? new WatchOptions()));
+        _repairs = new StoreRepairs(_shards, Traffic);
         (Audits, Exports) = (new StoreAudits(_shards), new StoreExports(_shards));
         _offered = new OfferedTypes(schema);
     }
@@ -34,6 +35,9 @@ public sealed class NodeStore : IStore
 
     /// <summary>The change feed.</summary>
     public IFeeds Feeds => _feeds;
+
+    /// <summary>What the links have sent to other regions.</summary>
+    internal Links.RegionTraffic Traffic { get; } = new();
 
     /// <summary>Sync, hints and handoff.</summary>
     public IRepairs Repairs => _repairs;

@@ -1,3 +1,4 @@
+using GossipCluster.Actors.Links;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -6,7 +7,7 @@ using GossipCluster.Core.Shards;
 namespace GossipCluster.Actors.Store;
 
 /// <summary>Passes requests about sync, hints and handoff to the shards.</summary>
-internal sealed class StoreRepairs(RunningShards shards) : IRepairs
+internal sealed class StoreRepairs(RunningShards shards, RegionTraffic traffic) : IRepairs
 {
     public async ValueTask<NodeEntropy?> EntropyAsync(CancellationToken cancel)
     {
@@ -16,7 +17,11 @@ internal sealed class StoreRepairs(RunningShards shards) : IRepairs
             shards.Current.Status.Name,
             [.. parts.SelectMany(part => part.Replicas).OrderBy(replica => (replica.N, replica.Partition))],
             parts.Select(part => part.Repair).Aggregate((a, b) => a + b),
-            parts.Select(part => part.Hints).Aggregate((a, b) => a + b));
+            parts.Select(part => part.Hints).Aggregate((a, b) => a + b))
+        {
+            Regions = RegionLag.Sum(parts.SelectMany(part => part.Regions)),
+            Sent = traffic.Regions,
+        };
     }
 
     public async ValueTask<(DataValue? Value, DotSet Clock)?> CopyAsync(Key key, int n, CancellationToken cancel)

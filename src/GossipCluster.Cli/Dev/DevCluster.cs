@@ -47,7 +47,13 @@ internal sealed class DevCluster : IAsyncDisposable
             File.Delete(settings.DevFilePath);
             var environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = settings.DevFilePath };
             var plan = settings.NodeNames.Select((name, index) => new NodeSettings(
-                name, settings.HttpPort + index, settings.RemotePort + index, Seeds(settings), folder.Of(name)) { IsOnLocalhost = true, Environment = environment, RedisPort = settings.RedisPort + index }).ToList();
+                name, settings.HttpPort + index, settings.RemotePort + index, Seeds(settings), folder.Of(name))
+            {
+                IsOnLocalhost = true,
+                Environment = environment,
+                RedisPort = settings.RedisPort + index,
+                Extra = settings.RegionOf(index) is { } region ? [$"--region={region}"] : [],
+            }).ToList();
             if (settings.DashboardPort is > 0 and var dashboardPort) RequireFree(dashboardPort, "--dashboard-port");
             foreach (var node in plan)
             {
@@ -56,7 +62,8 @@ internal sealed class DevCluster : IAsyncDisposable
                 if (node.RedisPort is { } redisPort) RequireFree(redisPort, "--redis-port");
             }
 
-            nodes.AddRange(plan.Select(node => new DevNode(NodeProcess.Start(binary, node, folder.LogOf(node.Name)))));
+            nodes.AddRange(plan.Select((node, index) =>
+                new DevNode(NodeProcess.Start(binary, node, folder.LogOf(node.Name))) { Region = settings.RegionOf(index) }));
             return new DevCluster(settings, binary, folder, nodes);
         }
         catch
@@ -84,7 +91,7 @@ internal sealed class DevCluster : IAsyncDisposable
                 throw new CommandException($"The cluster did not start. {WhereLogsAre()}");
             }
 
-            await using var server = new DevServer(_nodes, _settings.DevFilePath, node => RequestStartAsync(node, stop));
+            await using var server = new DevServer(_nodes, _settings.DevFilePath, _settings.Latency, node => RequestStartAsync(node, stop));
             await server.StartAsync(_settings.DashboardPort ?? _settings.HttpPort - 1);
             output.Dashboard = server.Dashboard;
             foreach (var node in _nodes) _ = node.WriteAsync(stop);
@@ -130,7 +137,7 @@ internal sealed class DevCluster : IAsyncDisposable
         deadline.CancelAfter(_settings.ReadyTimeout);
         while (true)
         {
-            await Task.WhenAll(_nodes.Select(node => node.CheckAsync(node.IsCutOff ? 1 : _nodes.Count(other => !other.IsCutOff), stop)));
+            await Task.WhenAll(_nodes.Select(node => node.CheckAsync(_nodes.Count(other => MayReach(node, other)), stop)));
             if (_nodes.All(node => node.IsComplete)) return true;
             if (_nodes.Where(node => node.Process.HasExited).ToArray() is { Length: > 0 } ended)
             {
@@ -149,6 +156,9 @@ internal sealed class DevCluster : IAsyncDisposable
             }
         }
     }
+
+    private static bool MayReach(DevNode node, DevNode other) => node == other
+        || (!node.IsCutOff && !other.IsCutOff && (node.Region == other.Region || (!node.IsRegionCutOff && !other.IsRegionCutOff)));
 
     /// <summary>Reports nodes that stop, and starts them again on request, until the cluster is stopped.</summary>
     /// <returns>How many nodes stopped by themselves and were not started again.</returns>

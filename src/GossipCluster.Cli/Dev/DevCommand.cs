@@ -12,6 +12,11 @@ internal static class DevCommand
     public static Command Create()
     {
         var nodes = new Option<int>("--nodes") { Description = $"Number of nodes, 1 to {DevSettings.NodeCountMax}.", DefaultValueFactory = _ => 3 };
+        var regions = new Option<string?>("--regions")
+        {
+            Description = "Names of regions, such as eu,us. Each gets three nodes, or an equal share of --nodes.",
+        };
+        var latency = DurationOptions.Create("--latency", "Round-trip time between regions, such as 80ms. [default: 0]");
         var port = new Option<int>("--port") { Description = "HTTP port of the first node. The other nodes use the next ports.", DefaultValueFactory = _ => 8091 };
         var remotePort = new Option<int>("--remote-port") { Description = "Port on which the first node accepts other nodes. The other nodes use the next ports.", DefaultValueFactory = _ => 4053 };
         var redisPort = new Option<int?>("--redis-port") { Description = "Port on which the first node serves Redis clients, such as 6379. The other nodes use the next ports. [default: off]" };
@@ -26,14 +31,14 @@ internal static class DevCommand
 
         var command = new Command("dev", "Starts a cluster on this machine, one process for each node, and stops it on Ctrl-C. The data is kept for the next start.")
         {
-            nodes, port, remotePort, redisPort, dashboardPort, data, fresh, timeout, output,
+            nodes, regions, latency, port, remotePort, redisPort, dashboardPort, data, fresh, timeout, output,
         };
         command.SetAction((parsed, _) => RunAsync(SettingsOf(parsed.CommandResult)));
         command.Add(CreateStart());
         return command;
 
         DevSettings SettingsOf(CommandResult result) => new(
-            result.GetValue(nodes),
+            NodeCountOf(result),
             result.GetValue(port),
             result.GetValue(remotePort),
             FolderOf(result.GetValue(data)),
@@ -43,7 +48,15 @@ internal static class DevCommand
             result.GetValue(redisPort))
         {
             DashboardPort = result.GetValue(dashboardPort),
+            Regions = RegionsOf(result),
+            Latency = result.GetValue(latency) ?? TimeSpan.Zero,
         };
+
+        string[] RegionsOf(CommandResult result) => result.GetValue(regions)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+
+        int NodeCountOf(CommandResult result) => result.GetResult(nodes) is { Implicit: false }
+            ? result.GetValue(nodes)
+            : Math.Min(DevSettings.NodeCountMax, result.GetValue(nodes) * Math.Max(1, RegionsOf(result).Length));
     }
 
     private static Command CreateStart()

@@ -36,6 +36,12 @@ internal sealed class DevNode(NodeProcess process) : IAsyncDisposable
     /// <summary>Whether it is cut off from all other nodes.</summary>
     public bool IsCutOff { get; set; }
 
+    /// <summary>Null in a cluster without regions.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>Whether its region is cut off from the other regions.</summary>
+    public bool IsRegionCutOff { get; set; }
+
     /// <summary>Whether it was killed in the dashboard. That does not affect the exit code.</summary>
     public bool WasKilled { get; private set; }
 

@@ -12,7 +12,7 @@ using Yarp.ReverseProxy.Forwarder;
 namespace GossipCluster.Cli.Dev;
 
 /// <summary>Serves the dashboard's buttons for faults, and forwards all other requests to a running node. So the page works whichever node is killed.</summary>
-internal sealed class DevServer(IReadOnlyList<DevNode> nodes, string file, Func<DevNode, Task> start) : IAsyncDisposable
+internal sealed class DevServer(IReadOnlyList<DevNode> nodes, string file, TimeSpan latency, Func<DevNode, Task> start) : IAsyncDisposable
 {
     private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = false });
     private readonly Lock _gate = new();
@@ -21,6 +21,9 @@ internal sealed class DevServer(IReadOnlyList<DevNode> nodes, string file, Func<
     private volatile DevNode _target = nodes[0];
 
     public string Dashboard => $"{_app?.Urls.Single()}/dashboard";
+
+    private IEnumerable<IGrouping<string, DevNode>> Regions =>
+        nodes.Where(node => node.Region is not null).GroupBy(node => node.Region!, StringComparer.Ordinal);
 
     /// <summary>Listens on this port of the loopback address, or on another one if it is in use.</summary>
     public async Task StartAsync(int port)
@@ -58,6 +61,7 @@ internal sealed class DevServer(IReadOnlyList<DevNode> nodes, string file, Func<
             ("GET", [_, ""]) => Results.Redirect("dashboard"),
             ("GET", [_, "dev"]) => State(),
             ("POST", [_, "dev", var name, var action]) => await ActAsync([.. nodes.Where(node => node.Name == name || name == "all")], action),
+            ("POST", [_, "dev", "regions", var name, ("cut" or "heal") and var action]) => CutRegion(name, action == "cut"),
             _ => await ForwardAsync(http),
         };
         await answer.ExecuteAsync(http);
@@ -72,6 +76,7 @@ internal sealed class DevServer(IReadOnlyList<DevNode> nodes, string file, Func<
         can_pause = !OperatingSystem.IsWindows(),
         writing = nodes.Any(node => node.GetsWrites),
         nodes = nodes.Select(node => new { name = node.Name, running = node.IsRunning, paused = node.IsPaused, cut = node.IsCutOff }),
+        regions = Regions.Select(region => new { name = region.Key, cut = region.First().IsRegionCutOff }),
     });
 
     private async Task<IResult> ActAsync(DevNode[] chosen, string action)
@@ -96,9 +101,25 @@ internal sealed class DevServer(IReadOnlyList<DevNode> nodes, string file, Func<
         return State();
     }
 
+    private IResult CutRegion(string name, bool isCutOff)
+    {
+        // The server does not decode a slash in a name.
+        var region = Regions.FirstOrDefault(one => one.Key == Uri.UnescapeDataString(name));
+        if (region is null) return Results.Text("There is no such region.", statusCode: 404);
+        foreach (var node in region) node.IsRegionCutOff = isCutOff;
+        WriteFile();
+        return State();
+    }
+
     private void WriteFile()
     {
-        lock (_gate) new DevFile(Dashboard, [.. nodes.Where(node => node.IsCutOff).Select(node => node.Process.Settings.RemotePort)]).Write(file);
+        lock (_gate)
+        {
+            DevRegion[] regions = [.. Regions.Select(region => new DevRegion(PortsOf(region), region.First().IsRegionCutOff))];
+            new DevFile(Dashboard, PortsOf(nodes.Where(node => node.IsCutOff))) { Regions = regions, Latency = latency }.Write(file);
+        }
+
+        static int[] PortsOf(IEnumerable<DevNode> chosen) => [.. chosen.Select(node => node.Process.Settings.RemotePort)];
     }
 
     private async Task<IResult> ForwardAsync(HttpContext http)

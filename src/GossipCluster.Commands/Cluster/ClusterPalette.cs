@@ -54,18 +54,20 @@ public static class ClusterPalette
         }
         else
         {
+            string[] region = cluster.Members.Any(member => member.Region is not null) ? ["region"] : [];
             run.Output.Table(
-                ["node", "ring", "weight", "zone", "reachable", "akka", "to hand off", "keys", "to receive"],
-                [.. cluster.All.Select(node => RowOf(node, progress.Answers.GetValueOrDefault(node.Name)))]);
+                ["node", "ring", "weight", .. region, "zone", "reachable", "akka", "to hand off", "keys", "to receive"],
+                [.. cluster.All.Select(node => RowOf(node, progress.Answers.GetValueOrDefault(node.Name), hasRegions: region.Length > 0))]);
             run.Output.Line($"{reachable} of {cluster.Members.Length} members are reachable. {progress.Sentence}");
         }
 
         return isWhole ? ExitCode.Done : ExitCode.WithFailures;
     }
 
-    private static IReadOnlyList<string> RowOf(Member node, HandoffAnswer? handoff) =>
+    private static IReadOnlyList<string> RowOf(Member node, HandoffAnswer? handoff, bool hasRegions) =>
     [
-        node.Name, node.Standing, $"{node.Weight}", node.Zone, node.Reachable ? "yes" : "no", node.Akka.Status,
+        node.Name, node.Standing, $"{node.Weight}", .. hasRegions ? [node.Region ?? string.Empty] : Array.Empty<string>(),
+        node.Zone, node.Reachable ? "yes" : "no", node.Akka.Status,
         handoff is null ? "?" : $"{handoff.Outgoing.Replicas}", handoff is null ? "?" : $"{handoff.Outgoing.Keys}", handoff is null ? "?" : $"{handoff.Incoming.Replicas}",
     ];
 }

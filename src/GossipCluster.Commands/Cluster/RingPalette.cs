@@ -9,6 +9,7 @@ public static class RingPalette
     private static readonly CommandArgument PlanLeave = new("--leave", "Preview the removal of this member.") { Names = KnownNames.Nodes };
     private static readonly CommandArgument PlanWeight = new("--weight", "Preview another weight for a member: NAME:W.");
     private static readonly CommandArgument PlanJoin = new("--join", "Preview a new node: NAME[:W[:ZONE]].");
+    private static readonly CommandArgument PlanRegion = new("--region", "The region of the node in --join.");
     private static readonly CommandArgument Name = new("NAME", "The member.") { IsRequired = true, Names = KnownNames.Nodes };
     private static readonly CommandArgument Weight = new("W", "Its weight, 1 to 10000. A member with weight 200 gets about twice as much data as one with 100.", ArgumentKind.Number) { IsRequired = true };
 
@@ -16,7 +17,9 @@ public static class RingPalette
     public static CommandPalette Create() => new("ring", "Shows how the data is spread over the nodes, previews changes, and sets weights.",
     [
         new("show", "Shows the members of the ring with their weight, zone and share of the data.", ShowAsync),
-        new("plan", "Shows how much data a change would move, without making the change.", PlanAsync, PlanLeave, PlanWeight, PlanJoin),
+        new(
+            "plan", "Shows how much data a change would move, without making the change.",
+            PlanAsync, PlanLeave, PlanWeight, PlanJoin, PlanRegion),
         new("weight", "Changes the weight of a member. Only the difference in data moves.", SetWeightAsync, [Name, Weight, .. RingChange.WaitArguments]),
     ]);
 
@@ -26,11 +29,14 @@ public static class RingPalette
         if (run.IsJson) return run.Json(ring);
 
         var nVals = ring.GetProperty("n_vals").EnumerateArray().Select(n => n.GetRawText()).ToArray();
+        string[] places = ring.GetProperty("members").EnumerateArray().Any(member => member.TryGetProperty("region", out _))
+            ? ["region", "zone"]
+            : ["zone"];
         run.Output.Table(
-            ["node", "weight", "zone", .. nVals.Select(n => $"primary, n_val {n}"), "share"],
+            ["node", "weight", .. places, .. nVals.Select(n => $"primary, n_val {n}"), "share"],
             [.. ring.GetProperty("members").EnumerateArray().Select(member => (IReadOnlyList<string>)
             [
-                member.TextOf("name"), member.GetProperty("weight").GetRawText(), member.TextOf("zone"),
+                member.TextOf("name"), member.GetProperty("weight").GetRawText(), .. places.Select(place => member.TextOf(place)),
                 .. nVals.Select(n => member.GetProperty("primary").GetProperty(n).GetRawText()), Percent(member.GetProperty("share")),
             ])]);
         run.Output.Line($"{ring.GetProperty("partitions").GetRawText()} partitions, ring version {ring.TextOf("ring_version")}");
@@ -41,8 +47,11 @@ public static class RingPalette
     {
         var changes = new[] { PlanLeave, PlanWeight, PlanJoin }.Where(run.Has).ToArray();
         if (changes.Length != 1) throw new CommandException("Give exactly one change: --leave NAME, --weight NAME:W or --join NAME[:W[:ZONE]].", ExitCode.Usage);
+        if (run.Has(PlanRegion) && !run.Has(PlanJoin)) throw new CommandException("--region needs --join.", ExitCode.Usage);
 
-        var plan = await run.Node.GetAsync($"/cluster/ring/plan?{changes[0].Name[2..]}={Uri.EscapeDataString(run.TextOf(changes[0])!)}", cancel);
+        var query = changes.Append(PlanRegion).Where(run.Has)
+            .Select(given => $"{given.Name[2..]}={Uri.EscapeDataString(run.TextOf(given)!)}");
+        var plan = await run.Node.GetAsync($"/cluster/ring/plan?{string.Join('&', query)}", cancel);
         if (run.IsJson) return run.Json(plan);
 
         var moves = plan.GetProperty("moves").EnumerateArray().ToArray();

@@ -9,7 +9,8 @@ namespace GossipCluster.Commands.Doctor;
 internal sealed record Check(string Id, string Invariant, Func<ClusterSnapshot, IEnumerable<Finding>> Find)
 {
     /// <summary>All checks of the doctor.</summary>
-    public static ImmutableArray<Check> All { get; } = [.. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. MachineChecks.All];
+    public static ImmutableArray<Check> All { get; } =
+        [.. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. RegionChecks.All, .. MachineChecks.All];
 
     /// <summary>Runs all checks. The most serious findings come first.</summary>
     public static ImmutableArray<Finding> CheckInvariants(ClusterSnapshot snapshot) => [.. All.SelectMany(check => check.Find(snapshot)).OrderBy(finding => finding.Gravity)];

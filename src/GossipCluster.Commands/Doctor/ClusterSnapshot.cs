@@ -42,6 +42,9 @@ internal sealed record ClusterSnapshot(ImmutableArray<NodeSnapshot> Nodes, Immut
 /// <param name="IsMember">True for a member of the ring, false for a node that has left it.</param>
 internal sealed record NodeSnapshot(string Name, bool IsMember = true)
 {
+    /// <summary>Its region, also if it did not answer; null in a cluster without regions.</summary>
+    public string? Region { get; init; }
+
     /// <summary>Why it did not answer over HTTP; null if it did.</summary>
     public string? Error { get; init; }
 
@@ -91,6 +94,9 @@ internal sealed record ReplicasSnapshot
     public long LogBytes { get; init; }
 
     public HintStatus Hints { get; init; } = new();
+
+    /// <summary>How far the other regions are behind, in the partitions that this node counts.</summary>
+    public ImmutableArray<RegionPair> Regions { get; init; } = [];
 }
 
 /// <summary>A reachable node that lacks changes that another one has.</summary>

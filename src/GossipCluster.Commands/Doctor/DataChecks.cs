@@ -99,6 +99,8 @@ internal static class DataChecks
 
     private static IEnumerable<Finding> TooFewNodes(ClusterSnapshot snapshot)
     {
+        // With regions, the members of each region count: see RegionChecks.
+        if (snapshot.Members.Any(node => node.Region is not null)) yield break;
         var members = snapshot.Members.Count();
         var types = snapshot.Types.Where(type => type.NVal > members).ToArray();
         if (types.Length == 0) yield break;

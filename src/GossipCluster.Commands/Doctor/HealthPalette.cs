@@ -27,11 +27,16 @@ public static class HealthPalette
             using var nodes = await NodeSet.FindAsync(run, isAll: true, Patience, cancel);
             var replies = await nodes.GetAsync("/cluster/entropy", cancel);
             var isEqual = replies.All(node => node.Error is null && node.Answer.As<EntropyAnswer>() is { Dots: 0, Synced: true });
-            if (run.IsJson) run.JsonLine(new { converged = isEqual, nodes = replies.Select(node => node.Json) });
+            var pairs = RegionPair.Sum(
+                replies.Where(node => node.Error is null).SelectMany(node => node.Answer.As<EntropyAnswer>().Regions));
+            var answers = replies.Select(node => node.Json);
+            if (run.IsJson && pairs.Length == 0) run.JsonLine(new { converged = isEqual, nodes = answers });
+            else if (run.IsJson) run.JsonLine(new { converged = isEqual, regions = pairs.Select(JsonOf), nodes = answers });
             else
             {
                 if (run.Has(Watch)) run.Output.TryRedraw();
                 run.Report<EntropyAnswer>(replies, ["changes", "oldest", "differs from", "synced", "hints", "syncs", "receives"], RowOf);
+                if (pairs.Length > 0) ShowRegions(run.Output, pairs, isComplete: replies.All(node => node.Error is null));
                 run.Output.Line(isEqual ? "All replicas are equal." : "'changes' counts changes that some replicas do not have yet. Under load there are always some. The number falls to 0 within seconds after the last write.");
             }
 
@@ -39,6 +44,29 @@ public static class HealthPalette
             await Task.Delay(WatchInterval, cancel);
         }
     }
+
+    private static void ShowRegions(ICommandOutput output, RegionPair[] pairs, bool isComplete)
+    {
+        output.Table(["from", "to region", "reachable", "changes behind", "oldest", "sends"], [.. pairs.Select(RowOfPair)]);
+        output.Line("If a region is destroyed now, at most its 'changes behind' are missing in the other region."
+            + (isComplete ? string.Empty : " The numbers may be too low, because not all nodes answered."));
+    }
+
+    private static string[] RowOfPair(RegionPair pair) =>
+    [
+        pair.From, pair.Region, pair.Reachable ? "yes" : "no", $"{pair.ChangesBehind}", Units.Age([pair.SecondsBehind]),
+        $"{Units.Bytes(pair.BytesPerSecond)}/s",
+    ];
+
+    private static object JsonOf(RegionPair pair) => new
+    {
+        from = pair.From,
+        region = pair.Region,
+        reachable = pair.Reachable,
+        changes_behind = pair.ChangesBehind,
+        seconds_behind = pair.SecondsBehind,
+        bytes_per_second = pair.BytesPerSecond,
+    };
 
     private static string[] RowOf(EntropyAnswer node)
     {

@@ -43,7 +43,7 @@ internal static class SnapshotReader
 
     private static async Task<NodeSnapshot> NodeAsync(NodeInSet node, CancellationToken cancel)
     {
-        var snapshot = new NodeSnapshot(node.Member.Name, node.Member.Standing == "member");
+        var snapshot = new NodeSnapshot(node.Member.Name, node.Member.Standing == "member") { Region = node.Member.Region };
         if (node.Client is not { } client) return snapshot with { Error = "Its HTTP address is not known." };
         var watch = Stopwatch.StartNew();
         try
@@ -101,6 +101,7 @@ internal static class SnapshotReader
             TransferKeys = (keys, keys),
             LogBytes = entropy.Replicas.Sum(replica => replica.LogBytes),
             Hints = entropy.Hints,
+            Regions = [.. entropy.Regions],
         };
     }
 

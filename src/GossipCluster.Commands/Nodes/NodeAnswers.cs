@@ -16,6 +16,9 @@ internal sealed record Member(string Name, bool Reachable = true, bool Self = fa
 
     public string Zone { get; init; } = string.Empty;
 
+    /// <summary>Null in a cluster without regions.</summary>
+    public string? Region { get; init; }
+
     /// <summary><c>member</c>, or <c>left</c> if it has left the ring.</summary>
     public string Standing { get; init; } = "member";
 
@@ -50,7 +53,10 @@ internal sealed record HandoffAnswer(string Standing, string RingVersion, Handof
 internal sealed record HandoffAmount(long Replicas, long Keys);
 
 /// <summary>The answer of <c>/cluster/entropy</c>.</summary>
-internal sealed record EntropyAnswer(long Dots, bool Synced, RepairStatus Repair, HintStatus Hints, Replica[] Replicas);
+internal sealed record EntropyAnswer(long Dots, bool Synced, RepairStatus Repair, HintStatus Hints, Replica[] Replicas)
+{
+    public RegionPair[] Regions { get; init; } = [];
+}
 
 /// <summary>The synchronizations of a node.</summary>
 internal sealed record RepairStatus(long Running, long Due, long BytesPerSecond);

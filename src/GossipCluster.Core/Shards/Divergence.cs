@@ -4,7 +4,11 @@ using GossipCluster.Core.Causality;
 namespace GossipCluster.Core.Shards;
 
 /// <summary>What one shard reports about its replicas.</summary>
-public sealed record ShardEntropy(ImmutableArray<ReplicaEntropy> Replicas, RepairProgress Repair, HintProgress Hints);
+public sealed record ShardEntropy(ImmutableArray<ReplicaEntropy> Replicas, RepairProgress Repair, HintProgress Hints)
+{
+    /// <summary>How far each other region is behind.</summary>
+    public ImmutableArray<RegionLag> Regions { get; init; } = [];
+}
 
 /// <summary>
 /// Measures the divergence of replicas: what other primaries are not known to have, and what they have and this node lacks.
@@ -12,13 +16,18 @@ public sealed record ShardEntropy(ImmutableArray<ReplicaEntropy> Replicas, Repai
 internal sealed class Divergence(
     ShardContext shard, HostedReplicas replicas, SyncSchedule syncs, RepairPacing pacing, Hints hints, HintRoom room)
 {
+    private readonly RegionDivergence _regions = new(shard, replicas);
+
     /// <summary>Reports every replica that holds data or should hold data.</summary>
     public ShardEntropy Measure() => new(
         [.. replicas.All.Where(hosted => hosted.Protocol.IsPrimary || !hosted.Replica.Clock.IsEmpty).Select(Measure)],
         new RepairProgress(syncs.RunningCount, syncs.DueCount, pacing.WaitingCount, pacing.Pace.BytesPerSecond, pacing.ReceivedBytes, syncs.Completed, syncs.Broken),
         new HintProgress(
             hints.IsPaused, replicas.All.Where(one => one.HoldsForOthers && !one.WasPrimary).Sum(one => one.Replica.HeldBytes),
-            hints.Dropped, room.Refused));
+            hints.Dropped, room.Refused))
+    {
+        Regions = _regions.Measure(),
+    };
 
     /// <summary>Returns sums for metrics. Cheap if replicas are equal.</summary>
     public ShardCounts Count()
@@ -65,6 +74,7 @@ internal sealed class Divergence(
             HintAgeSeconds = (long)(shard.Now - hintsSince).TotalSeconds,
             HintsDropped = hints.Dropped,
             HintsRefused = room.Refused,
+            Regions = _regions.Measure(),
         };
     }
 

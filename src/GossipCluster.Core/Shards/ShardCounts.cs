@@ -71,4 +71,7 @@ public sealed record ShardCounts
 
     /// <summary>Writes that were refused because there was no room for hints, since the start.</summary>
     public long HintsRefused { get; init; }
+
+    /// <summary>How far each other region is behind.</summary>
+    public IReadOnlyList<RegionLag> Regions { get; init; } = [];
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using GossipCluster.Actors.Links;
 using GossipCluster.Node.Settings;
+using GossipCluster.Node.Testing;
 
 namespace GossipCluster.Node.Network;
 
@@ -66,18 +67,25 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
         using var faulty = setup.Faults?.Wrap(connection, peer, links);
         var shown = (IFrameConnection?)faulty ?? connection;
         links.Tell(new IFrameTransport.Opened(shown), ActorRefs.NoSender);
+        DelayLine<PooledBytes>? delayed = null;
         try
         {
             while (await pipe.ReceiveAsync(PooledBytes.CopyOf) is { } frame && ReferenceEquals(links, _links) && !IsCutInDev(peer))
             {
-                if (faulty is null || await faulty.PassesAsync(frame.Memory.Length))
-                    links.Tell(new IFrameTransport.Received(frame), ActorRefs.NoSender);
+                if (faulty is not null && !await faulty.PassesAsync(frame.Memory.Length)) continue;
+                if (delayed is null && setup.Dev?.DelayBetween(self.Port!.Value, peer.Port) is { Ticks: > 0 } delay)
+                    delayed = new DelayLine<PooledBytes>(delay, TimeProvider.System, Deliver);
+                if (delayed is null) Deliver(frame);
+                else await delayed.AddAsync(frame);
             }
         }
         finally
         {
+            if (delayed is not null) await delayed.CompleteAsync();
             links.Tell(new IFrameTransport.Closed(shown), ActorRefs.NoSender);
         }
+
+        void Deliver(PooledBytes frame) => links.Tell(new IFrameTransport.Received(frame), ActorRefs.NoSender);
     }
 
     private byte[] GreetingTo(HostPort peer) => [.. Greeting, .. Encoding.UTF8.GetBytes($"{_self} {peer}")];

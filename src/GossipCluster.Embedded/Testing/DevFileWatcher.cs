@@ -12,7 +12,10 @@ internal sealed class DevFileWatcher(string path) : BackgroundService
     public string? Dashboard => _file?.Dashboard;
 
     /// <summary>Whether the nodes with these ports cannot reach each other.</summary>
-    public bool IsCut(int port, int other) => _file is { CutOff: [_, ..] ports } && (ports.Contains(port) || ports.Contains(other));
+    public bool IsCut(int port, int other) => _file?.IsCut(port, other) == true;
+
+    /// <inheritdoc cref="DevFile.DelayBetween"/>
+    public TimeSpan DelayBetween(int port, int other) => _file?.DelayBetween(port, other) ?? TimeSpan.Zero;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

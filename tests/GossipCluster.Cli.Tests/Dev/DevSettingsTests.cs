@@ -69,6 +69,24 @@ public sealed class DevSettingsTests : IDisposable
         Assert.True(File.Exists(Path.Combine(_folder, "letter.txt")));
     }
 
+    [Theory]
+    [InlineData("eu,eu", 0, "--regions must be different names with commas between them, such as eu,us.")]
+    [InlineData("eu,", 0, "--regions must be different names with commas between them, such as eu,us.")]
+    [InlineData("a,b,c,d", 0, "--nodes must be at least 4: one for each region.")]
+    [InlineData("eu", 80, "--latency needs at least two --regions.")]
+    [InlineData("eu,us", 501, "--latency must be at most 500ms.")]
+    public void Invalid_regions_are_reported(string regions, int latencyMs, string sentence)
+    {
+        var settings = Settings() with { Regions = regions.Split(','), Latency = TimeSpan.FromMilliseconds(latencyMs) };
+
+        Assert.Equal([sentence], settings.Problems());
+    }
+
+    [Fact]
+    public void The_first_nodes_are_in_the_first_region() => Assert.Equal(
+        ["eu", "eu", "eu", "us", "us"],
+        Enumerable.Range(0, 5).Select((Settings() with { NodeCount = 5, Regions = ["eu", "us"] }).RegionOf));
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private DevSettings Settings() => new(3, 8091, 4053, _folder, Fresh: false, TimeSpan.FromMinutes(1), OutputFormat.Text);

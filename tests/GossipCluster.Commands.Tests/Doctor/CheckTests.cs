@@ -47,6 +47,12 @@ public sealed class CheckTests
         ("hints-full", snapshot => Replicas(snapshot, "n2", replicas => replicas with { Hints = new(Bytes: 600) })),
         ("handoff-paused", snapshot => Replicas(snapshot, "n2", replicas => replicas with { Hints = new(Paused: true) })),
         ("too-few-nodes", snapshot => snapshot with { Types = [.. snapshot.Types, new TypeAnswer("five", NVal: 5)] }),
+        ("region-behind", snapshot => Lags(snapshot, new RegionPair("eu", "us", Reachable: true, 7, SecondsBehind: 61, 0))),
+        ("region-too-small", snapshot => snapshot with
+        {
+            Nodes = [.. snapshot.Nodes.Select(node => node with { Region = node.Name == "n3" ? "us" : "eu" })],
+            Types = [new TypeAnswer("two", NVal: 2)],
+        }),
         ("disk-fails", snapshot => Self(snapshot, "n2", self => self with { Disk = self.Disk with { Trouble = "It is full." } })),
         ("disk-full", snapshot => Self(snapshot, "n2", self => self with { Disk = self.Disk with { FreeBytes = 1L << 30 } })),
         ("memory-short", snapshot => Self(snapshot, "n2", self => self with { MemoryPercent = 66 })),
@@ -131,6 +137,20 @@ public sealed class CheckTests
 
         Assert.Equal(["node-down", "version-differs"], Check.CheckInvariants(snapshot).Select(finding => finding.Id));
     }
+
+    [Fact]
+    public void A_region_that_is_briefly_behind_is_a_finding_only_if_no_node_reaches_it()
+    {
+        var cut = new RegionPair("eu", "us", Reachable: false, 7, SecondsBehind: 3, 0);
+
+        Assert.Empty(Ids(Lags(Healthy, cut, cut with { Reachable = true })));
+        Assert.Equal(
+            "Region eu cannot reach us. Changes that us has not confirmed: 14, for at least 3.0 s.",
+            Assert.Single(Check.CheckInvariants(Lags(Healthy, cut, cut))).What);
+    }
+
+    private static ClusterSnapshot Lags(ClusterSnapshot snapshot, params RegionPair[] pairs) =>
+        Replicas(snapshot, "n2", replicas => replicas with { Regions = [.. pairs] });
 
     private static IEnumerable<string> Ids(ClusterSnapshot snapshot) => Check.CheckInvariants(snapshot).Select(finding => finding.Id);
 

@@ -24,11 +24,16 @@ public sealed partial class ScrapeSpec(RealCluster shared) : ClusterTest
             .Concat(Rows().Matches(MetricsTests.Resource("metrics.md")).SelectMany(row => Names().Matches(row.Value)).Select(match => match.Value))
             .ToHashSet(StringComparer.Ordinal);
 
+        // Only a cluster with several regions has these. ReleasedMetricsTests and DevRegionsTests read them from one.
+        string[] ofRegions = ["behind", "behind_age_seconds", "sent_bytes_total"];
+        Assert.All(ofRegions, name => Assert.True(named.Remove($"gossipcluster_regions_{name}")));
+
         await Eventually.TrueAsync(
             async token =>
             {
                 var told = await _http.GetStringAsync(new Uri(cluster[0].Url, "/metrics"), token);
                 Assert.DoesNotContain(key, told, StringComparison.Ordinal);
+                Assert.DoesNotContain("gossipcluster_regions_", told, StringComparison.Ordinal);
                 var missing = named.Except(Types().Matches(told).Select(type => type.Groups["name"].Value)).Concat(wanted.Where(part => !told.Contains(part, StringComparison.Ordinal))).ToArray();
                 return missing.Length == 0 ? null : $"the metrics lack {string.Join(", ", missing)}";
             },

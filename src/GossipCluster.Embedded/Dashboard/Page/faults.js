@@ -23,7 +23,7 @@ export function showLink(address) {
   render('faults', 'This cluster runs in gossip dev. ', h('a', { href: address }, 'Try it: kill nodes and split the network.'));
 }
 
-function show({ nodes, writing, can_pause: canPause }) {
+function show({ nodes, regions, writing, can_pause: canPause }) {
   byId('try').hidden = false;
   render('faults',
     h('div', { class: 'row' }, h('h2', {}, 'Try it'),
@@ -31,12 +31,21 @@ function show({ nodes, writing, can_pause: canPause }) {
         h('a', { href: '#data?type=counters&bucket=demo&key=visits' }, 'one counter'), '. After the heal, each has the whole sum.')),
     h('button', { class: !writing && 'primary', onclick: () => act('all', writing ? 'stop-writes' : 'start-writes') },
       writing ? 'Stop the writes' : 'Start writes'),
-    h('div', { class: 'nodes' }, nodes.map(({ name, running, paused, cut }) => h('div', {},
+    h('div', { class: 'nodes' }, (regions ?? []).map(regionSwitch), nodes.map(({ name, running, paused, cut }) => h('div', {},
       h('p', {}, swatch(name), h('b', {}, name), !running ? ' stopped' : paused ? ' paused' : cut ? ' cut off' : ' running'),
       h('div', { class: 'row' },
         button(name, cut ? 'Heal' : 'Cut', cut),
         canPause && button(name, paused ? 'Resume' : 'Pause', paused, !running),
         button(name, running ? 'Kill' : 'Start', !running))))));
+}
+
+function regionSwitch({ name, cut }) {
+  const label = cut ? 'Heal' : 'Cut';
+  const onclick = () => act(`regions/${encodeURIComponent(name)}`, label.toLowerCase());
+  return h('div', {},
+    h('p', {}, h('b', {}, name), cut ? ' cut off' : ' connected'),
+    h('div', { class: 'row' },
+      h('button', { 'aria-label': `${label} region ${name}`, 'class': cut && 'primary', onclick }, `${label} region`)));
 }
 
 const button = (node, label, isRemedy, disabled) =>

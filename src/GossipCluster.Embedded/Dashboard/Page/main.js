@@ -9,10 +9,11 @@ import * as doctor from './doctor.js';
 import * as faults from './faults.js';
 import * as key from './key.js';
 import * as nodes from './nodes.js';
+import * as regions from './regions.js';
 import * as ring from './ring.js';
 import * as traffic from './traffic.js';
 
-const pages = { overview: [nodes, divergence, doctor], ring: [ring], data: [data, key], traffic: [traffic] };
+const pages = { overview: [nodes, regions, divergence, doctor], ring: [ring], data: [data, key], traffic: [traffic] };
 const causes = { served: 'traffic', errors: 'traffic', stalled: 'traffic', behind: 'divergence', moving: 'ring', upgrade: 'nodes' };
 
 let page;

@@ -26,14 +26,14 @@ export function show(overview) {
   };
 }
 
-function row({ name, zone, version, report }, condition) {
+function row({ name, region, zone, version, report }, condition) {
   const { uptime_seconds: uptime, keys, memory, disk } = report ?? {};
   const figures = [
     zone, version, uptime != null && duration(uptime), keys != null && count(keys),
     memory && meter(memory, memory.used_bytes, 'of'), disk && meter(disk, disk.limit_bytes - disk.used_bytes, 'free of'),
   ];
   return h('tr', {},
-    h('th', { scope: 'row' }, swatch(name), name),
+    h('th', { scope: 'row' }, swatch(name), name, region && h('span', { class: 'muted' }, ` in ${region}`)),
     h('td', {}, badge(condition)),
     figures.map((figure, index) => h('td', { 'data-label': columns[index + 2] }, figure || h('span', { class: 'muted' }, '–'))));
 }

@@ -32,6 +32,7 @@ internal static class RepairEndpoints
     /// <remarks>
     /// How far the replicas of this node differ from those of other nodes. For each replica and other node: the number of changes that the other node is missing (`dots_lacking`)
     /// and that this node is missing (`dots_ahead`), the age of the oldest, and the last synchronization. `dots` is the total; 0 means that all replicas are equal.
+    /// `regions` says how far each other region is behind. Each partition is counted by one node of a region.
     /// </remarks>
     internal static async Task<IResult> EntropyAsync(IRepairs repairs, CancellationToken cancel)
     {
@@ -43,6 +44,7 @@ internal static class RepairEndpoints
             Synced = entropy.Replicas.All(replica => !replica.IsPrimary || replica.HasSynced),
             entropy.Repair,
             Hints = HintsOf(entropy.Hints),
+            Regions = RegionReport.Of(entropy),
             Replicas = entropy.Replicas.Select(ReplicaOf),
         });
     }

@@ -1,3 +1,4 @@
+using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Telemetry;
 
 namespace GossipCluster.Node.Http.Overview;
@@ -41,6 +42,9 @@ internal sealed record NodeReport(string Node)
     public Usage? Memory { get; init; }
 
     public Usage? Disk { get; init; }
+
+    /// <summary>How far the other regions are behind; null if there are none.</summary>
+    public IReadOnlyList<RegionReport>? Regions { get; init; }
 }
 
 /// <summary>The changes of one replica that another node has not confirmed.</summary>
@@ -56,6 +60,8 @@ internal sealed record NodeOverview(string Name, NodeReport? Report)
     public string? Version { get; init; }
 
     public string? Zone { get; init; }
+
+    public string? Region { get; init; }
 
     /// <summary>True if it has sent a report, or if another node has a link to it.</summary>
     public bool Running { get; init; }

@@ -53,6 +53,7 @@ internal sealed class OverviewEndpoints(
                 HasLeft = node.Standing == RingStanding.Left,
                 Version = node.Facts?.Version,
                 Zone = string.IsNullOrEmpty(node.Member.Zone) ? null : node.Member.Zone,
+                Region = string.IsNullOrEmpty(node.Member.Region) ? null : node.Member.Region,
             };
         }));
 
@@ -107,6 +108,7 @@ internal sealed class OverviewEndpoints(
             Keys = entropy?.Replicas.Sum(replica => (long)replica.Keys),
             Memory = NodeUsage.Memory(),
             Disk = await disk,
+            Regions = RegionReport.Of(entropy),
         };
     }
 

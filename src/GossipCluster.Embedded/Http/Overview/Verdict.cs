@@ -47,23 +47,25 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
         return new Verdict(state == "served" && causes.Any(cause => cause.Id == "upgrade") ? "upgrading" : state, [service, .. causes])
         {
             Health = isFailing ? "failing" : isAtRisk ? "at-risk" : "healthy",
-            Risk = FewerCopies(members, Math.Min(members.Count, nVals is [.., var most] ? most : 0)),
+            Risk = FewerCopies(members, nVals is [.., var most] ? most : 0),
         };
     }
 
     private static double FailedRequests(IEnumerable<NodeOverview> nodes) =>
         Math.Round(TrafficHistory.IntervalSeconds * nodes.Sum(node => node.Report?.Traffic is [.., var last] ? last.ErrorsPerSecond : 0));
 
-    /// <summary>Fallbacks take the place of primaries, so only the number of nodes that can store a write matters.</summary>
-    private static string? FewerCopies(List<NodeOverview> members, int usual)
+    /// <summary>Fallbacks take the place of primaries, so it matters only how many nodes of the region can store a write.</summary>
+    private static string? FewerCopies(List<NodeOverview> members, int n)
     {
         var storing = members.FindAll(node => node is { Running: true, Report: null or { NotReady: null, DiskRefusesWrites: false } });
         var sides = (from node in members
                      where node.Report is { NotReady: null }
-                     group node by ReachedBy(node.Report!, storing).Count() into side
-                     where side.Key > 0 && side.Key < usual
+                     let copies = ReachedBy(node.Report!, storing).Count(other => other.Region == node.Region)
+                     let usual = Math.Min(n, members.Count(other => other.Region == node.Region))
+                     where copies > 0 && copies < usual
+                     group node by (Copies: copies, Usual: usual) into side
                      orderby side.Key
-                     select Invariant($"Writes to {Names([.. side])} get {side.Key} of {usual} copies.")).ToList();
+                     select Invariant($"Writes to {Names([.. side])} get {side.Key.Copies} of {side.Key.Usual} copies.")).ToList();
         return sides.Count == 0 ? null : string.Join(' ', sides);
     }
 

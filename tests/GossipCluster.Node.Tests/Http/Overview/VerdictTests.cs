@@ -119,6 +119,17 @@ public sealed class VerdictTests
         Assert.Null(VerdictOf([.. Nodes(report => report).Take(2)]).Risk);
     }
 
+    [Fact]
+    public void Nodes_of_another_region_do_not_count_as_copies()
+    {
+        var nodes = Nodes(report => report).Select(node => node with { Region = node.Name is "n4" or "n5" ? "us" : "eu" }).ToArray();
+        Assert.Null(VerdictOf(nodes).Risk);
+
+        nodes[0] = nodes[0] with { Running = false, Report = null };
+
+        Assert.Equal("Writes to n2 and n3 get 2 of 3 copies.", VerdictOf(nodes).Risk);
+    }
+
     private static Verdict VerdictOf(NodeOverview[] nodes) =>
         Verdict.Of(nodes, Ring.Of(nodes.Select(node => new RingMember(NodeName.Of(node.Name)))), [3]);
 
