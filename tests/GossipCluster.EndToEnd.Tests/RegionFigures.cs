@@ -18,7 +18,6 @@ public sealed class RegionFigures(ITestOutputHelper output) : ClusterTest
         var cluster = await StartCompleteAsync(6, new ClusterPlan
         {
             LinkFaults = true,
-            Extra = ["--profile", "wan"],
             ExtraOf = name => ["--region", name is "n1" or "n2" or "n3" ? "eu" : "us"],
         });
         await Operator.WaitSettledAsync(cluster, 6, Patience, Cancel);

@@ -36,6 +36,13 @@ public sealed class RegionTests
         Seeds.Run(Seeds.AreLong ? 60 : 20, Promise.OfRedis, (seed, trace) => new RedisRun(seed, trace: trace, inRegions: true));
 
     [Theory]
+    [InlineData(444, 3)] // A read that goes on in another region lacks a delete of its own one.
+    [InlineData(824, 7)] // The ring shrinks to one member that has not synced.
+    [InlineData(1942, 8)] // Offers of former primaries displace the requests of a slow transfer.
+    public void Rare_runs_keep_every_invariant(int seed, int members) =>
+        Assert.Null(Simulation.BrokenBy(SimPlan.Of(seed).InRegions() with { FirstMembers = members }));
+
+    [Theory]
     [MemberData(nameof(Rules))]
     public void A_scenario_passes_only_if_its_rule_holds(Mutant mutant)
     {

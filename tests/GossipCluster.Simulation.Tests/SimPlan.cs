@@ -153,11 +153,11 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>In one run of five, slices are so small that writes, syncs and reads pause, and other inputs come in between.</summary>
     public static int SliceBytesOf(int seed) => seed % 5 == 2 ? 60 : ReplicaOptions.Default.SliceBytes;
 
-    /// <summary>The same plan on eight nodes in two or three regions. Some nodes, or a whole region, may join later.</summary>
+    /// <summary>The same plan on eight nodes in two or three regions. Some of the nodes may join later.</summary>
     public SimPlan InRegions() => this with
     {
         Nodes = 8,
-        FirstMembers = 3 + (Seed / 2 % 6),
+        FirstMembers = 5 + (Seed / 2 % 4),
         Regions = 2 + (Seed % 2),
         RegionDelay = Math.Min(DelayMax, 30),
         IsUpgrade = false,

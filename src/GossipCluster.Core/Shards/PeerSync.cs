@@ -38,6 +38,9 @@ internal sealed class PeerSync
     /// <summary>True while a request is held back because repairs have reached their rate.</summary>
     public bool Waits { get; set; }
 
+    /// <summary>True if that request is for a chunk. It replaces a sync request, which could only start the transfer again.</summary>
+    public bool WantsChunk { get; set; }
+
     /// <summary>
     /// This replica's clock at <see cref="LackingSince"/>, which the peer is not known to have reached. Null if the peer is known to have
     /// everything.

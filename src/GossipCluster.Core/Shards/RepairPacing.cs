@@ -6,7 +6,7 @@ namespace GossipCluster.Core.Shards;
 /// <summary>Limits the rate at which repairs arrive: this node requests the next part only when the rate permits it.</summary>
 internal sealed class RepairPacing(ShardContext shard)
 {
-    private readonly Queue<(HostedReplica Hosted, NodeName Peer, bool IsTransfer)> _waiting = new();
+    private readonly Queue<(HostedReplica Hosted, NodeName Peer)> _waiting = new();
 
     /// <summary>The rate, which falls when clients have to wait.</summary>
     public RepairPace Pace { get; } = new(shard.Options.Repair.PaceOf(shard.Count), TimeSpan.Zero);
@@ -21,9 +21,10 @@ internal sealed class RepairPacing(ShardContext shard)
     public bool MayRequest(HostedReplica hosted, NodeName node, bool isTransfer)
     {
         var peer = hosted.PeerOf(node);
+        peer.WantsChunk = isTransfer || (peer.Waits && peer.WantsChunk);
         if (peer.Waits) return false;
         peer.Waits = !Pace.HasRoom(shard.Now);
-        if (peer.Waits) _waiting.Enqueue((hosted, node, isTransfer));
+        if (peer.Waits) _waiting.Enqueue((hosted, node));
         else Reserve(peer);
         return !peer.Waits;
     }
@@ -33,13 +34,13 @@ internal sealed class RepairPacing(ShardContext shard)
     {
         while (_waiting.Count > 0 && Pace.HasRoom(shard.Now))
         {
-            var (hosted, node, isTransfer) = _waiting.Dequeue();
+            var (hosted, node) = _waiting.Dequeue();
             if (!shard.Rules.IsMadeLater) continue;
             var (protocol, peer) = (hosted.Protocol, hosted.PeerOf(node));
             peer.Waits = false;
-            if (!(isTransfer ? protocol.Transfers.AcceptsFrom(node) : protocol.Role.AcceptsData)) continue;
+            if (!(peer.WantsChunk ? protocol.Transfers.AcceptsFrom(node) : protocol.Role.AcceptsData)) continue;
             Reserve(peer);
-            if (isTransfer) protocol.Transfers.RequestNow(node);
+            if (peer.WantsChunk) protocol.Transfers.RequestNow(node);
             else protocol.Sync.StartNow(node);
         }
     }
