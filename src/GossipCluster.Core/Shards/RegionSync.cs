@@ -32,6 +32,12 @@ internal sealed class RegionSync(ShardContext shard)
         return false;
     }
 
+    /// <summary>The replica equals a peer. A peer in another region may not fetch, so it learns that only from a report.</summary>
+    public void Confirm(HostedReplica hosted, NodeName node)
+    {
+        if (IsRemotePrimary(hosted, node)) Report(hosted, node, hosted.PeerOf(node));
+    }
+
     /// <summary>True while the replica fetches from another region. A second sync would bring the same changes again.</summary>
     public static bool MustWait(HostedReplica hosted, NodeName node) =>
         IsRemotePrimary(hosted, node) && hosted.Peers.Any(peer => peer.Value.IsRunning && IsRemotePrimary(hosted, peer.Key));

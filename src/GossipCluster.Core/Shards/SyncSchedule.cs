@@ -134,7 +134,9 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
             var peer = hosted.PeerOf(node);
             var known = hosted.Protocol.Watermarks.KnownTo(node);
             if (hosted.Protocol.Role.HasSynced) peer.NoteLacking(clock, known, shard.Now);
-            if (!shard.Reachable.Contains(node) || peer.IsRunning || RankOf(hosted, peer, !known.Equals(clock), isAtRest, isInWindow) is not { } rank) continue;
+            if (!shard.Reachable.Contains(node) || peer.IsRunning) continue;
+            if (isAtRest && known.Equals(clock)) regions.Confirm(hosted, node);
+            if (RankOf(hosted, peer, !known.Equals(clock), isAtRest, isInWindow) is not { } rank) continue;
             if (!regions.MayFetch(hosted, node, IsNew(hosted))) continue;
             _due.Enqueue((hosted, node), (rank, peer.SyncedAt ?? peer.RequestedAt ?? TimeSpan.MinValue));
         }
