@@ -112,7 +112,8 @@ internal sealed partial class Simulation
         for (var partition = 0; partition < Plan.Partitions; partition++)
         {
             var primaries = _nodes.Where(node => node.Protocols[partition].IsPrimary).ToList();
-            var places = Rings[^1].Members.CountBy(member => member.Region).Sum(region => Math.Min(Plan.N, region.Value));
+            var places = Rings[^1].Members.CountBy(member => member.Region, StringComparer.Ordinal)
+                .Sum(region => Math.Min(Plan.N, region.Value));
             Check.That(primaries.Count == places, "the ring has its primaries");
             foreach (var node in _nodes) Oracles[partition].CheckState(node.Protocols[partition].Replica, node.Name.Text);
             var replica = primaries[0].Protocols[partition].Replica;

@@ -8,7 +8,6 @@ using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Cluster.Placement;
 
 namespace GossipCluster.Actors.Hosting;
 

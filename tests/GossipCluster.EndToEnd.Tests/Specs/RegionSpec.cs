@@ -85,17 +85,20 @@ public sealed class RegionSpec : ClusterTest
     {
         Assert.Equal(HttpStatusCode.BadRequest, await AddAsync(node, "?regions=us"));
         await Eventually.EqualAsync(HttpStatusCode.NoContent, _ => AddAsync(node, "?regions=all"), Patience, Cancel);
-        using var changed = await Http.PutAsJsonAsync(new Uri(node.Url, "/types/redis/props"), new { props = new { regions = "all" } }, Cancel);
+        using var changed =
+            await Http.PutAsJsonAsync(new Uri(node.Url, "/types/redis/props"), new { props = new { regions = "all" } }, Cancel);
         changed.EnsureSuccessStatusCode();
         using var redis = await RedisClient.ConnectAsync(node.RedisPort);
         await Eventually.TrueAsync(
-            async _ => await redis.RunAsync("SET everywhere kept") is var reply && reply.Contains("OK", StringComparison.Ordinal) ? null : reply,
+            async _ => await redis.RunAsync("SET everywhere kept") is var reply && reply.Contains("OK", StringComparison.Ordinal) ? null
+                : reply,
             Patience, Cancel);
     }
 
     private static async Task<HttpStatusCode> AddAsync(ClusterNode node, string query)
     {
-        using var answer = await Http.PostAsJsonAsync(new Uri(node.Url, "/types/sets/buckets/b/datatypes/s" + query), new { add = "x" }, Cancel);
+        using var answer =
+            await Http.PostAsJsonAsync(new Uri(node.Url, "/types/sets/buckets/b/datatypes/s" + query), new { add = "x" }, Cancel);
         return answer.StatusCode;
     }
 

@@ -22,10 +22,10 @@ public static class RegionMetadata
     public static MetadataError? RefuseRegion(this Ring ring, string region)
     {
         ArgumentNullException.ThrowIfNull(ring);
-        if (ring.Regions.IsEmpty || ring.Regions.Contains(region)) return null;
+        if (ring.Regions.IsEmpty || ring.Regions.Contains(region, StringComparer.Ordinal)) return null;
         if (string.IsNullOrEmpty(region))
             return new MetadataError.Region($"The cluster has regions ({string.Join(", ", ring.Regions)}). Start this node with --region.");
-        return ring.Regions.Contains(string.Empty)
+        return ring.Regions.Contains(string.Empty, StringComparer.Ordinal)
             ? new MetadataError.Region(
                 "The members of the cluster have no region yet. First restart one of them with --region: that names the region of all.")
             : null;

@@ -60,7 +60,7 @@ public sealed class PreferenceList
         }
 
         Array.Sort(bids, Rendezvous.Compare);
-        var regions = bids.Select(bid => members[bid.Place]).GroupBy(member => member.Region);
+        var regions = bids.Select(bid => members[bid.Place]).GroupBy(member => member.Region, StringComparer.Ordinal);
         return new PreferenceList([.. regions.OrderBy(region => region.Key, StringComparer.Ordinal).Select(SpreadOverZones)]);
     }
 

@@ -32,7 +32,7 @@ public sealed class Ring : IEquatable<Ring>
         Members = members;
         PartitionCount = partitionCount;
         Version = version;
-        Regions = [.. members.Select(member => member.Region).Distinct().Order(StringComparer.Ordinal)];
+        Regions = [.. members.Select(member => member.Region).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
         _lists = new PreferenceList?[partitionCount];
     }
 
