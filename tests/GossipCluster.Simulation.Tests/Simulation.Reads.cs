@@ -144,7 +144,8 @@ internal sealed partial class Simulation
         if (upToDate <= n / 2 && read.RingVersion < ringOfWrite.Version) return "a minority with an older ring";
         var ring = Rings.First(ring => ring.Version == read.RingVersion);
         var left = attempt.Primaries.Count(primary => !ring.Contains(primary));
-        return left > n / 2 ? "its primaries left at once" : null;
+        var lost = attempt.Primaries.Count(primary => ring.Contains(primary) && attempt.Write!.LostOn.Contains(primary));
+        return left > 0 && left + lost > n / 2 ? "its primaries left at once, or lost their disks then" : null;
     }
 
     /// <summary>

@@ -59,7 +59,8 @@ public abstract partial record Operation
 
 public abstract partial record DataValue
 {
-    /// <summary>All values of a register that were written concurrently, at least one. The first has the greatest timestamp, then the greatest dot;
+    /// <summary>All values of a register that were written concurrently, at least one. The first has the greatest timestamp, then the
+    /// greatest node;
     /// it is the value of the register.</summary>
     public sealed record Register(IReadOnlyList<RegisterVersion> Versions) : DataValue(DataType.Register)
     {
@@ -70,12 +71,15 @@ public abstract partial record DataValue
 
 /// <summary>One of the concurrent values of a register.</summary>
 /// <param name="Timestamp">When the value was written, in ticks of 100 ns since 0001-01-01 UTC on the coordinator's clock.</param>
-/// <param name="Dot">The dot of the item. It decides between equal timestamps.</param>
+/// <param name="Dot">The dot of the item. Its node decides between equal timestamps.</param>
 /// <param name="Value">The bytes of the value.</param>
 public sealed record RegisterVersion(long Timestamp, Dot Dot, ReadOnlyMemory<byte> Value);
 
 internal sealed class RegisterBuilder : ValueBuilder
 {
+    private static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
+        Comparer<ReadOnlyMemory<byte>>.Create((a, b) => a.Span.SequenceCompareTo(b.Span));
+
     private readonly List<(RegisterVersion Version, ReadOnlyMemory<byte> Id)> _versions = [];
     private HashSet<ReadOnlyMemory<byte>>? _replaced;
 
@@ -110,9 +114,11 @@ internal sealed class RegisterBuilder : ValueBuilder
     private static int IdBytesOf(ReadOnlySpan<byte> payload) => payload[0] == 0 ? 1 + WriteId.ByteCount : 0;
 
     /// <summary>A version whose write was also applied elsewhere, and replaced there, comes after the others.</summary>
+    /// <remarks>Between versions of one node the value decides, because a compaction of ids changes the order of their dots.</remarks>
     public override DataValue ToValue() => new DataValue.Register(_versions is [var only] ? [only.Version] :
     [
         .. _versions.OrderBy(v => _replaced?.Contains(v.Id) == true)
-            .ThenByDescending(v => v.Version.Timestamp).ThenByDescending(v => v.Version.Dot).Select(v => v.Version),
+            .ThenByDescending(v => v.Version.Timestamp).ThenByDescending(v => v.Version.Dot.Replica.Node)
+            .ThenByDescending(v => v.Version.Value, ByBytes).Select(v => v.Version),
     ]);
 }

@@ -27,7 +27,8 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.RelayedRefusal(3, new OperationError(OperationProblem.NotPresent, "Not there.", DataType.Set)),
         new CoordinationMessage.RelayedRefusal(3, Operation.ChangeLimit.Reached(2, isSoldOut: true)),
         new CoordinationMessage.Forward(
-            1, Key, DataType.Set, Operation.Touch.Instance, new WriteQuorum(3, 2, 2, 0, 1), TimeSpan.FromSeconds(5), TimeSpan.Zero, null,
+            1, Key, DataType.Set, Operation.Touch.Instance, new WriteQuorum(3, 2, 2, 0, 1) { InAllRegions = true },
+            TimeSpan.FromSeconds(5), TimeSpan.Zero, null,
             false, null, new TimeToLive(Default: null, TimeSpan.FromSeconds(1))),
         new CoordinationMessage.RelayedReplies(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [
             RedisReply.Ok, RedisReply.Nil, new RedisReply.Failure("ERR no"), RedisReply.Many([RedisReply.Of(-1), RedisReply.Many([RedisReply.Of("a"), new RedisReply.Real(1.5)], ReplyShape.Pairs)])]),

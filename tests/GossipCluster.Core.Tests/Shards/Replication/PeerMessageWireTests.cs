@@ -16,6 +16,7 @@ public sealed class PeerMessageWireTests
         new PeerMessage.Replicate(ulong.MaxValue, Records, true),
         new PeerMessage.Replicate(0, [], false),
         new PeerMessage.ReplicateAll([1, ulong.MaxValue], Records, true),
+        new PeerMessage.Relay(Records, ToGateway: false),
         new PeerMessage.Replicated(300, true, Stamp),
         new PeerMessage.ReplicatedAll([300, 1, ulong.MaxValue], Stamp),
         new PeerMessage.SyncRequest(new RequestNumber(ulong.MaxValue, 17), Stamp),
