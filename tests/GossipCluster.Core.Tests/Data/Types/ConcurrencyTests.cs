@@ -58,7 +58,8 @@ public sealed class ConcurrencyTests
         AssertBoth("[78]", a, b);
     }
 
-    [Fact(DisplayName = "Of concurrent register writes the greatest timestamp wins, then the greatest node; the others can still be read; a later write replaces all")]
+    [Fact(DisplayName = "Of concurrent register writes the greatest timestamp wins, then the greatest node; "
+        + "the others can still be read; a later write replaces all")]
     public void The_latest_register_wins()
     {
         var (a, b, c) = (TestReplicas.New(0), TestReplicas.New(1), TestReplicas.New(2));

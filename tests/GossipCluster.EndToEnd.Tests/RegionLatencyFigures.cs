@@ -1,0 +1,99 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using GossipCluster.Commands.Nodes;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.EndToEnd.Tests;
+
+/// <summary>Measures two regions of three nodes with and without a delay between them, in alternating rounds. Figures, not checks.</summary>
+public sealed class RegionLatencyFigures(ITestOutputHelper output) : ClusterTest
+{
+    private const int Rounds = 4;
+    private const int Keys = 1000;
+    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
+    private readonly string _devFile = Path.Combine(Path.GetTempPath(), $"gossip-regions-{Guid.NewGuid():N}.json");
+    private readonly ConcurrentDictionary<string, ConcurrentBag<double>> _times = new(StringComparer.Ordinal);
+    private string _round = string.Empty;
+
+    [Fact(Explicit = true, DisableParallelization = true)]
+    public async Task Requests_and_the_time_until_the_other_region_has_a_write()
+    {
+        var cluster = await StartCompleteAsync(6, new ClusterPlan
+        {
+            Redis = true,
+            ExtraOf = name => ["--region", name is "n1" or "n2" or "n3" ? "eu" : "us"],
+            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = _devFile },
+        });
+        await Operator.WaitSettledAsync(cluster, 6, TimeSpan.FromMinutes(3), Cancel);
+        for (var round = 0; round < 2; round++) await RunRoundAsync(cluster, latency: 0);
+        _times.Clear();
+
+        for (var round = 0; round < 2 * Rounds; round++) await RunRoundAsync(cluster, latency: 80 * (round % 2));
+
+        foreach (var (name, times) in _times.OrderBy(entry => entry.Key, StringComparer.Ordinal))
+        {
+            double[] sorted = [.. times.Order()];
+            var (p50, p99) = (sorted[sorted.Length / 2], sorted[sorted.Length * 99 / 100]);
+            output.WriteLine($"{name}: {sorted.Length} times, p50 {p50:0.0} ms, p99 {p99:0.0} ms");
+        }
+    }
+
+    protected override ValueTask CleanUpAsync()
+    {
+        File.Delete(_devFile);
+        return ValueTask.CompletedTask;
+    }
+
+    private static DevRegion RegionOf(IEnumerable<ClusterNode> nodes) =>
+        new([.. nodes.Select(node => new Uri($"tcp://{node.Remote}").Port)], IsCutOff: false);
+
+    private async Task RunRoundAsync(ProcessCluster cluster, int latency)
+    {
+        DevRegion[] regions = [RegionOf(cluster.Take(3)), RegionOf(cluster.Skip(3))];
+        new DevFile(string.Empty, []) { Regions = regions, Latency = TimeSpan.FromMilliseconds(latency) }.Write(_devFile);
+
+        // Nodes read the file twice a second.
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancel);
+        _round = $"{latency} ms apart";
+        await Task.WhenAll([.. cluster.Select(LoadAsync), FollowWritesAsync(cluster[0], cluster[4])]);
+    }
+
+    private async Task LoadAsync(ClusterNode node)
+    {
+        using var redis = await RedisClient.ConnectAsync(node.RedisPort);
+        for (var time = Stopwatch.StartNew(); time.Elapsed < RoundTime;)
+        {
+            var key = $"k{Stopwatch.GetTimestamp() % Keys}";
+            await TimeAsync("HTTP write", () => node.Client.Counters.IncrementAsync("b", key, cancel: Cancel));
+            await TimeAsync("HTTP read", () => node.Client.Counters.ReadAsync("b", key, cancel: Cancel));
+            await TimeAsync("SET", async () => Assert.Contains("OK", await redis.RunAsync($"SET {key} v"), StringComparison.Ordinal));
+            await TimeAsync("GET", () => redis.RunAsync($"GET {key}"));
+            await Task.Delay(Pause, Cancel);
+        }
+    }
+
+    private async Task FollowWritesAsync(ClusterNode from, ClusterNode to)
+    {
+        using var writer = await RedisClient.ConnectAsync(from.RedisPort);
+        using var reader = await RedisClient.ConnectAsync(to.RedisPort);
+        for (var time = Stopwatch.StartNew(); time.Elapsed < RoundTime;)
+        {
+            var key = $"new{Stopwatch.GetTimestamp()}";
+            await writer.RunAsync($"SET {key} arrived");
+            await TimeAsync("visible in the other region", async () =>
+            {
+                while (!(await reader.RunAsync($"GET {key}")).Contains("arrived", StringComparison.Ordinal)) await Task.Delay(2, Cancel);
+            });
+            await Task.Delay(Pause, Cancel);
+        }
+    }
+
+    private async Task TimeAsync(string name, Func<Task> request)
+    {
+        var start = Stopwatch.GetTimestamp();
+        await request();
+        _times.GetOrAdd($"{name}, {_round}", _ => []).Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+    }
+}
