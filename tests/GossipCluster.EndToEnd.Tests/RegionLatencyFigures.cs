@@ -20,17 +20,16 @@ public sealed class RegionLatencyFigures(ITestOutputHelper output) : ClusterTest
     [Fact(Explicit = true, DisableParallelization = true)]
     public async Task Requests_and_the_time_until_the_other_region_has_a_write()
     {
-        var cluster = await StartCompleteAsync(6, new ClusterPlan
+        // A connection keeps its delay, so each latency needs a cluster of its own.
+        var (near, far) = (await StartRegionsAsync(), await StartRegionsAsync());
+        DevRegion[] regions = [RegionOf(far.Take(3)), RegionOf(far.Skip(3))];
+        new DevFile(string.Empty, []) { Regions = regions, Latency = TimeSpan.FromMilliseconds(80) }.Write(_devFile);
+        for (var round = -1; round < Rounds; round++)
         {
-            Redis = true,
-            ExtraOf = name => ["--region", name is "n1" or "n2" or "n3" ? "eu" : "us"],
-            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = _devFile },
-        });
-        await Operator.WaitSettledAsync(cluster, 6, TimeSpan.FromMinutes(3), Cancel);
-        for (var round = 0; round < 2; round++) await RunRoundAsync(cluster, latency: 0);
-        _times.Clear();
-
-        for (var round = 0; round < 2 * Rounds; round++) await RunRoundAsync(cluster, latency: 80 * (round % 2));
+            if (round == 0) _times.Clear();
+            await RunRoundAsync(near, "no delay");
+            await RunRoundAsync(far, "80 ms apart");
+        }
 
         foreach (var (name, times) in _times.OrderBy(entry => entry.Key, StringComparer.Ordinal))
         {
@@ -49,15 +48,22 @@ public sealed class RegionLatencyFigures(ITestOutputHelper output) : ClusterTest
     private static DevRegion RegionOf(IEnumerable<ClusterNode> nodes) =>
         new([.. nodes.Select(node => new Uri($"tcp://{node.Remote}").Port)], IsCutOff: false);
 
-    private async Task RunRoundAsync(ProcessCluster cluster, int latency)
+    private async Task<ProcessCluster> StartRegionsAsync()
     {
-        DevRegion[] regions = [RegionOf(cluster.Take(3)), RegionOf(cluster.Skip(3))];
-        new DevFile(string.Empty, []) { Regions = regions, Latency = TimeSpan.FromMilliseconds(latency) }.Write(_devFile);
+        var cluster = await StartCompleteAsync(6, new ClusterPlan
+        {
+            Redis = true,
+            ExtraOf = name => ["--region", name is "n1" or "n2" or "n3" ? "eu" : "us"],
+            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = _devFile },
+        });
+        await Operator.WaitSettledAsync(cluster, 6, TimeSpan.FromMinutes(3), Cancel);
+        return cluster;
+    }
 
-        // Nodes read the file twice a second.
-        await Task.Delay(TimeSpan.FromSeconds(1), Cancel);
-        _round = $"{latency} ms apart";
-        await Task.WhenAll([.. cluster.Select(LoadAsync), FollowWritesAsync(cluster[0], cluster[4])]);
+    private Task RunRoundAsync(ProcessCluster cluster, string name)
+    {
+        _round = name;
+        return Task.WhenAll([.. cluster.Select(LoadAsync), FollowWritesAsync(cluster[0], cluster[4])]);
     }
 
     private async Task LoadAsync(ClusterNode node)
