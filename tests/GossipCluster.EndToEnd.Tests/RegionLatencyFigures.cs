@@ -5,7 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests;
 
-/// <summary>Measures two regions of three nodes with and without a delay between them, in alternating rounds. Figures, not checks.</summary>
+/// <summary>Measures two regions of three nodes with and without a delay between them, in alternating rounds.</summary>
 public sealed class RegionLatencyFigures(ITestOutputHelper output) : ClusterTest
 {
     private const int Rounds = 4;
