@@ -33,6 +33,12 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>The bucket types whose keys are deleted before they expire if memory is short.</summary>
     public ImmutableArray<string> EvictingTypes { get; init; } = [];
 
+    /// <summary>The region that decides for a bucket type, where an operator chose one. It changes only with the ring's version.</summary>
+    public ImmutableDictionary<string, string> Homes { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The region with which the cluster began; empty if it has no name. It changes only with the ring's version.</summary>
+    public string FirstRegion { get; init; } = string.Empty;
+
     /// <summary>The operator gave this node seeds other than itself.</summary>
     public bool HasOtherSeeds { get; init; }
 
@@ -55,6 +61,12 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// True if a peer reported this capability. A peer that has not reported yet counts as having only what every version has.
     /// </summary>
     public abstract bool Can(NodeName peer, Capability capability);
+
+    /// <summary>The region whose primaries vote for a bucket type: the chosen one, else the first, else any that has members.</summary>
+    public string HomeOf(string type) =>
+        Homes.TryGetValue(type, out var home) && Ring.Regions.Contains(home, StringComparer.Ordinal) ? home
+        : Ring.Regions.IsEmpty || Ring.Regions.Contains(FirstRegion, StringComparer.Ordinal) ? FirstRegion
+        : Ring.Regions[0];
 
     /// <summary>The other members that have not reported this capability.</summary>
     public ImmutableArray<NodeName> Lacking(Capability capability) =>

@@ -29,6 +29,22 @@ public sealed record WriteCommand(Key Key, DataType Type, Operation Operation, W
 
     /// <summary>Whether to return the coordinator's value immediately after the write.</summary>
     public bool ReturnValue { get; init; }
+
+    /// <summary>Whether a majority of the key's primaries must agree first.</summary>
+    public Deciding Deciding { get; init; }
+}
+
+/// <summary>Whether a request decides. The requests that decide on one key are linearizable and atomic.</summary>
+public enum Deciding : byte
+{
+    /// <summary>A plain request: any node runs it, and concurrent writes merge.</summary>
+    Never,
+
+    /// <summary>It decides while a majority is reachable, and is a plain request otherwise.</summary>
+    IfPossible,
+
+    /// <summary>Without a majority, it is refused.</summary>
+    Always,
 }
 
 /// <summary>The result of a write.</summary>

@@ -54,6 +54,9 @@ public enum Capability : byte
 
     /// <summary>Reads members and bucket types with regions, and relays writes.</summary>
     Regions = 15,
+
+    /// <summary>Votes on decisions, runs conditional writes and scripts, and reads the properties that concern them.</summary>
+    Decisions = 16,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -64,6 +67,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
+        "decisions",
     ];
 
     /// <summary>All capabilities of this version.</summary>
