@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Text;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Shards;
 
 namespace GossipCluster.Node.Redis;
 
@@ -18,15 +19,20 @@ internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, para
     {
     }
 
+    public KeyCommand Command { get; } = command;
+
     /// <summary>The stored name of the key.</summary>
     public string Key { get; } = Encoding.UTF8.GetString(RedisText.ToStored(key).Span);
 
     /// <summary>The name of the command and its arguments, without the key. Calls without arguments share them.</summary>
     public ReadOnlyMemory<byte>[] Words { get; } = args.IsEmpty ? Names[command] : [Names[command][0], .. args];
 
-    public KeyUse Use { get; } = command.Use;
+    public KeyUse Use => Command.Use;
 
-    public bool Grows { get; } = command.Grows;
+    public bool Grows => Command.Grows;
+
+    public Deciding Deciding => Command.Decides || Command.DecidesWith?.Invoke(Words) == true ? Deciding.Always
+        : Command.Takes ? Deciding.IfPossible : Deciding.Never;
 
     public bool IsInTransaction { get; set; }
 

@@ -18,6 +18,9 @@ internal struct KeyGroup(KeyCall first)
 
     public bool Grows { get; private set; }
 
+    /// <summary>The most that any call asks for. Plain calls are part of the decision, which keeps the order with any quorum.</summary>
+    public Deciding Deciding { get; private set; }
+
     public readonly bool HasFailed => first is { IsDone: true, HasRun: false };
 
     /// <summary>One group for each key of the calls.</summary>
@@ -76,6 +79,7 @@ internal struct KeyGroup(KeyCall first)
         _room += call.Room;
         OnlyReads &= call.Use == KeyUse.Read;
         Grows |= call.Grows;
+        Deciding = (Deciding)Math.Max((byte)Deciding, (byte)call.Deciding);
     }
 
     private readonly void Distribute(IReadOnlyList<RedisReply> replies, int copies)

@@ -107,6 +107,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             new(key, DataType.Map, group.ToOperation(read.R), group.OnlyReads ? write with { Pw = 0, NodeConfirms = 0 } : write)
             {
                 Timeout = timeout,
+                Deciding = group.Deciding,
                 TimeToLive = new TimeToLive(type.Properties.TimeToLive),
             };
     }

@@ -55,6 +55,15 @@ public sealed class KeyCommand
     /// <summary>True if it can add data. Such commands are refused while memory is short.</summary>
     public bool Grows { get; internal init; }
 
+    /// <summary>True if a majority of the key's primaries must agree to every call of it.</summary>
+    public bool Decides { get; internal init; }
+
+    /// <summary>For a command that decides only with some options: whether these words, without the key, have one.</summary>
+    public Func<ReadOnlyMemory<byte>[], bool>? DecidesWith { get; internal init; }
+
+    /// <summary>True if it returns what it removes. It decides while a majority is reachable, so that only one client gets that.</summary>
+    public bool Takes { get; internal init; }
+
     internal static RedisCommandException ReplyTooLarge => new($"ERR The reply exceeds {ReplyBytesMax} bytes. Read a part of the key.");
 
     /// <summary>The command with this name in any case; null if there is none.</summary>
