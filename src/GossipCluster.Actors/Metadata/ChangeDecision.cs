@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using GossipCluster.Actors.Membership;
-using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 
@@ -31,10 +30,10 @@ internal static class ChangeDecision
                 table.TryReturn(back.Node, view.Self, out entry, out error);
                 return (entry, error);
             case MetadataProtocol.PutType put:
-                error = Schema.Of(table).Refuse(put.Type) ?? RefuseForOlderNodes(put.Type, view);
+                error = Schema.Of(table).Refuse(put.Type) ?? RefuseForOlderNodes(SchemaValue.NeedOf(put.Type), view);
                 return error is null ? Replace(table, put.EntryName, SchemaValue.Of(put.Type), view.Self) : (null, error);
             case MetadataProtocol.PutBucket put:
-                error = Schema.Of(table).Refuse(put.Type, put.Properties);
+                error = Schema.Of(table).Refuse(put.Type, put.Properties) ?? RefuseForOlderNodes(SchemaValue.NeedOf(put.Properties), view);
                 if (error is not null) return (null, error);
                 return put.Properties is null && table.Find(put.EntryName) is null ? (null, null) : Replace(table, put.EntryName, SchemaValue.Of(put.Properties), view.Self);
             case MetadataProtocol.PutToken put:
@@ -55,10 +54,10 @@ internal static class ChangeDecision
             : null;
     }
 
-    /// <summary>Null if every member of the ring supports all that the type uses.</summary>
-    private static MetadataError.OlderNodes? RefuseForOlderNodes(BucketType type, ClusterView view)
+    /// <summary>Null if every member of the ring supports what a type or bucket needs.</summary>
+    private static MetadataError.OlderNodes? RefuseForOlderNodes(Capability? needed, ClusterView view)
     {
-        if (SchemaValue.NeedOf(type) is not { } need) return null;
+        if (needed is not { } need) return null;
         return view.Lacking(need) is { IsEmpty: false } older ? new MetadataError.OlderNodes(need, older) : null;
     }
 

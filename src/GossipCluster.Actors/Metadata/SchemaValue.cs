@@ -13,6 +13,7 @@ namespace GossipCluster.Actors.Metadata;
 /// Type: version byte, data type, n_val, properties; from version 2 on a priority; from version 3 on a flag that is 1 for a retired type; from version 4 on the time for retries, in seconds; from version 5 on the time to live of new keys in seconds plus 1, or 0 if they do not expire.
 /// Version 6 adds the flag <c>evict</c>; before, only <c>caches</c> has it. Version 7 adds flags for <c>ttl</c> and <c>regions=all</c>.
 /// Bucket: version byte, then 1 and properties, or 0 for a bucket that has none of its own any more.
+/// Version 8, of both, adds flags for <c>decide=all</c> and <c>multi=one-key</c>.
 /// Properties: eight quorum values and flags, then the HLL precision. Quorum values are stored as clients write them, because <c>quorum</c> must not become a number.
 /// </remarks>
 internal static class SchemaValue
@@ -26,12 +27,14 @@ internal static class SchemaValue
     private const byte ExpiryVersion = 5;
     private const byte EvictVersion = 6;
     private const byte RegionsVersion = 7;
+    private const byte DecisionsVersion = 8;
     private const int WordBytesMax = 32;
 
     public static byte[] Of(BucketType type)
     {
         var (priority, retired, retryWindow) = (type.Properties.Priority, type.Properties.Retired, type.Properties.RetryWindow);
-        var version = type.Properties.WaitsForRegions ? RegionsVersion
+        var version = NeedOf(type.Properties) is not null ? DecisionsVersion
+            : type.Properties.WaitsForRegions ? RegionsVersion
             : NamesEvict(type) ? EvictVersion
             : type.Properties.TimeToLive is not null ? ExpiryVersion
             : retryWindow != BucketProperties.RetryWindowDefault ? RetryVersion
@@ -49,12 +52,14 @@ internal static class SchemaValue
         if (version >= EvictVersion) writer.WriteByte(type.Properties.Evict ? (byte)1 : (byte)0);
         if (version >= RegionsVersion) writer.WriteByte(type.Properties.TimeToLive is null ? (byte)0 : (byte)1);
         if (version >= RegionsVersion) writer.WriteByte(type.Properties.WaitsForRegions ? (byte)1 : (byte)0);
+        if (version >= DecisionsVersion) WriteDecisions(writer, type.Properties);
         return writer.ToArray();
     }
 
     /// <summary>What every node must support before such a type may exist. Nodes that do not would lose the type.</summary>
     public static Capability? NeedOf(BucketType type) =>
-        type.Properties.WaitsForRegions ? Capability.Regions
+        NeedOf(type.Properties) is { } need ? need
+        : type.Properties.WaitsForRegions ? Capability.Regions
         : NamesEvict(type) ? Capability.Eviction
         : type.IsRedis || type.DataType is DataType.List or DataType.SortedSet ? Capability.Redis
         : type.DataType == DataType.Limit ? Capability.Limits
@@ -64,11 +69,17 @@ internal static class SchemaValue
         : type.Properties.Priority != 0 ? Capability.TypePriorities
         : null;
 
+    /// <summary>The same for the properties of a bucket.</summary>
+    public static Capability? NeedOf(BucketProperties? properties) =>
+        properties is { DecidesAll: true } or { RefusesMultiKey: true } ? Capability.Decisions : null;
+
     public static byte[] Of(BucketProperties? properties)
     {
-        var writer = Begin();
+        var version = NeedOf(properties) is null ? Version : DecisionsVersion;
+        var writer = Begin(version);
         writer.WriteByte(properties is null ? (byte)0 : (byte)1);
         if (properties is not null) Write(writer, properties);
+        if (version == DecisionsVersion) WriteDecisions(writer, properties!);
         return writer.ToArray();
     }
 
@@ -77,7 +88,7 @@ internal static class SchemaValue
     {
         var reader = new WireReader(value);
         var version = reader.ReadByte();
-        if (version is < Version or > RegionsVersion) reader.Fail("a bucket type of version 1 to 7");
+        if (version is < Version or > DecisionsVersion) reader.Fail("a bucket type of version 1 to 8");
         var dataType = (DataType)reader.ReadByte();
         if (!Enum.IsDefined(dataType)) reader.Fail("a data type");
         var n = reader.ReadInt(QuorumProperties.NMax, "an n_val");
@@ -90,15 +101,19 @@ internal static class SchemaValue
         properties = properties with { Evict = version >= EvictVersion ? ReadFlag(ref reader) : IsCaches(name, dataType, properties) };
         if (version >= RegionsVersion && !ReadFlag(ref reader)) properties = properties with { TimeToLive = null };
         if (version >= RegionsVersion) properties = properties with { WaitsForRegions = ReadFlag(ref reader) };
+        if (version >= DecisionsVersion) properties = ReadDecisions(ref reader, properties);
         return reader.AtEnd && properties.Quorums.Validate(n).Count == 0 ? new BucketType(name, dataType, n, properties) : null;
     }
 
     /// <summary>Reads a bucket's properties, null for a bucket that has none of its own. False if the bytes are anything else.</summary>
     public static bool TryReadBucket(ReadOnlySpan<byte> value, out BucketProperties? properties)
     {
-        var reader = Begin(value);
+        var reader = new WireReader(value);
+        var version = reader.ReadByte();
+        if (version is not (Version or DecisionsVersion)) reader.Fail("the properties of a bucket of version 1 or 8");
         properties = reader.ReadByte() switch
         {
+            1 when version == DecisionsVersion => ReadDecisions(ref reader, Read(ref reader)),
             1 => Read(ref reader),
             0 => null,
             _ => Fail(ref reader),
@@ -112,19 +127,21 @@ internal static class SchemaValue
     private static bool IsCaches(string name, DataType type, BucketProperties properties) =>
         name == "caches" && type == DataType.Register && properties.TimeToLive is not null;
 
-    private static WireWriter Begin(byte version = Version)
+    private static WireWriter Begin(byte version)
     {
         var writer = new WireWriter();
         writer.WriteByte(version);
         return writer;
     }
 
-    private static WireReader Begin(ReadOnlySpan<byte> value)
+    private static void WriteDecisions(WireWriter writer, BucketProperties properties)
     {
-        var reader = new WireReader(value);
-        if (reader.ReadByte() != Version) reader.Fail("a schema entry of version 1");
-        return reader;
+        writer.WriteByte(properties.DecidesAll ? (byte)1 : (byte)0);
+        writer.WriteByte(properties.RefusesMultiKey ? (byte)1 : (byte)0);
     }
+
+    private static BucketProperties ReadDecisions(ref WireReader reader, BucketProperties properties) =>
+        properties with { DecidesAll = ReadFlag(ref reader), RefusesMultiKey = ReadFlag(ref reader) };
 
     private static BucketProperties? Fail(ref WireReader reader)
     {

@@ -118,6 +118,12 @@ public sealed record BucketProperties(QuorumProperties Quorums, int HllPrecision
     /// <summary>True if writes wait for a quorum in every region. Only the value of the bucket type counts.</summary>
     public bool WaitsForRegions { get; init; }
 
+    /// <summary><c>decide=all</c>: every read and write of a key decides, and is refused without a majority. Not for limits.</summary>
+    public bool DecidesAll { get; init; }
+
+    /// <summary><c>multi=one-key</c>: a Redis transaction over several keys is refused, because it would not be atomic.</summary>
+    public bool RefusesMultiKey { get; init; }
+
     /// <summary>The longest time to live, in seconds: 10 years.</summary>
     public const int TimeToLiveSecondsMax = 315_360_000;
 

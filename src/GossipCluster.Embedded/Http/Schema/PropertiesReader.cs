@@ -16,6 +16,7 @@ internal sealed class PropertiesReader
 {
     private const string NotInteger = "not_integer";
 
+    private readonly string _name;
     private readonly string? _bucket;
     private readonly BucketType? _existing;
     private BucketProperties _properties;
@@ -23,8 +24,8 @@ internal sealed class PropertiesReader
     private int? _n;
     private bool _hasPrecision;
 
-    private PropertiesReader(BucketType? existing, string? bucket, BucketProperties properties) =>
-        (_existing, _bucket, _properties, _type, _n) = (existing, bucket, properties, existing?.DataType, existing?.N);
+    private PropertiesReader(string name, BucketType? existing, string? bucket, BucketProperties properties) =>
+        (_name, _existing, _bucket, _properties, _type, _n) = (name, existing, bucket, properties, existing?.DataType, existing?.N);
 
     /// <summary>Riak properties that have a fixed value here, as Riak shows them for data types. GET returns them, and PUT accepts only these values.</summary>
     public static JsonObject Fixed { get; } = JsonNode.Parse("""
@@ -44,8 +45,13 @@ internal sealed class PropertiesReader
     /// <returns>Null, or the errors by property; empty if the whole body is invalid.</returns>
     public static SortedDictionary<string, string>? Read(ReadOnlyMemory<byte> body, BucketType type, BucketProperties current, string? bucket, out BucketProperties properties)
     {
-        current = current with { Evict = type.Properties.Evict, WaitsForRegions = type.Properties.WaitsForRegions };
-        var reader = new PropertiesReader(type, bucket, current with { Priority = type.Properties.Priority, Retired = type.Properties.Retired, RetryWindow = type.Properties.RetryWindow, TimeToLive = type.Properties.TimeToLive });
+        var reader = new PropertiesReader(type.Name, type, bucket, type.Properties with
+        {
+            Quorums = current.Quorums,
+            HllPrecision = current.HllPrecision,
+            DecidesAll = current.DecidesAll,
+            RefusesMultiKey = current.RefusesMultiKey,
+        });
         var reasons = reader.Read(body);
         properties = reader._properties;
         return reasons;
@@ -54,7 +60,7 @@ internal sealed class PropertiesReader
     /// <summary>Parses a new bucket type. <c>datatype</c> is required, and <c>n_val</c> is 3 by default.</summary>
     public static SortedDictionary<string, string>? ReadNew(ReadOnlyMemory<byte> body, string name, out BucketType type)
     {
-        var reader = new PropertiesReader(null, null, BucketProperties.Standard);
+        var reader = new PropertiesReader(name, null, null, BucketProperties.Standard);
         var reasons = reader.Read(body);
         if (reasons is null && reader._type is null) reasons = new(StringComparer.Ordinal) { ["datatype"] = $"is required: {TypeJson.Names}" };
 
@@ -85,6 +91,7 @@ internal sealed class PropertiesReader
         if (_hasPrecision && _type is { } other and not DataType.Hll) reasons.TryAdd("hll_precision", $"is a property of the data type hll, not of {TypeJson.Of(other).Name}");
         if (_properties.Evict && _type == DataType.Limit) reasons.TryAdd("evict", "would let the stock of a limit be sold again");
         if (_properties.Evict && _properties.TimeToLive is null) reasons.TryAdd("evict", "needs a bucket type with the property ttl");
+        if (_properties.DecidesAll && _type == DataType.Limit) reasons.TryAdd("decide", "is not for limits, which need no majority");
         if (reasons.Count > 0) return reasons;
         foreach (var error in _properties.Quorums.Validate(_n ?? 3)) reasons[error.Name] = $"must be an integer from 0 to {_n ?? 3}, or 'one', 'quorum', 'all' or 'default'";
         return reasons.Count > 0 ? reasons : null;
@@ -108,6 +115,9 @@ internal sealed class PropertiesReader
             value.ValueKind == (_properties.Evict ? JsonValueKind.True : JsonValueKind.False),
             "belongs to the bucket type. Change it there"),
         "regions" => TakeRegions(value.ValueKind == JsonValueKind.String ? RequestParameters.WaitsForRegions(value.GetString()) : null),
+        "decide" => TakeChoice(value, "auto", "all", isAll => _properties with { DecidesAll = isAll }),
+        "multi" when _name != BucketType.Redis.Name => "is a property of the bucket type redis",
+        "multi" => TakeChoice(value, "any", "one-key", isOneKey => _properties with { RefusesMultiKey = isOneKey }),
         "n_val" => TakeN(value),
         "datatype" => TakeType(value),
         "hll_precision" => TakePrecision(value),
@@ -132,6 +142,13 @@ internal sealed class PropertiesReader
         if (value.ValueKind is not (JsonValueKind.True or JsonValueKind.False)) return "not_boolean";
         _properties = with(value.GetBoolean());
         return null;
+    }
+
+    private string? TakeChoice(JsonElement value, string off, string on, Func<bool, BucketProperties> with)
+    {
+        var word = value.ToString();
+        _properties = with(word == on);
+        return Unless(word == off || word == on, $"must be '{off}' or '{on}'");
     }
 
     private string? TakeRegions(bool? waits)

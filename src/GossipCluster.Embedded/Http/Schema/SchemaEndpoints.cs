@@ -74,10 +74,12 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         foreach (var (name, value) in PropertiesReader.Fixed) props[name] = value?.DeepClone();
         props["basic_quorum"] = quorums.BasicQuorum;
         props["datatype"] = TypeJson.Of(type.DataType).Name;
+        if (properties.DecidesAll || type.Properties.DecidesAll) props["decide"] = properties.DecidesAll ? "all" : "auto";
         props["dw"] = Quorum(quorums.Dw);
         if (type.Properties.TimeToLive is not null) props["evict"] = type.Properties.Evict;
         if (type.Properties.WaitsForRegions) props["regions"] = "all";
         if (type.DataType == DataType.Hll) props["hll_precision"] = properties.HllPrecision;
+        if (properties.RefusesMultiKey || type.Properties.RefusesMultiKey) props["multi"] = properties.RefusesMultiKey ? "one-key" : "any";
         props["n_val"] = type.N;
         props["node_confirms"] = Quorum(quorums.NodeConfirms);
         props["notfound_ok"] = quorums.NotFoundOk;
@@ -104,7 +106,8 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         if (Find(path, out var type) is { } unknown)
         {
             var offered = path.Type == BucketType.Redis.Name ? BucketType.Redis : BucketType.Offered(path.Type);
-            if (offered is null || path.Bucket.Length > 0) return unknown;
+            if (offered is null || type is not null) return unknown;
+            if (path.Bucket.Length > 0 && StoreGateway.KeyOf(path, "k", out _) is { } badBucket) return badBucket;
             type = offered;
         }
 
@@ -113,8 +116,8 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         var bucket = path.Bucket.Length > 0 ? path.Bucket : null;
         var old = bucket is null ? type.Properties : Schema.PropertiesOf(type, bucket);
         if (PropertiesReader.Read(body.Bytes, type, old, bucket, out var properties) is { } reasons) return Refuse(http, reasons);
-        var reply = bucket is null
-            ? await Schema.PutTypeAsync(type with { Properties = properties }, http.RequestAborted)
+        var reply = bucket is null ? await Schema.PutTypeAsync(type with { Properties = properties }, http.RequestAborted)
+            : Schema.Find(type.Name) is null && await Schema.PutTypeAsync(type, http.RequestAborted) is { Refusal: not null } none ? none
             : await Schema.PutBucketAsync(path.Type, bucket, properties, http.RequestAborted);
         return End(http, reply, StatusCodes.Status204NoContent);
     }
