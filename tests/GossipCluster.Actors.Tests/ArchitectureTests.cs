@@ -11,6 +11,7 @@ public sealed class ArchitectureTests
             typeof(NodeActor).Assembly,
             "Configuration",
             "Telemetry",
+            "Scripts",
             "Loop",
             "Membership",
             "Links",

@@ -10,7 +10,8 @@ namespace GossipCluster.Core.Data.Redis;
 internal readonly record struct CommandResult(IReadOnlyList<RedisReply>? Replies, OperationError? Error);
 
 /// <summary>Runs the Redis commands of one replica, in order. One that fails does not stop the others, as in Redis.</summary>
-internal sealed class CommandRunner(ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits)
+internal sealed class CommandRunner(
+    ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts = null)
 {
     // Other keys of the partition wait while commands run. See KeyDraft.Work.
     private const long PipelineWorkMax = 1 << 20;
@@ -21,10 +22,15 @@ internal sealed class CommandRunner(ReplicaTable table, DeltaBuilder delta, Oper
     // A request takes the draft, and returns it at its end. While a request is paused, others make their own.
     private KeyDraft? _idle;
 
+    // Where the staged request began.
+    private ItemTree _start;
+    private DotSource _self;
+
     /// <summary>Runs commands on the staged items of a key, and leaves their effect in the delta builder. One call at a time.</summary>
     public Sliced<CommandResult> Stage(
         Key key, ItemTree tree, Operation.RunCommands run, in WriteContext context, DotSource self, Slicer slicer)
     {
+        (_start, _self) = (tree, self);
         _steps.Start(key, tree, self, slicer);
         return Run(TakeDraft().Start(key, tree, _steps, context, run, slicer), run);
     }
@@ -34,7 +40,11 @@ internal sealed class CommandRunner(ReplicaTable table, DeltaBuilder delta, Oper
         Run(TakeDraft().Start(key, tree, steps: null, context, run, slicer), run);
 
     /// <inheritdoc cref="OperationSequence.Release"/>
-    public void Release() => _steps.Release();
+    public void Release()
+    {
+        _start = default;
+        _steps.Release();
+    }
 
     /// <summary>Frees the index of a key that was deleted.</summary>
     public void Forget(Key key) => _indexes.Drop(key);
@@ -45,16 +55,22 @@ internal sealed class CommandRunner(ReplicaTable table, DeltaBuilder delta, Oper
     private KeyDraft TakeDraft()
     {
         (var draft, _idle) = (_idle, null);
-        return draft ?? new KeyDraft(table, _indexes);
+        return draft ?? new KeyDraft(table, _indexes) { Scripts = scripts };
     }
 
-    private async Sliced<CommandResult> Run(KeyDraft key, Operation.RunCommands run)
+    private async Sliced<CommandResult> Run(KeyDraft key, Operation.RunCommands run, (int Place, RedisReply Reply)? aborted = null)
     {
         var first = run.Room > 0 ? 1 : 0;
         var (replies, count) = (new RedisReply[first + run.Commands.Count], 0);
         if (run.Room > 0) replies[count++] = RedisReply.Ok;
         while (count < replies.Length && key.Work <= (run.IsAtomic ? KeyCommand.ReplyBytesMax : PipelineWorkMax))
         {
+            if (aborted?.Place == count)
+            {
+                replies[count++] = aborted.Value.Reply;
+                break;
+            }
+
             await key.Slicer.Visit(Slicer.LookupBytes);
             RedisReply reply;
             try
@@ -65,6 +81,10 @@ internal sealed class CommandRunner(ReplicaTable table, DeltaBuilder delta, Oper
             {
                 reply = new RedisReply.Failure(failure.Message);
             }
+            catch (ScriptAbortedException failure)
+            {
+                return await Undo(key, run, count, failure.Message);
+            }
 
             replies[count++] = reply;
             if (NeedsRoom(reply)) break;
@@ -74,6 +94,19 @@ internal sealed class CommandRunner(ReplicaTable table, DeltaBuilder delta, Oper
         if (error is null && key.IsStaged) await _steps.End();
         _idle = key.Release();
         return new CommandResult(error is not null ? null : count == replies.Length ? replies : replies[..count], error);
+    }
+
+    /// <summary>Discards what a script has changed. A transaction is refused; a pipeline runs again, and ends at the script.</summary>
+    private Sliced<CommandResult> Undo(KeyDraft key, Operation.RunCommands run, int place, string error)
+    {
+        if (run.IsAtomic)
+        {
+            _idle = key.Release();
+            return new CommandResult(null, OperationError.TooLarge(error.Replace("ERR ", "", StringComparison.Ordinal), DataType.Map));
+        }
+
+        if (key.IsStaged) _steps.Start(key.Key, _start, _self, key.Slicer);
+        return Run(key.Restart(key.IsStaged ? _start : key.View.Tree, run), run, (place, new RedisReply.Failure(error)));
     }
 
     private static Sliced<RedisReply> Run(KeyDraft key, IReadOnlyList<ReadOnlyMemory<byte>> words, bool onlyReads)

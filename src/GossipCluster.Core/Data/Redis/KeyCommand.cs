@@ -37,7 +37,7 @@ public sealed class KeyCommand
     /// <summary>All commands by name, in any case. Names with a dot are parts of commands on several keys, and not for clients.</summary>
     public static FrozenDictionary<string, KeyCommand> All { get; } =
         new[] { StringCommands.All, ExpiryCommands.All, HashCommands.All, SetCommands.All, ListCommands.All, SortedSetCommands.All }
-            .SelectMany(group => group).Concat(HllCommands.All).Append(ReplyRoom.Command)
+            .SelectMany(group => group).Concat(HllCommands.All).Concat(ScriptCall.Commands).Append(ReplyRoom.Command)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>

@@ -19,6 +19,11 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     private bool _isWhole;
     private ulong _random;
 
+    public Key Key => _key;
+
+    /// <summary>Null if this node runs no scripts.</summary>
+    public IScriptEngine? Scripts { get; init; }
+
     /// <summary>The arguments of the running command.</summary>
     public Arguments Args { get; } = new([]);
 
@@ -50,9 +55,15 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     public KeyDraft Start(
         Key key, ItemTree tree, OperationSequence? steps, in WriteContext context, Operation.RunCommands run, Slicer slicer)
     {
-        (_key, _steps, _time, _isWhole, _random, Slicer) = (key, steps, context.Now, context.MayRemove, run.Seed, slicer);
-        (Work, Room, IsIncomplete) = (0, run.Room > 0 ? run.Room : long.MaxValue, false);
+        (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
+        return Restart(tree, run);
+    }
+
+    /// <summary>Goes back to the beginning of the request.</summary>
+    public KeyDraft Restart(ItemTree tree, Operation.RunCommands run)
+    {
+        (Work, Room, IsIncomplete, _random) = (0, run.Room > 0 ? run.Room : long.MaxValue, false, run.Seed);
         _view = new KeyView(tree, table, Now);
         return this;
     }

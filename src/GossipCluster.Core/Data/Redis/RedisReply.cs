@@ -31,8 +31,11 @@ public abstract record RedisReply
     /// <summary>No string.</summary>
     public static readonly RedisReply Nil = new Absent(IsArray: false);
 
-    /// <summary>Replies to commands on one key are nested at most twice.</summary>
-    internal static readonly Form<RedisReply> Form = FormAround(FormAround(FormAround(null)));
+    /// <summary>How many arrays may be inside each other. Only scripts need more than two.</summary>
+    internal const int DepthMax = 32;
+
+    internal static readonly Form<RedisReply> Form =
+        Enumerable.Range(0, DepthMax).Aggregate(FormAround(null), (inner, _) => FormAround(inner));
 
     private const int OverheadBytes = 32;
     private const int TextBytesMax = 4096;

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -25,4 +26,7 @@ public sealed record ReplicaOptions
 
     /// <summary>The limits of operations and keys.</summary>
     public OperationLimits Limits { get; init; } = OperationLimits.Default;
+
+    /// <summary>Runs the scripts of Redis clients. Without one, scripts are refused.</summary>
+    public IScriptEngine? Scripts { get; init; }
 }

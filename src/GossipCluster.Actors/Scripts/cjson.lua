@@ -1,0 +1,95 @@
+-- JSON as the cjson of Redis reads and writes it with its default settings.
+local find, sub, match = string.find, string.sub, string.match
+local DEPTH_MAX = 1000
+
+-- As in Redis, null is a light userdata. This is the only function that makes one.
+local null = debug.upvalueid(text, 1)
+
+local unescaped = { ['"'] = '"', ['\\'] = '\\', ['/'] = '/', b = '\b', f = '\f', n = '\n', r = '\r', t = '\t' }
+local escaped = { ['\127'] = '\\u007f' }
+for code = 0, 31 do escaped[string.char(code)] = string.format('\\u%04x', code) end
+for letter, character in pairs(unescaped) do escaped[character] = '\\' .. letter end
+
+-- Returns 0 for a table that is written as an object.
+local function lengthOf(value)
+  local length, count = 0, 0
+  for key in next, value do
+    if math.type(key) ~= 'integer' or key < 1 then return 0 end
+    length, count = math.max(length, key), count + 1
+  end
+  return (length <= 10 or length <= 2 * count) and length or error('Cannot serialise table: excessively sparse array')
+end
+
+local function encode(value, depth)
+  local kind = type(value)
+  if kind == 'string' then return '"' .. string.gsub(value, '[%c"\\/]', escaped) .. '"' end
+  if kind == 'number' then return value - value == 0 and text(value) or error('Cannot serialise number: must not be NaN or Inf') end
+  if kind == 'boolean' then return tostring(value) end
+  if value == nil or value == null then return 'null' end
+  if kind ~= 'table' then error('Cannot serialise ' .. kind .. ': type not supported') end
+  if depth > DEPTH_MAX then error('Cannot serialise, excessive nesting') end
+  local parts = {}
+  for i = 1, lengthOf(value) do parts[i] = encode(rawget(value, i), depth + 1) end
+  if #parts > 0 then return '[' .. table.concat(parts, ',') .. ']' end
+  for key, item in next, value do parts[#parts + 1] = encode(text(key)) .. ':' .. encode(item, depth + 1) end
+  return '{' .. table.concat(parts, ',') .. '}'
+end
+
+local function expected(what, at) error('Expected ' .. what .. ' but found invalid token at character ' .. at) end
+
+-- Returns the next character that is not a space, and the position after it.
+local function mark(json, at) return match(json, '^[ \t\r\n]*(.?)()', at) end
+
+local function decodeEscape(json, at)
+  local high, low = match(json, '^u([dD][89abAB]%x%x)\\u([dD][c-fC-F]%x%x)', at)
+  if high then return utf8.char(0x10000 + (tonumber(high, 16) % 1024 << 10) + tonumber(low, 16) % 1024), at + 11 end
+  local code = tonumber(match(json, '^u(%x%x%x%x)', at) or '', 16)
+  if code and (code < 0xd800 or code > 0xdfff) then return utf8.char(code), at + 5 end
+  return unescaped[sub(json, at, at)] or expected('an escape code', at), at + 1
+end
+
+local function decodeString(json, at)
+  local parts = {}
+  while true do
+    local stop = find(json, '["\\]', at) or expected('the end of the string', #json + 1)
+    parts[#parts + 1] = sub(json, at, stop - 1)
+    if sub(json, stop, stop) == '"' then return table.concat(parts), stop + 1 end
+    parts[#parts + 1], at = decodeEscape(json, stop + 1)
+  end
+end
+
+local closers, literals = { ['['] = ']', ['{'] = '}' }, { ['true'] = true, ['false'] = false, null = null }
+
+local function decode(json, from, depth)
+  local first, at = mark(json, from)
+  if first == '"' then return decodeString(json, at) end
+  if not closers[first] then
+    local word, after = match(json, '^([%w.+-]*)()', at - #first)
+    if literals[word] ~= nil then return literals[word], after end
+    return library.tonumber(word) or expected('value', at - #first), after
+  end
+  if depth > DEPTH_MAX then error('Found too many nested data structures') end
+  local result, separator, after = {}, mark(json, at)
+  if separator == closers[first] then return result, after end
+  repeat
+    local key = #result + 1
+    if first == '{' then
+      key, at = decode(json, at, depth + 1)
+      separator, at = mark(json, at)
+      if type(key) ~= 'string' or separator ~= ':' then expected('a string and a colon', at - 1) end
+    end
+    result[key], at = decode(json, at, depth + 1)
+    separator, at = mark(json, at)
+  until separator ~= ','
+  return separator == closers[first] and result or expected('a comma or ' .. closers[first], at - 1), at
+end
+
+library.cjson = {
+  null = null,
+  encode = function(value) return encode(value, 1) end,
+  decode = function(json)
+    local value, at = decode(text(json), 1, 1)
+    if mark(text(json), at) ~= '' then expected('the end', at) end
+    return value
+  end,
+}

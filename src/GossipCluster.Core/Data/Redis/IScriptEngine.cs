@@ -1,0 +1,34 @@
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>An interpreter for the scripts of Redis clients. Any thread may use it.</summary>
+public interface IScriptEngine
+{
+    /// <summary>Prepares a run that shares no state with any other.</summary>
+    /// <param name="script">The source text.</param>
+    /// <param name="keys">The script's KEYS.</param>
+    /// <param name="arguments">The script's ARGV.</param>
+    /// <param name="seed">For the script's random numbers.</param>
+    IScriptRun Start(
+        ReadOnlySpan<byte> script, ReadOnlySpan<ReadOnlyMemory<byte>> keys, ReadOnlySpan<ReadOnlyMemory<byte>> arguments, int seed);
+}
+
+/// <summary>One run of a script, in short steps.</summary>
+public interface IScriptRun : IDisposable
+{
+    /// <summary>Runs the next step. Throws <see cref="ScriptAbortedException"/> if the script exceeds a budget.</summary>
+    /// <param name="reply">The reply to the last step if that was a <see cref="ScriptStep.Command"/>, otherwise null.</param>
+    ScriptStep Advance(RedisReply? reply);
+}
+
+/// <summary>How a step of a script ended. With neither value, the script has only paused to let other work run.</summary>
+/// <param name="Command">The words of a command whose reply the script needs.</param>
+/// <param name="Result">What the script returned, or its error.</param>
+public readonly record struct ScriptStep(ReadOnlyMemory<byte>[]? Command = null, RedisReply? Result = null);
+
+/// <summary>Ends a script and discards its changes. The script cannot catch it.</summary>
+/// <param name="message">The error for the client, beginning with its code.</param>
+public sealed class ScriptAbortedException(string message) : Exception(message)
+{
+    /// <summary>The script has used too much of something.</summary>
+    public static ScriptAbortedException Exceeded(string budget) => new($"ERR The script exceeded {budget}. Nothing was changed.");
+}

@@ -1,0 +1,130 @@
+using System.Globalization;
+using GossipCluster.Core.Slicing;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>What the node of the client allows a script to do. The numbers are on the wire.</summary>
+[Flags]
+public enum ScriptRights
+{
+    /// <summary>Nothing but reading and removing.</summary>
+    None = 0,
+
+    /// <summary>Commands that add data.</summary>
+    Grow = 1,
+
+    /// <summary>PUBLISH.</summary>
+    Publish = 2,
+}
+
+/// <summary>Runs one script, and its commands on the draft of its key.</summary>
+/// <remarks>
+/// The arguments are the <see cref="ScriptRights"/>, then those of EVAL. The reply is an array: the script's result, then channels and
+/// messages in turn. The node of the client publishes those, because a draft may be discarded.
+/// </remarks>
+internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, ScriptRights rights, bool mayWrite)
+{
+    // The work of a command and of a pause, expressed in bytes. See KeyDraft.Work.
+    private const int CommandBytes = 256;
+    private const int PauseBytes = 16 << 10;
+
+    private readonly List<RedisReply> _reply = [Nil];
+
+    public static KeyCommand[] Commands =>
+    [
+        new("EVAL.WRITE", -5, KeyUse.Edit, (key, args) => Run(key, args, mayWrite: true)) { Decides = true },
+        new("EVAL.READ", -5, KeyUse.Read, (key, args) => Run(key, args, mayWrite: false)) { Decides = true },
+        new("EVAL.KEYLESS", -5, KeyUse.Read, (key, args) => Run(key, args, mayWrite: false)),
+    ];
+
+    private static RedisCommandException WrongArity => new("ERR Wrong number of args calling Redis command from script");
+
+    private static async Sliced<RedisReply> Run(KeyDraft key, Arguments args, bool mayWrite)
+    {
+        var engine = key.Scripts ?? throw new RedisCommandException("ERR The node that has this key runs no scripts.");
+        var (rights, script, keyCount, words) = ((ScriptRights)args.NextInteger(), args.Next(), args.NextInteger(), args.Rest());
+        var keys = keyCount >= 0 && keyCount <= words.Length ? words[..(int)keyCount] : throw RedisCommandException.Syntax;
+        using var run = engine.Start(script.Span, keys, words.AsSpan(keys.Length), key.Random(int.MaxValue));
+
+        // Only the result leaves this node, so the replies to the script need no room.
+        (var room, key.Room) = (key.Room, long.MaxValue);
+        var reply = await new ScriptCall(key, keys, rights, mayWrite).Finish(run);
+        key.Room = room;
+        try
+        {
+            return key.Require(reply);
+        }
+        catch (RedisCommandException needsRoom)
+        {
+            throw new ScriptAbortedException(needsRoom.Message);
+        }
+    }
+
+    private async Sliced<RedisReply> Finish(IScriptRun run)
+    {
+        var (step, workMax) = (run.Advance(null), key.Work + KeyCommand.ReplyBytesMax);
+        while (step.Result is null)
+        {
+            var before = key.Work;
+            key.Work += step.Command?.Sum(word => Slicer.LookupBytes + word.Length) + CommandBytes ?? PauseBytes;
+            var reply = step.Command is null ? null : await Answer(step.Command);
+            if (key.Work > workMax) throw ScriptAbortedException.Exceeded($"{KeyCommand.ReplyBytesMax} bytes of commands and replies");
+            await key.Slicer.Visit(key.Work - before);
+            step = run.Advance(reply);
+        }
+
+        _reply[0] = step.Result;
+        return new Aggregate(_reply, ReplyShape.List);
+    }
+
+    private async Sliced<RedisReply> Answer(ReadOnlyMemory<byte>[] words)
+    {
+        try
+        {
+            return (new Arguments(words).Name.ToUpperInvariant(), words.Length) switch
+            {
+                ("TIME", 1) => Many([Digits(key.Now / 1000), Digits(key.Now % 1000 * 1000)]),
+                ("PING", 1) => new Status("PONG"),
+                ("PING" or "ECHO", 2) => new Bulk(words[1]),
+                ("PUBLISH", 3) => Publish(words[1], words[2]),
+                ("TIME" or "PING" or "ECHO" or "PUBLISH", _) => throw WrongArity,
+                ("DEL" or "UNLINK", _) => await OnKey("DEL", words, keyStep: 1),
+                ("EXISTS" or "TOUCH", _) => await OnKey("EXISTS", words, keyStep: 1),
+                ("MGET", _) => Many([await OnKey("GET", words, keyStep: 1)]),
+                ("MSET", _) => await OnKey("SET", words, keyStep: 2),
+                var (name, _) => await OnKey(name, words, keyStep: words.Length),
+            };
+        }
+        catch (RedisCommandException failure)
+        {
+            return new Failure(failure.Message);
+        }
+
+        static RedisReply Digits(long number) => Of(number.ToString(CultureInfo.InvariantCulture));
+    }
+
+    private Sliced<RedisReply> OnKey(string name, ReadOnlyMemory<byte>[] words, int keyStep)
+    {
+        if (name.Contains('.', StringComparison.Ordinal) || !KeyCommand.All.TryGetValue(name, out var command))
+            throw new RedisCommandException($"ERR Unknown Redis command called from script, or the command is not allowed there: {name}");
+        if (words.Length < Math.Abs(command.Arity) || (command.Arity > 0 && Math.Min(words.Length, 1 + keyStep) > command.Arity))
+            throw WrongArity;
+        if (words.Length > 1 + keyStep || keys.Length == 0 || !words[1].Span.SequenceEqual(keys[0].Span))
+            throw new ScriptAbortedException("ERR A script can use only one key, which it must declare as KEYS[1]. Nothing was changed.");
+        if (command.Use != KeyUse.Read && !mayWrite)
+            throw new RedisCommandException("ERR Write commands are not allowed from read-only scripts.");
+        if (command.Grows && !rights.HasFlag(ScriptRights.Grow))
+            throw new ScriptAbortedException("OOM This node is short of memory, and the script adds data. Nothing was changed.");
+        key.Args.Start([words[0], .. words.AsSpan(2)]);
+        return command.Run(key, key.Args);
+    }
+
+    private RedisReply Publish(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
+    {
+        if (!rights.HasFlag(ScriptRights.Publish))
+            throw new RedisCommandException("NOPERM This script may not publish. It needs EVAL and the permission write:redis/channels.");
+        _reply.AddRange(new Bulk(channel), new Bulk(message));
+        return Of(0);
+    }
+}
