@@ -76,7 +76,8 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     /// Why the type refuses an operation; null if it accepts it. Only the node that the client writes to asks, so that operations in
     /// progress can finish.
     /// </summary>
-    public OperationError? Refuse(Operation operation) => Properties.Retired && operation is not (Operation.Delete or Operation.RunCommands { OnlyReads: true })
+    public OperationError? Refuse(Operation operation) => Properties.Retired
+        && operation.WithoutConditions() is not (null or Operation.Delete or Operation.RunCommands { OnlyReads: true })
         ? new OperationError(OperationProblem.Retired, $"The bucket type '{Name}' is retired: its keys can be read and deleted. To write to it again, set its property \"retired\" to false.", DataType)
         : null;
 }

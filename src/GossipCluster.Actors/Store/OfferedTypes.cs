@@ -13,7 +13,7 @@ internal sealed class OfferedTypes(ISchema schema)
     public async Task<WriteReply?> CreateAsync(BucketType type, WriteCommand command)
     {
         // A request that stores nothing leaves the name free.
-        if (command.Operation is Operation.Delete or Operation.Touch)
+        if (command.Operation.WithoutConditions() is null or Operation.Delete or Operation.Touch)
             return new WriteReply.Refused(new OperationError(OperationProblem.NotPresent, "The key does not exist.", type.DataType));
 
         var creation = CreationOf(type);

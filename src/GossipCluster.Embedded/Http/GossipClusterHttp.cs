@@ -46,7 +46,7 @@ internal static class GossipClusterHttp
         services.AddCors(cors => cors.AddDefaultPolicy(policy => policy
             .WithOrigins([.. options.CorsOrigins]).AllowAnyMethod().AllowAnyHeader().SetPreflightMaxAge(TimeSpan.FromHours(1))
             .WithExposedHeaders(Answer.ContextHeader, Answer.CopiesHeader, Answer.NodesHeader, Answer.IgnoredHeader, "Location",
-                "Retry-After", Answer.StockHeader)));
+                "Retry-After", Answer.StockHeader, "ETag")));
         services.AddSingleton<FaultHandler>().AddExceptionHandler<FaultHandler>();
 
         // An invalid parameter is then answered with a message, not only with a status.

@@ -34,6 +34,8 @@ internal static partial class OpenApiServices
             foreach (Match name in NameInPath().Matches(context.Description.RelativePath ?? string.Empty)) Add(name.Value, ParameterLocation.Path);
             foreach (var name in metadata.OfType<OpenApi.QueryParameters>().SelectMany(query => query.Names))
                 Add(name, ParameterLocation.Query);
+            foreach (var name in metadata.OfType<OpenApi.RequestHeaders>().SelectMany(headers => headers.Names))
+                Add(name, ParameterLocation.Header);
             if (metadata.OfType<OpenApi.RequestExamples>().FirstOrDefault() is { } examples) operation.RequestBody = BodyOf(examples);
             return Task.CompletedTask;
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Types;
 
@@ -49,6 +50,27 @@ internal sealed class KeyCursor(ReplicaTable table)
 
     /// <summary>True if the key has a value.</summary>
     public bool HasValue => ValueReader.Exists(Tree, Notes);
+
+    /// <summary>The value of the whole key; null if it has none.</summary>
+    public async Sliced<DataValue?> ReadValue(Slicer slicer)
+    {
+        ValueBuilder? value = null;
+        foreach (var slice in Tree.Slices(slicer.SliceBytes))
+        {
+            var isEnd = false;
+            foreach (ref readonly var item in slice)
+            {
+                isEnd = item.Path[0] != Root || !ItemPath.IsOfValue(item.Path);
+                if (isEnd) break;
+                ValueReader.Take(item, table, Notes, ref value);
+            }
+
+            if (isEnd) break;
+            await slicer.Visit(slice.ByteCount);
+        }
+
+        return value is { HasValue: true } ? await value.ToValue(slicer) : null;
+    }
 
     /// <summary>Begins at the top of a key.</summary>
     public void Start(ItemTree tree, KeyNotes? notes, byte root, DotSource self)

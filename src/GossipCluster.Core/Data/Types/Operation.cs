@@ -17,6 +17,9 @@ public abstract partial record Operation
     /// <summary>The data type that the operation is for; null if it is for any type.</summary>
     public DataType? Type { get; }
 
+    /// <summary>The operation without its conditions; null if it has nothing else.</summary>
+    public virtual Operation? WithoutConditions() => this;
+
     /// <summary>True if the operation removes something that was observed. Only then does the client's context matter.</summary>
     public virtual bool Removes => false;
 

@@ -49,6 +49,9 @@ public enum OperationProblem
 
     /// <summary>Some members could not read what the write would store. Only the node that the client writes to says so.</summary>
     OlderNodes,
+
+    /// <summary>The key does not meet a condition of <see cref="Operation.Conditional"/>.</summary>
+    ConditionFailed,
 }
 
 /// <summary>Says why an operation was refused.</summary>

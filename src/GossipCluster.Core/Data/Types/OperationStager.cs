@@ -78,7 +78,8 @@ internal sealed class OperationStager
         var root = tree.IsEmpty ? ItemPath.RootOf(type, canExpire: timeToLive.Default is not null) : tree.RootByte;
         Cursor.Start(tree, notes ?? KeyNotes.Of(tree, _table, now), root, self);
         Writer.Start(_expiry.Start(type, timeToLive, now, deletesLimit));
-        Ids.Start(context.Id);
+        Ids.Start(operation is Operation.Conditional ? null : context.Id);
+        if (operation is Operation.Conditional) return operation.Stage(this);
         var isNoted = operation is not (Operation.ChangeLimit or Operation.Increment) && Ids.IsNoted();
         return isNoted ? RefuseOtherThanNoted(operation) : Stage(operation);
     }
@@ -143,7 +144,8 @@ internal sealed class OperationStager
         }
     }
 
-    private async Sliced<OperationError?> Stage(Operation operation)
+    /// <summary>Stages the change of a write that has begun, with the expiry of its key.</summary>
+    public async Sliced<OperationError?> Stage(Operation operation)
     {
         if (await operation.Stage(this) is { } refused) return refused;
 

@@ -21,6 +21,7 @@ public static class OperationValidator
             ? new OperationError(OperationProblem.WrongType, "Only a whole datum can expire, not a field of a map.", type)
         : depth > OperationLimits.DepthMax
             ? new OperationError(OperationProblem.TooDeep, $"Maps are nested more than {OperationLimits.DepthMax} deep.", DataType.Map)
+        : operation is Operation.Conditional conditional ? conditional.Check(type, depth, ref budget)
         : operation.Check(depth, ref budget);
 
     private static string Name(DataType type) => type.ToString().ToLowerInvariant();

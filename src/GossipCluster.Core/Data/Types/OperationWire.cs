@@ -4,28 +4,42 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>The binary form of an <see cref="Operation"/>, for a node that forwards it to the coordinator: the data type, then what <see
-/// cref="Operation.Write"/> writes. The data type of a delete is 0, that of commands 254, and that of a touch 255.</summary>
+/// cref="Operation.Write"/> writes. The data type of a delete is 0, of conditions 253, of commands 254, and of a touch 255.</summary>
 /// <remarks>
 /// Reading checks only the form, and that maps are nested no deeper than <see cref="OperationLimits.DepthMax"/>. <see cref="OperationValidator"/> checks the content.
 /// </remarks>
 public static class OperationWire
 {
+    private const byte ConditionalType = 253;
     private const byte CommandsType = 254;
     private const byte TouchType = 255;
 
     /// <summary>Appends the bytes of an operation.</summary>
     public static void Write(WireWriter writer, Operation operation)
     {
-        writer.WriteByte(operation is Operation.RunCommands ? CommandsType : operation.Type is { } type ? (byte)type : operation is Operation.Touch ? TouchType : (byte)0);
+        writer.WriteByte(operation switch
+        {
+            Operation.RunCommands => CommandsType,
+            Operation.Conditional => ConditionalType,
+            Operation.Touch => TouchType,
+            _ => (byte)operation.Type.GetValueOrDefault(),
+        });
         operation.Write(writer);
     }
 
     /// <summary>Reads an operation from bytes that may be hostile; returns null on failure.</summary>
-    public static Operation? Read(ref WireReader reader) => Read(ref reader, 0);
-
-    internal static Operation? Read(ref WireReader reader, int depth)
+    public static Operation? Read(ref WireReader reader)
     {
         var type = reader.ReadByte();
+        var operation = type == ConditionalType ? Operation.Conditional.Read(ref reader) : Read(type, ref reader, depth: 0);
+        return reader.Failed ? null : operation;
+    }
+
+    /// <summary>Reads an operation inside another one, where it cannot have conditions.</summary>
+    internal static Operation? Read(ref WireReader reader, int depth) => Read(reader.ReadByte(), ref reader, depth);
+
+    private static Operation? Read(byte type, ref WireReader reader, int depth)
+    {
         if (reader.Failed) return null;
         if (type == 0) return Operation.Delete.Instance;
         if (type == TouchType) return Operation.Touch.Instance;

@@ -39,6 +39,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         if (!isLines && !Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
         if (!isLines && !http.Request.HasJsonContentType()) return Refusal.NotJson;
         if (http.Request.Headers.ContainsKey(Answer.IdempotencyHeader)) return Refusal.OneKeyForABatch;
+        if (Conditions.AreIn(http.Request)) return Conditions.InBatch;
         using var body = await gateway.Bodies.ReadAsync(http, gateway.Options.BatchBodyBytesMax);
         List<BatchEntry> entries = [];
         if ((body.Refusal ?? new BatchParser(gateway, parameters, (Caller)http.User).Parse(body.Bytes, isLines, entries)) is { } bad) return bad;
@@ -111,7 +112,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     private async Task<Result[]> ReadAsync(BatchEntry entry, bool isFull, bool hasContext)
     {
         if (entry is not { Read: { } read, Type: { } type }) return [new Result(entry.Refusal)];
-        var reply = await gateway.Store.ReadAsync(read);
+        var reply = await (entry.ReadDecides ? gateway.DecideAsync(read, type) : gateway.Store.ReadAsync(read));
         if (reply is not ReadReply.Found found) return [new Result(Refusal.Of(reply, type.DataType))];
         var context = hasContext ? gateway.Encode(read.Key, read.Quorum.N, found.Clock) : null;
         FullView? view = isFull ? new FullView(type.IsRedis, found.ExpiresAt, gateway.Now) : null;

@@ -91,7 +91,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         if (target.Refusal is { } badTarget) return new BatchEntry(badTarget);
         if (!Key.TryCreate(given.Type, given.Bucket, given.Key, out var key, out var badKey)) return new BatchEntry(Refusal.BadKey(badKey));
 
-        var (type, context) = (target.Type, given.Context);
+        var ((type, properties), context) = (target.Place, given.Context);
         Operation operation = Operation.Delete.Instance;
         if (given.Op is { } op)
         {
@@ -107,15 +107,21 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         if (given.Ttl is not null && ttl is null) return new BatchEntry(BadEntry);
         var timeout = parameters.Timeout;
         if (given.Read)
-            return new(null, type, new(key, target.Reads) { Timeout = timeout, AtLeast = clock, AwaitRepair = parameters.AwaitRepair });
-        return new(null, type, Write: new(key, type.DataType, operation, target.Writes)
+        {
+            if (parameters.ResolveRead(type, properties, out var decides) is { } cannotDecide) return new BatchEntry(cannotDecide);
+            var read = new ReadCommand(key, target.Reads) { Timeout = timeout, AtLeast = clock, AwaitRepair = parameters.AwaitRepair };
+            return new(null, type, read) { ReadDecides = decides };
+        }
+
+        var write = new WriteCommand(key, type.DataType, operation, target.Writes)
         {
             Timeout = timeout,
             Observed = clock,
             Id = id,
             TimeToLive = StoreGateway.TimeToLiveOf(type, ttl),
             ReturnValue = parameters.ReturnBody && !given.Delete,
-        });
+        };
+        return new(null, type, Write: default(Conditions).ApplyTo(write, parameters.WritesDecide || properties.DecidesAll));
     }
 
     /// <summary>The type and quorums of a bucket. Most batches use few buckets, so they are kept.</summary>
@@ -126,18 +132,20 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         var refusal = gateway.Resolve(type, bucket, out var place)
             ?? parameters.Resolve(place.Type, place.Properties, out writes)
             ?? parameters.Resolve(place.Type, place.Properties, out reads);
-        return _targets[(type, bucket)] = new Target(place.Type, writes, reads, refusal, Missing(Access.Read), Missing(Access.Write));
+        return _targets[(type, bucket)] = new Target(place, writes, reads, refusal, Missing(Access.Read), Missing(Access.Write));
 
         string? Missing(Access access) => AccessRequirement.MissingOf(caller, access, type, bucket);
     }
 
     /// <summary>With a refusal, no operation can run in the bucket. NoRead and NoWrite are permissions that the caller lacks.</summary>
-    private sealed record Target(BucketType Type, WriteQuorum Writes, ReadQuorum Reads, Refusal? Refusal, string? NoRead, string? NoWrite);
+    private sealed record Target(Place Place, WriteQuorum Writes, ReadQuorum Reads, Refusal? Refusal, string? NoRead, string? NoWrite);
 }
 
 /// <summary>One operation of a batch: an error, or a read or a write with its bucket type.</summary>
 internal readonly record struct BatchEntry(Refusal? Refusal, BucketType? Type = null, ReadCommand? Read = null, WriteCommand? Write = null)
 {
+    public bool ReadDecides { get; init; }
+
     /// <summary>Its share of the limit on concurrent operations. One that returns a value counts more, as it may be large.</summary>
     public int Weight => Read is not null || Write is { ReturnValue: true } ? 16 : 1;
 }

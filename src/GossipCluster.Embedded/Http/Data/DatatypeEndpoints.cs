@@ -45,10 +45,10 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         const string bucket = "/types/{type}/buckets/{bucket}";
         data.MapRead(Route, ReadAsync).WithQuery(ReadParameters);
         data.MapRead(bucket + "/keys/{key}", ReadAsync).WithQuery(ReadParameters);
-        data.MapPost(Route, (Delegate)WriteAsync).WithQuery(WriteParameters).WithExamples(Operations);
+        data.MapPost(Route, (Delegate)WriteAsync).WithConditions().WithQuery(WriteParameters).WithExamples(Operations);
         data.MapPost(bucket + "/datatypes", (Delegate)CreateAsync).WithQuery(WriteParameters).WithExamples(Operations);
         data.MapRead(bucket + "/datatypes", () => Results.NotFound()).ExcludeFromDescription();
-        data.MapDelete(bucket + "/keys/{key}", (Delegate)DeleteAsync)
+        data.MapDelete(bucket + "/keys/{key}", (Delegate)DeleteAsync).WithConditions()
             .WithQuery("w", "dw", "pw", "node_confirms", "regions", "n_val", "timeout");
     }
 
@@ -56,6 +56,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     /// <remarks>
     /// Returns the type, the value and, for sets, maps, registers and flags, the context. Send the context with a later remove: it then removes only what this answer shows. The
     /// address with `keys` returns the same as the one with `datatypes`. If the key expires, `GossipCluster-TTL` says in how many seconds.
+    /// `ETag` identifies the value, for `If-Match` in a later write.
     /// </remarks>
     internal async Task<IResult> ReadAsync(HttpContext http)
     {
@@ -67,9 +68,12 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (parameters.Resolve(place.Type, place.Properties, out ReadQuorum quorum) is { } badQuorum) return badQuorum;
         if (FullView.Parse(http.Request, out var isFull) is { } badView) return badView;
         if (gateway.Decode(key, parameters.Context ?? StoreGateway.TokenHeader(http.Request), out var atLeast) is { } badToken) return badToken;
+        if (parameters.ResolveRead(place.Type, place.Properties, out var decides) is { } cannotDecide) return cannotDecide;
 
-        var reply = await new OnLoop<ReadReply>(
-            gateway.Store.ReadAsync(new ReadCommand(key, quorum) { Timeout = parameters.Timeout, AtLeast = atLeast, AwaitRepair = parameters.AwaitRepair }), gateway.Options.AnswersOnLoop);
+        var read = new ReadCommand(key, quorum) { Timeout = parameters.Timeout, AtLeast = atLeast, AwaitRepair = parameters.AwaitRepair };
+        var reply = decides
+            ? await gateway.DecideAsync(read, place.Type)
+            : await new OnLoop<ReadReply>(gateway.Store.ReadAsync(read), gateway.Options.AnswersOnLoop);
         var token = reply switch
         {
             ReadReply.Found found => gateway.Encode(key, quorum.N, found.Clock),
@@ -115,6 +119,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (parameters.Resolve(place.Type, place.Properties, out WriteQuorum quorum) is { } badQuorum) return badQuorum;
         if (gateway.Decode(key, StoreGateway.TokenHeader(http.Request, alsoVclock: true), out var observed) is { } badToken) return badToken;
         if (gateway.ReadId(http.Request.Headers[Answer.IdempotencyHeader], place.Type, out var id) is { } badId) return badId;
+        if (Conditions.Parse(http.Request, out var conditions) is { } badCondition) return badCondition;
 
         var command = new WriteCommand(key, place.Type.DataType, Operation.Delete.Instance, quorum)
         {
@@ -123,6 +128,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             Id = id,
             TimeToLive = StoreGateway.TimeToLiveOf(place.Type, renewed: null),
         };
+        command = conditions.ApplyTo(command, parameters.WritesDecide || place.Properties.DecidesAll);
         return await AnswerAsync(http, command, await gateway.Store.WriteAsync(command), parameters, location: null);
     }
 
@@ -137,6 +143,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (StoreGateway.KeyOf(path, name, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out WriteQuorum quorum) is { } badQuorum) return badQuorum;
         if (gateway.ReadId(http.Request.Headers[Answer.IdempotencyHeader], place.Type, out var id) is { } badId) return badId;
+        if (Conditions.Parse(http.Request, out var conditions) is { } badCondition) return badCondition;
 
         using var body = await gateway.Bodies.ReadAsync(http, gateway.Options.BodyBytesMax);
         if (body.Refusal is { } badBody) return badBody;
@@ -154,6 +161,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             TimeToLive = StoreGateway.TimeToLiveOf(place.Type, parameters.TimeToLive),
             ReturnValue = parameters.ReturnBody,
         };
+        command = conditions.ApplyTo(command, parameters.WritesDecide || place.Properties.DecidesAll);
         var reply = await new OnLoop<WriteReply>(gateway.Store.WriteAsync(command), gateway.Options.AnswersOnLoop && !parameters.ReturnBody);
         return await AnswerAsync(http, command, reply, parameters, location);
     }
@@ -178,17 +186,19 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     private static async ValueTask<IResult> ShowAsync(
         HttpContext http, DataValue value, RequestParameters parameters, string? token, int status, bool mayRefuse, FullView? view = null)
     {
-        if (TypeJson.BytesOf(value, SmallBytesMax) <= SmallBytesMax) return Show(value, parameters, token, status, view);
+        if (TypeJson.BytesOf(value, SmallBytesMax) <= SmallBytesMax) return Show(http, value, parameters, token, status, view);
         await Task.Yield();
-        if (!ReplyMemory.IsLarge(value)) return Show(value, parameters, token, status, view);
+        if (!ReplyMemory.IsLarge(value)) return Show(http, value, parameters, token, status, view);
         using var reserved = await ReplyMemory.OfProcess.ReserveAsync(http, value, parameters.Timeout);
         if (reserved is null && mayRefuse) return ReplyMemory.Busy;
-        await Show(value, parameters, token, status, view).ExecuteAsync(http);
+        await Show(http, value, parameters, token, status, view).ExecuteAsync(http);
         return Results.Empty;
     }
 
-    private static Answer Show(DataValue value, in RequestParameters parameters, string? token, int status, FullView? view)
+    private static Answer Show(
+        HttpContext http, DataValue value, in RequestParameters parameters, string? token, int status, FullView? view)
     {
+        http.Response.Headers.ETag = Conditions.ETagOf(value);
         var json = new JsonBuffer();
         var context = parameters.IncludeContext && TypeJson.Of(value.Type).HasContext ? token : null;
         if (view is { } full) full.WriteDatum(json, value, context, parameters.AllVersions);

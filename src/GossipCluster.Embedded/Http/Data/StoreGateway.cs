@@ -1,7 +1,10 @@
+using System.Diagnostics;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;
@@ -33,6 +36,30 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
 
         place = new Place(type, store.Schema.PropertiesOf(type, bucket));
         return null;
+    }
+
+    /// <summary>Runs a read as a decision that changes nothing.</summary>
+    public async ValueTask<ReadReply> DecideAsync(ReadCommand read, BucketType type)
+    {
+        _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, QuorumProperties.Standard, [], out var quorum);
+        var command = new WriteCommand(read.Key, type.DataType, new Operation.Conditional(Inner: null), quorum)
+        {
+            Timeout = read.Timeout,
+            Observed = read.AtLeast,
+            TimeToLive = TimeToLiveOf(type, renewed: null),
+            ReturnValue = true,
+            Deciding = Deciding.Always,
+        };
+        return await store.WriteAsync(command) switch
+        {
+            WriteReply.Written { Value: { } value } done => new ReadReply.Found(value, done.Clock),
+            WriteReply.Written done => new ReadReply.NotFound(done.Clock),
+            WriteReply.Refused { Error.Problem: OperationProblem.NotPresent } => new ReadReply.NotFound(DotSet.Empty),
+            WriteReply.Refused refused => new ReadReply.Unsatisfied(refused.Error.Sentence),
+            WriteReply.Unsatisfied unsatisfied => new ReadReply.Unsatisfied(unsatisfied.Sentence),
+            WriteReply.Unavailable unavailable => new ReadReply.Unavailable(unavailable.Sentence, unavailable.RetryAfter),
+            var other => throw new UnreachableException(other.GetType().Name),
+        };
     }
 
     /// <summary>Creates the key that the path names.</summary>

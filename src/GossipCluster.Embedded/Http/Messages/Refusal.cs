@@ -94,8 +94,8 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     public static Refusal? Of(WriteReply reply, WriteCommand write) => reply switch
     {
         WriteReply.Written => null,
-        WriteReply.Refused { Error.Problem: OperationProblem.NotPresent } when write.Operation is Operation.Delete or Operation.Touch =>
-            NotFound(write.Type),
+        WriteReply.Refused { Error.Problem: OperationProblem.NotPresent }
+            when write.Operation.WithoutConditions() is Operation.Delete or Operation.Touch => NotFound(write.Type),
         WriteReply.Refused refused => Of(refused.Error),
         WriteReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true },
         WriteReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter) with { IsCounted = true },
@@ -129,6 +129,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     private static Refusal Of(OperationError error) => error.Problem switch
     {
         OperationProblem.NotPresent => new Refusal(412, "not-present", error.Sentence),
+        OperationProblem.ConditionFailed => new Refusal(412, "condition-failed", error.Sentence),
         OperationProblem.TooLarge => new Refusal(413, "operation-too-large", error.Sentence),
         OperationProblem.TooDeep => new Refusal(400, "too-deep", error.Sentence),
         OperationProblem.BadField => new Refusal(400, "bad-field", error.Sentence),

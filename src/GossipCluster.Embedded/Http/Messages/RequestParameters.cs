@@ -1,5 +1,6 @@
 using System.Globalization;
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Node.Settings;
 
@@ -8,6 +9,15 @@ namespace GossipCluster.Node.Http.Messages;
 /// <summary>The query parameters of reads and writes.</summary>
 internal readonly record struct RequestParameters
 {
+    // A value of r and w, and not a parameter of its own: older nodes refuse unknown values, but ignore unknown parameters.
+    private const string Decide = "decide";
+
+    /// <summary>True for <c>r=decide</c>.</summary>
+    public bool ReadsDecide { get; private init; }
+
+    /// <summary>True for <c>w=decide</c>.</summary>
+    public bool WritesDecide { get; private init; }
+
     /// <summary>The parameter regions; null if the request does not have it.</summary>
     public bool? InAllRegions { get; init; }
 
@@ -46,7 +56,7 @@ internal readonly record struct RequestParameters
 
         var query = request.Query;
         List<QuorumError> badQuorums = [];
-        var quorums = QuorumParameters.Parse(query.First, badQuorums);
+        var quorums = QuorumParameters.Parse(QuorumsIn(query), badQuorums);
         if (badQuorums.Count > 0) return Refusal.BadParameter(badQuorums[0].Sentence);
 
         var regions = query.First("regions");
@@ -58,6 +68,8 @@ internal readonly record struct RequestParameters
         {
             InAllRegions = WaitsForRegions(regions),
             Quorums = quorums,
+            ReadsDecide = query.First("r") == Decide,
+            WritesDecide = query.First("w") == Decide,
             Timeout = query.First("timeout") is { } timeout ? ParseTimeout(timeout, options.TimeoutMax, ref error) : options.TimeoutDefault,
             ReturnBody = ParseBoolean(query, "returnbody", false, ref error),
             IncludeContext = ParseBoolean(query, "include_context", true, ref error),
@@ -98,6 +110,16 @@ internal readonly record struct RequestParameters
 
     /// <summary>Reads the parameter or property <c>regions</c>; null if it has neither value.</summary>
     public static bool? WaitsForRegions(string? text) => text?.ToUpperInvariant() switch { "ALL" => true, "LOCAL" => false, _ => null };
+
+    /// <summary>Whether a read of this bucket decides, or why it cannot.</summary>
+    public Refusal? ResolveRead(BucketType type, BucketProperties properties, out bool decides)
+    {
+        decides = ReadsDecide || properties.DecidesAll;
+        return decides && type.DataType == DataType.Limit ? Refusal.BadParameter("A limit does not decide. Read it with pr=all.") : null;
+    }
+
+    private static Func<string, string?> QuorumsIn(IQueryCollection query) =>
+        name => query.First(name) is var value && value == Decide && name is "r" or "w" ? "quorum" : value;
 
     private Refusal? RefuseN(BucketType type) => N > type.N
         ? Refusal.BadParameter(string.Create(CultureInfo.InvariantCulture, $"n_val query parameter must not be larger than the bucket type's n value of {type.N}"))

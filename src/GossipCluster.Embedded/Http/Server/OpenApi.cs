@@ -21,9 +21,11 @@ internal static class OpenApi
         ["type"] = "A bucket type: `counters`, `sets`, `gsets`, `hlls`, `limits`, `maps`, `registers`, `flags`, or one that you created.",
         ["bucket"] = "Any text, 1 to 1,024 bytes of UTF-8, percent-encoded.",
         ["key"] = "Any text, 1 to 1,024 bytes of UTF-8, percent-encoded.",
-        ["r"] = "How many replicas must answer a read: an integer, `one`, `quorum`, `all` or `default`. Fallback nodes count too.",
+        ["r"] = "How many replicas must answer a read: an integer, `one`, `quorum`, `all` or `default`. Fallback nodes count too."
+            + " With `decide`, the read is linearizable, and needs a majority of the primaries.",
         ["pr"] = "How many primaries must answer a read. If too few are reachable, the answer is 503.",
-        ["w"] = "On how many nodes a write must be before it is acknowledged. Fallback nodes count too.",
+        ["w"] = "On how many nodes a write must be before it is acknowledged. Fallback nodes count too."
+            + " With `decide`, the write is linearizable, and needs a majority of the primaries.",
         ["dw"] = "On how many disks a write must be before it is acknowledged.",
         ["pw"] = "On how many primaries a write must be before it is acknowledged. If too few are reachable, the answer is 503.",
         ["regions"] = "With `all`, a write also waits for `w` primaries in every other region. With `local`, it waits only for its own.",
@@ -37,6 +39,8 @@ internal static class OpenApi
         ["value"] = "`multi`: a register is an array of all concurrently written values, the winner first.",
         ["view"] = "`full`: a read also returns when the key expires, and shows a key of Redis clients as its Redis value.",
         ["context"] = "A context from an earlier answer. The value is at least as new as that answer.",
+        ["If-Match"] = "Write only if the key has this `ETag`, or with `*` if it exists. Otherwise the answer is 412. Implies `w=decide`.",
+        ["If-None-Match"] = "`*`: write only if the key does not exist. Otherwise the answer is 412. Implies `w=decide`.",
         ["keys"] = "`true`: all keys in one object. `stream`: one object for each part, an empty one last.",
         ["buckets"] = "`true`: all buckets in one object. `stream`: one object for each part, an empty one last.",
         ["prefix"] = "Only names that start with this text.",
@@ -51,6 +55,10 @@ internal static class OpenApi
     /// <summary>Lists query parameters that the handler reads itself.</summary>
     public static RouteHandlerBuilder WithQuery(this RouteHandlerBuilder endpoint, params string[] names) => endpoint.WithMetadata(new QueryParameters(names));
 
+    /// <summary>Lists the headers of conditional writes.</summary>
+    public static RouteHandlerBuilder WithConditions(this RouteHandlerBuilder endpoint) =>
+        endpoint.WithMetadata(new RequestHeaders(["If-Match", "If-None-Match"]));
+
     /// <summary>Shows bodies that the handler reads itself.</summary>
     public static RouteHandlerBuilder WithExamples(this RouteHandlerBuilder endpoint, params (string Name, string Json)[] examples) =>
         endpoint.WithMetadata(new RequestExamples(examples));
@@ -58,6 +66,8 @@ internal static class OpenApi
     internal readonly record struct Section(string Name, string Description);
 
     internal sealed record QueryParameters(string[] Names);
+
+    internal sealed record RequestHeaders(string[] Names);
 
     internal sealed record RequestExamples((string Name, string Json)[] All);
 }

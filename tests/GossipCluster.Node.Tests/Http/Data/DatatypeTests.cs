@@ -372,7 +372,7 @@ public abstract class DatatypeContract(IHttpNode node)
         Assert.Equal(404, missing.Status);
         foreach (var name in new[] { "Content-Type", "Content-Length", "Vary", "GossipCluster-Context" }) Assert.Equal(get.Header(name), head.Header(name));
         Assert.Null(get.Header("Server"));
-        Assert.Null(get.Header("ETag"));
+        Assert.Equal(Assert.IsType<string>(get.Header("ETag")), head.Header("ETag"));
     }
 
     [Fact]

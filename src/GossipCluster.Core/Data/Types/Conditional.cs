@@ -1,0 +1,106 @@
+using System.IO.Hashing;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+public abstract partial record Operation
+{
+    /// <summary>Applies another operation if the key meets the conditions, which may be none. Only for writes that decide.</summary>
+    /// <remarks>
+    /// A decision sees all earlier ones. So its items need no id: one receipt tells a retry that it was done, even if the key has changed.
+    /// </remarks>
+    /// <param name="Inner">The change; null for a read.</param>
+    public sealed record Conditional(Operation? Inner) : Operation(type: null)
+    {
+        /// <summary>The most tags in one condition.</summary>
+        public const int TagsMax = 64;
+
+        private static readonly Form<IReadOnlyList<ulong>?> Tags = Forms.Optional(Forms.ListOf(Forms.Fixed64, TagsMax));
+
+        /// <summary>The key must exist with one of these tags (<see cref="ValueTag"/>); null if it need not.</summary>
+        public IReadOnlyList<ulong>? IfMatch { get; init; }
+
+        /// <summary>The key must not exist with any of these tags.</summary>
+        public IReadOnlyList<ulong>? IfNoneMatch { get; init; }
+
+        /// <inheritdoc/>
+        public override Operation? WithoutConditions() => Inner;
+
+        /// <inheritdoc/>
+        public override bool Removes => Inner is { Removes: true };
+
+        /// <inheritdoc/>
+        public override bool IsRepeatable => Inner is null;
+
+        internal override bool OnlyRemoves => Inner is null or Delete or { OnlyRemoves: true };
+
+        internal static Conditional Read(ref WireReader reader) =>
+            new(Forms.Flag.Read(ref reader) ? OperationWire.Read(ref reader, depth: 0) : null)
+            {
+                IfMatch = Tags.Read(ref reader),
+                IfNoneMatch = Tags.Read(ref reader),
+            };
+
+        internal OperationError? Check(DataType type, int depth, ref OperationBudget budget) =>
+            type == DataType.Limit
+                ? new(OperationProblem.WrongType, "A limit takes no condition and does not decide. It never goes below zero anyway.", type)
+            : depth > 0 || Inner is Conditional or RunCommands
+                ? new(OperationProblem.WrongType, "A condition applies to one operation on a whole datum.", type)
+            : Inner is null ? null : OperationValidator.Check(type, Inner, depth, ref budget);
+
+        internal override void Write(WireWriter writer)
+        {
+            Forms.Flag.Write(writer, Inner is not null);
+            if (Inner is not null) OperationWire.Write(writer, Inner);
+            Tags.Write(writer, IfMatch);
+            Tags.Write(writer, IfNoneMatch);
+        }
+
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        {
+            if (Inner is null) return await Refuse(stager);
+            var receipt = stager.Context.Id is { } id ? ReceiptOf(id) : null;
+            if (receipt is not null && Has(stager.Cursor, receipt.AsSpan(0, WriteId.ByteCount)))
+                return Has(stager.Cursor, receipt) ? null : OperationError.IdReused(stager.Type);
+            if ((await Refuse(stager) ?? await stager.Stage(Inner)) is { } refused) return refused;
+            if (receipt is not null) Add(stager, receipt);
+            return null;
+        }
+
+        private static bool Has(KeyCursor cursor, ReadOnlySpan<byte> receipt) =>
+            cursor.Tree.Below([cursor.Root, ItemPath.Removed, ItemPath.Life, .. receipt]).MoveNext();
+
+        /// <summary>A receipt is a note about a place without items. It outlasts deletes and expiry until its id is settled.</summary>
+        private static void Add(OperationStager stager, byte[] receipt)
+        {
+            using var place = stager.Cursor.Enter(ItemPath.Life, receipt);
+            IdStaging.WriteRemoved(stager.Writer.Payload, isBelow: false, [WriteId.NumberOf(receipt)]);
+            stager.Writer.AddNote(ItemPath.Removed);
+        }
+
+        private static async Sliced<bool> Matches(OperationStager stager, IReadOnlyList<ulong> tags) => tags.Contains(ValueTag.Any)
+            ? stager.Cursor.HasValue
+            : await stager.Cursor.ReadValue(stager.Slicer) is { } value && tags.Contains(await ValueTag.Of(value, stager.Slicer));
+
+        private async Sliced<OperationError?> Refuse(OperationStager stager)
+        {
+            var reason = IfMatch is not null && !await Matches(stager, IfMatch) ? stager.Cursor.HasValue ? "has changed" : "does not exist"
+                : IfNoneMatch is not null && await Matches(stager, IfNoneMatch) ? "exists"
+                : null;
+            return reason is null ? null : new OperationError(
+                OperationProblem.ConditionFailed, $"The condition failed: the key {reason}.", stager.Type);
+        }
+
+        /// <summary>The id, and a hash of the change that shows whether the id is used for another one.</summary>
+        private byte[] ReceiptOf(WriteId id)
+        {
+            var (receipt, form) = (new byte[WriteId.ByteCount + sizeof(ulong)], new WireWriter());
+            id.CopyTo(receipt);
+            OperationWire.Write(form, Inner!);
+            XxHash3.Hash(form.Written, receipt.AsSpan(WriteId.ByteCount));
+            return receipt;
+        }
+    }
+}
