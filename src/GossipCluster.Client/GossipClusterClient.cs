@@ -76,9 +76,16 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     public GossipClusterClientOptions Options { get; }
 
     /// <inheritdoc/>
-    public async Task<bool> DeleteAsync(DataKey key, string? context = null, CancellationToken cancel = default)
+    public Task<bool> DeleteAsync(DataKey key, string? context = null, CancellationToken cancel = default) =>
+        DeleteWithAsync(key, new WriteOptions { Context = context }, cancel);
+
+    /// <inheritdoc/>
+    public async Task<bool> DeleteWithAsync(DataKey key, WriteOptions options, CancellationToken cancel = default)
     {
-        using var response = await SendAsync(HttpMethod.Delete, key.KeyPath, null, context, repeatable: true, cancel, makesId: true);
+        ArgumentNullException.ThrowIfNull(options);
+        using var response = await SendAsync(
+            HttpMethod.Delete, key.KeyPath + options.Query(), null, options.Context, repeatable: true, cancel,
+            makesId: options.IdempotencyKey is null, id: options.IdempotencyKey, conditions: options);
         if (response.StatusCode == HttpStatusCode.NotFound) return false;
         await ThrowUnlessDoneAsync(response, cancel);
         return true;
@@ -167,6 +174,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         return new Datum<JsonElement>(true, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document))
         {
             TimeToLive = int.TryParse(Header(response, TimeToLiveHeader), CultureInfo.InvariantCulture, out var seconds) ? TimeSpan.FromSeconds(seconds) : null,
+            ETag = ETagOf(response),
         };
     }
 
@@ -183,7 +191,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             repeatable: true,
             cancel,
             makesId: options.IdempotencyKey is null,
-            id: isOrdered ? await _clock.NewOrderedIdAsync(cancel) : options.IdempotencyKey);
+            id: isOrdered ? await _clock.NewOrderedIdAsync(cancel) : options.IdempotencyKey,
+            conditions: options);
         await ThrowUnlessDoneAsync(response, cancel);
         if (isOrdered && response.RequestMessage?.Headers.TryGetValues(IdempotencyHeader, out var sent) == true)
             _clock.NoteOrdered(Guid.Parse(sent.First()));
@@ -193,14 +202,18 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         if (!options.ReturnBody) return new Written<JsonElement>(name, default, Header(response, ContextHeader), copies);
 
         using var document = await ParseAsync(response, cancel);
-        return new Written<JsonElement>(name, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document), copies);
+        return new Written<JsonElement>(name, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document), copies)
+        {
+            ETag = ETagOf(response),
+        };
     }
 
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string pathAndQuery, string? body, string? context, bool repeatable, CancellationToken cancel, HttpCompletionOption completion = HttpCompletionOption.ResponseContentRead,
-        bool makesId = false, Guid? id = null)
+        bool makesId = false, Guid? id = null, WriteOptions? conditions = null)
     {
         RequireHeader(context, "context");
+        RequireHeader(conditions?.IfMatch, "ETag");
         using var call = new ClientCall(method, pathAndQuery);
         var isOwnId = makesId;
         if (makesId) id ??= _clock.NewId();
@@ -220,6 +233,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             using var request = new HttpRequestMessage(method, new Uri(node.Address + pathAndQuery, PathAsItIs)) { Content = content };
             if (context is not null) request.Headers.Add(ContextHeader, context);
             if (id is not null) request.Headers.Add(IdempotencyHeader, id.ToString());
+            if (conditions is not null) AddConditions(request.Headers, conditions);
             request.Options.Set(MayBeDone, mayBeDone);
             try
             {
@@ -255,6 +269,15 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             }
         }
     }
+
+    private static void AddConditions(HttpRequestHeaders headers, WriteOptions options)
+    {
+        if (options.IfMatch is { } tag) headers.TryAddWithoutValidation("If-Match", tag == "*" ? tag : $"\"{tag.Trim('"')}\"");
+        if (options.IfAbsent) headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
+    }
+
+    /// <summary>An older node sends none. The tag is then empty and matches nothing, because null would remove the condition.</summary>
+    private static string ETagOf(HttpResponseMessage response) => response.Headers.ETag?.Tag.Trim('"') ?? string.Empty;
 
     /// <summary>Whether a proxy answers that it has lost its node. The errors of a node are problem details, or have Retry-After.</summary>
     private static bool IsFromGateway(HttpResponseMessage response) =>

@@ -69,6 +69,11 @@ public sealed class GossipClusterException : Exception
     public bool MayHaveBeenApplied => !IsRead && (HadUncertainAttempt || Failure is Failure.NoAnswer || Title == Problem.IdExpired
         || (Failure is Failure.Unavailable && !NothingWasDone.Contains(Title, StringComparer.Ordinal)));
 
+    /// <summary>
+    /// True if the key did not meet the condition of a write, and nothing was changed. False if an earlier attempt may still take effect.
+    /// </summary>
+    public bool IsConditionFailed => Title == Problem.ConditionFailed && !MayHaveBeenApplied;
+
     internal bool IsRead { get; init; }
 
     /// <summary>Whether an attempt before the last one was sent and got no answer from a node.</summary>

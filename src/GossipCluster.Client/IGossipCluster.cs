@@ -36,6 +36,9 @@ public interface IGossipCluster
     /// <summary>The bucket type <c>sortedsets</c>, which its first write creates.</summary>
     SortedSetType SortedSets => new(this, "sortedsets");
 
+    /// <summary>Leases in the bucket type <c>registers</c>.</summary>
+    LeaseType Leases => new(this, "registers");
+
     /// <summary>Reads a datum of any data type.</summary>
     /// <returns>The value in the JSON form of the HTTP API; undefined if the key does not exist.</returns>
     Task<Datum<JsonElement>> ReadJsonAsync(DataKey key, ReadOptions? options = null, CancellationToken cancel = default);
@@ -51,6 +54,10 @@ public interface IGossipCluster
     /// <returns>False if the key did not exist.</returns>
     /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
     Task<bool> DeleteAsync(DataKey key, string? context = null, CancellationToken cancel = default);
+
+    /// <summary>Like <see cref="DeleteAsync"/>, with a condition or other options. A decorator must pass it on.</summary>
+    Task<bool> DeleteWithAsync(DataKey key, WriteOptions options, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(DeleteWithAsync)}.");
 
     /// <summary>Changes the time after which a key expires, and nothing else.</summary>
     /// <param name="key">The key.</param>

@@ -13,6 +13,9 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <summary>The title if a key does not exist.</summary>
     public const string NotFound = "not-found";
 
+    /// <summary>The title if a key does not meet the condition of a write.</summary>
+    public const string ConditionFailed = "condition-failed";
+
     /// <summary>The title if a limit has too little stock.</summary>
     public const string LimitReached = "limit-reached";
 

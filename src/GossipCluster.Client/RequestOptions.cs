@@ -22,7 +22,12 @@ public sealed record ReadOptions
     /// <summary>How long the server waits for replicas at most.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    internal string Query() => QueryText.Of(("r", R.Value), ("pr", PR.Value), ("timeout", Timeout), ("include_context", IncludeContext ? null : "false"));
+    /// <summary>True makes the read linearizable: it sees every earlier decision. It needs a majority of the key's primaries.</summary>
+    public bool Decides { get; init; }
+
+    internal string Query() => QueryText.Of(
+        ("r", Decides ? "decide" : R.Value), ("pr", PR.Value), ("timeout", Timeout),
+        ("include_context", IncludeContext ? null : "false"));
 }
 
 /// <summary>Options of a write. Anything that is not set uses the default of the bucket.</summary>
@@ -59,7 +64,24 @@ public sealed record WriteOptions
     /// <summary>How long the server waits for replicas at most.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    internal string Query() => QueryText.Of(("w", W.Value), ("dw", DW.Value), ("pw", PW.Value), ("timeout", Timeout), ("returnbody", ReturnBody ? "true" : null), ("ttl", TimeToLive is { } time ? QueryText.SecondsOf(time) : null));
+    /// <summary>True also waits for a quorum in every other region, and false only in the own one.</summary>
+    public bool? AllRegions { get; init; }
+
+    /// <summary>True makes the write linearizable. It needs a majority of the key's primaries. A condition implies it.</summary>
+    public bool Decides { get; init; }
+
+    /// <summary>Writes only if the key still has this <see cref="Datum{T}.ETag"/>, or with <c>*</c> if it exists.</summary>
+    /// <remarks>Otherwise the write throws, with <see cref="GossipClusterException.IsConditionFailed"/>.</remarks>
+    public string? IfMatch { get; init; }
+
+    /// <summary>Writes only if the key does not exist. Otherwise like <see cref="IfMatch"/>.</summary>
+    public bool IfAbsent { get; init; }
+
+    /// <summary>An older node would ignore a condition, but it refuses <c>w=decide</c>.</summary>
+    internal string Query() => QueryText.Of(
+        ("w", Decides || IfAbsent || IfMatch is not null ? "decide" : W.Value), ("dw", DW.Value), ("pw", PW.Value), ("timeout", Timeout),
+        ("regions", AllRegions is { } isAll ? isAll ? "all" : "local" : null),
+        ("returnbody", ReturnBody ? "true" : null), ("ttl", TimeToLive is { } time ? QueryText.SecondsOf(time) : null));
 }
 
 /// <summary>Builds query strings.</summary>

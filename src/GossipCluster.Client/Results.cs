@@ -10,6 +10,9 @@ public sealed record Datum<T>(bool Exists, T? Value, string? Context)
 {
     /// <summary>The time until the key expires; null if it does not expire.</summary>
     public TimeSpan? TimeToLive { get; init; }
+
+    /// <summary>Identifies the value, for <see cref="WriteOptions.IfMatch"/>; null if the key does not exist.</summary>
+    public string? ETag { get; init; }
 }
 
 /// <summary>An acknowledged write.</summary>
@@ -21,6 +24,9 @@ public sealed record Written<T>(string Key, T? Value, string? Context, int Copie
 {
     /// <summary>True if a remove without a context found nothing to remove, so that nothing was written.</summary>
     public bool WasAbsent { get; init; }
+
+    /// <summary>With <see cref="WriteOptions.ReturnBody"/>, identifies the value for <see cref="WriteOptions.IfMatch"/>.</summary>
+    public string? ETag { get; init; }
 }
 
 /// <summary>A member of the ring, as the node that answered sees it.</summary>

@@ -21,6 +21,9 @@ public static class ExitCode
     /// <summary>The key, field or element does not exist.</summary>
     public const int NotFound = 5;
 
+    /// <summary>The key does not meet the condition of a write, or the caller does not have the lease. Nothing was changed.</summary>
+    public const int ConditionFailed = 6;
+
     /// <summary>The command was interrupted. The bench command prints what it measured until then.</summary>
     public const int Interrupted = 130;
 }

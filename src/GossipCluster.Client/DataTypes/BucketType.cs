@@ -23,13 +23,15 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
     protected async Task<Written<T>> WriteAsync(string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)
     {
         var written = await client.WriteJsonAsync(new DataKey(name, bucket, key), operation, options, cancel);
-        return new Written<T>(written.Key, written.Value.ValueKind == JsonValueKind.Undefined ? default : parse(written.Value), written.Context, written.Copies);
+        var value = written.Value.ValueKind == JsonValueKind.Undefined ? default : parse(written.Value);
+        return new Written<T>(written.Key, value, written.Context, written.Copies) { ETag = written.ETag };
     }
 
     private protected async Task<Datum<TValue>> ReadAsAsync<TValue>(string bucket, string key, Func<JsonElement, TValue> convert, TValue none, ReadOptions? options, CancellationToken cancel)
     {
         var read = await client.ReadJsonAsync(new DataKey(name, bucket, key), options, cancel);
-        return new Datum<TValue>(read.Exists, read.Exists ? convert(read.Value) : none, read.Context) { TimeToLive = read.TimeToLive };
+        var value = read.Exists ? convert(read.Value) : none;
+        return new Datum<TValue>(read.Exists, value, read.Context) { TimeToLive = read.TimeToLive, ETag = read.ETag };
     }
 
     private protected IAsyncEnumerable<WatchEvent<TValue>> WatchAsAsync<TValue>(
@@ -43,7 +45,8 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
         {
             return await WriteAsync(bucket, key, operation, options, cancel);
         }
-        catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.PreconditionFailed)
+        catch (GossipClusterException refused)
+            when (refused is { Status: HttpStatusCode.PreconditionFailed, Title: not Problem.ConditionFailed })
         {
             return new Written<T>(key ?? string.Empty, default, Context: null, Copies: 0) { WasAbsent = true };
         }

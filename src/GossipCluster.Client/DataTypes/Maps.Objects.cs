@@ -64,6 +64,6 @@ public partial class MapType
         var value = map.Value!.Registers.TryGetValue(field, out var text)
             ? Read(text, typeInfo, $"the field '{field}' of {bucket}/{key}")
             : default;
-        return new Datum<T>(text is not null, value, map.Context) { TimeToLive = map.TimeToLive };
+        return new Datum<T>(text is not null, value, map.Context) { TimeToLive = map.TimeToLive, ETag = map.ETag };
     }
 }

@@ -24,7 +24,7 @@ public partial class RegisterType
     {
         var written = await AssignAsync(bucket, key, Write(value, typeInfo), options, cancel);
         var after = written.Value is null ? default : Read(written.Value, typeInfo, $"{bucket}/{written.Key}");
-        return new Written<T>(written.Key, after, written.Context, written.Copies);
+        return new Written<T>(written.Key, after, written.Context, written.Copies) { ETag = written.ETag };
     }
 
     /// <summary>Reads an object. If the key does not exist, the value is the default of its type.</summary>

@@ -26,6 +26,12 @@ public partial class RegisterType(IGossipCluster client, string bucketType) : Bu
     public Task<Written<string>> AssignAsync(string bucket, string? key, string text, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsync(bucket, key, Operation.Assign(text), options, cancel);
 
+    /// <summary>Assigns the text if the register holds the expected one; null expects that the key does not exist.</summary>
+    /// <returns>False if the register holds something else. Nothing was changed then.</returns>
+    /// <exception cref="GossipClusterException">There is no majority, or the result is unknown.</exception>
+    public Task<bool> CompareAndSetAsync(string bucket, string key, string? expected, string text, CancellationToken cancel = default) =>
+        ReplaceAsync(bucket, key, current => current == expected ? text : null, WriteOptions.None, cancel);
+
     /// <summary>Assigns any bytes, up to 4 MiB.</summary>
     public Task<Written<string>> AssignBytesAsync(string bucket, string? key, ReadOnlyMemory<byte> bytes, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsync(bucket, key, Operation.AssignBytes(bytes.Span), options, cancel);
@@ -37,6 +43,28 @@ public partial class RegisterType(IGossipCluster client, string bucketType) : Bu
     /// <summary>Returns the bytes of a register from its JSON form, as in a watch or a batch.</summary>
     public static byte[] BytesOf(JsonElement json) =>
         json.ValueKind == JsonValueKind.Object ? json.GetProperty("base64").GetBytesFromBase64() : Encoding.UTF8.GetBytes(Parse(json));
+
+    /// <summary>Reads and assigns until no other write comes in between. Returns false as soon as the function returns null.</summary>
+    internal async Task<bool> ReplaceAsync(
+        string bucket, string key, Func<string?, string?> next, WriteOptions options, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var read = await ReadAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
+            if (next(read.Exists ? read.Value : null) is not { } text) return false;
+            if (read.Exists && string.IsNullOrEmpty(read.ETag))
+                throw new GossipClusterException(Failure.Refused, "The answer has no ETag. A proxy or decorator must pass it on.");
+            try
+            {
+                await AssignAsync(bucket, key, text, options with { IfMatch = read.ETag, IfAbsent = !read.Exists }, cancel);
+                return true;
+            }
+            catch (GossipClusterException refused) when (refused.IsConditionFailed)
+            {
+                // Another client was faster.
+            }
+        }
+    }
 
     internal static string Parse(JsonElement json) => json.ValueKind == JsonValueKind.Object ? Encoding.UTF8.GetString(BytesOf(json)) : json.GetString() ?? string.Empty;
 }

@@ -22,7 +22,7 @@ public static class Palettes
         .. new[]
         {
             HealthPalette.Create(), ClusterPalette.Create(), RingPalette.Create(), HintsPalette.Create(), SyncPalette.Create(), TypesPalette.Create(), DataPalette.Create(), TokenPalette.Create(),
-            ActorPalette.Create(),
+            LeasePalette.Create(), ActorPalette.Create(),
         }.Select(WithAdvice),
     ];
 
@@ -41,7 +41,8 @@ public static class Palettes
         }
         catch (GossipClusterException failed)
         {
-            throw new CommandException($"{failed.Sentence.TrimEnd().TrimEnd('.')}.{AdviceOf(failed)}");
+            var code = failed.IsConditionFailed ? ExitCode.ConditionFailed : ExitCode.Failed;
+            throw new CommandException($"{failed.Sentence.TrimEnd().TrimEnd('.')}.{AdviceOf(failed)}", code);
         }
         catch (Exception failed) when (failed is JsonException or KeyNotFoundException && failed.Source == "System.Text.Json")
         {

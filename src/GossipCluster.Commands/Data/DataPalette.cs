@@ -27,16 +27,29 @@ public static class DataPalette
     private static readonly CommandArgument W = QuorumOption("--w", "How many copies must be acknowledged");
     private static readonly CommandArgument DW = QuorumOption("--dw", "How many copies must be on disk");
     private static readonly CommandArgument PW = QuorumOption("--pw", "How many primaries must acknowledge the write");
+    private static readonly CommandArgument Regions = new(
+        "--regions", "With all, wait for every region; with local, only for the node's own.") { Choices = ["local", "all"] };
+    private static readonly CommandArgument Decide = new(
+        "--decide", "Make the request linearizable. It then needs a majority of the key's primaries.", ArgumentKind.Flag);
+    private static readonly CommandArgument IfMatch = new(
+        "--if-match", "Only if the key still has this etag, from get --output json. Otherwise exit code 6.");
+    private static readonly CommandArgument IfAbsent = new(
+        "--if-absent", "Only if the key does not exist. Otherwise exit code 6.", ArgumentKind.Flag);
 
     /// <summary>Creates the palette.</summary>
     public static CommandPalette Create() => new("data", "Reads and changes data.",
     [
-        new("get", "Reads a key, or a field of a map. Exit code 5: it does not exist.", GetAsync, Type, Bucket, Key, Field, R, PR, AtLeast, Timeout),
+        new("get", "Reads a key, or a field of a map. Exit code 5: it does not exist.", GetAsync,
+            Type, Bucket, Key, Field, R, PR, AtLeast, Timeout, Decide),
         .. DataTypes.Verbs.Select(verb => new CommandDefinition(
             verb.Name, verb.Description, (run, cancel) => ChangeAsync(run, verb, cancel),
-            [Type, Bucket, Key, verb.Values, .. verb.Options, .. verb.IsRemoval ? [Context] : Array.Empty<CommandArgument>(), TimeToLive, W, DW, PW, Timeout])),
+            [
+                Type, Bucket, Key, verb.Values, .. verb.Options, verb.IsRemoval ? Context : IfAbsent, IfMatch, Decide,
+                TimeToLive, W, DW, PW, Regions, Timeout,
+            ])),
         new("touch", "Changes when a key expires, and nothing else. Exit code 5: the key does not exist.", TouchAsync, Type, Bucket, Key, NewTimeToLive),
-        new("delete", "Deletes a key. Changes that other clients make at the same time stay. Exit code 5: the key does not exist.", DeleteAsync, Type, Bucket, Key, Context),
+        new("delete", "Deletes a key. Changes that other clients make at the same time stay. Exit code 5: the key does not exist.",
+            DeleteAsync, Type, Bucket, Key, Context, IfMatch, Decide, Regions),
         WatchVerb.Definition(Type, Bucket),
         KeysVerb.Definition(Type),
     ])
@@ -47,11 +60,22 @@ public static class DataPalette
     private static async Task<int> GetAsync(CommandRun run, CancellationToken cancel)
     {
         var key = KeyOf(run);
-        var options = new ReadOptions { R = QuorumOf(run, R), PR = QuorumOf(run, PR), AtLeast = run.TextOf(AtLeast), Timeout = run.DurationOf(Timeout) };
+        var options = new ReadOptions
+        {
+            R = QuorumOf(run, R), PR = QuorumOf(run, PR), AtLeast = run.TextOf(AtLeast), Timeout = run.DurationOf(Timeout),
+            Decides = run.Has(Decide),
+        };
         var read = await run.Node.ReadJsonAsync(key, options, cancel);
         var field = run.TextOf(Field);
         var value = !read.Exists ? null : field is null ? read.Value : MapFields.Find(read.Value, MapFields.Parse(field))?.Value;
-        if (run.IsJson) run.JsonLine(new { type = key.BucketType, bucket = key.Bucket, key = key.Key, field, exists = value is not null, value, context = read.Context, ttl = read.TimeToLive?.TotalSeconds });
+        if (run.IsJson)
+        {
+            run.JsonLine(new
+            {
+                type = key.BucketType, bucket = key.Bucket, key = key.Key, field, exists = value is not null, value,
+                context = read.Context, ttl = read.TimeToLive?.TotalSeconds, etag = read.ETag,
+            });
+        }
         else if (value is { } found) ValueText.Write(run.Output, found);
         return value is not null ? ExitCode.Done : run.IsJson ? ExitCode.NotFound : throw Missing(key, read.Exists ? field : null);
     }
@@ -76,11 +100,7 @@ public static class DataPalette
         var seen = verb.IsRemoval ? await SeeAsync(run, key, cancel) : null;
         if (type != "map" && verb.IsRemoval) RequireAny(seen!.Value, texts, key.Key!);
         var operation = type == "map" ? new Operation(MapChange(run, verb, key, seen?.Value)) : verb.Operation(run, texts);
-        var options = new WriteOptions
-        {
-            W = QuorumOf(run, W), DW = QuorumOf(run, DW), PW = QuorumOf(run, PW), Timeout = run.DurationOf(Timeout),
-            Context = run.TextOf(Context) ?? seen?.Context, ReturnBody = type is "counter" or "limit", TimeToLive = TimeToLiveOf(run, TimeToLive),
-        };
+        var options = OptionsOf(run, seen) with { ReturnBody = type is "counter" or "limit" };
         var written = await WriteAsync(run, key, operation, options, cancel);
         JsonElement? value = options.ReturnBody ? written.Value : null;
         if (run.IsJson) run.JsonLine(new { type = key.BucketType, bucket = key.Bucket, key = key.Key, value, copies = written.Copies, context = written.Context });
@@ -92,6 +112,17 @@ public static class DataPalette
 
         return ExitCode.Done;
     }
+
+    /// <summary>A decision removes what the key has at that moment, so it does not use the context of the read before.</summary>
+    private static WriteOptions OptionsOf(CommandRun run, Datum<JsonElement>? seen) => new()
+    {
+        W = QuorumOf(run, W), DW = QuorumOf(run, DW), PW = QuorumOf(run, PW), Timeout = run.DurationOf(Timeout),
+        Context = run.TextOf(Context) ?? (Decides(run) ? null : seen?.Context), TimeToLive = TimeToLiveOf(run, TimeToLive),
+        AllRegions = run.TextOf(Regions) is { } regions ? regions == "all" : null,
+        Decides = Decides(run), IfMatch = run.Has(IfMatch) ? run.TextOf(IfMatch) ?? string.Empty : null, IfAbsent = run.Has(IfAbsent),
+    };
+
+    private static bool Decides(CommandRun run) => run.Has(Decide) || run.Has(IfMatch);
 
     /// <summary>Programs learn from the output why a decrement was refused.</summary>
     private static async Task<Written<JsonElement>> WriteAsync(
@@ -145,7 +176,8 @@ public static class DataPalette
     private static async Task<int> DeleteAsync(CommandRun run, CancellationToken cancel)
     {
         var key = KeyOf(run);
-        if (!await run.Node.DeleteAsync(key, run.TextOf(Context) ?? (await SeeAsync(run, key, cancel)).Context, cancel)) throw Missing(key, null);
+        var seen = run.Has(Context) || Decides(run) ? null : await SeeAsync(run, key, cancel);
+        if (!await run.Node.DeleteWithAsync(key, OptionsOf(run, seen), cancel)) throw Missing(key, null);
         if (run.IsJson) run.JsonLine(new { type = key.BucketType, bucket = key.Bucket, key = key.Key, deleted = true });
         else run.Output.Line("Deleted.");
         return ExitCode.Done;
@@ -167,7 +199,8 @@ public static class DataPalette
 
     /// <summary>Reads the current value, with the context that a removal needs.</summary>
     private static async Task<Datum<JsonElement>> SeeAsync(CommandRun run, DataKey key, CancellationToken cancel) =>
-        await run.Node.ReadJsonAsync(key, new ReadOptions { Timeout = run.DurationOf(Timeout) }, cancel) is { Exists: true } seen ? seen : throw Missing(key, null);
+        await run.Node.ReadJsonAsync(key, new ReadOptions { Timeout = run.DurationOf(Timeout), Decides = Decides(run) }, cancel)
+            is { Exists: true } seen ? seen : throw Missing(key, null);
 
     private static void RequireAny(JsonElement set, IReadOnlyCollection<string> elements, string name)
     {

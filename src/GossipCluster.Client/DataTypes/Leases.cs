@@ -1,0 +1,158 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Client;
+
+public sealed partial class GossipClusterClient
+{
+    /// <inheritdoc/>
+    public LeaseType Leases => new(this, "registers");
+}
+
+/// <summary>A lock that ends by itself unless its holder renews it.</summary>
+/// <param name="Bucket">The bucket of its register.</param>
+/// <param name="Key">The key of its register.</param>
+/// <param name="Fence">The fencing number, which identifies the holder. Each new holder gets a greater one.</param>
+public sealed record Lease(string Bucket, string Key, long Fence)
+{
+    /// <summary>Who holds it, for people.</summary>
+    public string Owner { get; init; } = string.Empty;
+
+    /// <summary>From when other clients may take it, each by its own clock.</summary>
+    public DateTimeOffset Until { get; init; }
+}
+
+/// <summary>Leases in a bucket type of registers. Every call needs a majority of the key's primaries.</summary>
+/// <remarks>
+/// A register changes only by compare-and-set. It keeps the last fencing number, so do not delete it or write to it in other ways.
+/// A client whose clock is ahead can take a lease early by that difference. Fencing numbers do not depend on clocks.
+/// </remarks>
+/// <param name="client">The cluster.</param>
+/// <param name="bucketType">The name of the bucket type.</param>
+/// <param name="clock">Decides when leases end. Default: the system's clock.</param>
+public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProvider? clock = null)
+{
+    private static readonly WriteOptions ForEver = new() { TimeToLive = Timeout.InfiniteTimeSpan };
+    private static readonly TimeSpan DurationMax = TimeSpan.FromDays(7);
+
+    private readonly RegisterType _registers = new(client, bucketType);
+    private readonly TimeProvider _clock = clock ?? TimeProvider.System;
+
+    /// <summary>Takes a lease for up to 7 days. Returns null if it is held, even by an owner with the same name.</summary>
+    /// <exception cref="GossipClusterException">The caller does not have the lease. It may be blocked for the duration.</exception>
+    public Task<Lease?> TryAcquireAsync(string bucket, string key, string owner, TimeSpan duration, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(owner);
+        Check(duration);
+        return ChangeAsync(
+            bucket, key,
+            (last, now) => last.Until > now ? null : last with { Fence = last.Fence + 1, Owner = owner, Until = now + duration }, cancel);
+    }
+
+    /// <summary>Makes a lease last at least this long from now. Returns null if it was released, or another client has taken it.</summary>
+    /// <exception cref="GossipClusterException">The lease lasts at least as long as before. Try again.</exception>
+    public Task<Lease?> RenewAsync(Lease lease, TimeSpan duration, CancellationToken cancel = default)
+    {
+        Check(duration);
+        return ChangeOwnAsync(lease, (last, now) => last.Until > now + duration ? last : last with { Until = now + duration }, cancel);
+    }
+
+    /// <summary>Ends a lease. Returns false if it was released before, or another client has taken it.</summary>
+    public async Task<bool> ReleaseAsync(Lease lease, CancellationToken cancel = default) =>
+        await ChangeOwnAsync(lease, (last, _) => last with { Until = default }, cancel) is not null;
+
+    /// <summary>The present lease; null if it is free.</summary>
+    public async Task<Lease?> ReadAsync(string bucket, string key, CancellationToken cancel = default)
+    {
+        var read = await _registers.ReadAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
+        var last = Parse(bucket, key, read.Exists ? read.Value : null);
+        return last.Until > _clock.GetUtcNow() ? last : null;
+    }
+
+    /// <summary>Takes a lease, renews it while the work runs, and releases it. Returns false without working if it is held.</summary>
+    /// <remarks>The token of the work is cancelled when the lease ends, because it could not be renewed.</remarks>
+    public async Task<bool> TryRunAsync(
+        string bucket, string key, string owner, TimeSpan duration, Func<Lease, CancellationToken, Task> work,
+        CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        if (await TryAcquireAsync(bucket, key, owner, duration, cancel) is not { } lease) return false;
+        using var ended = new CancellationTokenSource(LeftOf(lease), _clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ended.Token, cancel);
+        var renewals = KeepAsync(lease, duration, ended);
+        try
+        {
+            either.Token.ThrowIfCancellationRequested();
+            await work(lease, either.Token);
+            return true;
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await renewals.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // A failure here must not hide the result of the work. The lease then ends by itself.
+            await ((Task)ReleaseAsync(lease, CancellationToken.None)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task KeepAsync(Lease lease, TimeSpan duration, CancellationTokenSource ended)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(Math.Max(1, duration.TotalMilliseconds / 4)), _clock);
+        while (await timer.WaitForNextTickAsync(ended.Token))
+        {
+            try
+            {
+                ended.CancelAfter(await RenewAsync(lease, duration, ended.Token) is { } renewed ? LeftOf(renewed) : TimeSpan.Zero);
+            }
+            catch (GossipClusterException)
+            {
+                // The next attempt may still be in time.
+            }
+        }
+    }
+
+    private TimeSpan LeftOf(Lease lease) => TimeSpan.FromTicks(Math.Max(0, (lease.Until - _clock.GetUtcNow()).Ticks));
+
+    private Task<Lease?> ChangeOwnAsync(Lease lease, Func<Lease, DateTimeOffset, Lease> change, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(lease);
+        return ChangeAsync(
+            lease.Bucket, lease.Key, (last, now) => last.Fence == lease.Fence && last.Until != default ? change(last, now) : null, cancel);
+    }
+
+    private async Task<Lease?> ChangeAsync(string bucket, string key, Func<Lease, DateTimeOffset, Lease?> change, CancellationToken cancel)
+    {
+        Lease? next = null;
+        await _registers.ReplaceAsync(bucket, key, Replace, ForEver, cancel);
+        return next;
+
+        string? Replace(string? text) => (next = change(Parse(bucket, key, text), _clock.GetUtcNow())) is null
+            ? null
+            : new JsonObject { ["fence"] = next.Fence, ["owner"] = next.Owner, ["until"] = next.Until }.ToJsonString();
+    }
+
+    private static Lease Parse(string bucket, string key, string? text)
+    {
+        if (text is null) return new Lease(bucket, key, Fence: 0);
+        try
+        {
+            var json = JsonElement.Parse(text);
+            return new Lease(bucket, key, json.GetProperty("fence").GetInt64())
+            {
+                Owner = json.GetProperty("owner").ToString(),
+                Until = json.GetProperty("until").GetDateTimeOffset(),
+            };
+        }
+        catch (Exception other) when (other is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
+        {
+            throw new GossipClusterException(Failure.Refused, $"{bucket}/{key} does not hold a lease. Use another key.", other);
+        }
+    }
+
+    private static void Check(TimeSpan duration)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, DurationMax);
+    }
+}
