@@ -31,6 +31,9 @@ public sealed record FeedRequest(FeedScope Scope, int N)
     /// </summary>
     public FeedPosition? From { get; init; }
 
+    /// <summary>True if the watcher will not resume. The node then stops following the scope as soon as nobody watches it.</summary>
+    public bool IsBrief { get; init; }
+
     /// <summary>True if the client's position is of no use here: the watch begins with <see cref="FeedBatch.IsReset"/> and all keys.</summary>
     internal bool IsForeign { get; init; }
 }

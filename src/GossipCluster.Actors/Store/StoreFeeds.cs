@@ -38,7 +38,7 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
                 hub.Tell(feeds => feeds.Open(hub));
             }
 
-            watch = new FeedWatch(hub, request, TimeProvider.System, Closed);
+            watch = new FeedWatch(hub, request, TimeProvider.System, closed => Closed(closed, request.IsBrief));
             hub.Add(watch);
         }
 
@@ -48,18 +48,18 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
         return new FeedReply.Opened(watch);
     }
 
-    private void Closed(FeedWatch watch)
+    private void Closed(FeedWatch watch, bool isBrief)
     {
         _pace.Leave();
         watch.Hub.Remove(watch);
         watch.Hub.Tell(feeds => feeds.Detach(watch));
-        if (watch.Hub.WatchCount == 0) _ = CloseLaterAsync(watch.Hub);
+        if (watch.Hub.WatchCount == 0) _ = CloseLaterAsync(watch.Hub, isBrief);
     }
 
     /// <summary>Closes the hub after a delay, because a client that has lost its connection usually comes back.</summary>
-    private async Task CloseLaterAsync(FeedHub hub)
+    private async Task CloseLaterAsync(FeedHub hub, bool isBrief)
     {
-        if (hub.Ended is null) await Task.Delay(options.Linger);
+        if (hub.Ended is null && !isBrief) await Task.Delay(options.Linger);
         lock (_hubsGate)
         {
             if (hub.WatchCount > 0 || !_hubs.TryGetValue((hub.Scope, hub.N), out var present) || present != hub) return;

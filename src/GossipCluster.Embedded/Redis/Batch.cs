@@ -21,10 +21,15 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
     private long _lent;
     private IDisposable? _reserved;
 
+    // The last decision was refused. Further ones do not wait for a majority, because plain commands would wait behind them.
+    private bool _lacksMajority;
+
     public ReplyDeadline Deadline { get; } = new(server.TimeoutDefault, server.Clock);
 
     /// <summary>The fewest disks that a write has reached since the last WAIT; null if there was no write.</summary>
     public int? FewestCopies { get; set; }
+
+    public CommandCounts Counts { get; } = new();
 
     public int Count => _plans.Count;
 
@@ -61,14 +66,15 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
         while (Array.Exists(first.Calls, call => !call.IsDone))
         {
             var bytes = first.Calls.Sum(call => call.IsDone ? call.Reply.Size : call.Needed);
-            if (first.Access == Access.Read && bytes > Math.Max(RedisLimits.ReplyBytesMax, server.Memory.Replies.BytesMax))
-                Fail(first, CommandPlan.TooLarge());
+            var isTooLarge = bytes > Math.Max(RedisLimits.ReplyBytesMax, server.Memory.Replies.BytesMax);
+            if (isTooLarge && (first.Access == Access.Read || first.HasSeveralKeys)) Fail(first, CommandPlan.TooLarge());
             else await RunAgainAsync(bucket, first, CallsOfRound());
         }
 
         foreach (var call in first.Calls)
         {
             if (call.Use != KeyUse.Read) FewestCopies = Math.Min(call.Copies, FewestCopies ?? int.MaxValue);
+            else Counts.AddRead(call.Reply);
         }
 
         return _plans.Dequeue();
@@ -79,6 +85,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
     {
         server.Memory.Return(_lent);
         (_lent, Bytes) = (0, 0);
+        Counts.MoveTo(server.Statistics.Counts);
         ReleaseWhenSent();
     }
 
@@ -90,9 +97,11 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
             var count = Math.Min(all.Length - from, RedisLimits.BatchCommandsMax);
             var groups = count == all.Length ? all : all[from..(from + count)];
             var (startedAt, timeout) = (server.Clock.GetTimestamp(), Deadline.Left - waited);
-            if (timeout > TimeSpan.Zero) await server.Keyspace.RunAsync(bucket, groups, timeout);
+            bool? isRefused = null;
+            if (timeout > TimeSpan.Zero) isRefused = await server.Keyspace.RunAsync(bucket, groups, timeout, !_lacksMajority);
             else Array.ForEach(groups, group => group.Fail("TRYAGAIN An earlier command timed out, so this one did not run."));
-            Deadline.Note(startedAt, timeout, hasFailed: Array.Exists(groups, group => group.HasFailed));
+            _lacksMajority = isRefused ?? _lacksMajority;
+            Deadline.Note(startedAt, timeout, hasFailed: isRefused != true && Array.Exists(groups, group => group.HasFailed));
         }
     }
 

@@ -18,7 +18,8 @@ internal static class ChannelCommands
         RedisCommand.Local("UNSUBSCRIBE", -1, (client, args) => Unsubscribe(client, args, isPattern: false), ClientState.Subscribed),
         RedisCommand.Local("PUNSUBSCRIBE", -1, (client, args) => Unsubscribe(client, args, isPattern: true), ClientState.Subscribed),
         RedisCommand.Local("PUBSUB", -2, Inspect, difference: "Only `CHANNELS`, `NUMSUB` and `NUMPAT`, for the clients of this node."),
-        new("PUBLISH", 3, "Reaches the subscribers of all reachable nodes, but counts only those of this node.") { Run = PublishAsync },
+        new("PUBLISH", 3, "Reaches the subscribers of all reachable nodes, but counts only those of this node.")
+            { Run = PublishAsync, FollowsKeys = true, Admit = client => client.Require(Access.Write, Bucket) },
     ];
 
     private static Topic TopicOf(ReadOnlyMemory<byte> name, bool isPattern)
@@ -46,7 +47,6 @@ internal static class ChannelCommands
 
     private static async ValueTask<RedisReply?> PublishAsync(RedisConnection client, Arguments args)
     {
-        client.Require(Access.Write, Bucket);
         var (channel, message) = (args.Next(), args.Next());
         RedisLimits.Check(channel.Length, RedisLimits.NameBytesMax, "bytes in a name");
         RedisLimits.Check(message.Length, RedisLimits.MessageBytesMax, "bytes in a message");

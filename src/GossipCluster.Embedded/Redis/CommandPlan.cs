@@ -6,9 +6,16 @@ namespace GossipCluster.Node.Redis;
 /// <summary>What a client's command does to each of its keys, and how their replies make its reply.</summary>
 internal sealed class CommandPlan(KeyCall[] calls, Func<KeyCall[], RedisReply> combine)
 {
+    private const string TryAgain = "TRYAGAIN ";
+
     public KeyCall[] Calls => calls;
 
     public Access Access => Array.TrueForAll(calls, call => call.Use == KeyUse.Read) ? Access.Read : Access.Write;
+
+    public bool HasSeveralKeys => Array.Exists(calls, call => call.Key != calls[0].Key);
+
+    /// <summary>True if it is made of other plans, whose errors already say what may have changed.</summary>
+    public bool IsComposite { get; init; }
 
     public static CommandPlan Of(RedisReply reply) => new([], _ => reply);
 
@@ -26,11 +33,17 @@ internal sealed class CommandPlan(KeyCall[] calls, Func<KeyCall[], RedisReply> c
         return $"ERR The reply exceeds {RedisLimits.ReplyBytesMax} bytes. Read fewer keys.";
     }
 
+    /// <summary>After TRYAGAIN for its first command, go-redis repeats a whole pipeline, also the commands that took effect.</summary>
+    public static RedisReply WithoutRetry(RedisReply reply) =>
+        reply is RedisReply.Failure { Text: var text } && text.StartsWith(TryAgain, StringComparison.Ordinal)
+            ? new RedisReply.Failure($"UNAVAILABLE {text[TryAgain.Length..]}")
+            : reply;
+
     public RedisReply Reply()
     {
         // A client may repeat a command after TRYAGAIN, which promises that nothing was changed.
         var reply = combine(calls);
-        if (reply is RedisReply.Failure failure && Access == Access.Write
+        if (reply is RedisReply.Failure failure && !IsComposite && Access == Access.Write
             && Array.Exists(calls, call => call.Key != calls[0].Key || call.Reply is not RedisReply.Failure))
             return new RedisReply.Failure($"ERR Some of the keys may have changed. One of them failed: {failure.Text}");
         return reply.Size <= RedisLimits.ReplyBytesMax || Access == Access.Write ? reply : new RedisReply.Failure(TooLarge());

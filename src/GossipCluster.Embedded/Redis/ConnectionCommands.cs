@@ -9,7 +9,7 @@ namespace GossipCluster.Node.Redis;
 internal static class ConnectionCommands
 {
     // Clients choose commands by this version.
-    private const string RedisVersion = "7.0.0";
+    public const string RedisVersion = "7.0.0";
 
     public static RedisCommand[] All =>
     [
@@ -21,11 +21,11 @@ internal static class ConnectionCommands
         RedisCommand.Local("PING", -1, Ping) with { Plan = args => CommandPlan.Of(Pong(args)), AlsoRuns = ClientState.Subscribed },
         new("ECHO", 2) { Plan = args => CommandPlan.Of(Of(args.Next())) },
         RedisCommand.Local("SELECT", 2, Select),
-        RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())),
+        RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())) with { FollowsKeys = true },
         RedisCommand.Local("CLIENT", -2, Client, difference: "Only `ID`, `INFO`, `SETNAME`, `GETNAME` and `SETINFO`."),
         RedisCommand.Local("CONFIG", -2, Config, difference: "Only `GET`, for the few settings that clients read."),
         RedisCommand.Local("COMMAND", -1, (_, args) => Command(args), difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty."),
-        RedisCommand.Local("INFO", -1, Info, difference: "Only what clients need to connect. Statistics are at `/metrics`."),
+        InfoCommand.Command,
         RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master."),
         RedisCommand.Local("WAIT", 3, Wait, difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`."),
     ];
@@ -115,7 +115,7 @@ internal static class ConnectionCommands
     private static (string Name, string Value)[] SettingsOf(Keyspace keyspace) =>
     [
         ("databases", $"{RedisLimits.Databases}"), ("appendonly", "yes"), ("appendfsync", "always"), ("save", string.Empty),
-        ("maxmemory-policy", keyspace.Evicts ? "volatile-ttl" : "noeviction"), ("timeout", "0"),
+        ("maxmemory-policy", keyspace.EvictionPolicy), ("timeout", "0"),
     ];
 
     private static RedisReply Config(RedisConnection client, Arguments args)
@@ -146,21 +146,6 @@ internal static class ConnectionCommands
 
     private static RedisReply Describe(RedisCommand command) =>
         Many([Of(command.Name.ToLowerInvariant()), Of(command.Arity), Many([]), Of(command.Keys.First), Of(command.Keys.Last), Of(command.Keys.Step), Many([]), Many([]), Many([]), Many([])]);
-
-    private static RedisReply Info(RedisConnection client, Arguments args)
-    {
-        var status = client.Server.Keyspace.Status;
-        (string Name, string[] Lines)[] sections =
-        [
-            ("Server", [$"redis_version:{RedisVersion}", "redis_mode:standalone", "server_name:gossipcluster", $"node_name:{status.Name}", "arch_bits:64"]),
-            ("Persistence", [$"loading:{(status.IsReady ? 0 : 1)}", "aof_enabled:1"]),
-            ("Replication", ["role:master", "connected_slaves:0"]),
-            ("Cluster", ["cluster_enabled:0", $"gossipcluster_id:{client.Server.Keyspace.ClusterId}"]),
-        ];
-        var wanted = args.Rest().Select(name => Encoding.ASCII.GetString(name.Span)).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var isAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
-        return Of(string.Join("\r\n", sections.Where(section => isAll || wanted.Contains(section.Name)).Select(section => $"# {section.Name}\r\n{string.Join("\r\n", section.Lines)}\r\n")));
-    }
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -22,7 +22,7 @@ internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, para
     public KeyCommand Command { get; } = command;
 
     /// <summary>The stored name of the key.</summary>
-    public string Key { get; } = Encoding.UTF8.GetString(RedisText.ToStored(key).Span);
+    public string Key { get; } = KeyOf(key);
 
     /// <summary>The name of the command and its arguments, without the key. Calls without arguments share them.</summary>
     public ReadOnlyMemory<byte>[] Words { get; } = args.IsEmpty ? Names[command] : [Names[command][0], .. args];
@@ -32,7 +32,7 @@ internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, para
     public bool Grows => Command.Grows;
 
     public Deciding Deciding => Command.Decides || Command.DecidesWith?.Invoke(Words) == true ? Deciding.Always
-        : Command.Takes ? Deciding.IfPossible : Deciding.Never;
+        : Command.Takes || Command.TakesWith?.Invoke(Words) == true ? Deciding.IfPossible : Deciding.Never;
 
     public bool IsInTransaction { get; set; }
 
@@ -58,6 +58,12 @@ internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, para
 
     /// <summary>The bytes that it has asked for; 0 if it has not.</summary>
     public long Needed { get; set; }
+
+    public static string KeyOf(ReadOnlyMemory<byte> name) => Encoding.UTF8.GetString(RedisText.ToStored(name).Span);
+
+    /// <summary>A string or score from a reply, as an argument.</summary>
+    public static ReadOnlyMemory<byte> WordOf(RedisReply item) =>
+        item is RedisReply.Real score ? Encoding.ASCII.GetBytes(RedisText.Format(score.Value)) : ((RedisReply.Bulk)item).Bytes;
 
     public void Complete(RedisReply reply, int copies) => (Reply, Copies, HasRun, IsDone) = (reply, copies, true, true);
 

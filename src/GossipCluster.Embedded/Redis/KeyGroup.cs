@@ -57,10 +57,11 @@ internal struct KeyGroup(KeyCall first)
             // A transaction reports only its first command that did not fit, so its room doubles.
             case WriteReply.Refused refused when ReplyRoom.NeededBy(refused.Error.Sentence) is { } needed:
                 first.Room += _room + needed;
+                first.Needed = Math.Max(_room, needed);
                 break;
             case WriteReply.Refused refused: Fail($"ERR {refused.Error.Sentence}"); break;
-            case WriteReply.Unavailable unavailable: Fail($"TRYAGAIN {unavailable.Sentence}"); break;
-            case WriteReply.Unsatisfied unmet when OnlyReads: Fail($"TRYAGAIN {unmet.Sentence}"); break;
+            case WriteReply.Unavailable unavailable: Decline(unavailable.Sentence); break;
+            case WriteReply.Unsatisfied unmet when OnlyReads: Decline(unmet.Sentence); break;
             case WriteReply.Unsatisfied unmet: Fail($"UNCERTAIN The command may have taken effect: {unmet.Sentence}"); break;
             default: throw new UnreachableException(reply.GetType().Name);
         }
@@ -69,6 +70,16 @@ internal struct KeyGroup(KeyCall first)
     public readonly void Fail(string error)
     {
         for (var call = first; call is not null; call = call.Next) call.Fail(error);
+    }
+
+    /// <summary>Nothing was applied. Calls that were only sent along with a decision stay undone, and so run again without it.</summary>
+    private readonly void Decline(string reason)
+    {
+        var failsAll = Deciding != Deciding.Always || first.IsInTransaction;
+        for (var call = first; call is not null; call = call.Next)
+        {
+            if (failsAll || call.Deciding == Deciding.Always) call.Fail($"TRYAGAIN {reason}");
+        }
     }
 
     private void Add(KeyCall call)

@@ -26,7 +26,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
 
     public int PartitionCount => directory.View.Ring.PartitionCount;
 
-    public bool Evicts => directory.Find(BucketType.Redis.Name) is { Properties.Evict: true };
+    public string EvictionPolicy => directory.Find(BucketType.Redis.Name) is { Properties.Evict: true } ? "volatile-ttl" : "noeviction";
 
     /// <summary>As in <c>/cluster/self</c>; null while the node is in no cluster.</summary>
     public string? ClusterId => directory.Table.Find(MetadataName.Cluster) is { } entry
@@ -45,10 +45,14 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         return new RedisCommandException("OOM This node is short of memory. Delete keys, or add memory or nodes.");
     }
 
+    public bool RefusesMultiKey(string bucket) =>
+        directory.Find(BucketType.Redis.Name) is { } type && directory.PropertiesOf(type, bucket).RefusesMultiKey;
+
     /// <summary>Runs the calls of different keys at the same time, and gives them their replies.</summary>
-    public async ValueTask RunAsync(string bucket, KeyGroup[] groups, TimeSpan timeout)
+    /// <returns>Whether a decision was refused; null if no group had to decide.</returns>
+    public async ValueTask<bool?> RunAsync(string bucket, KeyGroup[] groups, TimeSpan timeout, bool retriesDecisions)
     {
-        var startedAt = clock.GetTimestamp();
+        var (startedAt, isRefused) = (clock.GetTimestamp(), default(bool?));
         while (true)
         {
             var replies = directory.Find(BucketType.Redis.Name) is null && await CreateTypeAsync(Left()) is { } noType
@@ -58,11 +62,18 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             for (var i = 0; i < groups.Length; i++)
             {
                 // Nothing was applied, so the node tries again for the client, while there is enough time for a certain result.
-                if (replies[i] is WriteReply.Unavailable && Left() >= (timeout / 8) + RetryPause) (again ??= []).Add(groups[i]);
-                else groups[i].Complete(replies[i]);
+                var (isUnavailable, decides) = (replies[i] is WriteReply.Unavailable, groups[i].Deciding == Deciding.Always);
+                if (isUnavailable && (retriesDecisions || !decides) && Left() >= (timeout / 8) + RetryPause)
+                {
+                    (again ??= []).Add(groups[i]);
+                    continue;
+                }
+
+                groups[i].Complete(replies[i]);
+                if (decides) isRefused = isRefused == true || (isUnavailable && Status.IsReady);
             }
 
-            if (again is null) return;
+            if (again is null) return isRefused;
             groups = [.. again];
             await Task.Delay(RetryPause, clock);
         }
@@ -89,7 +100,8 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
     private WriteCommand[] Admit(string bucket, ref KeyGroup[] groups, TimeSpan timeout)
     {
         var type = directory.Find(BucketType.Redis.Name)!;
-        var badType = Resolve(type, bucket, out var read, out var write);
+        var properties = directory.PropertiesOf(type, bucket);
+        var badType = Resolve(type, properties.Quorums, out var read, out var write);
         var (commands, count, isShort) = (new WriteCommand[groups.Length], 0, !memory.Has(0));
         foreach (var group in groups)
         {
@@ -107,15 +119,15 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             new(key, DataType.Map, group.ToOperation(read.R), group.OnlyReads ? write with { Pw = 0, NodeConfirms = 0 } : write)
             {
                 Timeout = timeout,
-                Deciding = group.Deciding,
+                Deciding = properties.DecidesAll ? Deciding.Always : group.Deciding,
                 TimeToLive = new TimeToLive(type.Properties.TimeToLive),
             };
     }
 
     /// <returns>Null, or why no command can run in this bucket.</returns>
-    private string? Resolve(BucketType type, string bucket, out ReadQuorum read, out WriteQuorum write)
+    private static string? Resolve(BucketType type, QuorumProperties quorums, out ReadQuorum read, out WriteQuorum write)
     {
-        var (quorums, errors) = (directory.PropertiesOf(type, bucket).Quorums, new List<QuorumError>());
+        var errors = new List<QuorumError>();
         _ = ReadQuorum.TryResolve(type.N, QuorumParameters.None, quorums, errors, out read);
         _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, quorums, errors, out write);
         write = write with { InAllRegions = type.Properties.WaitsForRegions };

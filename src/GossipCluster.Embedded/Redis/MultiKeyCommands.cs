@@ -7,10 +7,10 @@ namespace GossipCluster.Node.Redis;
 /// <summary>Commands on several keys. They are made of commands on each key.</summary>
 internal static class MultiKeyCommands
 {
-    private const string NotAtomic = "Not atomic across keys.";
+    public const string NotAtomic = "Not atomic across keys.";
     private const string TwoHashes = "An element counts twice if it is in an imported HyperLogLog and in one that was created here.";
 
-    private static readonly IEqualityComparer<Bulk> ByContent = EqualityComparer<Bulk>.Create((x, y) => x!.Bytes.Span.SequenceEqual(y!.Bytes.Span), bulk =>
+    public static readonly IEqualityComparer<Bulk> ByContent = EqualityComparer<Bulk>.Create((x, y) => x!.Bytes.Span.SequenceEqual(y!.Bytes.Span), bulk =>
     {
         var hash = default(HashCode);
         hash.AddBytes(bulk.Bytes.Span);
@@ -28,6 +28,10 @@ internal static class MultiKeyCommands
         .. OnSets("SUNION", (result, other) => result.UnionWith(other)),
         .. OnSets("SINTER", (result, other) => result.IntersectWith(other)),
         .. OnSets("SDIFF", (result, other) => result.ExceptWith(other)),
+        new("SINTERCARD", -3, NotAtomic) { Plan = args => CountShared("SMEMBERS", args) },
+        new("ZINTERCARD", -3, NotAtomic) { Plan = args => CountShared("Z.GET", args) },
+        .. SortedSetAlgebra.All,
+        .. PopCommands.All,
         OnKeys("PFCOUNT", keys => Union(keys, hll => Of(hll.Estimate)))
             with { Difference = $"The precision is the same, but not each estimate. {TwoHashes}" },
         new("PFMERGE", -2, $"{NotAtomic} {TwoHashes}") { Run = MergeAsync, Keys = (1, -1, 1) },
@@ -67,6 +71,18 @@ internal static class MultiKeyCommands
             var (target, members) = (args.Next(), (Aggregate)await client.RunAsync(Read(args.Rest())));
             return await client.RunAsync(CommandPlan.Of(new KeyCall("S.STORE", target, [.. members.Items.Select(member => ((Bulk)member).Bytes)])));
         }
+    }
+
+    private static CommandPlan CountShared(string read, Arguments args)
+    {
+        var (keys, limit) = (args.NextKeys(), args.Take("LIMIT") ? args.NextInteger() : 0);
+        if (limit < 0) throw new RedisCommandException("ERR LIMIT can't be negative");
+        args.End();
+        return CommandPlan.Of<Aggregate>(Each(read, keys), sets =>
+        {
+            var members = sets.SelectMany(set => set.Items.OfType<Bulk>()).CountBy(member => member, ByContent);
+            return Of(Math.Min(members.Count(member => member.Value == keys.Length), limit == 0 ? long.MaxValue : limit));
+        });
     }
 
     private static CommandPlan Union(ReadOnlyMemory<byte>[] keys, Func<DataValue.Hll, RedisReply> reply) =>

@@ -35,6 +35,12 @@ internal sealed record RedisCommand(string Name, int Arity, string? Difference =
 
     public ClientState AlsoRuns { get; init; }
 
+    /// <summary>True if a transaction may contain it although it has no plan. It then runs after the commands on keys.</summary>
+    public bool FollowsKeys { get; init; }
+
+    /// <summary>For a command with a <see cref="Run"/>: throws if the client may not run or queue it.</summary>
+    public Action<RedisConnection>? Admit { get; init; }
+
     /// <summary>Which words are keys, for COMMAND. -1 is the last word.</summary>
     public (int First, int Last, int Step) Keys { get; init; }
 

@@ -18,8 +18,6 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     // Larger replies are not encoded on an event loop.
     private const int LargeReplyBytes = 64 << 10;
 
-    private const string TryAgain = "TRYAGAIN ";
-
     private static readonly CommandPlan Queued = CommandPlan.Of(new RedisReply.Status("QUEUED"));
 
     private readonly CommandInput _input = new(connection.Transport.Input, server.Memory, server.Clock, server.Stopping);
@@ -50,6 +48,14 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     /// <summary>Not null between MULTI and EXEC.</summary>
     public Transaction? Transaction { get; set; }
 
+    public WatchedKey? Watched { get; set; }
+
+    /// <inheritdoc cref="CommandInput.HasMore"/>
+    public bool HasMoreInput => _input.HasMore;
+
+    /// <summary>Cancelled when the client has closed the connection.</summary>
+    public CancellationToken Closed => connection.ConnectionClosed;
+
     public Batch Batch => field ??= new Batch(server, Output);
 
     public bool HasQuit { get; set; }
@@ -66,6 +72,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
             while (Next() is { } words) await TakeAsync(words);
             await RunBatchAsync(isFollowed: false);
             isNewPipeline = !_input.HasMore;
+            Batch.Counts.MoveTo(server.Statistics.Counts);
             Output.Flush();
 
             // If the node reads its disk again for a long time, a client changes to another node only when it loses the connection.
@@ -95,7 +102,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     public async Task<RedisReply> RunAsync(CommandPlan plan, string? bucket = null)
     {
         bucket ??= Bucket;
-        if (plan.Calls.Length > 0) Require(plan.Access, bucket);
+        plan = Admit(plan, bucket);
         Batch.Add(plan);
         await Batch.BeginAsync(bucket);
         await Batch.NextAsync(bucket);
@@ -103,6 +110,32 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         var reply = plan.Reply();
         Batch.End();
         return reply is RedisReply.Failure failure ? throw new RedisCommandException(failure.Text) : reply;
+    }
+
+    /// <summary>Runs a command that runs alone. An error becomes its reply.</summary>
+    public async ValueTask<RedisReply?> ReplyOfAsync(RedisCommand command, Arguments args)
+    {
+        try
+        {
+            command.Admit?.Invoke(this);
+            return await command.Run!(this, args);
+        }
+        catch (RedisCommandException error)
+        {
+            return Refuse(args, error);
+        }
+    }
+
+    private CommandPlan Admit(CommandPlan plan, string bucket)
+    {
+        if (plan.Calls.Length > 0) Require(plan.Access, bucket);
+        return Watched?.Observe(bucket, plan) ?? plan;
+    }
+
+    private RedisReply.Failure Refuse(Arguments args, RedisCommandException error)
+    {
+        if (Caller is not null) server.Statistics.CountIfUnsupported(args.Name, error.Message);
+        return new RedisReply.Failure(error.Message);
     }
 
     private void BeginPipeline()
@@ -135,18 +168,18 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         {
             if (wasSkipped || (!fits && _input.CommandBytes > RedisMemory.SmallBytes)) throw Keyspace.OutOfMemory();
             var command = Find(words[0].Span, args);
-            if (command.Plan is null || (command.Run is not null && Transaction is null)) return RunAloneAsync(command, args);
+            Batch.Counts.AddCommand();
+            if (Transaction is null ? command.Run is not null : command.AlsoRuns.HasFlag(ClientState.InTransaction))
+                return RunAloneAsync(command, args);
             if (!fits && Transaction is not null) throw Keyspace.OutOfMemory();
-            var plan = command.Plan(args);
-            if (plan.Calls.Length > 0) Require(plan.Access, Bucket);
-            Transaction?.Add(plan, _input.CommandBytes);
-            if (Transaction is null) Batch.Add(plan, _input.CommandBytes);
+            Transaction?.Add(command, args, _input.CommandBytes);
+            if (Transaction is null) Batch.Add(Admit(command.Plan!(args), Bucket), _input.CommandBytes);
             else Batch.Add(Queued);
         }
         catch (RedisCommandException error)
         {
             Transaction?.HasFailed = true;
-            Batch.Add(CommandPlan.Of(new RedisReply.Failure(error.Message)));
+            Batch.Add(CommandPlan.Of(Refuse(args, error)));
         }
 
         return !fits || Batch.IsFull ? RunBatchAsync(isFollowed: false) : default;
@@ -162,23 +195,15 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         if (Caller is null && !command.AlsoRuns.HasFlag(ClientState.Anonymous)) throw new RedisCommandException("NOAUTH Authentication required. Use an access token as the password.");
         if (OnlyListens && !command.AlsoRuns.HasFlag(ClientState.Subscribed))
             throw new RedisCommandException($"ERR Can't execute '{command.Name.ToLowerInvariant()}': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT are allowed in this context");
-        if (Transaction is not null && command.Plan is null && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
-            throw new RedisCommandException($"ERR A transaction can contain only commands on one key. Send {command.Name} outside of it.");
+        if (Transaction is not null && command is { Plan: null, FollowsKeys: false } && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
+            throw new RedisCommandException($"ERR {command.Name} is refused in a transaction. Send it before MULTI or after EXEC.");
         return command;
     }
 
     private async ValueTask RunAloneAsync(RedisCommand command, Arguments args)
     {
         await RunBatchAsync(isFollowed: true);
-        try
-        {
-            if (await command.Run!(this, args) is { } reply) await ReplyAsync(reply, isFollowed: false);
-        }
-        catch (RedisCommandException error)
-        {
-            await ReplyAsync(new RedisReply.Failure(error.Message), isFollowed: false);
-        }
-
+        if (await ReplyOfAsync(command, args) is { } reply) await ReplyAsync(reply, isFollowed: false);
         if (Output.IsFull || Caller is null) await Output.DrainAsync();
     }
 
@@ -191,7 +216,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
             while (Batch.Count > 0)
             {
                 var plan = await Batch.NextAsync(Bucket);
-                if (plan.Calls.Length > 1) await Task.Yield();
+                if (plan.Calls is [_, _, ..] or [{ Reply.Size: > LargeReplyBytes }]) await Task.Yield();
                 await ReplyAsync(plan.Reply(), isFollowed || Batch.Count > 0);
             }
 
@@ -203,10 +228,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     private async ValueTask ReplyAsync(RedisReply reply, bool isFollowed)
     {
-        // After TRYAGAIN for its first command, go-redis repeats a whole pipeline, also the commands that took effect.
-        if (reply is RedisReply.Failure { Text: var text } && text.StartsWith(TryAgain, StringComparison.Ordinal)
-            && (isFollowed || _input.HasMore))
-            reply = new RedisReply.Failure($"UNAVAILABLE {text[TryAgain.Length..]}");
+        if (reply is RedisReply.Failure && (isFollowed || _input.HasMore)) reply = CommandPlan.WithoutRetry(reply);
         if (reply.Size > LargeReplyBytes) await Task.Yield();
         Output.Add(reply);
         if (Output.IsFull || Caller is null) await Output.DrainAsync();

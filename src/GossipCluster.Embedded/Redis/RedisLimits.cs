@@ -20,7 +20,13 @@ internal static class RedisLimits
 
     public const int BatchBytesMax = 1 << 20;
 
+    /// <summary>For each key of a transaction, and for its commands without a key.</summary>
     public const int TransactionCommandsMax = 1000;
+
+    public const int PopKeysMax = 256;
+
+    /// <summary>The keys for which the blocking pops of a node wait. Each is a watcher of the change feed.</summary>
+    public const int AwaitedKeysMax = 5000;
 
     /// <summary>Replies that the client has not read. Then its commands wait, and a message for a subscriber closes the connection.</summary>
     public const int OutputBytesMax = 32 << 20;

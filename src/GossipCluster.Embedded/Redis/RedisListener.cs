@@ -13,15 +13,19 @@ namespace GossipCluster.Node.Redis;
 /// <summary>The port for Redis clients. It shares the server, the certificate and the limits on connections with HTTP.</summary>
 internal sealed class RedisListener(
     NodeOptions options, HttpOptions http, Keyspace keyspace, Channels channels, AccessTokens tokens, AuditLog audit, RedisMemory memory,
-    TimeProvider clock, IHostApplicationLifetime lifetime)
+    PopWaiters waiters, DatabaseSizes sizes, RedisStatistics statistics, TimeProvider clock, IHostApplicationLifetime lifetime)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
-    private long _ids;
 
     public IPEndPoint Address => IPEndPoint.Parse(options.Redis);
 
     public Keyspace Keyspace => keyspace;
+
+    public PopWaiters Waiters => waiters;
+
+    public DatabaseSizes Sizes => sizes;
+
+    public RedisStatistics Statistics => statistics;
 
     public Channels Channels => channels;
 
@@ -38,7 +42,8 @@ internal sealed class RedisListener(
     public CancellationToken Stopping => lifetime.ApplicationStopping;
 
     public static void AddTo(IServiceCollection services) =>
-        services.AddSingleton<RedisListener>().AddSingleton<Keyspace>().AddSingleton<Channels>().AddSingleton<RedisMemory>();
+        services.AddSingleton<RedisListener>().AddSingleton<Keyspace>().AddSingleton<Channels>().AddSingleton<RedisMemory>()
+            .AddSingleton<PopWaiters>().AddSingleton<DatabaseSizes>().AddSingleton<RedisStatistics>();
 
     /// <summary>Kestrel takes either URLs or endpoints, so this address is a URL too.</summary>
     public static string[] UrlsOf(NodeOptions options) => options.Redis.Length == 0 ? [] : [$"http://{IPEndPoint.Parse(options.Redis)}"];
@@ -64,7 +69,7 @@ internal sealed class RedisListener(
     {
         // Idle connections stay open, so only TCP can notice that the machine of a client is gone.
         connection.Features.Get<IConnectionSocketFeature>()?.Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        var client = new RedisConnection(this, connection, Interlocked.Increment(ref _ids));
+        var client = new RedisConnection(this, connection, Statistics.Open());
         var openedAt = clock.GetTimestamp();
         await using var guard = tokens.AreRequired ? clock.CreateTimer(CheckToken, null, CheckInterval, CheckInterval) : null;
         try
@@ -81,6 +86,7 @@ internal sealed class RedisListener(
         }
         finally
         {
+            Statistics.Close();
             channels.Forget(client.Subscriber);
             await client.EndAsync();
         }

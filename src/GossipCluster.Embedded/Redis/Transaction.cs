@@ -2,22 +2,26 @@ using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>The commands between MULTI and EXEC. They must have the same key, because only that is atomic.</summary>
-internal sealed class Transaction
+/// <summary>The commands between MULTI and EXEC. Those of each key are atomic. Commands such as PUBLISH follow after all keys.</summary>
+internal sealed class Transaction(RedisConnection client)
 {
+    private const string Difference =
+        "Atomic for each key, but not across keys. `PUBLISH` runs last. Commands such as `KEYS` and `SELECT` are refused inside it.";
+
+    private static readonly CommandPlan NotRun =
+        CommandPlan.Of(new RedisReply.Failure("ERR A key of the transaction has failed, so this command did not run."));
+
     private readonly List<CommandPlan> _plans = [];
-    private string? _key;
+    private readonly List<(int Place, RedisCommand Command, Arguments Args)> _deferred = [];
+    private readonly Dictionary<string, int> _countsByKey = new(StringComparer.Ordinal);
+    private string? _firstKey;
 
     public static RedisCommand[] Commands =>
     [
-        RedisCommand.Local("MULTI", 1, (client, _) => Begin(client), ClientState.InTransaction, "All commands must have the same key. Otherwise none of them runs."),
+        RedisCommand.Local("MULTI", 1, (client, _) => Begin(client), ClientState.InTransaction, Difference),
         RedisCommand.Local("DISCARD", 1, (client, _) => Discard(client), ClientState.InTransaction),
-        RedisCommand.Local("UNWATCH", 1, (_, _) => RedisReply.Ok),
-        new("EXEC", 1)
-        {
-            Run = async (client, _) => await client.RunAsync(End(client, "EXEC").ToPlan()),
-            AlsoRuns = ClientState.InTransaction | ClientState.Loading,
-        },
+        new("EXEC", 1) { Run = (client, _) => End(client, "EXEC").RunAsync(), AlsoRuns = ClientState.InTransaction | ClientState.Loading },
+        .. WatchedKey.Commands,
     ];
 
     public bool HasFailed { get; set; }
@@ -25,21 +29,26 @@ internal sealed class Transaction
     /// <summary>The size of its commands.</summary>
     public long Bytes { get; private set; }
 
-    public void Add(CommandPlan plan, long bytes)
+    private WatchedKey? Watched { get; } = client.Watched;
+
+    public void Add(RedisCommand command, Arguments args, long bytes)
     {
         RedisLimits.Check(Bytes + bytes, RedisLimits.CommandBytesMax, "bytes in a transaction");
-        RedisLimits.Check(_plans.Count + 1, RedisLimits.TransactionCommandsMax, "commands in a transaction");
-        _key ??= plan.Calls.FirstOrDefault()?.Key;
-        if (Array.Exists(plan.Calls, call => call.Key != _key))
-            throw new RedisCommandException("CROSSSLOT A transaction on several keys would not be atomic. Put the values into one hash, or send a pipeline without MULTI.");
-        foreach (var call in plan.Calls) call.IsInTransaction = true;
+        command.Admit?.Invoke(client);
+        var plan = command.Plan?.Invoke(args) ?? NotRun;
+        if (plan.Calls.Length > 0) Admit(plan);
+        var key = plan.Calls.FirstOrDefault()?.Key ?? string.Empty;
+        var count = _countsByKey.GetValueOrDefault(key) + 1;
+        RedisLimits.Check(count, RedisLimits.TransactionCommandsMax, "commands in a transaction");
+        if (command.Plan is null) _deferred.Add((_plans.Count, command, args));
         _plans.Add(plan);
-        Bytes += bytes;
+        (_countsByKey[key], Bytes) = (count, Bytes + bytes);
     }
 
     private static RedisReply Begin(RedisConnection client)
     {
-        client.Transaction = client.Transaction is null ? new Transaction() : throw new RedisCommandException("ERR MULTI calls can not be nested");
+        if (client.Transaction is not null) throw new RedisCommandException("ERR MULTI calls can not be nested");
+        client.Transaction = new Transaction(client);
         return RedisReply.Ok;
     }
 
@@ -52,11 +61,43 @@ internal sealed class Transaction
     private static Transaction End(RedisConnection client, string command)
     {
         var transaction = client.Transaction ?? throw new RedisCommandException($"ERR {command} without MULTI");
-        client.Transaction = null;
+        (client.Transaction, client.Watched) = (null, null);
         return transaction;
     }
 
-    private CommandPlan ToPlan() => HasFailed
-        ? throw new RedisCommandException("EXECABORT Transaction discarded because of previous errors.")
-        : new CommandPlan([.. _plans.SelectMany(plan => plan.Calls)], calls => calls is [{ HasRun: false } first, ..] ? first.Reply : RedisReply.Many(_plans.Select(plan => plan.Reply())));
+    private void Admit(CommandPlan plan)
+    {
+        client.Require(plan.Access, client.Bucket);
+        if (Watched is { Error: null }) Watched.RequireOnly(client.Bucket, plan.Calls.Select(call => call.Key));
+        _firstKey ??= plan.Calls[0].Key;
+        if (Array.Exists(plan.Calls, call => call.Key != _firstKey) && client.Server.Keyspace.RefusesMultiKey(client.Bucket))
+        {
+            throw new RedisCommandException("CROSSSLOT A transaction on several keys would not be atomic. "
+                + "Put the values into one hash, or send a pipeline without MULTI.");
+        }
+
+        foreach (var call in plan.Calls) call.IsInTransaction = true;
+    }
+
+    private async ValueTask<RedisReply?> RunAsync()
+    {
+        if (HasFailed) throw new RedisCommandException("EXECABORT Transaction discarded because of previous errors.");
+        if (Watched?.Error is { } error) throw new RedisCommandException($"EXECABORT Transaction discarded because WATCH failed: {error}");
+        if (Watched is { HasChanged: true }) return KeyVersion.Changed;
+        var queued = _plans.SelectMany(plan => plan.Calls);
+        var whole = new CommandPlan([.. Watched is null ? queued : queued.Prepend(Watched.ToCheck())], Combine) { IsComposite = true };
+        var reply = await client.RunAsync(whole, Watched?.Bucket);
+        if (_deferred.Count == 0 || reply is not RedisReply.Aggregate all || Array.Exists(whole.Calls, call => !call.HasRun)) return reply;
+        RedisReply[] replies = [.. all.Items];
+        foreach (var (place, command, args) in _deferred) replies[place] = (await client.ReplyOfAsync(command, args))!;
+        return RedisReply.Many(replies);
+    }
+
+    /// <summary>One error stands for the whole transaction only if all its keys have that error.</summary>
+    private RedisReply Combine(KeyCall[] calls)
+    {
+        if (calls.Length > 0 && Array.TrueForAll(calls, call => !call.HasRun && call.Reply == calls[0].Reply)) return calls[0].Reply;
+        if (Watched is not null && calls[0].Reply == KeyVersion.Changed) return KeyVersion.Changed;
+        return RedisReply.Many(_plans.Select(plan => CommandPlan.WithoutRetry(plan.Reply())));
+    }
 }

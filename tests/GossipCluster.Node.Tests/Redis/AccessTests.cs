@@ -25,6 +25,7 @@ public sealed class AccessTests : ClusterTest
         Assert.Equal("-NOPERM -NOPERM -NOPERM", await CodesAsync("FLUSHALL; PUBLISH c m; SUBSCRIBE c"));
         Assert.Equal("+OK $-1 -NOPERM -NOPERM -NOPERM", await CodesAsync("SELECT 1; GET k; DEL k; SUNIONSTORE k j; PFMERGE k j"));
         Assert.Equal("+OK -NOPERM -NOPERM -NOPERM", await CodesAsync("SELECT 2; GET k; KEYS *; DBSIZE"));
+        Assert.Equal("-NOPERM +OK -NOPERM -EXECABORT -NOPERM", await CodesAsync("BLPOP k j 0; MULTI; PUBLISH c m; EXEC; WATCH k"));
 
         await GossipCli.RunAsync(node, ["token", "revoke", token.Split('_')[1]], Cancel);
         Assert.Equal(RedisClient.Closed, await client.ReadAsync());

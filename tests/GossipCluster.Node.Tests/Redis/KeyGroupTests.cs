@@ -46,7 +46,34 @@ public sealed class KeyGroupTests
         Assert.All(calls, call => Assert.Equal(new RedisReply.Failure(error), call.Reply));
     }
 
-    private static KeyCall Call(string command, string key) => new(command, Encoding.UTF8.GetBytes(key));
+    [Theory]
+    [InlineData("SET NX", Deciding.Never)]
+    [InlineData("SET v EX 1 XX", Deciding.Never)]
+    [InlineData("DELEX", Deciding.Never)]
+    [InlineData("SET v GET", Deciding.IfPossible)]
+    [InlineData("RPOP", Deciding.IfPossible)]
+    [InlineData("SET v EX 1 nx GET", Deciding.Always)]
+    [InlineData("SET v IFEQ w", Deciding.Always)]
+    [InlineData("DELEX IFNE v", Deciding.Always)]
+    [InlineData("HSETNX f v", Deciding.Always)]
+    public void A_group_decides_if_one_of_its_calls_does(string command, Deciding deciding) =>
+        Assert.Equal(deciding, KeyGroup.ByKey([Call(command, "a"), Call("GET", "a")])[0].Deciding);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_refused_decision_fails_other_calls_only_in_a_transaction(bool isInTransaction)
+    {
+        List<KeyCall> calls = [Call("INCR", "a"), Call("SETNX v", "a"), Call("GETDEL", "a")];
+        calls.ForEach(call => call.IsInTransaction = isInTransaction);
+
+        KeyGroup.ByKey(calls)[0].Complete(new WriteReply.Unavailable("No majority.", TimeSpan.Zero));
+
+        Assert.Equal([isInTransaction, true, isInTransaction], calls.Select(call => call.IsDone));
+    }
+
+    private static KeyCall Call(string command, string key) =>
+        new(command.Split(' ')[0], Encoding.UTF8.GetBytes(key), [.. command.Split(' ').Skip(1).Select(Encoding.UTF8.GetBytes)]);
 
     private static string NamesOf(KeyGroup group) =>
         string.Join(' ', group.ToOperation(r: 1).Commands.Select(words => Encoding.ASCII.GetString(words[0].Span)));

@@ -26,10 +26,14 @@ public sealed class ProtocolTests(RedisNode node)
     }
 
     [Theory]
-    [InlineData("SET lock me NX", "use PostgreSQL or etcd")]
+    [InlineData("MSETNX a 1 b 1", "Use SETNX for each key")]
     [InlineData("EVAL x 0", "Use MULTI on one key")]
-    [InlineData("WATCH k", "Use commands that merge")]
-    [InlineData("MULTI; SET a 1; SET b 1; EXEC", "-CROSSSLOT")]
+    [InlineData("WATCH a b; MULTI; SET a 1; EXEC", "WATCH failed: CROSSSLOT")]
+    [InlineData("WATCH a; MULTI; SET a 1; SET b 1; EXEC", "-CROSSSLOT")]
+    [InlineData("WATCH a; SELECT 1; MULTI; SET a 1; EXEC", "-CROSSSLOT")]
+    [InlineData("MULTI; RPUSH a 1; BLPOP a b 0; EXEC", "only one key")]
+    [InlineData("BLPOP a -1", "timeout is negative")]
+    [InlineData("LMPOP 9223372036854775807 a LEFT", "syntax error")]
     [InlineData("SELECT 16", "out of range")]
     [InlineData("NO\r\n+OK", "unknown command 'NO +OK'")]
     [InlineData("CLIENT A\rB\nC", "unknown subcommand 'A B C'")]
@@ -71,6 +75,9 @@ public sealed class ProtocolTests(RedisNode node)
         foreach (var name in RedisCommand.All.Keys.Where(name => name is not ("QUIT" or "MULTI") && !name.EndsWith("SUBSCRIBE", StringComparison.Ordinal)).Order(StringComparer.Ordinal))
         {
             var commands = string.Join("; ", Enumerable.Range(0, 60).Select(i => string.Join(' ', [name, .. random.GetItems(words, i % 5)])));
+
+            // Blocking pops do not block in a transaction.
+            if (name[0] == 'B') commands = $"MULTI; {commands}; EXEC";
             Assert.True((await client.RunAsync(commands + "; PING")).EndsWith("+PONG", StringComparison.Ordinal), commands);
         }
     }

@@ -19,6 +19,10 @@ public sealed class RedisNode : IAsyncLifetime
         return client;
     }
 
+    /// <summary>A field of INFO; null if it is missing.</summary>
+    public static async Task<string?> InfoAsync(RedisClient client, string field) =>
+        (await client.RunAsync("INFO")).Split("\r\n").Select(line => line.Split(':')).FirstOrDefault(line => line[0] == field)?[1];
+
     public async ValueTask InitializeAsync()
     {
         // On a busy machine, a large write can take longer than the default timeout.

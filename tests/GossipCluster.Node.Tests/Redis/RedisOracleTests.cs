@@ -11,14 +11,19 @@ public sealed class RedisOracleTests(RedisNode node)
     private static readonly string[] Commands =
     [
         "SET key text", "SET key int", "SET key text XX", "SET key int GET", "SET key int KEEPTTL", "SET key text EXAT time", "GET key", "GETSET key int", "GETDEL key", "GETEX key PERSIST", "GETEX key EXAT time",
+        "SET key text NX", "SET key int NX GET", "SET key text NX EXAT time", "SETNX key text", "SUBSTR key int int",
         "APPEND key text", "STRLEN key", "GETRANGE key int int", "SETRANGE key int text", "INCR key", "DECRBY key int", "INCRBYFLOAT key real", "MGET key key", "MSET key int key text",
         "DEL key key", "EXISTS key key", "TYPE key", "EXPIREAT key time", "EXPIREAT key time GT", "EXPIREAT key time NX", "EXPIREAT key 1", "PERSIST key", "PEXPIRETIME key", "~KEYS *",
         "HSET key text int", "HSET key text text text int", "HGET key text", "HMGET key text text", "HDEL key text text", "HINCRBY key text int", "HINCRBYFLOAT key text real", "HLEN key", "HSTRLEN key text", "~HGETALL key",
+        "HSETNX key text int", "SINTERCARD 2 key key", "ZUNION 2 key key WITHSCORES",
         "SADD key text text", "SREM key text text", "SISMEMBER key text", "SMISMEMBER key text text", "SCARD key", "~SMEMBERS key", "~SUNION key key", "~SDIFF key key", "SUNIONSTORE key key key",
         "LPUSH key text text", "RPUSH key text text text", "RPUSHX key text", "LPOP key", "RPOP key int", "LRANGE key int int", "LINDEX key int", "LLEN key", "LTRIM key int int", "LREM key int text",
+        "LPOS key text", "LPOS key text RANK int COUNT int", "LPOS key text MAXLEN int", "LMPOP 2 key key RIGHT COUNT int",
         "ZADD key real text real text", "ZADD key NX real text", "ZADD key GT CH real text", "ZADD key XX INCR real text", "ZINCRBY key real text", "ZREM key text", "ZSCORE key text", "ZMSCORE key text text", "ZCARD key",
         "ZRANK key text", "ZREVRANK key text", "ZCOUNT key bound bound", "ZRANGE key int int WITHSCORES", "ZREVRANGE key int int", "ZRANGE key bound bound BYSCORE REV LIMIT int int",
         "ZRANGEBYSCORE key bound bound WITHSCORES", "ZPOPMIN key", "ZPOPMAX key 2", "ZREMRANGEBYRANK key int int", "ZREMRANGEBYSCORE key bound bound",
+        "ZADD key real text real text real text", "ZMPOP 2 key key MIN COUNT 2", "ZINTERCARD 2 key key LIMIT int", "ZDIFF 2 key key",
+        "ZINTER 2 key key WEIGHTS 2 1 AGGREGATE MAX WITHSCORES", "ZUNIONSTORE key 2 key key", "ZDIFFSTORE key 2 key key",
     ];
 
     private static readonly Dictionary<string, string[]> Values = new(StringComparer.Ordinal)
@@ -36,6 +41,28 @@ public sealed class RedisOracleTests(RedisNode node)
     [InlineData(3)]
     public Task Random_commands_get_the_replies_of_Redis(int protocol) =>
         BesideRedisAsync(protocol, (redis, ours) => CompareAsync(redis, ours, new Random(protocol)));
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Transactions_and_blocking_pops_get_the_replies_of_Redis(int protocol) => BesideRedisAsync(protocol, async (redis, ours) =>
+    {
+        string[] pipelines =
+        [
+            "MULTI; SET a 1; PUBLISH c m; INCR b; MGET a b; SETNX a 2; LPOP b; UNWATCH; EXEC; MULTI; EXEC",
+            "WATCH a; GET a; WATCH a; SET b 1; MULTI; INCR a; PUBLISH c m; EXEC; GET a",
+            "WATCH a; SET a 1; DEL a; MULTI; INCR a; EXEC; MULTI; INCR a; EXEC",
+            "SET a 1; WATCH a; LPUSH a x; MULTI; EXEC; WATCH a; EXPIRE a 99; MULTI; PING; EXEC",
+            "WATCH a; SET a 1; UNWATCH; MULTI; INCR a; EXEC; WATCH a; DEL a; MULTI; DISCARD; MULTI; INCR a; EXEC",
+            "SET a 1; WATCH a; SELECT 1; SET a 2; MULTI; PING; EXEC; SELECT 0",
+            "RPUSH b 1 2 3 4; BLPOP a b 0; BRPOP b 0; BLMPOP 0 2 a b RIGHT COUNT 5; BLPOP a b 0.01; SET a 1; BLPOP b a 0",
+            "ZADD b 1 x 2.5 y 3 z; BZPOPMIN a b 0; BZPOPMAX b 0; BZMPOP 0 2 a b MIN; BZPOPMIN b 0.01",
+            "MULTI; BLPOP a 0; RPUSH a 1; BLPOP a 0; BZPOPMIN b 0; EXEC",
+        ];
+
+        foreach (var pipeline in pipelines.Select(commands => $"DEL a b; {commands}"))
+            Assert.Equal((pipeline, await redis.RunAsync(pipeline)), (pipeline, await ours.RunAsync(pipeline)));
+    });
 
     [Fact]
     public Task Amounts_of_money_add_up_as_in_Redis() => BesideRedisAsync(2, async (redis, ours) =>

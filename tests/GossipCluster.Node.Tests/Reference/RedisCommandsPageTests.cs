@@ -15,6 +15,9 @@ public sealed class RedisCommandsPageTests
 
         {Names(RedisCommand.All.Values.Where(command => command.Difference is null).Select(command => command.Name))}
 
+        `DELEX` and `DIGEST` are those of Redis 8.4, and `DELIFEQ` is that of Valkey. Some commands
+        [decide](../moving-from-redis.md#commands-that-decide), and need a majority.
+
         ## Differs
 
         | commands | difference |

@@ -39,12 +39,23 @@ public sealed class Arguments(IReadOnlyList<ReadOnlyMemory<byte>> words)
     }
 
     /// <summary>Reads all remaining arguments.</summary>
-    public ReadOnlyMemory<byte>[] Rest()
+    public ReadOnlyMemory<byte>[] Rest() => Next(Left);
+
+    /// <summary>Reads so many arguments.</summary>
+    public ReadOnlyMemory<byte>[] Next(long count)
     {
-        var rest = new ReadOnlyMemory<byte>[Left];
-        for (var i = 0; i < rest.Length; i++) rest[i] = Next();
-        return rest;
+        var next = new ReadOnlyMemory<byte>[count <= Left ? count : throw RedisCommandException.Syntax];
+        for (var i = 0; i < next.Length; i++) next[i] = Next();
+        return next;
     }
+
+    /// <summary>Reads a number, and then so many keys.</summary>
+    public ReadOnlyMemory<byte>[] NextKeys() => Next(NextPositive("numkeys"));
+
+    /// <summary>Reads an integer above 0. The name is for the error.</summary>
+    public long NextPositive(string name) =>
+        RedisText.IntegerOf(Next().Span) is long number and > 0 ? number
+        : throw new RedisCommandException($"ERR {name} should be greater than 0");
 
     /// <summary>Reads all remaining arguments in twos.</summary>
     public IEnumerable<(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Value)> Pairs() =>

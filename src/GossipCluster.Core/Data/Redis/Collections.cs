@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>What the commands of hashes, sets, sorted sets and lists have in common.</summary>
 internal static class Collections
 {
-    public const string TakenTwice = "Clients of different nodes can get the same value.";
+    public const string TakenTwice = "Decides if a majority is reachable. Otherwise two clients can get the same value.";
     public const string WholeScan = "Returns all matches in one reply.";
 
     private const int RepeatsMax = 100_000;
@@ -36,6 +36,15 @@ internal static class Collections
             _ => throw new UnreachableException($"No remove for {type}."),
         });
         return RedisReply.Of(names.Count);
+    }
+
+    /// <summary>Replaces whatever the key contains with the members that an operation adds, and returns their number.</summary>
+    public static async Sliced<RedisReply> Store(KeyDraft key, Operation add, int count)
+    {
+        var update = new FieldUpdate(new FieldName(add.Type!.Value, KeyView.Value), add);
+        if (count == 0) await key.Delete();
+        else await key.Apply(new Operation.UpdateMap([update], key.View.UsedFields()), key.DefaultTimeToLive);
+        return RedisReply.Of(count);
     }
 
     /// <summary>Chooses distinct members at random (Floyd's algorithm). With a negative count, members may repeat.</summary>

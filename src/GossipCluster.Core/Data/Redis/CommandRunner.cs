@@ -88,6 +88,7 @@ internal sealed class CommandRunner(
 
             replies[count++] = reply;
             if (NeedsRoom(reply)) break;
+            while (ReferenceEquals(reply, KeyVersion.Changed) && count < replies.Length) replies[count++] = reply;
         }
 
         var error = run.IsAtomic ? RefuseTransaction(key, replies.AsSpan(0, count), isWhole: count == replies.Length) : null;

@@ -16,6 +16,7 @@ internal static class HashCommands
     [
         new("HSET", -4, Write, (key, args) => Set(key, args, null)),
         new("HMSET", -4, Write, (key, args) => Set(key, args, Ok)),
+        new("HSETNX", 4, Edit, SetIfMissing) { Grows = true, Decides = true },
         new("HINCRBY", 4, Write, (key, args) => PlaceOf(args.Next()).Increment(key, args.NextInteger()), StringCommands.NotUnique),
         new("HINCRBYFLOAT", 4, Write, (key, args) => PlaceOf(args.Next()).Increment(key, args.NextReal()), StringCommands.Rounded),
         new("HDEL", -3, Edit, Delete),
@@ -50,6 +51,14 @@ internal static class HashCommands
 
         await key.Update(new Operation.UpdateMap(updates, increments));
         return reply ?? Of(added);
+    }
+
+    private static async Sliced<RedisReply> SetIfMissing(KeyDraft key, Arguments args)
+    {
+        var place = PlaceOf(args.Next());
+        if (place.UsedFields(key.As(Hash)).Any()) return Of(0);
+        await key.Update(new Operation.UpdateMap([place.Assign(args.Next())], []));
+        return Of(1);
     }
 
     private static async Sliced<RedisReply> Delete(KeyDraft key, Arguments args)

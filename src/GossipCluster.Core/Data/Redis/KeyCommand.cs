@@ -38,7 +38,7 @@ public sealed class KeyCommand
     public static FrozenDictionary<string, KeyCommand> All { get; } =
         new[] { StringCommands.All, ExpiryCommands.All, HashCommands.All, SetCommands.All, ListCommands.All, SortedSetCommands.All }
             .SelectMany(group => group).Concat(HllCommands.All).Concat(ScriptCall.Commands).Append(ReplyRoom.Command)
-            .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
+            .Concat(KeyVersion.Commands).ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>
     public string Name { get; }
@@ -63,6 +63,9 @@ public sealed class KeyCommand
 
     /// <summary>True if it returns what it removes. It decides while a majority is reachable, so that only one client gets that.</summary>
     public bool Takes { get; internal init; }
+
+    /// <summary>Like <see cref="DecidesWith"/>, for <see cref="Takes"/>.</summary>
+    public Func<ReadOnlyMemory<byte>[], bool>? TakesWith { get; internal init; }
 
     internal static RedisCommandException ReplyTooLarge => new($"ERR The reply exceeds {ReplyBytesMax} bytes. Read a part of the key.");
 

@@ -46,6 +46,9 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     /// <summary>When an existing key expires, in milliseconds since 1970 UTC; null if it does not.</summary>
     public long? End => Notes is not null && ValueReader.EndOf(tree, Notes) is > 0 and < Lifespan.Never and var end ? end : null;
 
+    /// <summary>The <see cref="KeyVersion"/>, once it was computed.</summary>
+    public string? Version { get; set; }
+
     /// <summary>How elements are counted, if the key is a HyperLogLog.</summary>
     public HllHash HllHash => (ReadRegister(HllHashPath) is { } name ? HllHash.Named(name.Span) : null) ?? HllHash.Own;
 
@@ -143,7 +146,8 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
         _ => throw new UnreachableException($"A {type} has no members."),
     };
 
-    private static bool IsContent(in ItemView item) => item.Path[ItemPath.LastNodeOf(item.Path, out _)] != ItemPath.Presence && !ItemPath.IsNote(item.Path, item.Payload);
+    public static bool IsContent(in ItemView item) =>
+        item.Path[ItemPath.LastNodeOf(item.Path, out _)] != ItemPath.Presence && !ItemPath.IsNote(item.Path, item.Payload);
 
     private int FirstUsed()
     {

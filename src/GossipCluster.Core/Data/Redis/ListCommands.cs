@@ -17,13 +17,14 @@ internal static class ListCommands
         new("RPUSH", -3, Write, (key, args) => Push(key, args, atEnd: true)),
         new("LPUSHX", -3, Edit, (key, args) => key.Exists ? Push(key, args, atEnd: false) : Of(0)) { Grows = true },
         new("RPUSHX", -3, Edit, (key, args) => key.Exists ? Push(key, args, atEnd: true) : Of(0)) { Grows = true },
-        new("LPOP", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice),
-        new("RPOP", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice),
+        new("LPOP", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice) { Takes = true },
+        new("RPOP", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice) { Takes = true },
         new("LTRIM", 4, Edit, Trim),
         new("LREM", 4, Edit, Remove),
         new("LLEN", 2, Read, (key, _) => Collections.Count(key, List)),
         new("LINDEX", 3, Read, At),
         new("LRANGE", 4, Read, Range),
+        new("LPOS", -3, Read, Find),
     ];
 
     private static async Sliced<RedisReply> Push(KeyDraft key, Arguments args, bool atEnd)
@@ -60,11 +61,43 @@ internal static class ListCommands
 
         ScoredMember? TakeIfEqual(ScoredMember member)
         {
-            if (Collections.ValueOf(key, List, member) is not Bulk element || !element.Bytes.Span.SequenceEqual(value.Span)) return null;
+            if (!Holds(key, member, value)) return null;
             left--;
             return member;
         }
     }
+
+    private static async Sliced<RedisReply> Find(KeyDraft key, Arguments args)
+    {
+        (var value, var rank, int? count, var length) = (args.Next(), 1L, null, int.MaxValue);
+        while (args.Left > 0)
+        {
+            if (args.Take("RANK")) rank = args.NextInteger();
+            else if (args.Take("COUNT")) count = NextLimit("COUNT");
+            else length = args.Take("MAXLEN") ? NextLimit("MAXLEN") : throw RedisCommandException.Syntax;
+        }
+
+        if (rank == 0) throw new RedisCommandException("ERR RANK can't be zero: use 1 for the first match, or -1 for the last one");
+        var (members, found, skipped) = (await key.Search(List), new List<RedisReply>(), Int128.Abs(rank) - 1);
+        for (var i = 0; i < Math.Min(length, members.Count) && found.Count < (count ?? 1); i++)
+        {
+            var index = rank < 0 ? members.Count - 1 - i : i;
+            if (Holds(key, members[index], value) && skipped-- <= 0) found.Add(Of(index));
+            await key.Slicer.Visit(Slicer.LookupBytes);
+        }
+
+        return count is null ? found.FirstOrDefault(Nil) : Many(found);
+
+        int NextLimit(string option) => args.NextInteger() switch
+        {
+            < 0 => throw new RedisCommandException($"ERR {option} can't be negative"),
+            0 => int.MaxValue,
+            var limit => int.CreateSaturating(limit),
+        };
+    }
+
+    private static bool Holds(KeyDraft key, ScoredMember position, ReadOnlyMemory<byte> value) =>
+        Collections.ValueOf(key, List, position) is Bulk element && element.Bytes.Span.SequenceEqual(value.Span);
 
     private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args)
     {

@@ -15,7 +15,7 @@ internal static class SetCommands
     [
         new("SADD", -3, Write, Add),
         new("SREM", -3, Edit, (key, args) => Collections.Remove(key, Set, Collections.Named(key, Set, args))),
-        new("SPOP", -2, Edit, Pop, Collections.TakenTwice),
+        new("SPOP", -2, Edit, Pop, Collections.TakenTwice) { Takes = true },
         new("SISMEMBER", 3, Read, (key, args) => Of(key.Find(Set, args.Next()) is not null)),
         new("SMISMEMBER", -3, Read, (key, args) => key.Many(args.Rest().Select(name => Of(key.Find(Set, name) is not null)))),
         new("SCARD", 2, Read, (key, _) => Collections.Count(key, Set)),
@@ -50,11 +50,6 @@ internal static class SetCommands
         return reply;
     }
 
-    private static async Sliced<RedisReply> Store(KeyDraft key, ReadOnlyMemory<byte>[] names)
-    {
-        var update = new FieldUpdate(new FieldName(Set, KeyView.Value), new Operation.UpdateSet(names, []));
-        if (names.Length == 0) await key.Delete();
-        else await key.Apply(new Operation.UpdateMap([update], key.View.UsedFields()), key.DefaultTimeToLive);
-        return Of(names.Length);
-    }
+    private static Sliced<RedisReply> Store(KeyDraft key, ReadOnlyMemory<byte>[] names) =>
+        Collections.Store(key, new Operation.UpdateSet(names, []), names.Length);
 }

@@ -29,8 +29,8 @@ internal static class SortedSetCommands
         new("ZREMRANGEBYRANK", 4, Edit, (key, args) => RemoveRange(key, args, By.Rank)),
         new("ZREMRANGEBYSCORE", 4, Edit, (key, args) => RemoveRange(key, args, By.Score)),
         new("ZREMRANGEBYLEX", 4, Edit, (key, args) => RemoveRange(key, args, By.Name)),
-        new("ZPOPMIN", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice),
-        new("ZPOPMAX", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice),
+        new("ZPOPMIN", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice) { Takes = true },
+        new("ZPOPMAX", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice) { Takes = true },
         new("ZSCORE", 3, Read, (key, args) => ScoreOf(key, args.Next())),
         new("ZMSCORE", -3, Read, (key, args) => key.Many(args.Rest().Select(name => ScoreOf(key, name)))),
         new("ZCARD", 2, Read, (key, _) => Collections.Count(key, Sorted)),
@@ -46,6 +46,8 @@ internal static class SortedSetCommands
         new("ZREVRANGEBYLEX", -4, Read, (key, args) => Range(key, args, By.Name, fromEnd: true)),
         new("ZRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Sorted, args, "WITHSCORES")),
         new("ZSCAN", -3, Read, (key, args) => Collections.Scan(key, Sorted, args), Collections.WholeScan),
+        new("Z.GET", 2, Read, (key, _) => Scores(key)),
+        new("Z.STORE", -2, Edit, Store) { Grows = true },
     ];
 
     private static ScoredMember ReadMember(Arguments args) => new(Score: args.NextReal(), Name: args.Next());
@@ -103,6 +105,20 @@ internal static class SortedSetCommands
         var reply = key.Require(await Collections.Pairs(key, Sorted, taken, count is null ? ReplyShape.List : ReplyShape.Pairs));
         await Collections.Remove(key, Sorted, taken);
         return reply;
+    }
+
+    /// <summary>All members with their scores. The members of a set have the score 1.</summary>
+    private static async Sliced<RedisReply> Scores(KeyDraft key)
+    {
+        var isSet = key.View.Type == DataType.Set;
+        var members = await key.Members(isSet ? DataType.Set : Sorted);
+        return await Collections.Pairs(key, Sorted, isSet ? members.Select(member => member with { Score = 1 }) : members, ReplyShape.List);
+    }
+
+    private static async Sliced<RedisReply> Store(KeyDraft key, Arguments args)
+    {
+        var members = await key.Slicer.ToList(Enumerable.Range(0, args.Left / 2).Select(_ => ReadMember(args)));
+        return await Collections.Store(key, new Operation.UpdateSortedSet(members, []), members.Count);
     }
 
     private static async Sliced<RedisReply> RankOf(KeyDraft key, Arguments args, bool fromEnd)

@@ -1,3 +1,4 @@
+using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -21,11 +22,21 @@ internal static class StringCommands
         new("GET", 2, Read, (key, _) => Of(Get(key))),
         new("STRLEN", 2, Read, (key, _) => Of(Get(key)?.Length ?? 0)),
         new("GETRANGE", 4, Read, (key, args) => GetRange(key, args)),
-        new("SET", -3, Write, Set, "`NX` is refused, like `SETNX`."),
+        new("SUBSTR", 4, Read, (key, args) => GetRange(key, args)),
+        new("DIGEST", 2, Read, (key, _) => Search(key) is { } text ? Of(StringCondition.DigestOf(text)) : Nil),
+        new("SET", -3, Write, Set, "Decides with `NX`, `IFEQ`, `IFNE`, `IFDEQ` or `IFDNE`, but not with `XX`. `GET` is like `GETSET`.")
+        {
+            DecidesWith = words => HasOption(words, "NX") || HasOption(words, StringCondition.Options),
+            TakesWith = words => HasOption(words, "GET"),
+        },
+        new("SETNX", 3, Edit, SetIfMissing) { Grows = true, Decides = true },
+        new("DELIFEQ", 3, Edit, (key, args) => DeleteIf(key, new StringCondition("IFEQ", args.Next()))) { Decides = true },
+        new("DELEX", -2, Edit, Delete, "Decides if it has a condition.") { DecidesWith = words => words.Length > 1 },
         new("SETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "EX"), args.Next())),
         new("PSETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "PX"), args.Next())),
-        new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice) { Grows = true },
-        new("GETDEL", 2, Edit, (key, _) => GetThen(key, key.Delete), Collections.TakenTwice),
+        new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice)
+            { Grows = true, Takes = true },
+        new("GETDEL", 2, Edit, (key, _) => GetThen(key, key.Delete), Collections.TakenTwice) { Takes = true },
         new("GETEX", -2, Edit, GetAndExpire),
         new("APPEND", 3, Edit, (key, args) => Overwrite(key, Get(key)?.Length ?? 0, args.Next()), Rewrites) { Grows = true },
         new("SETRANGE", 4, Edit, SetRange, Rewrites) { Grows = true },
@@ -37,6 +48,28 @@ internal static class StringCommands
     ];
 
     private static ReadOnlyMemory<byte>? Get(KeyDraft key) => StringPlace.OfKey.Read(key.As(DataType.Register));
+
+    /// <summary>The string, for a command that reads all of it and has a short reply.</summary>
+    private static ReadOnlyMemory<byte>? Search(KeyDraft key)
+    {
+        var text = Get(key);
+        key.Work += text?.Length ?? 0;
+        return text;
+    }
+
+    /// <summary>The options of SET follow its name and its value.</summary>
+    private static bool HasOption(ReadOnlyMemory<byte>[] words, params ReadOnlySpan<string> options)
+    {
+        for (var i = 2; i < words.Length; i++)
+        {
+            foreach (var option in options)
+            {
+                if (Ascii.EqualsIgnoreCase(words[i].Span, option)) return true;
+            }
+        }
+
+        return false;
+    }
 
     private static long Negate(long number) => number > long.MinValue ? -number : throw new RedisCommandException("ERR decrement would overflow");
 
@@ -59,23 +92,43 @@ internal static class StringCommands
 
     private static async Sliced<RedisReply> Set(KeyDraft key, Arguments args)
     {
-        var (value, mustExist, returnsOld, hasTime) = (args.Next(), false, false, false);
-        TimeSpan? timeToLive = key.DefaultTimeToLive;
+        var (value, returnsOld, hasTime) = (args.Next(), false, false);
+        (bool? mustExist, StringCondition? condition, TimeSpan? timeToLive) = (null, null, key.DefaultTimeToLive);
         while (args.Left > 0)
         {
-            if (args.Take("NX")) throw new RedisCommandException("ERR SET NX is refused: two nodes could both say yes. For locks and unique names, use PostgreSQL or etcd.");
-            if (args.Take("XX")) mustExist = true;
+            if (mustExist != true && args.Take("NX")) mustExist = false;
+            else if (mustExist != false && args.Take("XX")) mustExist = true;
             else if (args.Take("GET")) returnsOld = true;
+            else if (condition is null && StringCondition.Take(args) is { } given) condition = given;
             else if (hasTime) throw RedisCommandException.Syntax;
             else (timeToLive, hasTime) = (args.Take("KEEPTTL") ? null : ExpiryCommands.ReadOption(key, args, args.NextWord()), true);
         }
 
-        if (mustExist || returnsOld || timeToLive is null) key.RequireWholeKey();
+        if (mustExist is not null && condition is not null) throw RedisCommandException.Syntax;
+        if (mustExist is not null || condition is not null || returnsOld || timeToLive is null) key.RequireWholeKey();
         var old = returnsOld ? Of(Get(key)) : null;
-        if (mustExist && !key.Exists) return Nil;
+        if ((mustExist is not null && mustExist != key.Exists) || condition?.HoldsFor(Search(key)) == false) return old ?? Nil;
         await Replace(key, timeToLive, value);
         return old ?? Ok;
     }
+
+    private static async Sliced<RedisReply> SetIfMissing(KeyDraft key, Arguments args)
+    {
+        if (key.Exists) return Of(0);
+        await Replace(key, key.DefaultTimeToLive, args.Next());
+        return Of(1);
+    }
+
+    private static Sliced<RedisReply> Delete(KeyDraft key, Arguments args)
+    {
+        if (args.Left is not (0 or 2)) throw RedisCommandException.Arity(args.Name);
+        var condition = StringCondition.Take(args);
+        args.End();
+        return DeleteIf(key, condition);
+    }
+
+    private static async Sliced<RedisReply> DeleteIf(KeyDraft key, StringCondition? condition) =>
+        Of(condition?.HoldsFor(Search(key)) != false && await key.Delete());
 
     /// <summary>Replaces whatever the key contains. Without a time to live, it keeps its own.</summary>
     private static async Sliced<RedisReply> Replace(KeyDraft key, TimeSpan? timeToLive, ReadOnlyMemory<byte> value)

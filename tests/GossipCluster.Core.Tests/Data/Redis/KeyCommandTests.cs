@@ -26,7 +26,12 @@ public sealed class KeyCommandTests
 
     [Theory]
     [InlineData("SET 1; INCR; GET; TYPE; APPEND 0; DECRBY 5; DEL; EXISTS", "OK; 2; 2; string; 2; 15; 1; 0")]
-    [InlineData("SADD a; GET; SET v; TYPE; SET w NX; GET", "1; WRONGTYPE; OK; string; ERR; v")]
+    [InlineData("SADD a; GET; SET v; TYPE; SET w NX; GET", "1; WRONGTYPE; OK; string; nil; v")]
+    [InlineData("SET a IFEQ a; SET a IFNE a; SET b IFNE a; SET b IFEQ x GET; SET b IFEQ a PX 9; GET; PTTL", "nil; OK; nil; a; OK; b; 9")]
+    [InlineData("INCR; DELIFEQ 2; DELEX IFNE 1; DELIFEQ 1; DELEX IFNE 1; SETNX a; DELEX IFEQ a", "1; 0; 0; 1; 0; 1; 1")]
+    [InlineData("SET a; DIGEST; DELEX IFDNE e6c632b61e964e1f; SET b IFDEQ E6C632B61E964E1F", "OK; e6c632b61e964e1f; 0; OK")]
+    [InlineData("SET a; SET b IFDEQ 1; SET b NX XX; SET b XX IFEQ a; DELEX IFEQ; DELEX IS a; GET", "OK; ERR; ERR; ERR; ERR; ERR; a")]
+    [InlineData("SADD a; SET b IFNE a; DELIFEQ a; DELEX", "1; WRONGTYPE; WRONGTYPE; 1")]
     [InlineData("HSET f 1; HINCRBY f 2; HDEL f; EXISTS; RPUSH a b; LPOP; LPOP; TYPE", "1; 3; 1; 0; 2; a; b; none")]
     [InlineData("ZADD 2 a 1 b; ZINCRBY 2 b; ZRANGE 0 -1 WITHSCORES; ZREVRANK a; ZPOPMIN", "2; 3; [a 2 b 3]; 1; [a 2]")]
     [InlineData("SET v EX 10; TTL; SET w KEEPTTL; TTL; SET x; TTL; EXPIRE 0; EXISTS", "OK; 10; OK; 10; OK; -1; 1; 0")]

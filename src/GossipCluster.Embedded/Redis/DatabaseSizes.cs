@@ -1,0 +1,84 @@
+using System.Text;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Settings;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>The keys of a database in the whole cluster. The figures about expiry come from a sample.</summary>
+internal sealed record DatabaseSize(string Bucket, long Keys, long Expiring, long MeanTimeToLiveMs);
+
+/// <summary>Counts keys for INFO. That lists them all, and some clients send INFO with every connection. So counts are reused.</summary>
+internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimeProvider clock, IHostApplicationLifetime lifetime)
+{
+    private const int SampleKeysMax = 512;
+
+    // A slow count is followed by a pause that is about so many times as long.
+    private const int PauseFactor = 30;
+
+    private static readonly TimeSpan PauseForKey = TimeSpan.FromMilliseconds(0.2);
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock _gate = new();
+    private volatile DatabaseSize[] _sizes = [];
+    private Task _counting = Task.CompletedTask;
+    private long _startedAt;
+    private TimeSpan _pause;
+
+    /// <summary>A new count if one is due and ends soon; otherwise the last one.</summary>
+    public async Task<DatabaseSize[]> ReadAsync()
+    {
+        Task soon;
+        lock (_gate)
+        {
+            if (_counting.IsCompleted && clock.GetElapsedTime(_startedAt) >= _pause)
+                (_startedAt, _counting) = (clock.GetTimestamp(), Task.Run(CountAsync));
+            var left = Patience - clock.GetElapsedTime(_startedAt);
+            soon = left > TimeSpan.Zero ? _counting.WaitAsync(left, clock) : Task.CompletedTask;
+        }
+
+        await soon.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _sizes;
+    }
+
+    private async Task CountAsync()
+    {
+        var (startedAt, sizes) = (clock.GetTimestamp(), new List<DatabaseSize>());
+        try
+        {
+            foreach (var bucket in await keyspace.DatabasesAsync(lifetime.ApplicationStopping))
+            {
+                var isDatabase = RedisText.IntegerOf(Encoding.UTF8.GetBytes(bucket)) is >= 0 and < RedisLimits.Databases;
+                if (isDatabase && await CountAsync(bucket) is { Keys: > 0 } size) sizes.Add(size);
+            }
+
+            _sizes = [.. sizes];
+        }
+        catch (RedisCommandException)
+        {
+            // Some keys are unreachable. The last count is nearer to the truth than a partial one.
+        }
+
+        var delay = clock.GetElapsedTime(startedAt) - Patience;
+        _pause = (PauseForKey * _sizes.Sum(size => size.Keys)) + (delay > TimeSpan.Zero ? delay * PauseFactor : TimeSpan.Zero);
+    }
+
+    private async Task<DatabaseSize> CountAsync(string bucket)
+    {
+        var (count, sample) = (0L, new List<KeyCall>());
+        for (var partition = 0; partition < keyspace.PartitionCount; partition++)
+        {
+            var keys = await keyspace.ListAsync(bucket, partition, lifetime.ApplicationStopping);
+            sample.AddRange(MultiKeyCommands.Each("PTTL", keys.Shuffle().Take(SampleKeysMax - sample.Count)));
+            count += keys.Count;
+        }
+
+        await keyspace.RunAsync(bucket, KeyGroup.ByKey(sample), http.TimeoutDefault, retriesDecisions: false);
+
+        // PTTL is -2 for a key that was listed but no longer exists, and -1 for one that does not expire.
+        var times = sample.Select(call => call.Reply).OfType<RedisReply.Whole>().Select(time => time.Value).ToList();
+        count -= times.RemoveAll(time => time == -2);
+        var expiring = times.FindAll(time => time >= 0);
+        var mean = (long)expiring.DefaultIfEmpty().Average();
+        return new DatabaseSize(bucket, count, count * expiring.Count / Math.Max(1, times.Count), mean);
+    }
+}

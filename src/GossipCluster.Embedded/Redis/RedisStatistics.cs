@@ -1,0 +1,62 @@
+namespace GossipCluster.Node.Redis;
+
+/// <summary>A command that clients have sent in vain, with the time and the reason of its last refusal.</summary>
+internal sealed record RefusedCommand(string Command, long Count, long SecondsAgo, string Reason);
+
+/// <summary>What the Redis clients of this node have done since it started. Thread-safe.</summary>
+internal sealed class RedisStatistics(TimeProvider clock)
+{
+    public const int RefusedNamesMax = 256;
+
+    private const int NameLengthMax = 24;
+
+    // Clients and exporters send these to learn about the server, and expect errors.
+    private static readonly string[] Probes = ["CLUSTER", "SENTINEL", "READONLY", "READWRITE", "SLOWLOG", "LATENCY", "MODULE"];
+
+    private readonly long _startedAt = clock.GetTimestamp();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, (long Count, long At, string Reason)> _refused = new(StringComparer.Ordinal);
+    private long _opened;
+    private long _closed;
+
+    public TimeSpan Uptime => clock.GetElapsedTime(_startedAt);
+
+    public CommandCounts Counts { get; } = new();
+
+    public long Connections => _opened;
+
+    public long OpenConnections => _opened - _closed;
+
+    /// <summary>Returns the id of a new connection.</summary>
+    public long Open() => Interlocked.Increment(ref _opened);
+
+    public void Close() => Interlocked.Increment(ref _closed);
+
+    /// <summary>Counts an error if it says that the store does not offer this command, or not in this form.</summary>
+    public void CountIfUnsupported(string name, string error)
+    {
+        name = name.ToUpperInvariant();
+        var isUnsupported = error.StartsWith($"ERR {name} is refused", StringComparison.Ordinal)
+            || error.StartsWith("ERR unknown command", StringComparison.Ordinal) || error.StartsWith("CROSSSLOT", StringComparison.Ordinal);
+
+        // Any other first word may be data or a password, and every token can read these names.
+        var isName = name.Length is > 0 and <= NameLengthMax && name.All(letter => letter is (>= 'A' and <= 'Z') or '.' or '_' or '-');
+        if (!isUnsupported || !isName || Probes.Contains(name, StringComparer.Ordinal)) return;
+        var reason = RefusedCommands.Reasons.GetValueOrDefault(name) ?? error.Split(' ', 2)[1];
+        lock (_gate)
+        {
+            _refused[name] = (_refused.GetValueOrDefault(name).Count + 1, clock.GetTimestamp(), reason);
+            if (_refused.Count > RefusedNamesMax) _refused.Remove(_refused.MinBy(entry => entry.Value.At).Key);
+        }
+    }
+
+    /// <summary>The most frequent come first.</summary>
+    public RefusedCommand[] Refused()
+    {
+        lock (_gate)
+        {
+            return [.. _refused.OrderByDescending(entry => entry.Value.Count).Select(entry => new RefusedCommand(
+                entry.Key, entry.Value.Count, (long)clock.GetElapsedTime(entry.Value.At).TotalSeconds, entry.Value.Reason))];
+        }
+    }
+}

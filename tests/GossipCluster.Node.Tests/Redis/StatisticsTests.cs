@@ -1,0 +1,60 @@
+using System.Globalization;
+using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Redis;
+
+namespace GossipCluster.Node.Tests.Redis;
+
+[Collection(RedisNodeTests.Name)]
+public sealed class StatisticsTests(RedisNode node)
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("keyspace_hits", 2)]
+    [InlineData("keyspace_misses", 3)]
+    [InlineData("total_commands_processed", 6)]
+    public async Task INFO_counts_what_clients_do(string field, long growth)
+    {
+        using var client = await node.EmptyAsync();
+        var before = long.Parse((await RedisNode.InfoAsync(client, field))!, CultureInfo.InvariantCulture);
+
+        await client.RunAsync("SET a 1; GET a; MGET a b c; HMGET b f; DBSIZE");
+
+        Assert.Equal($"{before + growth}", await RedisNode.InfoAsync(client, field));
+    }
+
+    [Fact]
+    public async Task INFO_counts_the_keys_of_each_database()
+    {
+        using var client = await node.EmptyAsync();
+
+        await client.RunAsync("SELECT 3; MSET a 1 b 1 c 1; EXPIRE a 999; DEL b");
+
+        await Eventually.EqualAsync(
+            "keys=2,expires=1", async _ => (await RedisNode.InfoAsync(client, "db3"))?.Split(",avg")[0], client.Patience, Cancel);
+    }
+
+    [Fact]
+    public async Task Unsupported_commands_are_counted_by_name()
+    {
+        using var client = await node.EmptyAsync();
+        using var http = new HttpClient { BaseAddress = node.Node.Url };
+
+        await client.RunAsync("xsetid k 1; XSETID k 1; CLUSTER NODES; secret7");
+
+        var page = await http.GetStringAsync("/cluster/redis", Cancel);
+        Assert.Contains("\"command\":\"XSETID\",\"count\":2,", page, StringComparison.Ordinal);
+        Assert.DoesNotMatch("CLUSTER|SECRET7", page);
+    }
+
+    [Fact]
+    public void The_number_of_refused_names_is_limited()
+    {
+        var statistics = new RedisStatistics(TimeProvider.System);
+
+        for (var i = 0; i < 26 * 26; i++)
+            statistics.CountIfUnsupported($"{(char)('a' + (i / 26))}{(char)('a' + (i % 26))}", "CROSSSLOT No");
+
+        Assert.Equal(RedisStatistics.RefusedNamesMax, statistics.Refused().Length);
+    }
+}
