@@ -46,6 +46,7 @@ internal static class NodeComposition
             Frames = node.Capabilities.Has(Capability.DirectLinks) ? system.Settings.Setup.Get<Network.TransportSetup>().Value.Frames : null,
             Shards = HoconOptions.Read<ShardOptions>(settings.Config, []) with
             {
+                Replica = new() { Scripts = Actors.Scripts.LuaEngine.Shared },
                 Repair = settings.Repair,
                 Audit = HoconOptions.Read<AuditOptions>(settings.Config, []),
                 Replication = ReplicationOptions.Default with { JoinsDeltas = node.Capabilities.Has(Capability.JoinedDeltas) },
@@ -60,6 +61,7 @@ internal static class NodeComposition
         };
         cluster.Attach(system);
         services.GetService<Redis.Channels>()?.Attach(system);
+        Redis.ScriptCache.Attach(system, services.GetService<Redis.RedisListener>()?.Scripts);
         services.GetRequiredService<Actors.Runtime.NodeRuntimeView>().Attach(system);
         system.ActorOf(Props.Create<UndeliveredActor>(), "gossip-undelivered");
         var root = system.ActorOf(NodeActor.CreateProps(parts), "gossip");

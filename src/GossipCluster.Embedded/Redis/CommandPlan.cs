@@ -14,7 +14,7 @@ internal sealed class CommandPlan(KeyCall[] calls, Func<KeyCall[], RedisReply> c
 
     public bool HasSeveralKeys => Array.Exists(calls, call => call.Key != calls[0].Key);
 
-    /// <summary>True if it is made of other plans, whose errors already say what may have changed.</summary>
+    /// <summary>True if it is a script or made of other plans, whose errors already say what may have changed.</summary>
     public bool IsComposite { get; init; }
 
     public static CommandPlan Of(RedisReply reply) => new([], _ => reply);

@@ -66,7 +66,7 @@ internal static class InfoCommand
         [
             .. Size("used_memory", GC.GetTotalMemory(forceFullCollection: false)), .. Size("used_memory_rss", process.WorkingSet64),
             .. Size("used_memory_peak", process.PeakWorkingSet64), .. Size("maxmemory", HeapUse.OfProcess.Measure().Total),
-            $"maxmemory_policy:{server.Keyspace.EvictionPolicy}",
+            $"maxmemory_policy:{server.Keyspace.EvictionPolicy}", $"number_of_cached_scripts:{server.Scripts.Count}",
         ];
 
         static FormattableString[] Size(string name, long bytes) => [$"{name}:{bytes}", $"{name}_human:{bytes / (double)(1 << 20):F2}M"];

@@ -23,12 +23,18 @@ internal enum ClientState
 internal sealed record RedisCommand(string Name, int Arity, string? Difference = null)
 {
     public static FrozenDictionary<string, RedisCommand> All { get; } =
-        new[] { MultiKeyCommands.All, DatabaseCommands.All, ConnectionCommands.All, Transaction.Commands, ChannelCommands.All }.SelectMany(group => group)
+        new[] { MultiKeyCommands.All, DatabaseCommands.All, ConnectionCommands.All, Transaction.Commands, ChannelCommands.All }
+            .SelectMany(group => group).Concat(ScriptCommands.All)
             .UnionBy(KeyCommand.All.Values.Where(command => !command.Name.Contains('.', StringComparison.Ordinal)).Select(OnOneKey), command => command.Name, StringComparer.Ordinal)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>For a command that can run in a batch with others.</summary>
     public Func<Arguments, CommandPlan>? Plan { get; init; }
+
+    /// <summary>Replaces <see cref="Plan"/> for a command whose plan depends on its client.</summary>
+    public Func<RedisConnection, Arguments, CommandPlan>? ClientPlan { get; init; }
+
+    public bool HasPlan => Plan is not null || ClientPlan is not null;
 
     /// <summary>For a command that runs alone, after all earlier ones. The result is null if it has written its own replies.</summary>
     public Func<RedisConnection, Arguments, ValueTask<RedisReply?>>? Run { get; init; }
@@ -54,6 +60,8 @@ internal sealed record RedisCommand(string Name, int Arity, string? Difference =
 
     public static RedisCommand Find(string name) => All.GetValueOrDefault(name) ?? throw new RedisCommandException(
         RefusedCommands.Reasons.TryGetValue(name, out var reason) ? $"ERR {name.ToUpperInvariant()} is refused. {reason}" : $"ERR unknown command '{name}'");
+
+    public CommandPlan PlanOf(RedisConnection client, Arguments args) => Plan is not null ? Plan(args) : ClientPlan!(client, args);
 
     private static RedisCommand OnOneKey(KeyCommand command) =>
         new(command.Name, command.Arity, command.Difference) { Plan = args => CommandPlan.Of(new KeyCall(command, args.Next(), args.Rest())), Keys = (1, 1, 1) };

@@ -22,6 +22,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     private readonly CommandInput _input = new(connection.Transport.Input, server.Memory, server.Clock, server.Stopping);
     private RedisCommand? _lastCommand;
+    private Queue<(ReadOnlyMemory<byte> Channel, ReadOnlyMemory<byte> Text)>? _unpublished;
     private long _heldBytes;
 
     // After LOADING, redis-py and go-redis repeat a whole pipeline. So this changes only between pipelines, and never back.
@@ -126,6 +127,10 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         }
     }
 
+    /// <summary>Takes a message of a script, which has checked its size and the permission.</summary>
+    public void PublishBeforeReply(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> text) =>
+        (_unpublished ??= []).Enqueue((channel, text));
+
     private CommandPlan Admit(CommandPlan plan, string bucket)
     {
         if (plan.Calls.Length > 0) Require(plan.Access, bucket);
@@ -173,7 +178,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
                 return RunAloneAsync(command, args);
             if (!fits && Transaction is not null) throw Keyspace.OutOfMemory();
             Transaction?.Add(command, args, _input.CommandBytes);
-            if (Transaction is null) Batch.Add(Admit(command.Plan!(args), Bucket), _input.CommandBytes);
+            if (Transaction is null) Batch.Add(Admit(command.PlanOf(this, args), Bucket), _input.CommandBytes);
             else Batch.Add(Queued);
         }
         catch (RedisCommandException error)
@@ -195,7 +200,8 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         if (Caller is null && !command.AlsoRuns.HasFlag(ClientState.Anonymous)) throw new RedisCommandException("NOAUTH Authentication required. Use an access token as the password.");
         if (OnlyListens && !command.AlsoRuns.HasFlag(ClientState.Subscribed))
             throw new RedisCommandException($"ERR Can't execute '{command.Name.ToLowerInvariant()}': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT are allowed in this context");
-        if (Transaction is not null && command is { Plan: null, FollowsKeys: false } && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
+        if (Transaction is not null && command is { HasPlan: false, FollowsKeys: false }
+            && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
             throw new RedisCommandException($"ERR {command.Name} is refused in a transaction. Send it before MULTI or after EXEC.");
         return command;
     }
@@ -229,7 +235,8 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     private async ValueTask ReplyAsync(RedisReply reply, bool isFollowed)
     {
         if (reply is RedisReply.Failure && (isFollowed || _input.HasMore)) reply = CommandPlan.WithoutRetry(reply);
-        if (reply.Size > LargeReplyBytes) await Task.Yield();
+        if (reply.Size > LargeReplyBytes || _unpublished?.Count > 0) await Task.Yield();
+        while (_unpublished?.TryDequeue(out var message) == true) await server.Channels.PublishAsync(message.Channel, message.Text);
         Output.Add(reply);
         if (Output.IsFull || Caller is null) await Output.DrainAsync();
     }

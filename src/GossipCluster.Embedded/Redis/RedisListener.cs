@@ -29,6 +29,8 @@ internal sealed class RedisListener(
 
     public Channels Channels => channels;
 
+    public ScriptCache Scripts { get; } = new();
+
     public AccessTokens Tokens => tokens;
 
     public AuditLog Audit => audit;

@@ -10,7 +10,7 @@ internal static class RefusedCommands
     public static readonly (string Names, string Reason)[] Groups =
     [
         ("MSETNX", "A decision is about one key. Use SETNX for each key, or put the values into one hash."),
-        ("EVAL EVALSHA EVAL_RO EVALSHA_RO SCRIPT FCALL FCALL_RO FUNCTION", "Scripts expect that nobody else writes meanwhile. Use MULTI on one key."),
+        ("FCALL FCALL_RO FUNCTION", "Nodes store no functions. Use EVAL on one key."),
         ("RENAME RENAMENX COPY MOVE SWAPDB SMOVE LMOVE RPOPLPUSH BLMOVE BRPOPLPUSH", "A change of two keys cannot be atomic. Write the new key, then change the old one."),
         ("LSET LINSERT", "Lists take new elements only at their ends. Use a sorted set or a hash."),
         ("XADD XREAD XREADGROUP XRANGE XREVRANGE XLEN XDEL XTRIM XACK XCLAIM XAUTOCLAIM XGROUP XINFO XPENDING XSETID", "A stream needs one order for all writers. Use a list, or the change feed over HTTP."),

@@ -35,12 +35,12 @@ internal sealed class Transaction(RedisConnection client)
     {
         RedisLimits.Check(Bytes + bytes, RedisLimits.CommandBytesMax, "bytes in a transaction");
         command.Admit?.Invoke(client);
-        var plan = command.Plan?.Invoke(args) ?? NotRun;
+        var plan = command.HasPlan ? command.PlanOf(client, args) : NotRun;
         if (plan.Calls.Length > 0) Admit(plan);
         var key = plan.Calls.FirstOrDefault()?.Key ?? string.Empty;
         var count = _countsByKey.GetValueOrDefault(key) + 1;
         RedisLimits.Check(count, RedisLimits.TransactionCommandsMax, "commands in a transaction");
-        if (command.Plan is null) _deferred.Add((_plans.Count, command, args));
+        if (!command.HasPlan) _deferred.Add((_plans.Count, command, args));
         _plans.Add(plan);
         (_countsByKey[key], Bytes) = (count, Bytes + bytes);
     }

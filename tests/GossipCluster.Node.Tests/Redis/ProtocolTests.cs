@@ -27,7 +27,7 @@ public sealed class ProtocolTests(RedisNode node)
 
     [Theory]
     [InlineData("MSETNX a 1 b 1", "Use SETNX for each key")]
-    [InlineData("EVAL x 0", "Use MULTI on one key")]
+    [InlineData("FCALL x 0", "Use EVAL on one key")]
     [InlineData("WATCH a b; MULTI; SET a 1; EXEC", "WATCH failed: CROSSSLOT")]
     [InlineData("WATCH a; MULTI; SET a 1; SET b 1; EXEC", "-CROSSSLOT")]
     [InlineData("WATCH a; SELECT 1; MULTI; SET a 1; EXEC", "-CROSSSLOT")]

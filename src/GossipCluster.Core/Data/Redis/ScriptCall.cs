@@ -29,6 +29,10 @@ internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, Scri
     private const int CommandBytes = 256;
     private const int PauseBytes = 16 << 10;
 
+    // As for PUBLISH outside of scripts.
+    private const int ChannelBytesMax = 1024;
+    private const int MessageBytesMax = 512 << 10;
+
     private readonly List<RedisReply> _reply = [Nil];
 
     public static KeyCommand[] Commands =>
@@ -124,6 +128,8 @@ internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, Scri
     {
         if (!rights.HasFlag(ScriptRights.Publish))
             throw new RedisCommandException("NOPERM This script may not publish. It needs EVAL and the permission write:redis/channels.");
+        if (channel.Length > ChannelBytesMax || message.Length > MessageBytesMax)
+            throw new RedisCommandException($"ERR A channel's name has at most {ChannelBytesMax} bytes, and a message {MessageBytesMax}.");
         _reply.AddRange(new Bulk(channel), new Bulk(message));
         return Of(0);
     }

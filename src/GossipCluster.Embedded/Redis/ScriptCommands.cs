@@ -1,0 +1,96 @@
+using GossipCluster.Actors.Scripts;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Redis;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>Lua scripts. This node finds the text and checks permissions. The text then goes to the replica that runs it.</summary>
+internal static class ScriptCommands
+{
+    private const string OneKey = "At most one key, which the script must declare. See [scripts](../scripts.md).";
+
+    // A script without a key runs as a read of this key, which it cannot see. So it has the same limits as other scripts.
+    private static readonly ReadOnlyMemory<byte> NoKey = "(script without a key)"u8.ToArray();
+
+    public static RedisCommand[] All =>
+    [
+        new("EVAL", -3, OneKey) { ClientPlan = (client, args) => Plan(client, Keep(client, args), args, onlyReads: false) },
+        new("EVAL_RO", -3, OneKey) { ClientPlan = (client, args) => Plan(client, Keep(client, args), args, onlyReads: true) },
+        new("EVALSHA", -3, OneKey) { ClientPlan = (client, args) => Plan(client, Find(client, args), args, onlyReads: false) },
+        new("EVALSHA_RO", -3, OneKey) { ClientPlan = (client, args) => Plan(client, Find(client, args), args, onlyReads: true) },
+        new("SCRIPT", -2, "Only `LOAD`, `EXISTS` and `FLUSH`. A script ends at its budget, so `KILL` finds none.") { Run = ManageAsync },
+    ];
+
+    private static ReadOnlyMemory<byte> NextScript(RedisConnection client, Arguments args)
+    {
+        client.Require(Access.Read, client.Bucket);
+        var script = args.Next();
+        RedisLimits.Check(script.Length, ScriptCache.ScriptBytesMax, "bytes in a script");
+        return script;
+    }
+
+    private static ReadOnlyMemory<byte> Keep(RedisConnection client, Arguments args)
+    {
+        var script = NextScript(client, args);
+        client.Server.Scripts.Add(script.Span);
+        return script;
+    }
+
+    private static byte[] Find(RedisConnection client, Arguments args) =>
+        client.Server.Scripts.Find(args.NextWord()) ?? throw new RedisCommandException("NOSCRIPT No matching script. Please use EVAL.");
+
+    private static CommandPlan Plan(RedisConnection client, ReadOnlyMemory<byte> script, Arguments args, bool onlyReads)
+    {
+        var (keyCount, words) = (args.NextInteger(), args.Rest());
+        if (keyCount < 0) throw new RedisCommandException("ERR Number of keys can't be negative");
+        if (keyCount > words.Length) throw new RedisCommandException("ERR Number of keys can't be greater than number of args");
+        if (keyCount > 1)
+            throw new RedisCommandException("CROSSSLOT A script is atomic only on one key, so it cannot have several. Use one hash.");
+        onlyReads |= DeclaresNoWrites(script.Span);
+        var mayPublish = !onlyReads && client.Caller!.May(Access.Write, Actors.Store.BucketType.Redis.Name, ChannelCommands.Bucket);
+        var rights = (client.Server.Memory.IsShort ? ScriptRights.None : ScriptRights.Grow) | (mayPublish ? ScriptRights.Publish : 0);
+        var (command, key) = keyCount == 0 ? ("EVAL.KEYLESS", NoKey) : (onlyReads ? "EVAL.READ" : "EVAL.WRITE", words[0]);
+        var call = new KeyCall(command, key, [Digit((int)rights), script, Digit(keyCount), .. words]);
+        return new CommandPlan([call], _ => ResultOf(client, call.Reply)) { IsComposite = true };
+
+        static ReadOnlyMemory<byte> Digit(long number) => new[] { (byte)('0' + number) };
+    }
+
+    private static bool DeclaresNoWrites(ReadOnlySpan<byte> script) =>
+        script.StartsWith("#!lua"u8) && script[..(script.IndexOf((byte)'\n') + 1)].IndexOf("no-writes"u8) >= 0;
+
+    private static RedisReply ResultOf(RedisConnection client, RedisReply reply)
+    {
+        if (reply is not Aggregate { Items: var items }) return reply;
+        for (var i = 1; i < items.Count; i += 2) client.PublishBeforeReply(((Bulk)items[i]).Bytes, ((Bulk)items[i + 1]).Bytes);
+        return items[0];
+    }
+
+    private static async ValueTask<RedisReply?> ManageAsync(RedisConnection client, Arguments args)
+    {
+        // Compiling takes too long for an event loop.
+        await Task.Yield();
+        var cache = client.Server.Scripts;
+        switch (args.NextWord())
+        {
+            case "LOAD":
+                args.CheckArity(3);
+                var script = NextScript(client, args);
+                if (LuaEngine.Shared.ErrorOf(script.Span) is { } error) return new Failure(error);
+                await cache.LoadAsync(script.Span);
+                return Of(LuaEngine.Sha1Of(script.Span));
+            case "EXISTS":
+                args.CheckArity(-3);
+                return Many(Enumerable.Range(0, args.Left).Select(_ => Of(cache.Find(args.NextWord()) is not null)));
+            case "FLUSH":
+                client.Require(Access.Write, string.Empty);
+                _ = args.Take("SYNC") || args.Take("ASYNC");
+                args.End();
+                await cache.FlushAsync();
+                return Ok;
+            case "KILL": return new Failure("NOTBUSY No scripts in execution right now.");
+            case var other: throw ConnectionCommands.Unknown(args, other);
+        }
+    }
+}
