@@ -142,7 +142,9 @@ internal sealed partial class SimNode
         if (record.Kind != RecordKind.Delta) return;
         var table = new ReplicaTable();
         Check.That(Delta.TryRead(record.Bytes, table, null, out var delta, out var error), error.ToString());
-        if (table[delta!.WriterSlot].Node != Name) return;
+
+        // A decision may become durable on another node first.
+        if (table[delta!.WriterSlot].Node != Name && world.Plan.Deciding is null) return;
         var write = world.Oracles[partition].Register(delta, table, out var isNew);
         if (!isNew) return;
         world.Trace($"{Name} made {write.Own} of {write.Key}: {write.Items.Length} items, supersedes {write.Superseded}");

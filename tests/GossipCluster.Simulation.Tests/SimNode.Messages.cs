@@ -43,7 +43,7 @@ internal sealed partial class SimNode : IShardEffects
     {
         if (Dies) return;
         if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState) PretendLateIsGone(to, Mutant.SlowIsGone);
-        var origin = message is CoordinationMessage.Forward ? world.Attempts[message.Call] : null;
+        var origin = message is CoordinationMessage.Forward ? world.Attempts.GetValueOrDefault(message.Call) : null;
         var asked = origin is null ? 0 : ++origin.TimesAsked;
         var (incarnation, isDelivered) = (world.Node(to).Incarnation, false);
         var sent = Encoded(message, CoordinationWire.Write, CoordinationWire.TryRead).Message;

@@ -80,6 +80,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
             LimitNVals = world.Plan.HasLimits ? [world.Plan.N] : [],
             Departed = [.. world.Rings.Take(View).SelectMany(ring => ring.Members).Select(member => member.Name).Distinct().Where(name => !Ring.Contains(name))],
             HasOtherSeeds = IsAlone,
+            FirstRegion = $"r{View / 2 % world.Plan.Regions}", // So every second ring moves the home of decisions.
             EvictingTypes = ["caches", nameof(Core.Data.Items.DataType.Set)],
             HasLeft = !Ring.Contains(Name),
             Priorities = world.Plan.Priorities,
@@ -258,7 +259,8 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     private sealed record SimView(Simulation World, NodeName Self, Ring Ring) : ShardView(Self, Ring)
     {
         public override bool Can(NodeName peer, Capability capability) =>
-            capability is not (Capability.JoinedDeltas or Capability.JoinedCopies) || !World.Plan.IsUpgrade || !World.Node(peer).IsOld;
+            capability == Capability.Decisions ? World.Plan.Deciding is not null
+            : capability is not (Capability.JoinedDeltas or Capability.JoinedCopies) || !World.Plan.IsUpgrade || !World.Node(peer).IsOld;
     }
 }
 

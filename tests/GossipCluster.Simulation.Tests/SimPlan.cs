@@ -111,6 +111,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if replicas that seem equal are compared often. Otherwise as rarely as on real nodes.</summary>
     public bool ComparesOften { get; init; }
 
+    /// <summary>The rule of decisions that is broken, or none. Null if the nodes have a version that does not decide.</summary>
+    public Decisions.DecidingMutant? Deciding { get; init; }
+
     /// <summary>True if a bucket type holds limits.</summary>
     public bool HasLimits { get; init; }
 

@@ -11,6 +11,8 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>The shard's rules, with one broken if the run asks for it.</summary>
 internal sealed class SimRules(Simulation world) : ShardRules
 {
+    public override DecidingRules Deciding { get; } = new Decisions.SimDecidingRules(world.Plan.Deciding.GetValueOrDefault());
+
     public override ReplicaProtocol ProtocolFor(
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options)
     {

@@ -103,7 +103,8 @@ internal sealed class HostedReplica : IReplicaHost
 
     long IReplicaHost.RefusedUpTo => _shard.RefusedUpTo;
     TimeSpan IReplicaHost.RetryWindow => _shard.View.RetryWindow;
-    long IReplicaHost.OldestRunningId => _requests.OldestId;
+    long IReplicaHost.OldestRunningId =>
+        Math.Min(_requests.OldestId, Protocol.IsPrimary ? _shard.Rules.Deciding.SettlesUpTo(Replica.Ballots) : long.MaxValue);
     bool IReplicaHost.SendsEarly => _shard.Options.SendEarly;
     IEnumerable<NodeName> IReplicaHost.FindDeparted() => _shard.FindDeparted();
     bool IReplicaHost.IsLongAway(NodeName node) => _shard.IsLongAway(node);

@@ -34,7 +34,7 @@ internal sealed record Resumed(KeyRequest Request, RefusalReason? Refusal) : Sha
 /// <summary>No node of a region has taken a request. The next of <see cref="HostedReplica.Regions"/> gets the rest of its time.</summary>
 internal sealed record PassedOn(KeyRequest Request, int Region) : ShardEffect;
 
-/// <summary>What a <see cref="RunningWrite"/> and a <see cref="CommandRead"/> share: each runs on one replica, here or elsewhere.</summary>
+/// <summary>What a write, a read of Redis commands and a decision share: each runs on one replica, here or elsewhere.</summary>
 internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, WriteCommand command)
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(200);
@@ -93,7 +93,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     public IReadOnlyList<RedisReply>? Replies { get; protected set; }
 
     /// <summary>The answer of the node that coordinated in place of this one.</summary>
-    public CoordinationMessage.Relayed? Relayed { get; private set; }
+    public CoordinationMessage.Relayed? Relayed { get; protected set; }
 
     protected RequestParts Parts => parts;
 
@@ -198,7 +198,10 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         Trace?.Call("forward", to, Number);
         var quorum = hosted.Regions.Length > 1 ? command.Quorum : command.Quorum with { InAllRegions = false };
         Shard.Effects.Send(to, hosted.Address, new CoordinationMessage.Forward(
-            Number, Key, command.Type, Operation, quorum, left, beginBy, Observed, command.ReturnValue, Id, command.TimeToLive));
+            Number, Key, command.Type, Operation, quorum, left, beginBy, Observed, command.ReturnValue, Id, command.TimeToLive)
+        {
+            Decides = this is RunningDecision,
+        });
     }
 
     protected void Answer(WriteOutcome outcome)

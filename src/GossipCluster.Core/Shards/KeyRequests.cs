@@ -7,8 +7,8 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards;
 
-/// <summary>Starts a <see cref="RunningWrite"/> or a <see cref="CommandRead"/>, and passes on the inputs that concern many.</summary>
-internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, RequestParts parts)
+/// <summary>Starts each <see cref="KeyRequest"/>, and passes on the inputs that concern many.</summary>
+internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, Decisions decisions, RequestParts parts)
 {
     // Requests that other nodes forward; more are refused as busy.
     private const int ForwardedMax = 16_384;
@@ -32,7 +32,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
             Observed = forward.Observed,
             Id = forward.Id,
             TimeToLive = forward.TimeToLive,
-            ReturnValue = forward.ReturnsState,
+            ReturnValue = forward.ReturnsState, Deciding = forward.Decides ? Deciding.Always : Deciding.Never,
         };
         if (parts.Running.ForwardedCount < ForwardedMax && shard.View.IsRingKnown && command.Quorum.N == address.N
             && shard.View.Ring.PartitionOf(command.Key.Hash) == address.Partition && !HasExpired(command.Id, from)
@@ -103,8 +103,9 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         foreach (var admission in parts.Admissions) admission.Plan(command, ref quorum, ref options);
         options = shard.Rules.OptionsFor(options);
         var nodes = hosted.Regions[region];
-        KeyRequest request = command.Operation is Operation.RunCommands { OnlyReads: true }
-            ? new CommandRead(parts, hosted, command, nodes, options)
+        var decides = command.Deciding == Deciding.Always || (command.Deciding == Deciding.IfPossible && shard.CanDecide);
+        KeyRequest request = decides ? new RunningDecision(parts, hosted, command, decisions.HolderOf(hosted, command.Key))
+            : command.Operation is Operation.RunCommands { OnlyReads: true } ? new CommandRead(parts, hosted, command, nodes, options)
             : new RunningWrite(parts, hosted, command, new WriteCoordination(nodes, quorum, options, OtherRegions(hosted, quorum)));
         (request.Client, request.Origin, request.Trace, request.Region) = (client, origin, trace, region);
         parts.Running.Add(request);

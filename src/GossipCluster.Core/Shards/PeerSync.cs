@@ -14,6 +14,9 @@ internal sealed class PeerSync
     /// <summary>True if a sync has completed since the peer last became reachable.</summary>
     public bool IsCaughtUp { get; set; }
 
+    /// <summary>True while the first sync after a start or an outage waits or runs.</summary>
+    public bool IsCatchingUp => !IsCaughtUp && (IsRunning || IsHealed || RequestedAt is null);
+
     /// <summary>True if the peer was unreachable and is back. It goes before peers that merely differ.</summary>
     public bool IsHealed { get; set; }
 

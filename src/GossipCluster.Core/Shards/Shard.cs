@@ -75,6 +75,7 @@ internal sealed class Shard
             {
                 case Resumed resumed: resumed.Request.Continue(resumed.Refusal); break;
                 case PassedOn passed: Parts.Requests.Begin(passed); break;
+                case MadePlain plain: Parts.Requests.Begin(plain.Client, plain.Command, next.Replica, trace: null); break;
                 case ReplicaEffect.Committed done when Parts.Running[done.Op] is { } request: request.Committed(done); break;
                 case ReplicaEffect.Committed done: Parts.Escrow.Committed(done); break;
                 case ReplicaEffect.Sealed batch: Parts.EarlyCopies.Send(Parts.Replicas[next.Replica], batch); break;
@@ -123,6 +124,7 @@ internal sealed class Shard
         var hosted = Parts.Replicas[replica];
         Parts.Snapshots.Position = Math.Max(Parts.Snapshots.Position, position);
         hosted.Protocol.Durable(batch);
+        Parts.Decisions.Durable(hosted);
         SyncedFacts.Forget(_shard, hosted);
         Parts.Handoff.Continue();
     }
@@ -134,6 +136,7 @@ internal sealed class Shard
         hosted.Protocol.Lost();
         Parts.Requests.Lost(hosted);
         Parts.Escrow.Lost(hosted);
+        Parts.Decisions.Lost(hosted);
         Parts.Reclaiming.Lost();
     }
 
@@ -143,6 +146,7 @@ internal sealed class Shard
         IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
     {
         var synced = SyncedFacts.Read(facts);
+        Parts.Voters.Adopt(facts);
         Parts.Snapshots.Position = position;
         foreach (var (address, replica) in replicas.Where(entry => _shard.Owns(entry.Key)))
             Parts.Replicas.Add(address, replica).SyncedOnDisk = synced.GetValueOrDefault(address, SyncedRing.None);
@@ -152,6 +156,7 @@ internal sealed class Shard
     public void See(ShardView view)
     {
         Parts.Replicas.See(view);
+        Parts.Decisions.Review();
 
         // A new primary requests its data at once and does not wait for an offer.
         if (Parts.Handoff.Begin()) CheckReplicas();
@@ -163,6 +168,7 @@ internal sealed class Shard
     {
         if (!(isReachable ? _shard.Reachable.Add(node) : _shard.Reachable.Remove(node))) return;
         Parts.Replicas.SeeReachability();
+        Parts.Decisions.Review();
         Parts.Requests.SeeReachability(node, isReachable);
         Parts.Reads.SeeReachability(node, isReachable);
         Parts.Syncs.SeeReachability(node, isReachable);
@@ -179,6 +185,7 @@ internal sealed class Shard
     {
         Parts.Reclaiming.DeleteExpired();
         CheckReplicas();
+        Parts.Decisions.ClearSlots();
         Parts.Audits.StartDue();
     }
 
@@ -230,6 +237,7 @@ internal sealed class Shard
         Requests = RequestCount,
         Malformed = Messages.Malformed + Parts.Reads.Malformed,
         Evicted = Parts.Reclaiming.Evicted,
+        NonVoters = Parts.Replicas.All.Count(hosted => hosted.Protocol.IsPrimary && !Parts.Voters.IsVoter(hosted)),
     };
 
     private void Synced(HostedReplica hosted, ReplicaEffect.Synced synced)
@@ -239,6 +247,7 @@ internal sealed class Shard
         Parts.Syncs.StartDue();
         Parts.Pulls.Synced(hosted, synced);
         Parts.Escrow.Synced(hosted);
+        Parts.Voters.Continue(hosted);
     }
 
     private void CheckReplicas()
@@ -247,6 +256,7 @@ internal sealed class Shard
         Parts.Syncs.FindDue();
         Parts.Hints.Check();
         Parts.Census.Check();
+        foreach (var hosted in Parts.Replicas.All) Parts.Voters.Continue(hosted);
         Parts.Syncs.StartDue();
     }
 

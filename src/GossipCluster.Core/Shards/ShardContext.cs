@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 
@@ -53,7 +54,14 @@ internal sealed class ShardContext(
     /// <summary>The monotonic time of the current input.</summary>
     public TimeSpan Now { get; set; }
 
-    public ShardView View { get; set; } = new UnknownCluster(self);
+    public ShardView View
+    {
+        get;
+        set => (field, CanDecide) = (value, value.Lacking(Capability.Decisions).IsEmpty);
+    } = new UnknownCluster(self);
+
+    /// <summary>False while a member has a version that does not vote.</summary>
+    public bool CanDecide { get; private set; }
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
     public ReplicaId? Identity { get; set; }

@@ -12,6 +12,9 @@ public sealed record ShardCounts
     /// <summary>Replicas of which this node is a primary and has not yet received everything.</summary>
     public long Unsynced { get; init; }
 
+    /// <summary>Replicas of which this node is a primary, but that cannot vote on decisions yet.</summary>
+    public long NonVoters { get; init; }
+
     /// <summary>The approximate memory use of items and logs.</summary>
     public long HeldBytes { get; init; }
 

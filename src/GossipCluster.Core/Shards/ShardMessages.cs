@@ -28,6 +28,7 @@ internal sealed class ShardMessages(ShardContext shard, ShardParts parts)
         {
             parts.Invariants.Received(hosted, from, report);
             parts.Census.Received(hosted, from, report);
+            parts.Voters.Continue(hosted);
         }
 
         parts.Pacing.Received(hosted, from, message, bytes);
@@ -66,8 +67,13 @@ internal sealed class ShardMessages(ShardContext shard, ShardParts parts)
             case NotTaken refusal:
                 parts.Running[refusal.Call]?.RefusedBy(from, refusal.Reason);
                 parts.Reads.NotTaken(from, refusal);
+                parts.Decisions.Refused(from, refusal);
                 parts.Subscriptions.Refused(from, refusal.Call);
                 break;
+            case VoteRequest question: parts.Decisions.Answer(from, parts.Replicas[replica], question); break;
+            case Vote answer: parts.Decisions.Received(from, parts.Replicas[replica], answer); break;
+            case BallotsRequest question: parts.Voters.Answer(from, parts.Replicas[replica], question); break;
+            case BallotsReply answer: parts.Voters.Received(from, parts.Replicas[replica], answer); break;
             case RightsRequest question: parts.Escrow.Answer(from, parts.Replicas[replica], question); break;
             case RightsReply answer: parts.Escrow.Received(from, answer); break;
             case RepairRequest request when request.Lacking != shard.Self:

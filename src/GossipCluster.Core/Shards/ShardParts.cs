@@ -16,17 +16,20 @@ internal sealed class ShardParts
 
         Census = new Census(shard, Replicas);
         Escrow = new Escrow(shard, Census);
+        Voters = new VoterCensus(shard, Census);
+        Decisions = new Decisions(shard, Replicas, Voters, relay);
         Barriers = new ReadBarriers(shard, latency);
         Pulls = new ContextPulls(shard);
-        Admissions = [Barriers, Pulls, new LimitAdmission(shard, Census, Escrow)];
+        Admissions = [Decisions, Barriers, Pulls, new LimitAdmission(shard, Census, Escrow)];
         Copies = new OutgoingCopies(shard);
         EarlyCopies = new EarlyCopies(shard, Running);
-        Requests = new KeyRequests(shard, Replicas, new(shard, Running, Admissions, Copies, relay, latency, HintRoom, Pacing.Pace, Work));
+        Requests = new KeyRequests(
+            shard, Replicas, Decisions, new(shard, Running, Admissions, Copies, relay, latency, HintRoom, Pacing.Pace, Work));
         Waits = new ConvergenceWaits(shard, Replicas);
         Reads = new Reads(shard, Replicas, Waits, Pacing, Work);
         Listing = new Listing(shard, Replicas, Work);
 
-        Syncs = new SyncSchedule(shard, Replicas, Pacing, new RegionSync(shard));
+        Syncs = new SyncSchedule(shard, Replicas, Pacing, new RegionSync(shard), Voters);
         Hints = new Hints(shard, Replicas, HintRoom);
         Handoff = new Handoff(shard, Replicas, Hints);
         Draining = new Draining(shard, Replicas, Hints);
@@ -48,6 +51,10 @@ internal sealed class ShardParts
     public HostedReplicas Replicas { get; }
     public Census Census { get; }
     public Escrow Escrow { get; }
+    public VoterCensus Voters { get; }
+
+    public Decisions Decisions { get; }
+
     public ReadBarriers Barriers { get; }
     public ContextPulls Pulls { get; }
     public Admission[] Admissions { get; }

@@ -14,6 +14,8 @@ internal class ShardRules
     /// <summary>The unbroken rules.</summary>
     public static readonly ShardRules Default = new();
 
+    public virtual DecidingRules Deciding => DecidingRules.Default;
+
     /// <summary>The protocol of a replica with its peers, which implements rules 1 to 8.</summary>
     public virtual ReplicaProtocol ProtocolFor(
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options) =>

@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Shards;
 /// Order: peers that were never compared, peers that are back after an outage, peers whose clocks differ, then peers whose last comparison
 /// is the oldest. A check is cheap if all replicas are equal.
 /// </remarks>
-internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, RepairPacing pacing, RegionSync regions)
+internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, RepairPacing pacing, RegionSync regions, VoterCensus voters)
 {
     // How long a peer that failed during a full transfer may take to come back and resume it.
     private static readonly TimeSpan TransferKeptFor = TimeSpan.FromMinutes(10);
@@ -195,6 +195,12 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
     {
         if (shard.Now - hosted.CompactionTriedAt < _options.SyncInterval || !shard.HasIdentity) return 0;
         if (hosted.Replica.Compactions.RetiredIds.Count == 0) return 0;
+        if (!voters.MayCompact(hosted))
+        {
+            hosted.Protocol.Ids.Postpone();
+            return 0;
+        }
+
         hosted.CompactionTriedAt = shard.Now;
         var visits = (long)hosted.Replica.Compactions.RetiredIds.Count * (hosted.Replica.KeyCount + hosted.Replica.Clock.ReplicaCount);
         return hosted.Protocol.Ids.TryCompact(shard.Now, shard.Options.MessageLifetimeMax) ? visits : 0;

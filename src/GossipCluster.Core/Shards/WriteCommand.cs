@@ -65,6 +65,9 @@ public abstract record WriteReply
         /// <summary>There are fewer copies than the quorum asked for, because no more nodes were reachable.</summary>
         public bool IsShort { get; init; }
 
+        /// <summary>For a decision with a value: when the key expires; null if it does not.</summary>
+        public DateTimeOffset? ExpiresAt { get; init; }
+
         /// <summary>The replies to <see cref="Operation.RunCommands"/>, in order; null for other operations.</summary>
         public IReadOnlyList<RedisReply>? Replies { get; init; }
     }

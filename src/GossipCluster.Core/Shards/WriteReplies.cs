@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -29,16 +30,35 @@ internal static class WriteReplies
         _ => throw new UnreachableException(outcome.GetType().Name),
     };
 
+    /// <summary>The reply to a decision that no voter has taken.</summary>
+    public static WriteReply Undecided(RefusalReason reason, Electorate voters, ShardContext shard)
+    {
+        var cause = reason switch
+        {
+            _ when !voters.HasMajority => $"only {voters.Reachable.Count()} can be reached",
+            _ when shard.IsProvisional => "this node has never reached its other seeds",
+            RefusalReason.Busy => "they did not answer in time",
+            RefusalReason.StorageUnavailable => "a disk accepts no writes",
+            _ => "too few can vote. After a change of the ring or a lost disk, they must first reach every member. Run gossip doctor",
+        };
+        var majority = $"{voters.Majority} of {string.Join(", ", voters.Nodes)}";
+        return new WriteReply.Unavailable($"Nothing was changed: this request needs a majority ({majority}), but {cause}.", RetryAfter);
+    }
+
     /// <summary>The value of the key now, for a client that asked for it.</summary>
     public static async Sliced<DataValue?> ValueAfter(RunningWrite write, Slicer slicer)
     {
         var replica = write.Hosted.Replica;
         if (write.Relayed is null) return replica.IsLarge(write.Key) ? (await replica.SnapshotOf(write.Key).PrepareScan(withValue: true)(slicer)).Value : replica.Read(write.Key);
-        if (write.Relayed.State is not { } state) return null;
+        return write.Relayed.State is { } state ? (await Read(state, slicer)).Value : null;
+    }
+
+    public static async Sliced<KeyReader> Read(Record state, Slicer slicer)
+    {
         var reader = new KeyReader();
         await reader.Join(state, DotSet.Empty, slicer);
         await reader.Scan(slicer);
-        return reader.Value;
+        return reader;
     }
 
     /// <summary>

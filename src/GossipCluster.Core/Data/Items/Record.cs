@@ -37,6 +37,9 @@ public enum RecordKind : byte
 
     /// <summary>Several writes to one key: <see cref="Core.Data.Items.JoinedDelta"/>.</summary>
     JoinedDelta = 11,
+
+    /// <summary>What this replica has voted for: <see cref="Core.Data.Replicas.Ballot"/>. Never accepted from peers.</summary>
+    Ballot = 12,
 }
 
 /// <summary>One input that changes the durable state of a replica: the unit of the commit log, of sync and of handoff.</summary>
@@ -65,7 +68,7 @@ public readonly record struct Record(RecordKind Kind, ReadOnlyMemory<byte> Bytes
     public static Record Read(ref WireReader reader)
     {
         var kind = reader.ReadByte();
-        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.JoinedDelta) reader.Fail("the kind of a record, 1 to 11");
+        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Ballot) reader.Fail("the kind of a record, 1 to 12");
         return new Record((RecordKind)kind, reader.ReadPrefixed().ToArray());
     }
 }

@@ -46,6 +46,9 @@ public sealed class Batch
 
     internal List<TransferChunk>? Chunks { get; set; }
 
+    /// <summary>The changed ballots, by bucket type; null if there are none.</summary>
+    internal Dictionary<string, Ballot>? Ballots { get; private set; }
+
     internal int RecordCount { get; private set; }
 
     private Contents Readable =>
@@ -55,6 +58,12 @@ public sealed class Batch
     {
         Readable.Records.Add(record);
         RecordCount++;
+    }
+
+    internal void Add(Record record, Ballot result)
+    {
+        Add(record);
+        (Ballots ??= new(StringComparer.Ordinal))[result.Type] = result;
     }
 
     internal void AddAlone(Record record, Action apply)

@@ -5,16 +5,19 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Makes, learns and passes on each <see cref="IdCompaction"/>, so that clocks and counters do not grow with restarts.</summary>
-internal sealed class Compactions(DurableState durable, PendingChanges pending, ReplicaFeed feed)
+internal sealed class Compactions(DurableState durable, PendingChanges pending, Ballots ballots, ReplicaFeed feed)
 {
     private readonly HashSet<int> _usedNames = [];
 
     /// <summary>The retired ids of this node that the clock still contains.</summary>
-    public IReadOnlyList<ReplicaId> RetiredIds => [.. durable.Clock.ToSet().Replicas.Where(id => id.Node == Self.Node && id != Self)];
+    public IReadOnlyList<ReplicaId> RetiredIds => [.. durable.Clock.ToSet().Replicas.Where(IsRetired)];
 
     private ReplicaTable Table => durable.Table;
 
     private ReplicaId Self => pending.Own.Id;
+
+    /// <summary>True for an id of this node with which it neither writes nor decides any more.</summary>
+    public bool IsRetired(ReplicaId id) => id.Node == Self.Node && id != Self && !ballots.Holders.ContainsKey(id);
 
     /// <summary>Returns the record that gives the dots of the retired ids new names under the current id; null if there are none.</summary>
     /// <remarks>

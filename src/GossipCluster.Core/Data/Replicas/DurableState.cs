@@ -24,6 +24,9 @@ internal sealed class DurableState
     /// <summary>For the slot of each id that has compacted others, the counter of the event of its latest compaction.</summary>
     public Dictionary<int, long> CompactionEvents { get; } = [];
 
+    /// <summary>By bucket type. They stay when the replica is emptied, because the next voters adopt them.</summary>
+    public Dictionary<string, Ballot> Ballots { get; } = new(StringComparer.Ordinal);
+
     public ItemTree TreeOf(Key key) => Keys[key];
 
     /// <summary>The dots that the log attributes to a key. They are all of its dots only if the log has the whole clock.</summary>

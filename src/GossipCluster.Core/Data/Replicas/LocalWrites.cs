@@ -23,7 +23,7 @@ internal sealed class LocalWrites
     {
         (_durable, _pending, _join, _delta) = (durable, pending, join, delta);
         _stager = new OperationStager(durable.Table, delta, settled, pending.Clock, durable.Log.Stable);
-        Commands = new CommandRunner(durable.Table, delta, _stager, durable.Options.Limits);
+        Commands = new CommandRunner(durable.Table, delta, _stager, durable.Options.Limits, durable.Options.Scripts);
     }
 
     public CommandRunner Commands { get; }

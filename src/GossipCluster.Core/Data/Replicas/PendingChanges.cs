@@ -43,6 +43,14 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
         return durable.TreeOf(key);
     }
 
+    /// <summary>The ballot of a bucket type, including everything that is staged; null if there is none.</summary>
+    public Ballot? BallotOf(string type)
+    {
+        var ballot = Gathering.Ballots?.GetValueOrDefault(type);
+        for (var i = _inFlight.Count - 1; i >= 0; i--) ballot ??= _inFlight[i].Ballots?.GetValueOrDefault(type);
+        return ballot ?? durable.Ballots.GetValueOrDefault(type);
+    }
+
     /// <summary>True if a dot is durable or staged. It must have its current name.</summary>
     public bool HasSeen(int slot, long counter) => Clock.Contains(durable.Table[slot], counter);
 

@@ -27,6 +27,7 @@ public sealed class Replica
 
     private readonly CleanupQueues _queues;
     private readonly IncomingTransfer _incoming;
+    private readonly DeltaBuilder _delta;
     private readonly KeyJoin _join;
     private readonly LocalWrites _writes;
     private readonly MissingChanges _missing;
@@ -47,9 +48,10 @@ public sealed class Replica
         (Durable, Pending, _queues, _incoming, Now) = (pending.Durable, pending, queues, incoming, now);
         var (delta, joiner) = (new DeltaBuilder(Table), new DeltaJoiner(Table));
         Settled = new SettledItems(Table, delta);
+        (_delta, Ballots) = (delta, new Ballots(Durable, pending));
         Views = new AuditViews(Durable);
         Feed = new ReplicaFeed(Durable, now);
-        Compactions = new Compactions(Durable, pending, Feed);
+        Compactions = new Compactions(Durable, pending, Ballots, Feed);
         Repairs = new AuditRepairs(Durable, pending, queues);
         Snapshots = new ReplicaSnapshots(Durable, pending.Own, incoming, Compactions, now);
         OwnRecords = new OwnRecords(Durable, pending, queues, incoming, Settled, Views, Feed);
@@ -96,6 +98,8 @@ public sealed class Replica
     internal PendingChanges Pending { get; }
 
     internal SettledItems Settled { get; }
+
+    internal Ballots Ballots { get; }
 
     internal AuditViews Views { get; }
 
@@ -155,9 +159,13 @@ public sealed class Replica
             RecordKind.TransferChunk => _incoming.Stage(record, Table, Pending, slicer),
             RecordKind.TransferEnd or RecordKind.IdCompaction => _rewrites.Stage(record, slicer),
             RecordKind.AuditRepair => Repairs.Replay(record, slicer),
+            RecordKind.Ballot => Ballots.Replay(record),
             _ => OwnRecords.Stage(record),
         };
     }
+
+    /// <inheritdoc cref="Drafts"/>
+    internal Drafts NewDrafts(ReplicaId id) => new(this, id, _delta);
 
     /// <summary>Closes the batch being gathered and starts the next one. The caller writes the batch to disk, then commits it.</summary>
     public Batch Seal()
@@ -189,6 +197,7 @@ public sealed class Replica
         }
 
         if (batch.Chunks is { } chunks) _incoming.Keep(chunks);
+        if (batch.Ballots is { } ballots) foreach (var (type, ballot) in ballots) Durable.Ballots[type] = ballot;
         batch.RunAlone();
     }
 

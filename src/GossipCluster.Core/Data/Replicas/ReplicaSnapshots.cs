@@ -44,6 +44,7 @@ internal sealed class ReplicaSnapshots(
 
         // Include a transfer that is being received. The log may contain its end after this snapshot, and the end needs the chunks.
         Record[] received = [.. incoming.Records];
+        Record[] ballots = [.. durable.Ballots.Values.Select(ballot => ballot.ToRecord())];
 
         // The counter when this replica was last emptied. Later dots are in the clock.
         var emptied = OwnRecords.EmptiedAfter(own.Floor);
@@ -62,6 +63,6 @@ internal sealed class ReplicaSnapshots(
         }
 
         yield return frozen.End();
-        foreach (var record in received.Concat(log)) yield return record;
+        foreach (var record in received.Concat(log).Concat(ballots)) yield return record;
     }
 }

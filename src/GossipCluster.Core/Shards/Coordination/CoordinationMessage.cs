@@ -33,7 +33,11 @@ public abstract record CoordinationMessage(ulong Call)
     /// <param name="TimeToLive">How long the key exists; null if neither the write nor its bucket type says.</param>
     public sealed record Forward(
         ulong Call, Key Key, DataType Type, Operation Operation, WriteQuorum Quorum, TimeSpan Timeout, TimeSpan BeginBy, DotSet? Observed, bool ReturnsState, WriteId? Id, TimeToLive? TimeToLive)
-        : CoordinationMessage(Call);
+        : CoordinationMessage(Call)
+    {
+        /// <summary>True if a majority must agree. Older nodes cannot read such a message.</summary>
+        public bool Decides { get; init; }
+    }
 
     /// <summary>The result of a forwarded write.</summary>
     /// <param name="Call">From the request.</param>

@@ -32,7 +32,7 @@ public static class CoordinationWire
         Number(0, (int)RefusalReason.Late, "the reason of a refusal").As(number => (RefusalReason)number, reason => (int)reason);
 
     private static readonly Form<OperationError> Error = Fields(
-        Number(0, (int)OperationProblem.SoldOut, "the problem of an operation"), Text(SentenceBytesMax), Type,
+        Number(0, (int)OperationProblem.ConditionFailed, "the problem of an operation"), Text(SentenceBytesMax), Type,
         (problem, sentence, type) => new OperationError((OperationProblem)problem, sentence, type), error => ((int)error.Problem, error.Sentence, error.Type));
 
     private static readonly Form<int> Copies = Number(0, byte.MaxValue, "a number of nodes");
@@ -66,14 +66,21 @@ public static class CoordinationWire
     private static readonly Form<(WriteId? Id, TimeToLive? TimeToLive)> IdAndTime =
         Fields(OptionalValue(WriteId.Form), OptionalValue(TimeToLive.Form), (id, timeToLive) => (id, timeToLive), more => more);
 
+    private static readonly Form<(bool ReturnsState, bool Decides)> ForwardFlags = Number(0, 3, "the flags of a forwarded write").As(
+        bits => (ReturnsState: (bits & 1) != 0, Decides: (bits & 2) != 0), flags => (flags.ReturnsState ? 1 : 0) | (flags.Decides ? 2 : 0));
+
     // The first field of each message is the caller's number for the call.
     private static readonly Form<CoordinationMessage> Message = Versioned("a coordinator's message", 1, Union<CoordinationMessage>(
         "a coordinator's message",
         (1, Fields(
-            Varint, Key.Form, Type, Operation, Quorum, Milliseconds(1, int.MaxValue), Microseconds, Clock, Flag, IdAndTime,
-            (call, key, type, operation, quorum, timeout, beginBy, observed, returnsState, more) =>
-                new Forward(call, key, type, operation, quorum, timeout, beginBy, observed, returnsState, more.Id, more.TimeToLive),
-            m => (m.Call, m.Key, m.Type, m.Operation, m.Quorum, m.Timeout, m.BeginBy, m.Observed, m.ReturnsState, (m.Id, m.TimeToLive)))),
+            Varint, Key.Form, Type, Operation, Quorum, Milliseconds(1, int.MaxValue), Microseconds, Clock, ForwardFlags, IdAndTime,
+            (call, key, type, operation, quorum, timeout, beginBy, observed, flags, more) =>
+                new Forward(call, key, type, operation, quorum, timeout, beginBy, observed, flags.ReturnsState, more.Id, more.TimeToLive)
+                {
+                    Decides = flags.Decides,
+                },
+            m => (m.Call, m.Key, m.Type, m.Operation, m.Quorum, m.Timeout, m.BeginBy, m.Observed,
+                (m.ReturnsState, m.Decides), (m.Id, m.TimeToLive)))),
         (2, Fields(
             Varint, Outcome, DotSet.Form, State, (call, outcome, clock, state) => new Relayed(call, outcome, clock, state), m => (m.Call, m.Outcome, m.Clock, m.State))),
         (3, Fields(Varint, Error, (call, error) => new RelayedRefusal(call, error), m => (m.Call, m.Error))),
@@ -110,7 +117,11 @@ public static class CoordinationWire
         (20, Fields(
             Varint, Outcome, DotSet.Form, ListOf(RedisReply.Form), (call, outcome, clock, replies) => new RelayedReplies(call, outcome, clock, replies), m => (m.Call, m.Outcome, m.Clock, m.Replies))),
         (21, Fields(Varint, Long, (call, ring) => new BarrierRequest(call, ring), m => (m.Call, m.RingVersion))),
-        (22, Fields(Varint, Flag, DotSet.Form, (call, behind, clock) => new BarrierReply(call, behind, clock), m => (m.Call, m.Behind, m.Clock)))));
+        (22, Fields(Varint, Flag, DotSet.Form, (call, behind, clock) => new BarrierReply(call, behind, clock), m => (m.Call, m.Behind, m.Clock))),
+        (23, VoteRequest.Form),
+        (24, Vote.Form),
+        (25, BallotsRequest.Form),
+        (26, BallotsReply.Form)));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

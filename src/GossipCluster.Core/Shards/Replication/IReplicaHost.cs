@@ -15,6 +15,7 @@ internal interface IReplicaHost
     TimeSpan RetryWindow { get; }
 
     /// <summary>When the oldest id was made that a node has given to a write which still runs here. Such ids do not expire.</summary>
+    /// <remarks>A proposal that may still be written counts as such a write: <see cref="Ballots.SettlesUpTo"/>.</remarks>
     long OldestRunningId { get; }
 
     /// <summary>True to report <see cref="ReplicaEffect.Sealed"/>.</summary>

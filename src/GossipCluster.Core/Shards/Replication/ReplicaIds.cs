@@ -76,6 +76,9 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
         return false;
     }
 
+    /// <summary>The retired ids may still get dots, so the checks start again.</summary>
+    public void Postpone() => _compactAfter = null;
+
     /// <summary>A member has answered a request for its state.</summary>
     public void NoteReport(NodeName from, Stamp stamp)
     {
@@ -122,7 +125,7 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
         var retired = new DotSet.Builder();
         foreach (var range in clock)
         {
-            if (range.Replica.Node == role.Self && range.Replica != replica.Self) retired.Add(range.Replica, range.First, range.Last);
+            if (replica.Compactions.IsRetired(range.Replica)) retired.Add(range.Replica, range.First, range.Last);
         }
 
         return retired.ToSet();

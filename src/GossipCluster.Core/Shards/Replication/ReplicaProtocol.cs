@@ -15,6 +15,8 @@ namespace GossipCluster.Core.Shards.Replication;
 /// </remarks>
 internal sealed class ReplicaProtocol
 {
+    public const string ExpiredId = "The time in which the write may be repeated is over.";
+
     private const int TrimEntriesMin = 32;
 
     private readonly IReplicaHost _host;
@@ -88,7 +90,7 @@ internal sealed class ReplicaProtocol
     {
         if (Commit.MustDefer) Defer(op, type, WriteLater(op, type, key, operation, context, isWanted));
         else if (context.Id is { } id && Settling.IsExpired(id))
-            Refuse(op, type, OperationProblem.Expired, "The time in which the write may be repeated is over.");
+            Refuse(op, type, OperationProblem.Expired, ExpiredId);
         else Commit.Then(Replica.Stage(type, key, operation, InRole(context), Commit.StartSlices()), (this, op), Report);
     }
 

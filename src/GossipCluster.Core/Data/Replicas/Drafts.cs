@@ -1,0 +1,88 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Replicas;
+
+/// <summary>Runs operations on top of a replica's durable state without changing the replica. The result is a proposal.</summary>
+/// <remarks>
+/// Drafts have a replica id of their own. With the replica's id, a draft and a plain increment could both replace one share of a counter.
+/// They share the replica's buffers, so it must stage nothing while an operation runs.
+/// </remarks>
+internal sealed class Drafts
+{
+    private readonly Replica _replica;
+    private readonly PendingChanges _changes;
+    private readonly CleanupQueues _queues = new();
+    private readonly LocalWrites _writes;
+    private List<Delta> _deltas = [];
+
+    public Drafts(Replica replica, ReplicaId id, DeltaBuilder delta)
+    {
+        (_replica, _changes) = (replica, new PendingChanges(replica.Durable, id));
+        _writes = new LocalWrites(replica.Durable, _changes, new KeyJoin(replica.Table, _changes, _queues), delta, replica.Settled);
+    }
+
+    /// <summary>The durable dots at the start, and those of the operations since.</summary>
+    public DotSet Clock => _changes.Clock.ToSet();
+
+    /// <summary>Begins a batch. Each earlier proposal must be durable in the replica, or ended for good.</summary>
+    public void Start()
+    {
+        var own = _changes.Own;
+        Discard();
+        _changes.FollowDurable();
+
+        // The next delta supersedes the dots of ended proposals, so that clocks have no gap.
+        own.Void = own.Next > 1 ? _changes.Unseen(DotSet.Of(own.Id, 1, own.Next - 1)) : DotSet.Empty;
+    }
+
+    /// <summary>Deletes a key that has expired. Otherwise a later holder with a slower clock would find it again.</summary>
+    public async Sliced DeleteIfExpired(Key key, long now, Slicer slicer)
+    {
+        var (tree, table) = (_writes.Start(key), _replica.Table);
+        if (tree.IsEmpty || !tree.CanExpire || ValueReader.Exists(tree, table, now) || !ValueReader.Exists(tree, table, now: 0)) return;
+
+        await _replica.Settled.Evict(tree, slicer);
+        if (await _writes.End(key, tree, slicer) is { } delta) _deltas.Add(delta);
+    }
+
+    /// <summary>Runs an operation. It sees the effects of those before it.</summary>
+    public async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext context, Slicer slicer)
+    {
+        var result = await _writes.Stage(type, key, operation, context, slicer);
+        if (result.Delta is { } delta) _deltas.Add(delta);
+        return result;
+    }
+
+    /// <inheritdoc cref="ReplicaFeed.ValueStateOf"/>
+    public async Sliced<Record> ValueStateOf(Key key, long now, Slicer slicer) => await KeyStates.ForReader(
+        key, await KeyScan.VisibleOf(_changes.TreeOf(key), _replica.Table, now, slicer), Clock, _replica.Table, slicer);
+
+    /// <summary>Ends a batch. Returns its deltas, and the proposal that has them.</summary>
+    public (Proposal Proposal, List<Delta> Deltas) End(Term term, long sequence, long refusedUpTo)
+    {
+        var (records, deltas) = (new List<Record>(), _deltas);
+        foreach (var delta in deltas)
+        {
+            _replica.Compactions.AddUsedBy([], delta, records);
+            records.Add(delta.ToRecord());
+        }
+
+        Discard();
+        var dots = deltas.Count > 0 ? DotSet.Of(term.Holder, deltas[0].First, deltas[^1].Last) : DotSet.Empty;
+        return (new Proposal(term, sequence, records, dots, refusedUpTo), deltas);
+    }
+
+    /// <summary>Frees the indexes of keys that were not used for a long time.</summary>
+    public void ForgetIdle() => _writes.Commands.ForgetIdle(_replica.Now());
+
+    private void Discard()
+    {
+        _deltas = [];
+        if (_changes.Seal() is { IsEmpty: false } batch) _changes.Remove(batch);
+        _queues.Clear();
+        _writes.Release();
+    }
+}

@@ -1,0 +1,61 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Wire;
+using static GossipCluster.Core.Wire.Forms;
+
+namespace GossipCluster.Core.Shards.Coordination;
+
+/// <summary>What a holder asks of the voters. The numbers are on the wire.</summary>
+internal enum VoteStep
+{
+    /// <summary>Promise the term, and report clock and slot.</summary>
+    TakeOver = 0,
+
+    /// <summary>Confirm the term, and report the clock.</summary>
+    Barrier = 1,
+
+    /// <summary>Confirm the term, have the basis, and store the proposal if there is one.</summary>
+    Propose = 2,
+
+    /// <summary>Join the proposal, which a majority has stored.</summary>
+    Write = 3,
+}
+
+/// <summary>From a holder. Answered by <see cref="Vote"/> when its effect is durable, or by a refusal.</summary>
+/// <param name="Call">The holder's number for the round.</param>
+/// <param name="Ring">The version of its ring.</param>
+/// <param name="Step">What it asks for.</param>
+/// <param name="Ballot">The bucket type, its term and its proposal.</param>
+/// <param name="Basis">The changes on which the commands have run. A voter must have them first.</param>
+internal sealed record VoteRequest(ulong Call, long Ring, VoteStep Step, Ballot Ballot, DotSet Basis) : CoordinationMessage(Call)
+{
+    public static readonly Form<VoteRequest> Form = Fields(
+        Varint, Long, Number(0, (int)VoteStep.Write, "the step of a decision"), Ballot.Form, DotSet.Form,
+        (call, ring, step, ballot, basis) => new VoteRequest(call, ring, (VoteStep)step, ballot, basis),
+        m => (m.Call, m.Ring, (int)m.Step, m.Ballot, m.Basis));
+}
+
+/// <summary>A voter's answer. It agrees unless its promise is above the holder's term.</summary>
+/// <param name="Call">From the request.</param>
+/// <param name="Ballot">Its promise, and for <see cref="VoteStep.TakeOver"/> its slot.</param>
+/// <param name="Clock">Its durable clock.</param>
+internal sealed record Vote(ulong Call, Ballot Ballot, DotSet Clock) : CoordinationMessage(Call)
+{
+    public static readonly Form<Vote> Form =
+        Fields(Varint, Ballot.Form, DotSet.Form, (call, ballot, clock) => new Vote(call, ballot, clock), m => (m.Call, m.Ballot, m.Clock));
+}
+
+/// <summary>From a primary in its census. A node with the same ring answers with <see cref="BallotsReply"/>.</summary>
+internal sealed record BallotsRequest(ulong Call, long Ring) : CoordinationMessage(Call)
+{
+    public static readonly Form<BallotsRequest> Form =
+        Fields(Varint, Long, (call, ring) => new BallotsRequest(call, ring), m => (m.Call, m.Ring));
+}
+
+/// <summary>The durable ballots and the clock of a replica.</summary>
+internal sealed record BallotsReply(ulong Call, IReadOnlyList<Ballot> Ballots, DotSet Clock) : CoordinationMessage(Call)
+{
+    public static readonly Form<BallotsReply> Form = Fields(
+        Varint, ListOf(Ballot.Form), DotSet.Form,
+        (call, ballots, clock) => new BallotsReply(call, ballots, clock), m => (m.Call, m.Ballots, m.Clock));
+}

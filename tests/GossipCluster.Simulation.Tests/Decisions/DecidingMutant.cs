@@ -1,0 +1,106 @@
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Coordination;
+
+namespace GossipCluster.Simulation.Tests.Decisions;
+
+/// <summary>A rule of decisions that is broken on purpose.</summary>
+public enum DecidingMutant
+{
+    None,
+
+    /// <summary>The holder writes its changes without waiting for the vote.</summary>
+    JoinsAtOnce,
+
+    /// <summary>The holder does not fetch plain writes.</summary>
+    NoBarrier,
+
+    /// <summary>The holder never waits for the data that the voters have.</summary>
+    NoCatchUp,
+
+    /// <summary>A new holder ignores the slots.</summary>
+    NoRecovery,
+
+    /// <summary>A new holder finishes the lowest slot.</summary>
+    OldestSlot,
+
+    /// <summary>A new holder that has nothing to finish does not wait until the older proposals are ended.</summary>
+    NoOpening,
+
+    /// <summary>A voter accepts a proposal below its promise.</summary>
+    PromiseIgnored,
+
+    /// <summary>A voter need not have what the commands have read.</summary>
+    NoPast,
+
+    /// <summary>The holder answers, and uses the slot again, before a majority has joined the changes.</summary>
+    EarlyAnswer,
+
+    /// <summary>A command treats an expired key as absent, and leaves its items.</summary>
+    ExpiredStays,
+
+    /// <summary>A restart forgets the slot.</summary>
+    SlotInMemory,
+
+    /// <summary>A restart forgets a promise for which no proposal has come.</summary>
+    PromiseInMemory,
+
+    /// <summary>A census adopts data and promises, but no slot.</summary>
+    CensusWithoutSlot,
+
+    /// <summary>A node with an empty disk votes without a census.</summary>
+    LostDiskVotes,
+
+    /// <summary>The primaries of a new ring vote at once.</summary>
+    RingWithoutCensus,
+
+    /// <summary>A restarted node trusts its disk although all members are there.</summary>
+    OldCopyTrusted,
+
+    /// <summary>A node compacts an id to which a proposal can still add.</summary>
+    CompactsOpenId,
+
+    /// <summary>An expired key is deleted although a proposal renews it.</summary>
+    SettlesOpenSlot,
+}
+
+internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
+{
+    public override bool DeletesExpired => mutant != DecidingMutant.ExpiredStays;
+
+    public override int VotesNeeded(VoteRequest request, int majority) => (mutant, request) switch
+    {
+        (DecidingMutant.JoinsAtOnce, { Step: VoteStep.Propose, Ballot.Slot.Sequence: > 0 }) => 1,
+        (DecidingMutant.NoOpening, { Ballot.Slot: { Sequence: 0, Records: [] } }) => 1,
+        (DecidingMutant.EarlyAnswer, { Step: VoteStep.Write }) => 1,
+        _ => base.VotesNeeded(request, majority),
+    };
+
+    public override bool CountsClock(VoteStep step, bool hasItsData) => base.CountsClock(step, hasItsData)
+        || mutant == DecidingMutant.NoCatchUp || (mutant == DecidingMutant.NoBarrier && step == VoteStep.Barrier);
+
+    public override Proposal? ToFinish(IEnumerable<Proposal> slots) => mutant switch
+    {
+        DecidingMutant.NoRecovery => null,
+        DecidingMutant.OldestSlot => slots.MinBy(slot => slot.Rank),
+        _ => base.ToFinish(slots),
+    };
+
+    public override bool IsDeposed(VoteRequest request, Term promise) =>
+        base.IsDeposed(request, promise) && !(mutant == DecidingMutant.PromiseIgnored && request.Step == VoteStep.Propose);
+
+    public override bool MayVoteOn(bool hasBasis) => base.MayVoteOn(hasBasis) || mutant == DecidingMutant.NoPast;
+
+    public override Ballot Adopted(Ballot ballot) =>
+        mutant == DecidingMutant.CensusWithoutSlot ? ballot with { Slot = null } : base.Adopted(ballot);
+
+    public override bool VotesWithoutCensus(long ring, long? ringOnDisk, bool isMemberAway) =>
+        base.VotesWithoutCensus(ring, ringOnDisk, isMemberAway || mutant == DecidingMutant.OldCopyTrusted)
+        || (mutant == DecidingMutant.LostDiskVotes && ringOnDisk is null && ring == 1)
+        || (mutant == DecidingMutant.RingWithoutCensus && ringOnDisk != ring && ring > 1);
+
+    public override bool MayCompact(bool areIdsClosed) => base.MayCompact(areIdsClosed) || mutant == DecidingMutant.CompactsOpenId;
+
+    public override long SettlesUpTo(Ballots ballots) =>
+        mutant == DecidingMutant.SettlesOpenSlot ? long.MaxValue : base.SettlesUpTo(ballots);
+}
