@@ -40,6 +40,9 @@ internal sealed class RepairPacing(ShardContext shard)
             peer.Waits = false;
             if (!(peer.WantsChunk ? protocol.Transfers.AcceptsFrom(node) : protocol.Role.AcceptsData)) continue;
             Reserve(peer);
+
+            // The peer was not silent while its request was held back. Otherwise a slow transfer would start again and again.
+            peer.ReceivedAt = shard.Now;
             if (peer.WantsChunk) protocol.Transfers.RequestNow(node);
             else protocol.Sync.StartNow(node);
         }
