@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
@@ -16,7 +17,8 @@ internal sealed class RegionScenario
 
     /// <param name="mutant">The rule to break.</param>
     /// <param name="hasSecondRegion">False if the nodes of region 1 are not in the ring yet.</param>
-    public RegionScenario(Mutant mutant = Mutant.None, bool hasSecondRegion = true)
+    /// <param name="replica">The limits of the logs; null for the default.</param>
+    public RegionScenario(Mutant mutant = Mutant.None, bool hasSecondRegion = true, ReplicaOptions? replica = null)
     {
         World = new Simulation(new SimPlan(Seed: 1, mutant)
         {
@@ -29,7 +31,8 @@ internal sealed class RegionScenario
             IsScheduleFast = false,
             IsEncoded = true,
             HasLimits = true,
-            EventsMax = 2_000_000,
+            Replica = replica ?? ReplicaOptions.Default,
+            EventsMax = 5_000_000,
         });
         Whole = World.Rings[0];
         if (!hasSecondRegion) World.Rings[0] = Ring.Of(Whole.Members.Where(member => World.RegionOf(member.Name) == 0), 1, version: 1);
@@ -78,9 +81,9 @@ internal sealed class RegionScenario
         timeout: Timeout, timeToLive: new TimeToLive(TimeToLive.Never)));
 
     /// <summary>Reads the set with a quorum, and returns its value or the error.</summary>
-    public string Read(SimNode at, DotSet? context = null)
+    public string Read(SimNode at, DotSet? context = null, bool inAllRegions = false)
     {
-        var read = World.Read(at, Set, new ReadQuorum(3, 2, 0), context, Timeout);
+        var read = World.Read(at, Set, new ReadQuorum(3, 2, 0) { InAllRegions = inAllRegions }, context, Timeout);
         World.AdvanceUntil(() => read.Reply is not null);
         return read.Reply is ReadReply.Unsatisfied unmet ? unmet.Sentence : Simulation.Render((read.Reply as ReadReply.Found)?.Value);
     }

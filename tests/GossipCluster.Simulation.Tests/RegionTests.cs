@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Replication;
@@ -25,7 +26,17 @@ public sealed class RegionTests
 
     [Fact]
     public void Seeds_in_regions_keep_every_invariant() =>
-        Seeds.Run(Seeds.AreLong ? 400 : 100, Promise.OfDataTypes, (seed, trace) => new Simulation(SimPlan.Of(seed).InRegions(), trace));
+        Seeds.Run(Seeds.AreLong ? 400 : 100, Promise.OfRegions, (seed, trace) => new Simulation(SimPlan.Of(seed).InRegions(), trace));
+
+    [Fact]
+    public void Five_regions_keep_every_invariant() => Seeds.Run(Seeds.AreLong ? 20 : 5, Promise.OfRegions, (seed, trace) => new Simulation(
+        SimPlan.Of(seed).InRegions() with { Regions = 5, Nodes = 15, FirstMembers = 12 + (seed % 4), EventsMax = 2_000_000 }, trace));
+
+    [Fact]
+    public void Random_requests_show_that_a_remote_copy_counts_as_local() => Assert.Contains(
+        "waited for another region",
+        Assert.Throws<InvariantException>(new LocalRequests(new RegionScenario(Mutant.RemoteIsLocal).World).Run).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public void Limits_in_regions_sell_nothing_twice() =>
@@ -39,6 +50,8 @@ public sealed class RegionTests
     [InlineData(444, 3)] // A read that goes on in another region lacks a delete of its own one.
     [InlineData(824, 7)] // The ring shrinks to one member that has not synced.
     [InlineData(1942, 8)] // Offers of former primaries displace the requests of a slow transfer.
+    [InlineData(102778044, 7)] // A transfer waits for the repair rate for longer than the patience of a sync.
+    [InlineData(102781708, 7)] // The ring shrinks to the coordinator of a running write.
     public void Rare_runs_keep_every_invariant(int seed, int members) =>
         Assert.Null(Simulation.BrokenBy(SimPlan.Of(seed).InRegions() with { FirstMembers = members }));
 
@@ -85,6 +98,35 @@ public sealed class RegionTests
         Assert.All(world.PrimariesOf(0).Concat(world.PrimariesOf(1)), node => Assert.Equal(100, node.ReplicaOf(0).KeyCount));
         world.Pass(60);
         Assert.Equal(100, crossings.Sum(RecordsIn));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(24, Explicit = true)]
+    public void Logs_stay_bounded_during_a_long_cut_and_counters_are_exact_ten_seconds_after_it(int hours)
+    {
+        const int logEntriesMax = 50;
+        var world = new RegionScenario(replica: new ReplicaOptions { LogEntriesMax = logEntriesMax });
+        SimNode[] primaries = [.. world.PrimariesOf(0), .. world.PrimariesOf(1)];
+        world.Add(world[0, 0], "removed");
+        world.Pass(1);
+        world.World.CutRegion(0);
+        world.Write(world[1, 0], world.Set, DataType.Set, Operation.RemoveFromSet("removed"));
+        world.Add(world[0, 0], "added");
+        for (var i = 0; i < hours * 120; i++)
+        {
+            var reply = world.Write(world[i % 2, i / 2 % 4], Scenario.KeyOf(i % 15), DataType.Counter, new Operation.Increment(1));
+            Assert.False(Assert.IsType<WriteReply.Written>(reply).IsShort);
+            world.Pass(30);
+            Assert.All(world.World.Nodes, node => Assert.InRange(node.Shard.Count().LogEntries, 0, logEntriesMax));
+        }
+
+        world.World.Net.HealAll();
+        world.Pass(10);
+
+        Assert.All(primaries, node => Assert.Equal("{added}", world.ValueAt(node)));
+        var counters = primaries.SelectMany(node => Enumerable.Range(0, 15).Select(key => node.ReplicaOf(0).Read(Scenario.KeyOf(key))));
+        Assert.All(counters, value => Assert.Equal($"{hours * 8}", Simulation.Render(value)));
     }
 
     [Fact]
@@ -175,6 +217,44 @@ public sealed class RegionTests
 
         Assert.Equal(new WriteReply.Unsatisfied("Too few primaries in another region are available: 1/2"), reply);
         Assert.Equal("{p}", world.Read(world[0, 0]));
+    }
+
+    [Fact]
+    public void A_read_of_all_regions_includes_the_writes_of_each_or_is_refused()
+    {
+        var world = new RegionScenario();
+        Assert.Equal("nothing", world.Read(world[0, 3], inAllRegions: true));
+        world.World.Net.Hold(message => message.Content is PeerMessage.Relay or PeerMessage.SyncPart or PeerMessage.Repair);
+        world.Add(world[1, 0], "p");
+        Assert.Equal("{p}", world.Read(world[0, 0], inAllRegions: true));
+        world.Add(world[0, 0], "q");
+
+        Assert.Equal(("{q}", "{p q}"), (world.Read(world[0, 3]), world.Read(world[0, 3], inAllRegions: true)));
+
+        world.Kill(world[1, 0], world[1, 1]);
+        Assert.Equal("Too few primaries in another region are available: 1/2", world.Read(world[0, 0], inAllRegions: true));
+        world.Kill(world[1, 2]);
+        Assert.Equal("Too few primaries in another region are available: 0/2", world.Read(world[0, 0], inAllRegions: true));
+    }
+
+    [Theory]
+    [InlineData(1200, 0)]
+    [InlineData(0, 1200)]
+    public void The_first_sale_on_each_node_needs_no_other_region(long added, long initial)
+    {
+        var world = new RegionScenario();
+        WriteReply Buy(SimNode node, long amount) => world.Write(node, Stock, DataType.Limit, new Operation.ChangeLimit(-amount));
+        world.Write(world[0, 3], Stock, DataType.Limit, new Operation.ChangeLimit(added, initial));
+        world.Pass(1);
+        Assert.DoesNotContain(world.World.Nodes, node => node.Shard.Parts.Escrow.IsBusy);
+
+        world.World.CutRegion(0);
+        Assert.All(world.World.Nodes, node => Assert.IsType<WriteReply.Written>(Buy(node, 10)));
+
+        world.World.Net.HealAll();
+        world.Pass(5);
+        Assert.IsType<WriteReply.Written>(Buy(world[1, 2], 1120));
+        Assert.IsType<WriteReply.Refused>(Buy(world[0, 0], 1));
     }
 
     [Fact]

@@ -84,10 +84,13 @@ internal sealed partial class Simulation
         var past = elsewhere.Dominates(before) ? [] : oracle.WritesOf(attempt.Op.Key, before);
 
         // The coordinator may rely on the report of a node that has lost the write with its disk since.
+        // If it has become the only primary meanwhile, the others have handed their copies off to it.
+        var isOnlyPrimary = Rings.Skip(attempt.Ring + 1).Any(ring => ring.Members is [var only] && only.Name == attempt.At.Name);
         Checks.None(
             Promise.PastIsOnTwoDisks,
             past.Where(write => !write.IsIn(elsewhere, oracle)),
-            write => others.Exists(node => write.LostOn.Contains(node.Name)),
+            write => others.Exists(node =>
+                write.LostOn.Contains(node.Name) || (isOnlyPrimary && write.IsIn(EverHad(node, partition), oracle))),
             write => $"op {attempt.Op.Number} is acknowledged, but only {attempt.At.Name} has {write.Own}, on which it may build");
     }
 

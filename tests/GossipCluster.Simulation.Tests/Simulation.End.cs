@@ -28,6 +28,7 @@ internal sealed partial class Simulation
         CheckAnswered();
         CheckWatcher();
         if (Plan.Mutant == Mutant.None) CheckAudit();
+        if (Rings[^1].Regions.Length > 1) new LocalRequests(this).Run();
     }
 
     /// <summary>Ends all faults: all nodes are up, reachable, and see the newest ring. Continues until nothing is left to do.</summary>

@@ -43,7 +43,7 @@ internal sealed partial class Simulation : ISeededRun
         Lost = new LostData(this);
         IsScheduled = plan.IsAutomatic;
         Oracles = [.. Enumerable.Range(0, plan.Partitions).Select(_ => new Oracle())];
-        _nodes = [.. "ABCDEFGH".Take(plan.Nodes).Select(letter => new SimNode(this, NodeName.Of(letter.ToString())))];
+        _nodes = [.. "ABCDEFGHIJKLMNO".Take(plan.Nodes).Select(letter => new SimNode(this, NodeName.Of(letter.ToString())))];
         Rings.Add(Ring.Of(_nodes.Take(plan.FirstMembers).Select(node => MemberOf(node.Name)), plan.Partitions, version: 1));
         Watcher = plan.IsAutomatic || plan.IsWatched ? new SimWatcher(this, plan.N, plan.Partitions) : null;
         _keys = [.. Types.Select((type, i) => Key.Of(type.ToString(), "b", $"k{i}"))];

@@ -18,6 +18,13 @@ internal sealed class Escrow(ShardContext shard, Census census) : ITurnEnd
     // Requests of other nodes that wait for the disk. More are dropped, and sent again by those nodes.
     private const int AnswersMax = 16_384;
 
+    // While so many limits want rights, further ones get theirs with the first sale.
+    private const int PrefetchesMax = 256;
+
+    // Fewer rights are not worth a round that no client waits for.
+    private const int PrefetchedMin = 8;
+
+    private static readonly TimeSpan PrefetchPatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ResendAfter = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RoundPatience = TimeSpan.FromSeconds(2);
 
@@ -51,9 +58,18 @@ internal sealed class Escrow(ShardContext shard, Census census) : ITurnEnd
         if (own is { RefillAt: > 0 } && own.Taken >= own.RefillAt) Begin(_demands[(write.Hosted, write.Key)] = new RightsDemand(write.Hosted, write.Key));
     }
 
+    /// <summary>With regions, gets rights before the first sale, which would otherwise wait for another region.</summary>
+    /// <remarks>The node that adds stock begins. Its request makes the other primaries do the same.</remarks>
+    public void Prefetch(HostedReplica hosted, Key key)
+    {
+        if (hosted.Regions.Length == 1 || !hosted.Protocol.IsPrimary || _demands.Count >= PrefetchesMax) return;
+        _demands.TryAdd((hosted, key), new RightsDemand(hosted, key) { PrefetchUntil = shard.Now + PrefetchPatience });
+    }
+
     /// <summary>Another primary asks for rights. The answer follows when everything that it has sent before is durable.</summary>
     public void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.RightsRequest request)
     {
+        if (!request.Recalls) Prefetch(hosted, request.Key);
         if (census.RingOf(hosted) is not { } ring)
         {
             if (!census.CanFinish) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.RightsReply(request.Call, null, DotSet.Empty));
@@ -116,7 +132,7 @@ internal sealed class Escrow(ShardContext shard, Census census) : ITurnEnd
             ResumeAll(demand, write => shard.Now >= (write.StartedAt + write.EndsAt) / 2, RefusalReason.Busy);
             if (demand.Round is not null) Continue(demand);
             else if (demand.Waiting.Count > 0) Begin(demand);
-            else _demands.Remove((demand.Hosted, demand.Key));
+            else if (!ContinuePrefetch(demand)) _demands.Remove((demand.Hosted, demand.Key));
         }
     }
 
@@ -127,6 +143,21 @@ internal sealed class Escrow(ShardContext shard, Census census) : ITurnEnd
         if (demand.Round is not null || _demands.GetValueOrDefault((demand.Hosted, demand.Key)) != demand) return;
         if (demand.Waiting.Count == 0) _demands.Remove((demand.Hosted, demand.Key));
         else if (demand.Waiting.Count < resumed) Begin(demand);
+    }
+
+    /// <summary>Begins a round if this node has hardly any rights, and its share is free. False if there is nothing more to do.</summary>
+    private bool ContinuePrefetch(RightsDemand demand)
+    {
+        if (demand.PrefetchUntil is not { } until) return false;
+        if (census.RingOf(demand.Hosted) is not { } ring) return shard.Now < until && census.CanFinish;
+        demand.PrefetchUntil = null;
+        var replica = demand.Hosted.Replica;
+        if (replica.LedgerOf(demand.Key, ring, withReceipts: false).AccountOf(shard.Self)?.Rights >= PrefetchedMin) return false;
+        var ledger = replica.LedgerOf(demand.Key, ring, withReceipts: true);
+        var share = ShareOf(demand.Hosted, ledger.Remaining);
+        if (share < PrefetchedMin || share > ledger.RemainingWithout(account => !account.IsOf(shard.Self))) return false;
+        Begin(demand);
+        return true;
     }
 
     private void Begin(RightsDemand demand)
@@ -144,9 +175,7 @@ internal sealed class Escrow(ShardContext shard, Census census) : ITurnEnd
         var created = (Int128)Math.Max(0, initial - ledger.Initial);
         var remaining = ledger.Remaining + created;
         var needed = demand.Waiting.Select(write => write.Operation.Takes).Aggregate(Int128.Zero, (sum, amount) => sum + amount <= remaining ? sum + amount : sum);
-
-        // All primaries together ask for half of the stock. A majority can still get the other half if a primary fails.
-        var wanted = long.CreateSaturating(Int128.Min(remaining, needed + (remaining / (2 * (hosted.Protocol.Watermarks.OtherPrimaries.Count + 1)))));
+        var wanted = long.CreateSaturating(Int128.Min(remaining, needed + ShareOf(hosted, remaining)));
         var recalls = needed > created + ledger.RemainingWithout(account => !account.IsOf(shard.Self));
         var round = demand.Round = new RightsRound { Call = shard.NextNumber(), Ring = ring, StartedAt = shard.Now, Recalls = recalls, Askers = [.. demand.Waiting] };
         _rounds.Add(round.Call, demand);
@@ -221,6 +250,10 @@ internal sealed class Escrow(ShardContext shard, Census census) : ITurnEnd
     private void Write(HostedReplica hosted, Key key, ulong number, Operation.ChangeRights change, long ring, TimeToLive? life = null) =>
         hosted.Protocol.Write(
             number, DataType.Limit, key, change, new WriteContext(shard.WallClock, TimeToLive: life) { RightsRing = ring });
+
+    /// <summary>All primaries together ask for half of the stock. A majority can still get the other half if a primary fails.</summary>
+    private static Int128 ShareOf(HostedReplica hosted, Int128 stock) =>
+        stock / (2 * (hosted.Protocol.Watermarks.OtherPrimaries.Count + 1));
 
     private static long InitialOf(KeyRequest write) => ((Operation.ChangeLimit)write.Operation).Initial;
 }

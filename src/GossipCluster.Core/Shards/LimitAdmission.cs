@@ -66,6 +66,7 @@ internal sealed class LimitAdmission(ShardContext shard, Census census, Escrow e
     public override void Committed(KeyRequest write)
     {
         if (write.Operation.Takes > 0) escrow.Refill(write);
+        else if (write.Operation is Operation.ChangeLimit) escrow.Prefetch(write.Hosted, write.Key);
     }
 
     public override bool Counts(KeyRequest write, Stamp peer) =>

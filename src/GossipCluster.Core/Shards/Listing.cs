@@ -8,6 +8,7 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Shards;
 
 /// <summary>Lists keys and buckets: one partition after another, from every reachable node, each name once.</summary>
+/// <remarks>Other regions are asked only if no primary of the own one has answered, or if one of them is still being filled.</remarks>
 internal sealed class Listing(ShardContext shard, HostedReplicas replicas, SlicedWork work)
 {
     private const int NamesBytesMax = 48 << 10;
@@ -30,8 +31,18 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
     }
 
     /// <summary>Another node requests the names in this node's replica.</summary>
-    public void Answer(NodeName from, ReplicaAddress address, CoordinationMessage.ListNames question) =>
+    public void Answer(NodeName from, ReplicaAddress address, CoordinationMessage.ListNames question)
+    {
+        if (shard.View.Ring.Regions.Length > 1 && !IsUpToDate(address))
+            shard.Effects.Send(from, address, new CoordinationMessage.NotTaken(question.Call, RefusalReason.NotSynced));
         FindNames(address, question, answer => shard.Effects.Send(from, address, answer), isWanted: () => true);
+    }
+
+    /// <summary>A node reports, before its names, that it may lack some.</summary>
+    public void NotTaken(NodeName from, ulong call)
+    {
+        if (_running.Find(list => list.Call == call) is { } list) list.IsRegionBehind |= shard.IsPrimary(list.Address, from);
+    }
 
     public void Received(NodeName from, CoordinationMessage.NamesListed answer)
     {
@@ -54,6 +65,12 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
 
     private void Continue(RunningList list)
     {
+        if (list.Open.Count == 0 && (list.IsRegionBehind || !list.HasPrimary))
+        {
+            Ask(list, list.OtherRegions);
+            list.OtherRegions = [];
+        }
+
         if (list.Open.Count > 0) return;
         if (list.Call != 0 && !list.HasPrimary) list.Reply.Add(null);
         list.Partition += shard.Count;
@@ -64,14 +81,24 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
             return;
         }
 
-        (list.Call, list.HasPrimary, list.EndsAt) = (shard.NextNumber(), false, shard.Now + Patience);
+        var regions = shard.View.Ring.PreferenceList(list.Partition).RegionsFor(shard.Self).ToArray();
+        (list.Call, list.HasPrimary, list.OtherRegions) = (shard.NextNumber(), false, [.. regions.Skip(1).SelectMany(nodes => nodes)]);
+        list.IsRegionBehind = shard.IsPrimary(list.Address, shard.Self) && !IsUpToDate(list.Address);
         list.Seen.Clear();
-        list.Open.UnionWith(shard.Reachable.Where(shard.View.Ring.Contains));
-        var question = new CoordinationMessage.ListNames(list.Call, list.Type, list.Bucket);
-        foreach (var node in list.Open) shard.Effects.Send(node, list.Address, question);
+        Ask(list, regions.FirstOrDefault([]));
         list.Open.Add(shard.Self);
+        var question = list.Question;
         FindNames(list.Address, question, answer => Received(shard.Self, answer), isWanted: () => list.Call == question.Call);
     }
+
+    private void Ask(RunningList list, IEnumerable<NodeName> nodes)
+    {
+        list.EndsAt = shard.Now + Patience;
+        list.Open.UnionWith(nodes.Where(shard.Reachable.Contains));
+        foreach (var node in list.Open) shard.Effects.Send(node, list.Address, list.Question);
+    }
+
+    private bool IsUpToDate(ReplicaAddress address) => replicas.Find(address)?.Protocol.Role is { IsPrimary: true, IsUpToDate: true };
 
     private static void Deliver(RunningList list, IEnumerable<string> names)
     {
@@ -141,6 +168,14 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         public HashSet<NodeName> Open { get; } = [];
 
         public HashSet<string> Seen { get; } = new(StringComparer.Ordinal);
+
+        /// <summary>The members of other regions, until they are asked.</summary>
+        public NodeName[] OtherRegions { get; set; } = [];
+
+        /// <summary>True if a primary is not up to date.</summary>
+        public bool IsRegionBehind { get; set; }
+
+        public CoordinationMessage.ListNames Question => new(Call, Type, Bucket);
 
         public TimeSpan EndsAt { get; set; }
     }

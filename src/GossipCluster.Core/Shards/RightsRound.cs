@@ -12,6 +12,9 @@ internal sealed class RightsDemand(HostedReplica hosted, Key key)
 
     public List<KeyRequest> Waiting { get; } = [];
 
+    /// <summary>Until then, rights that no client needs yet wait for the census. Null if none are wanted.</summary>
+    public TimeSpan? PrefetchUntil { get; set; }
+
     /// <summary>Null between two rounds.</summary>
     public RightsRound? Round { get; set; }
 }

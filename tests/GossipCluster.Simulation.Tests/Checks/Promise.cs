@@ -23,6 +23,7 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     public static readonly Promise WatcherIsCurrent = new("the watcher has the last values", plan => plan.IsAutomatic);
     public static readonly Promise IdsAreCompacted = new("the schedule compacts retired ids", Always);
     public static readonly Promise AuditsRepair = new("audits repair exactly the damage", plan => plan.N > 1);
+    public static readonly Promise StaysLocal = new("healthy requests need no other region", IfItOccurs);
 
     public static readonly Promise NotOversold = new("limits sell nothing twice", Always);
     public static readonly Promise StockIsKept = new("limits lose no stock", Always);
@@ -40,6 +41,9 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
         Converges, WritesSurvive, RemovesHold, CounterSums, SetElements, GrowOnlyElements, Estimates, WatcherIsCurrent,
         LastAddsStay, IdsAreCompacted, AuditsRepair,
     ];
+
+    /// <summary>The same in a cluster with regions.</summary>
+    public static readonly Promise[] OfRegions = [.. OfDataTypes, StaysLocal];
 
     /// <summary>The promises of <see cref="LimitRun"/>.</summary>
     public static readonly Promise[] OfLimits =

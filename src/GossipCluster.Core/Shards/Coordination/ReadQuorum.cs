@@ -6,6 +6,9 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// <param name="Pr">How many primaries must answer, 0 to N. Strict.</param>
 public readonly record struct ReadQuorum(int N, int R, int Pr)
 {
+    /// <summary>True if R up-to-date primaries of every other region must answer too. Strict.</summary>
+    public bool InAllRegions { get; init; }
+
     /// <summary>Resolves the values of a request and its bucket type.</summary>
     /// <param name="n">n_val, 1 to <see cref="QuorumProperties.NMax"/>. Other values are a programming error.</param>
     /// <param name="asked">The request's values.</param>
