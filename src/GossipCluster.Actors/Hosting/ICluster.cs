@@ -18,6 +18,9 @@ public interface ICluster
     /// <summary>What this node knows now. It asks no other node.</summary>
     ClusterState State { get; }
 
+    /// <inheritdoc cref="Core.Shards.ShardView.HomeOf"/>
+    string HomeOf(string type);
+
     /// <summary>Changes the metadata. When the task ends, the change is durable on this node and on its way to the others.</summary>
     ValueTask<ChangeReply> ChangeAsync(MetadataProtocol.ICommand command, CancellationToken cancel);
 

@@ -60,6 +60,9 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
     }
 
     /// <inheritdoc/>
+    public string HomeOf(string type) => directory.View.HomeOf(type);
+
+    /// <inheritdoc/>
     public ValueTask<ChangeReply> ChangeAsync(MetadataProtocol.ICommand command, CancellationToken cancel) => directory.ChangeAsync(command, cancel);
 
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
@@ -29,6 +30,10 @@ internal static class ChangeDecision
             case MetadataProtocol.ReturnMember back:
                 table.TryReturn(back.Node, view.Self, out entry, out error);
                 return (entry, error);
+            case MetadataProtocol.MoveHome move:
+                return view.Lacking(Capability.Decisions) is { IsEmpty: false } older
+                    ? (null, new MetadataError.OlderNodes(Capability.Decisions, older))
+                    : Replace(table, move.EntryName, Encoding.UTF8.GetBytes(move.Region), view.Self);
             case MetadataProtocol.PutType put:
                 error = Schema.Of(table).Refuse(put.Type) ?? RefuseForOlderNodes(SchemaValue.NeedOf(put.Type), view);
                 return error is null ? Replace(table, put.EntryName, SchemaValue.Of(put.Type), view.Self) : (null, error);

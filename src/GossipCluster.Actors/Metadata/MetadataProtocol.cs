@@ -38,6 +38,13 @@ public static class MetadataProtocol
         public string EntryName => MetadataName.Ring(Node);
     }
 
+    /// <summary>Chooses the region that decides for a bucket type.</summary>
+    public sealed record MoveHome(string Type, string Region) : ICommand
+    {
+        /// <inheritdoc/>
+        public string EntryName => MetadataName.HomePrefix + Type;
+    }
+
     /// <summary>Creates a bucket type, or replaces the properties of one.</summary>
     public sealed record PutType(BucketType Type) : ICommand
     {

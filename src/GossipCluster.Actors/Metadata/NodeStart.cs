@@ -26,6 +26,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
     private static readonly TimeSpan SeedIntervalMax = TimeSpan.FromSeconds(4);
 
     private readonly HashSet<Address> _seedsWithoutCluster = [];
+    private readonly HashSet<Address> _levelNodes = [];
     private TimeSpan _seedInterval = options.ContactInterval;
     private bool _isLevelWithSeed;
     private EnterStep _lastStep = EnterStep.AskSeeds;
@@ -72,6 +73,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
                 effects.Add(new StartEffect.Log("Forming the cluster {Cluster} with {Partitions} partitions", node.Cluster.Name, node.Cluster.PartitionCount));
                 if (node.OtherSeeds.Any()) effects.Add(new StartEffect.Log("Limits and backups wait until a second node has joined"));
                 effects.Add(new StartEffect.Stage(staged.Next(MetadataName.Cluster, node.Name, new ClusterFacts(node.Cluster, clusterId).ToValue())));
+                if (RegionStart.FormedIn(staged, node) is { } region) effects.Add(new StartEffect.Stage(region));
                 EnterRing(staged, effects);
                 break;
             case EnterStep.Enter:
@@ -87,8 +89,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
                     : $"Waiting for a seed that knows the cluster: {string.Join(", ", node.OtherSeeds)}.";
                 break;
             case EnterStep.Entered when RegionStart.NameOfFirstRegion(staged, node) is { } name:
-                effects.Add(new StartEffect.Log("The members of the ring are now the region {Region}", node.Region));
-                effects.Add(new StartEffect.Stage(name));
+                NameFirstRegion(staged, name, effects);
                 break;
             case EnterStep.Entered or EnterStep.StayOut:
                 break;
@@ -107,6 +108,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
     {
         // Another process has, or had, this node's name.
         if (entry.Name == MetadataName.Node(node.Name)) return !HasName || PeerFactsValue.Read(entry.Value.Span) != _ownFacts;
+        if (entry.Name == MetadataName.FirstRegion) return true;
         if (entry.Name != MetadataName.Cluster && entry.Name != MetadataName.Ring(node.Name)) return false;
 
         // The seeds learn at once that this node is in the ring: links reach it only when they know its address.
@@ -121,6 +123,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
     public bool SeedAnswered(Address seed, bool knowsCluster, bool isLevel)
     {
         _isLevelWithSeed |= knowsCluster && isLevel;
+        if (isLevel) _levelNodes.Add(seed);
         return !knowsCluster && _seedsWithoutCluster.Add(seed) && _lastStep == EnterStep.AskSeeds;
     }
 
@@ -155,6 +158,21 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         if (RegionStart.OlderNodes(staged, node) is { } older) WaitingFor = older.Sentence;
         else if (!staged.TryAdd(node.Member, mayReturn: false, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
         else if (entry is not null) effects.Add(new StartEffect.Stage(entry));
+    }
+
+    private void NameFirstRegion(MetadataTable staged, MetadataEntry name, List<StartEffect> effects)
+    {
+        if (RegionStart.MembersToAsk(staged, node, _levelNodes) is not { } members)
+        {
+            effects.Add(new StartEffect.Log("The members of the ring are now the region {Region}", node.Region));
+            effects.Add(new StartEffect.Stage(name));
+            return;
+        }
+
+        if (_lastStep != EnterStep.Entered)
+            effects.Add(new StartEffect.Log("The region gets the name {Region} when a majority of the members has answered", node.Region));
+        effects.AddRange(members.Select(member => new StartEffect.Ask(member)));
+        effects.Add(new StartEffect.TryAgain(options.ContactInterval));
     }
 
     /// <summary>The interval doubles each time, because a seed may be away for long.</summary>

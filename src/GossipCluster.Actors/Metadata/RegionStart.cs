@@ -1,3 +1,5 @@
+using System.Text;
+using Akka.Actor;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Membership;
@@ -20,6 +22,20 @@ internal static class RegionStart
     /// <summary>The entry by which this member names the region of all members; null if it does not.</summary>
     public static MetadataEntry? NameOfFirstRegion(MetadataTable table, LocalNode node) => StartAsMember(table, node).Entry;
 
+    /// <summary>The entry that notes the region in which this node forms a cluster; null if it has none.</summary>
+    public static MetadataEntry? FormedIn(MetadataTable table, LocalNode node) =>
+        node.Region.Length == 0 ? null : table.Next(MetadataName.FormedIn, node.Name, Encoding.UTF8.GetBytes(node.Region));
+
+    /// <summary>The members to ask before this node names the first region; null once a majority has shown the same metadata.</summary>
+    /// <remarks>A node that was away may not know that the region has a name, and its own entry could replace that name.</remarks>
+    public static Address[]? MembersToAsk(MetadataTable table, LocalNode node, IReadOnlySet<Address> level)
+    {
+        var members = RingOf(table, node).Members;
+        var others = members.Where(member => member.Name != node.Name)
+            .Select(member => FactsOf(table, member.Name)?.Remote).OfType<Address>().ToList();
+        return 1 + others.Count(level.Contains) > members.Length / 2 ? null : [.. others.Except(level)];
+    }
+
     /// <summary>The members that must be upgraded before this node joins; null if there are none.</summary>
     public static MetadataError? OlderNodes(MetadataTable table, LocalNode node)
     {
@@ -32,8 +48,10 @@ internal static class RegionStart
         node.Region.Length > 0 && RingOf(table, node).Find(node.Name) is { } member ? table.StartIn(member, node.Region) : default;
 
     private static bool KnowsRegions(MetadataTable table, NodeName name) =>
-        table.Find(MetadataName.Node(name)) is { } facts
-            && PeerFactsValue.Read(facts.Value.Span)?.Capabilities.Has(Capability.Regions) == true;
+        FactsOf(table, name)?.Capabilities.Has(Capability.Regions) == true;
+
+    private static PeerFacts? FactsOf(MetadataTable table, NodeName name) =>
+        table.Find(MetadataName.Node(name)) is { } facts ? PeerFactsValue.Read(facts.Value.Span) : null;
 
     private static Ring RingOf(MetadataTable table, LocalNode node) => table.Ring(node.Cluster.PartitionCount);
 }

@@ -7,6 +7,7 @@ public static class ClusterPalette
 {
     private static readonly CommandArgument Akka = new("--akka", "Show the members of Akka.Cluster instead of the ring. Earlier runs of a node may appear too.", ArgumentKind.Flag);
     private static readonly CommandArgument Leaver = new("NAME", "The node that leaves. [default: the node that receives the command]") { Names = KnownNames.Nodes };
+    private static readonly CommandArgument LeavingRegion = new("--region", "Remove all members of this region, instead of one node.");
     private static readonly CommandArgument Returner = new("NAME", "The node that returns.") { IsRequired = true, Names = KnownNames.Nodes };
 
     /// <summary>Creates the palette.</summary>
@@ -16,12 +17,19 @@ public static class ClusterPalette
         new("status", "Shows every node and whether all data is on the nodes where it belongs. Exit code 3: data is still moving, or a member is unreachable.", StatusAsync),
         new(
             "leave", "Removes a member from the ring and moves its data to the other members. Use it before you stop a node for good, or for a dead node.",
-            (run, cancel) => RingChange.ApplyAsync(run, run.TextOf(Leaver), HttpMethod.Post, "leave", null, "has left the ring", cancel), [Leaver, .. RingChange.WaitArguments]),
+            LeaveAsync, [Leaver, LeavingRegion, .. RingChange.WaitArguments]),
         new(
             "join", "Adds a node that has left back to the ring, with its former weight and zone. A new node needs no command: it joins when it starts.",
             (run, cancel) => RingChange.ApplyAsync(run, run.TextOf(Returner), HttpMethod.Post, "join", null, "is in the ring", cancel), [Returner, .. RingChange.WaitArguments]),
         .. AkkaCommands.All,
     ]);
+
+    private static Task<int> LeaveAsync(CommandRun run, CancellationToken cancel) => (run.TextOf(Leaver), run.TextOf(LeavingRegion)) switch
+    {
+        (var name, null) => RingChange.ApplyAsync(run, name, HttpMethod.Post, "leave", null, "has left the ring", cancel),
+        (null, { Length: > 0 } region) => RingChange.RemoveRegionAsync(run, region, cancel),
+        _ => throw new CommandException("Give either the name of a node, or --region with the name of a region.", ExitCode.Usage),
+    };
 
     private static async Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
     {

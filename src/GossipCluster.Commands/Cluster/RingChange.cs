@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 
@@ -28,25 +29,40 @@ internal static class RingChange
     {
         name ??= (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).Node;
         var accepted = await run.Node.JsonAsync(method, $"/cluster/members/{Uri.EscapeDataString(name)}/{change}", json, cancel);
+        return await FollowAsync(run, accepted, [name], $"{name} {sentence}", seconds => new { node = name, done = true, seconds }, cancel);
+    }
+
+    /// <summary>Removes all members of a region.</summary>
+    public static async Task<int> RemoveRegionAsync(CommandRun run, string region, CancellationToken cancel)
+    {
+        var accepted = await run.Node.JsonAsync(HttpMethod.Post, $"/cluster/regions/{Uri.EscapeDataString(region)}/leave", null, cancel);
+        string[] names = [.. accepted.GetProperty("nodes").EnumerateArray().Select(node => node.ToString())];
+        var sentence = $"The region {region} ({string.Join(", ", names)}) has left the ring";
+        return await FollowAsync(run, accepted, names, sentence, seconds => new { region, done = true, seconds }, cancel);
+    }
+
+    private static async Task<int> FollowAsync(
+        CommandRun run, JsonElement accepted, string[] names, string sentence, Func<double, object> resultAfter, CancellationToken cancel)
+    {
         if ((run.DurationOf(Timeout) ?? (run.Has(Wait) ? PatienceStandard : null)) is not { } patience)
         {
-            run.Output.Line(run.IsJson ? accepted.GetRawText() : $"{name} {sentence}. Its data is moving. To see the progress: gossip cluster status");
+            run.Output.Line(run.IsJson ? accepted.GetRawText() : $"{sentence}. Its data is moving. To see the progress: gossip cluster status");
             return ExitCode.Done;
         }
 
-        run.Output.Progress($"{name} {sentence}. Waiting until the data has moved.");
+        run.Output.Progress($"{sentence}. Waiting until the data has moved.");
         var watch = Stopwatch.StartNew();
         var last = string.Empty;
         while (true)
         {
-            var (isDone, progress) = await CheckAsync(run, name, accepted.TextOf("standing"), cancel);
+            var (isDone, progress) = await CheckAsync(run, names, accepted.TextOf("standing"), cancel);
             if (progress != last) run.Output.Progress(last = progress);
             if (isDone) break;
             if (watch.Elapsed >= patience) throw new CommandException($"The ring is changed, but after {watch.Elapsed.TotalSeconds:0} s some data still has to move. {progress}", ExitCode.NotYet);
             await Task.Delay(CheckInterval, cancel);
         }
 
-        if (run.IsJson) run.JsonLine(new { node = name, done = true, seconds = Math.Round(watch.Elapsed.TotalSeconds, 1) });
+        if (run.IsJson) run.JsonLine(resultAfter(Math.Round(watch.Elapsed.TotalSeconds, 1)));
         else run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"Done after {watch.Elapsed.TotalSeconds:0.0} s."));
         return ExitCode.Done;
     }
@@ -55,16 +71,18 @@ internal static class RingChange
     /// A node that leaves is empty only when its successors have all of its data, so asking that node is enough. If it is down, and for every other change, all
     /// members are asked.
     /// </summary>
-    private static async Task<(bool IsDone, string Progress)> CheckAsync(CommandRun run, string name, string standing, CancellationToken cancel)
+    private static async Task<(bool IsDone, string Progress)> CheckAsync(
+        CommandRun run, string[] names, string standing, CancellationToken cancel)
     {
         try
         {
             var cluster = await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel);
-            var leaver = cluster.Left.Where(node => node.Name == name && node.Reachable).ToArray();
-            var progress = await HandoffProgress.AskAsync(run, leaver.Length > 0 ? leaver : cluster.Members.Where(node => node.Reachable), cancel);
+            var leavers = cluster.Left.Where(node => names.Contains(node.Name, StringComparer.Ordinal) && node.Reachable).ToArray();
+            var asked = leavers.Length == names.Length ? leavers : leavers.Concat(cluster.Members.Where(node => node.Reachable));
+            var progress = await HandoffProgress.AskAsync(run, asked, cancel);
 
-            // The node itself may not know the change yet.
-            var isKnown = !progress.Answers.TryGetValue(name, out var own) || own.Standing == standing;
+            // The nodes themselves may not know the change yet.
+            var isKnown = names.All(name => !progress.Answers.TryGetValue(name, out var own) || own.Standing == standing);
             return (progress.IsDone && isKnown, progress.Sentence);
         }
         catch (GossipClusterException failed)

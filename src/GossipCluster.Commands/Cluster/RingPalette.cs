@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace GossipCluster.Commands.Cluster;
 
@@ -7,9 +8,12 @@ namespace GossipCluster.Commands.Cluster;
 public static class RingPalette
 {
     private static readonly CommandArgument PlanLeave = new("--leave", "Preview the removal of this member.") { Names = KnownNames.Nodes };
+    private static readonly CommandArgument PlanLeaveRegion = new("--leave-region", "Preview the removal of all members of this region.");
     private static readonly CommandArgument PlanWeight = new("--weight", "Preview another weight for a member: NAME:W.");
-    private static readonly CommandArgument PlanJoin = new("--join", "Preview a new node: NAME[:W[:ZONE]].");
-    private static readonly CommandArgument PlanRegion = new("--region", "The region of the node in --join.");
+    private static readonly CommandArgument PlanJoin = new("--join", "Preview new nodes: NAME[:W[:ZONE]], with commas between them.");
+    private static readonly CommandArgument PlanRegion = new("--region", "The region of the nodes in --join. It may be a new one.");
+    private static readonly CommandArgument HomeType = new("TYPE", "The bucket type. [default: all]") { Names = KnownNames.BucketTypes };
+    private static readonly CommandArgument HomeRegion = new("REGION", "Its new home. All members must be reachable.");
     private static readonly CommandArgument Name = new("NAME", "The member.") { IsRequired = true, Names = KnownNames.Nodes };
     private static readonly CommandArgument Weight = new("W", "Its weight, 1 to 10000. A member with weight 200 gets about twice as much data as one with 100.", ArgumentKind.Number) { IsRequired = true };
 
@@ -19,8 +23,9 @@ public static class RingPalette
         new("show", "Shows the members of the ring with their weight, zone and share of the data.", ShowAsync),
         new(
             "plan", "Shows how much data a change would move, without making the change.",
-            PlanAsync, PlanLeave, PlanWeight, PlanJoin, PlanRegion),
+            PlanAsync, PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin, PlanRegion),
         new("weight", "Changes the weight of a member. Only the difference in data moves.", SetWeightAsync, [Name, Weight, .. RingChange.WaitArguments]),
+        new("home", "Shows or moves the home of a bucket type: the region that votes on its decisions.", HomeAsync, HomeType, HomeRegion),
     ]);
 
     private static async Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
@@ -45,12 +50,17 @@ public static class RingPalette
 
     private static async Task<int> PlanAsync(CommandRun run, CancellationToken cancel)
     {
-        var changes = new[] { PlanLeave, PlanWeight, PlanJoin }.Where(run.Has).ToArray();
-        if (changes.Length != 1) throw new CommandException("Give exactly one change: --leave NAME, --weight NAME:W or --join NAME[:W[:ZONE]].", ExitCode.Usage);
+        var changes = new[] { PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin }.Where(run.Has).ToArray();
+        if (changes.Length != 1)
+        {
+            throw new CommandException(
+                "Give exactly one change: --leave NAME, --leave-region REGION, --weight NAME:W or --join NAME[:W[:ZONE]].", ExitCode.Usage);
+        }
+
         if (run.Has(PlanRegion) && !run.Has(PlanJoin)) throw new CommandException("--region needs --join.", ExitCode.Usage);
 
         var query = changes.Append(PlanRegion).Where(run.Has)
-            .Select(given => $"{given.Name[2..]}={Uri.EscapeDataString(run.TextOf(given)!)}");
+            .Select(given => $"{given.Name[2..].Replace('-', '_')}={Uri.EscapeDataString(run.TextOf(given)!)}");
         var plan = await run.Node.GetAsync($"/cluster/ring/plan?{string.Join('&', query)}", cancel);
         if (run.IsJson) return run.Json(plan);
 
@@ -68,6 +78,30 @@ public static class RingPalette
 
     private static Task<int> SetWeightAsync(CommandRun run, CancellationToken cancel) =>
         RingChange.ApplyAsync(run, run.TextOf(Name), HttpMethod.Put, "weight", $$"""{"weight":{{run.NumberOf(Weight)}}}""", $"has the weight {run.NumberOf(Weight)}", cancel);
+
+    private static async Task<int> HomeAsync(CommandRun run, CancellationToken cancel)
+    {
+        var type = run.TextOf(HomeType);
+        if (type is not null && run.TextOf(HomeRegion) is { } region) return await MoveHomeAsync(run, type, region, cancel);
+        if (run.Has(HomeRegion)) throw new CommandException("REGION needs TYPE.", ExitCode.Usage);
+
+        var all = (await run.Node.GetAsync("/cluster/homes", cancel)).GetProperty("homes");
+        var homes = all.EnumerateArray().Where(home => type is null || home.TextOf("type") == type).ToArray();
+        if (homes.Length == 0) throw new CommandException($"Unknown bucket type: {type}. To list the bucket types: gossip types list");
+        if (run.IsJson) run.JsonLine(new { homes });
+        else if (homes[0].TextOf("region").Length == 0) run.Output.Line("The cluster has no regions.");
+        else run.Output.Table(["type", "home"], [.. homes.Select(home => new[] { home.TextOf("type"), home.TextOf("region") })]);
+        return ExitCode.Done;
+    }
+
+    private static async Task<int> MoveHomeAsync(CommandRun run, string type, string region, CancellationToken cancel)
+    {
+        var body = new JsonObject { ["region"] = region }.ToJsonString();
+        var moved = await run.Node.JsonAsync(HttpMethod.Put, $"/cluster/homes/{Uri.EscapeDataString(type)}", body, cancel);
+        if (run.IsJson) return run.Json(moved);
+        run.Output.Line($"The home of {type} is {region}.");
+        return ExitCode.Done;
+    }
 
     private static string Percent(JsonElement share) => string.Create(CultureInfo.InvariantCulture, $"{100 * share.GetDouble():0.0} %");
 }

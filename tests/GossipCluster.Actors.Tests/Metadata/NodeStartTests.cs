@@ -123,12 +123,44 @@ public sealed class NodeStartTests
     {
         LearnCluster();
         Run(NodeOf(seeds: [Address(2)]), Start);
+        Save(MetadataEntry.Of(MetadataName.Node(N2), 1, N2, PeerFactsValue.Of(new PeerFacts(1, Address(2), "http://n2", "0"))));
+        var start = NodeOf(seeds: [], "eu");
 
-        Run(NodeOf(seeds: [Address(2)], "eu"), Start);
+        Assert.Contains(new StartEffect.Ask(Address(2)), Run(start, Start));
+        start.SeedAnswered(Address(2), knowsCluster: true, isLevel: true);
+        Run(start, Start);
 
+        Assert.Equal("eu", _table.Durable.DefaultHome());
         Assert.Equal(["eu", "eu"], _table.Durable.Ring(64).Members.Select(member => member.Region));
         var refused = Assert.IsType<StartEffect.Refuse>(Assert.Single(Run(NodeOf(seeds: [Address(2)], "us"), Start)));
         Assert.StartsWith("'n1' is in the region eu, not in us.", refused.Sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_missed_the_name_of_the_first_region_does_not_rename_it()
+    {
+        LearnCluster();
+        Run(NodeOf(seeds: [Address(2)]), Start);
+        var missed = MetadataEntry.Of(MetadataName.FirstRegion, 1, NodeName.Of("n0"), "eu"u8.ToArray());
+        var start = NodeOf(seeds: [Address(2)], "us");
+
+        Run(start, Start);
+        start.SeedAnswered(Address(2), knowsCluster: true, isLevel: false);
+        Run(start, TimeSpan.FromHours(1));
+        Save(missed);
+
+        Assert.Equal(["eu"], _table.Durable.Ring(64).Regions);
+        Assert.True(start.Saved(missed));
+        Assert.IsType<StartEffect.Refuse>(Assert.Single(Run(start, TimeSpan.FromHours(1))));
+    }
+
+    [Fact]
+    public void A_node_that_forms_a_cluster_makes_its_region_the_home_but_names_no_other_member()
+    {
+        Run(NodeOf(seeds: [Address(1)], "us"), Start);
+
+        Assert.Equal("us", _table.Durable.DefaultHome());
+        Assert.Null(_table.Durable.Find(MetadataName.FirstRegion));
     }
 
     [Fact]

@@ -19,6 +19,9 @@ public sealed class DevRegionsTests
         await PrintsAsync(node, "cluster status", @"region.*n1\W+member\W+100\W+eu.*n2\W+member\W+100\W+us");
         await PrintsAsync(node, "ring show", @"region.*n1\W+100\W+eu.*n2\W+100\W+us");
         await PrintsAsync(node, "ring plan --join n3 --region us", @"\(new\)\W+n3");
+        await PrintsAsync(node, "ring plan --leave-region us", @"n2\W+\(none\)");
+        await PrintsAsync(node, "ring home sets us", "The home of sets is us");
+        await PrintsAsync(node, "ring home", @"maps\W+eu.*\Wsets\W+us");
         await PrintsAsync(node, "entropy", "All replicas are equal");
 
         (await http.PostAsync("/dev/regions/us/cut", null, Cancel)).EnsureSuccessStatusCode();
@@ -36,6 +39,8 @@ public sealed class DevRegionsTests
 
         (await http.PostAsync("/dev/regions/us/heal", null, Cancel)).EnsureSuccessStatusCode();
         await PrintsAsync(node, "entropy", @"eu\W+us\W+yes\W+0\W");
+        await PrintsAsync(node, "cluster leave --region us --wait", @"Done after.*The region us \(n2\) has left");
+        await PrintsAsync(node, "ring home sets", @"sets\W+eu");
     }
 
     private static Task PrintsAsync(string node, string command, string pattern) => MatchesAsync(pattern, async cancel =>

@@ -17,6 +17,12 @@ public static class MetadataName
     /// <summary>The name of the region of members whose ring entries have none. No node can have this name.</summary>
     public const string FirstRegion = RingPrefix + "@region";
 
+    /// <summary>The region of the node that formed the cluster, if it had one. It does not affect the region of any member.</summary>
+    public const string FormedIn = RingPrefix + "@formed";
+
+    /// <summary>The prefix of the home regions of bucket types. They are ring entries, so a move changes the ring's version.</summary>
+    public const string HomePrefix = RingPrefix + "@home/";
+
     /// <summary>The prefix of node facts.</summary>
     public const string NodePrefix = "node/";
 

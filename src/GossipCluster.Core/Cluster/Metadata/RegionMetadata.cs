@@ -31,6 +31,15 @@ public static class RegionMetadata
             : null;
     }
 
+    /// <summary>Why all members of a region cannot leave the ring; null if they can.</summary>
+    public static MetadataError? RefuseRemoval(this Ring ring, string region)
+    {
+        ArgumentNullException.ThrowIfNull(ring);
+        return ring.Regions is [var only] && only == region
+            ? new MetadataError.Region($"{region} is the last region of the ring: no other node could take over its data.")
+            : null;
+    }
+
     /// <summary>True if only nodes with <see cref="Capability.Regions"/> can read the entry of a member of this region.</summary>
     public static bool IsNewToOlderNodes(this MetadataTable table, string region) => region != FirstRegion(table);
 

@@ -5,6 +5,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
+using Microsoft.AspNetCore.Mvc;
 
 namespace GossipCluster.Node.Http.Cluster;
 
@@ -17,6 +18,7 @@ internal static class ClusterEndpoints
         cluster.MapRead("/ring", ShowRing);
         cluster.MapRead("/ring/partitions/{partition:int:min(0)}", Partition);
         cluster.MapRead("/ring/plan", Plan);
+        cluster.MapRegions();
     }
 
     /// <summary>The version of a ring. It is a hash and can only be compared for equality, so it is a string.</summary>
@@ -82,38 +84,26 @@ internal static class ClusterEndpoints
 
     /// <summary>Preview a change of the ring</summary>
     /// <remarks>
-    /// Shows how much data a change would move, without making it. Set one of the parameters: `leave=NAME`, `weight=NAME:W` or `join=NAME[:W[:ZONE]]`. `places` counts replicas: one
-    /// for each partition, n_val and copy. In a cluster with regions, `join` also needs `region=NAME`.
+    /// Shows how much data a change would move, without making it. Set one of the parameters: `leave=NAME`, `leave_region=REGION`,
+    /// `weight=NAME:W` or `join=NAME[:W[:ZONE]]`. `join` takes several nodes with commas between them. In a cluster with regions it also
+    /// needs `region=REGION`, which may be a new one. `places` counts replicas: one for each partition, n_val and copy.
     /// </remarks>
-    internal static IResult Plan(string? leave, string? weight, string? join, string? region, bool? primaries, ICluster cluster)
+    internal static IResult Plan(
+        string? leave, [FromQuery(Name = "leave_region")] string? leaveRegion, string? weight, string? join, string? region,
+        bool? primaries, ICluster cluster)
     {
         var state = cluster.State;
-        var badPlan = Refusal.BadParameter("A plan needs exactly one of the parameters leave=NAME, weight=NAME:W and join=NAME[:W[:ZONE]].");
-        if (new[] { leave, weight, join }.OfType<string>().ToArray() is not [var change]) return badPlan;
-        var parts = change.Split(':', 3);
-        if (!NodeName.TryParse(parts[0], out var name)) return Refusal.BadParameter(NodeName.Rule);
-        var number = 0;
-        if (parts.Length > 1 && !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out number)) return badPlan;
-
-        // A node that has left returns with its former weight and zone.
-        var known = state.Find(name)?.Member ?? new RingMember(name);
-        Ring? after;
-        RingError? error;
-        if (leave is not null && parts.Length == 1)
+        var planned = new PlannedRing(state);
+        var refusal = (leave, leaveRegion, weight, join) switch
         {
-            if (state.Ring.Members.Length == 1 && state.Ring.Contains(name)) return Refusal.RingRefused(new MetadataError.LastMember(name).Sentence);
-            state.Ring.TryWithout(name, out after, out error);
-        }
-        else if (weight is not null && parts.Length == 2) state.Ring.TryWithWeight(name, number, out after, out error);
-        else if (join is not null)
-        {
-            var (zone, joined) = (parts.Length > 2 ? parts[2] : known.Zone, region ?? known.Region);
-            if (state.Ring.RefuseRegion(joined) is { } wrong) return Refusal.RingRefused(wrong.Sentence);
-            state.Ring.TryWith(new RingMember(name, parts.Length > 1 ? number : known.Weight, zone, joined), out after, out error);
-        }
-        else return badPlan;
-
-        if (after is null) return error is RingError.UnknownMember ? Refusal.UnknownMember(name.Text) : Refusal.RingRefused(error!.Sentence);
+            (not null, null, null, null) => planned.Leave(leave),
+            (null, not null, null, null) => planned.LeaveRegion(leaveRegion),
+            (null, null, not null, null) => planned.SetWeight(weight),
+            (null, null, null, not null) => planned.Join(join.Split(','), region),
+            _ => PlannedRing.BadPlan,
+        };
+        if (refusal is not null) return refusal;
+        var after = planned.Ring;
         var plan = RingPlan.Of(state.Ring, after, state.NVals);
         return Answer.Json(new
         {

@@ -89,6 +89,15 @@ internal static class MemberEndpoints
         bool IsDone() => handoff is { IsDone: true } && (standing is null || handoff.HasLeft == (standing == "left"));
     }
 
+    /// <summary>Null if the ring was changed.</summary>
+    public static Refusal? RefusalOf(ChangeReply reply) => reply switch
+    {
+        ChangeReply.Refused { Error: MetadataError.NoRing none } => Refusal.Unavailable(none.Sentence),
+        ChangeReply.Refused refused => Refusal.RingRefused(refused.Error.Sentence),
+        ChangeReply.Undecided undecided => Refusal.Unavailable(undecided.Sentence),
+        _ => null,
+    };
+
     private static Refusal? Find(string name, ClusterState state, out NodeState node)
     {
         node = (NodeName.TryParse(name, out var parsed) ? state.Find(parsed) : null)!;
@@ -100,14 +109,7 @@ internal static class MemberEndpoints
         string name, string change, Func<NodeName, MetadataProtocol.ICommand> command, RingStanding standing, HttpContext http, ICluster cluster, AuditLog log)
     {
         if (Find(name, cluster.State, out var node) is { } unknown) return unknown;
-        var reply = await cluster.ChangeAsync(command(node.Member.Name), http.RequestAborted);
-        var refusal = reply switch
-        {
-            ChangeReply.Refused { Error: MetadataError.NoRing none } => Refusal.Unavailable(none.Sentence),
-            ChangeReply.Refused refused => Refusal.RingRefused(refused.Error.Sentence),
-            ChangeReply.Undecided undecided => Refusal.Unavailable(undecided.Sentence),
-            _ => null,
-        };
+        var refusal = RefusalOf(await cluster.ChangeAsync(command(node.Member.Name), http.RequestAborted));
         log.Add(http, $"a change of the ring, {change} for {name}", refusal?.Sentence ?? "done");
         if (refusal is not null) return refusal;
         var handoff = $"/cluster/members/{name}/handoff?standing={ClusterEndpoints.NameOf(standing)}";

@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Membership;
@@ -51,9 +52,25 @@ internal sealed class MemoryCluster : ICluster
         {
             lock (_gate)
             {
-                return new ClusterState(Self, _table.Ring(_partitions), [3], [.. _table.Under(MetadataName.RingPrefix).Select(NodeOf).OrderBy(node => node.Member.Name)]);
+                var nodes = _table.Under(MetadataName.RingPrefix).Select(NodeOf).OfType<NodeState>();
+                return new ClusterState(Self, _table.Ring(_partitions), [3], [.. nodes.OrderBy(node => node.Member.Name)]);
             }
         }
+    }
+
+    public string HomeOf(string type) => Table.Homes().GetValueOrDefault(type, Table.DefaultHome());
+
+    /// <summary>The present members become the region eu, and these join as the region us.</summary>
+    public MemoryCluster WithSecondRegion(params string[] names)
+    {
+        _table = _table.Merge(_table.StartIn(new RingMember(Self), "eu").Entry!);
+        foreach (var name in names)
+        {
+            Assert.True(_table.TryAdd(new RingMember(NodeName.Of(name), Region: "us"), mayReturn: false, Self, out var entry, out _));
+            _table = _table.Merge(entry!);
+        }
+
+        return this;
     }
 
     public ValueTask<ChangeReply> ChangeAsync(MetadataProtocol.ICommand command, CancellationToken cancel)
@@ -63,6 +80,8 @@ internal sealed class MemoryCluster : ICluster
             MetadataEntry? entry;
             MetadataError? error;
             if (command is MetadataProtocol.PutToken put) (entry, error) = (_table.Next(put.EntryName, Self, put.Token.ToValue()), null);
+            else if (command is MetadataProtocol.MoveHome move)
+                (entry, error) = (_table.Next(move.EntryName, Self, Encoding.UTF8.GetBytes(move.Region)), null);
             else if (command is MetadataProtocol.RemoveMember remove) _table.TryRemove(remove.Node, Self, out entry, out error);
             else if (command is MetadataProtocol.ReturnMember back) _table.TryReturn(back.Node, Self, out entry, out error);
             else _table.TrySetWeight(((MetadataProtocol.SetWeight)command).Node, ((MetadataProtocol.SetWeight)command).Weight, Self, out entry, out error);
@@ -77,11 +96,11 @@ internal sealed class MemoryCluster : ICluster
         lock (_gate) return new(Handoffs.Count > 1 ? Handoffs.Dequeue() : Handoffs.Peek());
     }
 
-    private NodeState NodeOf(MetadataEntry entry)
+    private NodeState? NodeOf(MetadataEntry entry)
     {
-        Assert.True(MetadataName.TryNodeOf(entry.Name, MetadataName.RingPrefix, out var name));
+        if (!MetadataName.TryNodeOf(entry.Name, MetadataName.RingPrefix, out var name)) return null;
         var ring = RingEntry.FromValue(entry.Value.Span)!;
         var facts = new PeerFacts(7, new Address("akka.tcp", "s", name.Text, 4053), $"http://{name}:8098", "1.2.3");
-        return new NodeState(new RingMember(name, ring.Weight, ring.Zone), ring.Standing, !Away.Contains(name.Text), facts, name == Self ? "up" : null, false);
+        return new NodeState(_table.MemberOf(name, ring), ring.Standing, !Away.Contains(name.Text), facts, name == Self ? "up" : null, false);
     }
 }
