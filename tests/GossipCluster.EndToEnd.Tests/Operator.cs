@@ -17,6 +17,13 @@ internal static class Operator
     public static Task WeightAsync(ClusterNode through, string name, int weight, CancellationToken cancel) =>
         AcceptedAsync(Http.PutAsJsonAsync(new Uri(through.Url, $"/cluster/members/{name}/weight"), new { weight }, cancel));
 
+    /// <summary>The region of each member, with spaces between them.</summary>
+    public static async Task<string> RegionsAsync(ClusterNode through, CancellationToken cancel)
+    {
+        var members = (await GetAsync(through, "/cluster/ring", cancel)).GetProperty("members").EnumerateArray();
+        return string.Join(' ', members.Select(member => member.TryGetProperty("region", out var region) ? region.GetString() : null));
+    }
+
     public static Task<JsonElement> PlanAsync(ClusterNode through, string change, CancellationToken cancel) => GetAsync(through, "/cluster/ring/plan?" + change, cancel);
 
     /// <summary>The number of partitions that each member is a primary of.</summary>

@@ -1,19 +1,17 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using GossipCluster.Commands.Nodes;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests;
 
 /// <summary>Measures two regions of three nodes with and without a delay between them, in alternating rounds.</summary>
-public sealed class RegionLatencyFigures(ITestOutputHelper output) : ClusterTest
+public sealed class RegionLatencyFigures : DistantRegions
 {
     private const int Rounds = 4;
     private const int Keys = 1000;
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    private readonly string _devFile = Path.Combine(Path.GetTempPath(), $"gossip-regions-{Guid.NewGuid():N}.json");
     private readonly ConcurrentDictionary<string, ConcurrentBag<double>> _times = new(StringComparer.Ordinal);
     private string _round = string.Empty;
 
@@ -22,8 +20,7 @@ public sealed class RegionLatencyFigures(ITestOutputHelper output) : ClusterTest
     {
         // A connection keeps its delay, so each latency needs a cluster of its own.
         var (near, far) = (await StartRegionsAsync(), await StartRegionsAsync());
-        DevRegion[] regions = [RegionOf(far.Take(3)), RegionOf(far.Skip(3))];
-        new DevFile(string.Empty, []) { Regions = regions, Latency = TimeSpan.FromMilliseconds(80) }.Write(_devFile);
+        MoveApart(far);
         for (var round = -1; round < Rounds; round++)
         {
             if (round == 0) _times.Clear();
@@ -31,33 +28,7 @@ public sealed class RegionLatencyFigures(ITestOutputHelper output) : ClusterTest
             await RunRoundAsync(far, "80 ms apart");
         }
 
-        foreach (var (name, times) in _times.OrderBy(entry => entry.Key, StringComparer.Ordinal))
-        {
-            double[] sorted = [.. times.Order()];
-            var (p50, p99) = (sorted[sorted.Length / 2], sorted[sorted.Length * 99 / 100]);
-            output.WriteLine($"{name}: {sorted.Length} times, p50 {p50:0.0} ms, p99 {p99:0.0} ms");
-        }
-    }
-
-    protected override ValueTask CleanUpAsync()
-    {
-        File.Delete(_devFile);
-        return ValueTask.CompletedTask;
-    }
-
-    private static DevRegion RegionOf(IEnumerable<ClusterNode> nodes) =>
-        new([.. nodes.Select(node => new Uri($"tcp://{node.Remote}").Port)], IsCutOff: false);
-
-    private async Task<ProcessCluster> StartRegionsAsync()
-    {
-        var cluster = await StartCompleteAsync(6, new ClusterPlan
-        {
-            Redis = true,
-            ExtraOf = name => ["--region", name is "n1" or "n2" or "n3" ? "eu" : "us"],
-            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = _devFile },
-        });
-        await Operator.WaitSettledAsync(cluster, 6, TimeSpan.FromMinutes(3), Cancel);
-        return cluster;
+        foreach (var (name, times) in _times.OrderBy(entry => entry.Key, StringComparer.Ordinal)) PrintTimes(name, times);
     }
 
     private Task RunRoundAsync(ProcessCluster cluster, string name)

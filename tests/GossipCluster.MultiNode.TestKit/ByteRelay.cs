@@ -31,6 +31,9 @@ public sealed class ByteRelay : IAsyncDisposable
     /// <summary>The port on 127.0.0.1.</summary>
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
+    /// <summary>How long each read waits before it is forwarded. Delays add up, so this suits one request at a time.</summary>
+    public TimeSpan Delay { get; set; }
+
     /// <summary>Starts a relay.</summary>
     public static ByteRelay To(string host, int port) => new(host, port);
 
@@ -109,6 +112,7 @@ public sealed class ByteRelay : IAsyncDisposable
                 var read = await from.ReceiveAsync(buffer, _end.Token);
                 await _open.Task.WaitAsync(_end.Token);
                 if (read == 0) break;
+                await Task.Delay(Delay, _end.Token);
                 for (var sent = 0; sent < read;) sent += await to.SendAsync(buffer.AsMemory(sent, read - sent), _end.Token);
             }
         }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Specs;
@@ -36,12 +37,14 @@ public sealed class RegionSpec : ClusterTest
         await Operator.WaitSettledAsync(cluster, 4, Patience, Cancel);
         await ExpectVisitsAsync(us[0]);
 
+        await PublishAndExpireAsync(eu[0], us[1]);
         await ServeDuringCutAsync(cluster, eu, us);
         await WaitForAllRegionsAsync(eu[0]);
 
         foreach (var node in eu) await node.KillAsync();
         await VisitAsync(us[1]);
-        foreach (var node in eu) await Operator.LeaveAsync(us[0], node.Name, Cancel);
+        var left = await GossipCli.RunAsync(us[0], ["cluster", "leave", "--region", "eu", "--wait"], Cancel);
+        Assert.True(left.ExitCode == 0, left.Error);
         await Operator.WaitSettledAsync(us, 2, Patience, Cancel);
         using var redis = await RedisClient.ConnectAsync(us[0].RedisPort);
         Assert.Contains("kept", await redis.RunAsync("GET everywhere"), StringComparison.Ordinal);
@@ -59,27 +62,50 @@ public sealed class RegionSpec : ClusterTest
         await cluster[0].StopAsync();
         await cluster[0].RestartAsync();
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
-        await Eventually.EqualAsync("eu eu", RegionsAsync, Patience, Cancel);
-
-        async Task<string> RegionsAsync(CancellationToken cancel)
-        {
-            var ring = await Http.GetFromJsonAsync<RingAnswer>(new Uri(cluster[1].Url, "/cluster/ring"), cancel);
-            return string.Join(' ', ring!.Members.Select(member => member.Region));
-        }
+        await Eventually.EqualAsync("eu eu", cancel => Operator.RegionsAsync(cluster[1], cancel), Patience, Cancel);
     }
 
     private async Task ServeDuringCutAsync(ProcessCluster cluster, ClusterNode[] eu, ClusterNode[] us)
     {
+        await using var feed = new Feed(us[1].Client, new DataKey("counters", "b", null), new WatchOptions(), Cancel);
+        await feed.ReadyAsync(Patience);
         await cluster.Links.PartitionAsync(eu, us);
+        var retried = new WriteOptions { IdempotencyKey = Guid.CreateVersion7() };
+        foreach (var node in cluster) await node.Client.Counters.IncrementAsync("retries", "k", 1, retried, Cancel);
         await VisitAsync(eu[0]);
         await VisitAsync(us[0]);
         Assert.Equal(_visits - 1, (await us[1].Client.Counters.ReadAsync("b", "k0", cancel: Cancel)).Value);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AddAsync(eu[0], "?regions=all"));
+        Assert.Equal(Keys, await us[1].Client.KeysAsync("counters", "b", Cancel).CountAsync(Cancel));
+        await ExpectVisitsAsync(feed, _visits - 1);
 
         await cluster.Links.HealAllAsync();
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         foreach (var node in cluster) await ExpectVisitsAsync(node);
+        await ExpectVisitsAsync(feed, _visits);
+        Assert.Empty(feed.Backwards);
+        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
+        foreach (var node in cluster) Assert.Equal(1, (await node.Client.Counters.ReadAsync("retries", "k", cancel: Cancel)).Value);
     }
+
+    private static async Task PublishAndExpireAsync(ClusterNode from, ClusterNode to)
+    {
+        using var here = await RedisClient.ConnectAsync(from.RedisPort);
+        using var there = await RedisClient.ConnectAsync(to.RedisPort);
+        Assert.Equal("+OK", await here.RunAsync("SET session open EX 3600"));
+        await Eventually.EqualAsync("open", _ => there.RunAsync("GET session"), Patience, Cancel);
+        Assert.Equal(":1", await there.RunAsync("PEXPIRE session 200"));
+        await Eventually.EqualAsync("$-1", _ => here.RunAsync("GET session"), Patience, Cancel);
+
+        // A subscription needs a moment to reach the other nodes.
+        await there.RunAsync("SUBSCRIBE news");
+        var message = there.ReadAsync();
+        await Eventually.TrueAsync(async _ => message.IsCompleted ? null : await here.RunAsync("PUBLISH news hello"), Patience, Cancel);
+        Assert.Equal("*[message news hello]", await message);
+    }
+
+    private static Task ExpectVisitsAsync(Feed feed, int visits) =>
+        feed.UntilAsync(values => values.Values.Count(value => value == $"{visits}") == Keys, Patience);
 
     private static async Task WaitForAllRegionsAsync(ClusterNode node)
     {
@@ -117,8 +143,4 @@ public sealed class RegionSpec : ClusterTest
                 _visits, async cancel => (await node.Client.Counters.ReadAsync("b", name, cancel: cancel)).Value, Patience, Cancel);
         }
     }
-
-    private sealed record RingAnswer(Member[] Members);
-
-    private sealed record Member(string? Region);
 }

@@ -1,24 +1,28 @@
 using System.Diagnostics;
-using GossipCluster.MultiNode.TestKit;
+using Xunit;
 
-namespace GossipCluster.Cli.Tests.Transfer.Redis;
+namespace GossipCluster.MultiNode.TestKit;
 
 /// <summary>A real redis-server without persistence. The test is skipped if it is not installed.</summary>
-internal sealed class RedisServer : IDisposable
+public sealed class RedisServer : IDisposable
 {
     private readonly PortRange _ports = PortRange.Take();
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gossip-redis-");
     private Process? _process;
 
+    /// <summary>The port on 127.0.0.1.</summary>
     public int Port => _ports.First;
 
     /// <summary>A second port, for TLS or the bus of a cluster. In options, it is written as <c>PORT2</c>.</summary>
     public int SecondPort => _ports.First + 1;
 
+    /// <summary>The address of the server.</summary>
     public string Url => $"redis://127.0.0.1:{Port}";
 
+    /// <summary>An open connection.</summary>
     public RedisClient Client { get; private set; } = null!;
 
+    /// <summary>Starts a server, and waits until it accepts connections.</summary>
     public static async Task<RedisServer> StartAsync(params string[] options)
     {
         var program = Platform.Require("redis-server");
@@ -45,6 +49,7 @@ internal sealed class RedisServer : IDisposable
             Assert.DoesNotContain((await Client.RunAsync(command)).Split("; "), reply => reply.StartsWith('-'));
     }
 
+    /// <inheritdoc/>
     public void Dispose()
     {
         Client?.Dispose();
