@@ -58,15 +58,18 @@ public sealed class LuaEngine : IScriptEngine
         }
     }
 
-    private sealed class Run(LuaEngine engine, LuaInterpreter? interpreter) : IScriptRun
+    private sealed class Run(LuaEngine engine, LuaInterpreter interpreter) : IScriptRun
     {
-        public ScriptStep Advance(RedisReply? reply) => interpreter!.Advance(reply);
+        private bool _hasEnded;
+
+        public ScriptStep Advance(RedisReply? reply) => interpreter.Advance(reply);
 
         public void Dispose()
         {
-            if (interpreter is { IsReusable: true } && engine._idle.Count < IdleCountMax) engine._idle.Push(interpreter);
-            else interpreter?.Dispose();
-            interpreter = null;
+            if (_hasEnded) return;
+            _hasEnded = true;
+            if (interpreter.IsReusable && engine._idle.Count < IdleCountMax) engine._idle.Push(interpreter);
+            else interpreter.Dispose();
         }
     }
 }

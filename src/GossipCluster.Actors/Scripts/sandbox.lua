@@ -82,12 +82,29 @@ globals._G = readOnly(globals)
 local ofStrings = getmetatable('')
 ofStrings.__index, ofStrings.__metatable = library.string, sealed
 
+local flags = {
+  ['no-writes'] = true, ['allow-oom'] = true, ['allow-stale'] = true, ['no-cluster'] = true, ['allow-cross-slot-keys'] = true,
+}
+
+local function compileWithShebang(source)
+  local engine, options = string.match(source, '^#!(%S*)([^\n]*)')
+  if not engine then return compile(source) end
+  if engine ~= 'lua' then return nil, 'Unexpected engine in script shebang: ' .. engine end
+  for option in string.gmatch(options, '%S+') do
+    if not string.find(option, '^flags=') then return nil, 'Unknown lua shebang option: ' .. option end
+    for flag in string.gmatch(option, '[^,]+', #'flags=' + 1) do
+      if not flags[flag] then return nil, 'Unexpected flag in script shebang: ' .. flag end
+    end
+  end
+  return compile('--' .. source)
+end
+
 -- LuaInterpreter limits this cache: it does not reuse a state that has grown large.
 local compiled = {}
 
 local function run(source, keys, arguments, seed)
   local script, problem = compiled[source], nil
-  if not script then script, problem = compile((string.gsub(source, '^#!lua%f[%s]', '--'))) end
+  if not script then script, problem = compileWithShebang(source) end
   if not script then return { err = 'ERR Error compiling script (new function): ' .. problem } end
   compiled[source] = script
   if not seed then return true end

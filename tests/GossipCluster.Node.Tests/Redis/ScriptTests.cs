@@ -28,6 +28,8 @@ public sealed class ScriptTests(RedisNode node)
         @"cjson.encode({1, 2.5, 'a/\n\1', {}, {a = false}, cjson.null}), cjson.encode({[3] = 1}), (pcall(cjson.encode, {[99] = 1}))",
         """cjson.decode([[ {"a" : [1e2, "\u00e9\ud83d\ude00\t", false, [], true]} ]]).a, cjson.decode('null') == cjson.null""",
         "pcall(cjson.decode, '[1,]'), pcall(cjson.decode, '{1:2}'), pcall(cjson.decode, '1 2'), (pcall(cjson.decode, ''))",
+        "cmsgpack.pack(1, -33, 300, -2 ^ 40, 0.5, 0.1, ('x'):rep(40), {a = {true, false}}, {[2] = 1}, nil)",
+        "cmsgpack.unpack(cmsgpack.pack({a = {-1, 2 ^ 40, ('x'):rep(300)}})).a, cmsgpack.unpack_one(cmsgpack.pack(1, 'a', 3), 1)",
         "setmetatable({}, {__index = function(_, k) return k end}).x, xpcall(function() error({7}) end, function(e) return e[1] end)",
         "{('a.b'):find('.', 1, true)}, {('abab'):find('a', -2)}, {('abc'):gsub('.', {a = 1}, 2)}, {('ab'):gsub('.', string.upper)}",
     ];
@@ -98,6 +100,7 @@ public sealed class ScriptTests(RedisNode node)
     [InlineData("redis.call('get')", "Wrong number")]
     [InlineData(Set + " redis.pcall('get', 'other')", "only one key")]
     [InlineData(Set + " redis.call('del', KEYS[1], 'other')", "only one key")]
+    [InlineData("#!lua flags=no-write\n" + Set, "Unexpected flag")]
     [InlineData("#!lua flags=no-writes\n" + Set, "read-only")]
     public async Task A_script_cannot_reach_beyond_its_key(string script, string error)
     {
