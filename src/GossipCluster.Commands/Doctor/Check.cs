@@ -10,7 +10,10 @@ internal sealed record Check(string Id, string Invariant, Func<ClusterSnapshot, 
 {
     /// <summary>All checks of the doctor.</summary>
     public static ImmutableArray<Check> All { get; } =
-        [.. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. RegionChecks.All, .. MachineChecks.All];
+    [
+        .. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. RegionChecks.All, .. MachineChecks.All,
+        .. DecisionChecks.All,
+    ];
 
     /// <summary>Runs all checks. The most serious findings come first.</summary>
     public static ImmutableArray<Finding> CheckInvariants(ClusterSnapshot snapshot) => [.. All.SelectMany(check => check.Find(snapshot)).OrderBy(finding => finding.Gravity)];

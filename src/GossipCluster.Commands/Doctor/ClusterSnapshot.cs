@@ -11,6 +11,9 @@ internal sealed record ClusterSnapshot(ImmutableArray<NodeSnapshot> Nodes, Immut
     /// <summary>When the snapshot was taken, by the operator's clock.</summary>
     public DateTimeOffset At { get; init; }
 
+    /// <summary>For each partition, the primaries of all regions for the greatest n_val. Empty if they are not known.</summary>
+    public ImmutableArray<string[]> Primaries { get; init; } = [];
+
     /// <summary>The median of the nodes' clocks. The operator's own clock may be wrong and is not trusted.</summary>
     public DateTimeOffset Now => Answering.Select(node => node.Clock.Offset).Order().ToArray() is { Length: > 0 } offsets ? At + offsets[(offsets.Length - 1) / 2] : At;
 
@@ -75,6 +78,9 @@ internal sealed record NodeSnapshot(string Name, bool IsMember = true)
     /// <summary>Its bucket types, each with data type and n_val.</summary>
     public ImmutableSortedSet<string> Types { get; init; } = [];
 
+    /// <summary>The commands of Redis clients that it has refused since its start.</summary>
+    public ImmutableArray<RefusedCommand> RefusedCommands { get; init; } = [];
+
     /// <summary>Whether it has a working connection to the other node.</summary>
     public bool Reaches(string other) => Peers.Any(peer => peer.Name == other && peer.Reachable);
 }
@@ -84,6 +90,9 @@ internal sealed record ReplicasSnapshot
 {
     /// <summary>Replicas for which the node is a primary but has not received all data yet.</summary>
     public int Unsynced { get; init; }
+
+    /// <summary>Replicas for which the node is a primary but cannot vote on decisions yet.</summary>
+    public ImmutableArray<(int N, int Partition)> NonVoters { get; init; } = [];
 
     /// <summary>Changes that reachable peers lack although this node has them.</summary>
     public ImmutableArray<LackingSnapshot> Lacking { get; init; } = [];
@@ -167,4 +176,11 @@ internal sealed record InvariantsAnswer(long Items, BrokenRule[] Breaches);
 internal sealed record BrokenRule(string Rule, int Partition, string? Key = null, string? Peer = null);
 
 /// <summary>One bucket type in the answer of <c>/types</c>.</summary>
-internal sealed record TypeAnswer(string Name, string Datatype = "set", int NVal = 3, bool Retired = false);
+internal sealed record TypeAnswer(string Name, string Datatype = "set", int NVal = 3, bool Retired = false)
+{
+    /// <summary>The region that votes on its decisions; empty in a cluster without regions, and null if it is not known.</summary>
+    public string? Home { get; init; }
+}
+
+/// <summary>One entry of <c>refused</c> in the answer of <c>/cluster/redis</c>.</summary>
+internal sealed record RefusedCommand(string Command, long Count, double SecondsAgo, string Reason);

@@ -19,6 +19,9 @@ internal static class SnapshotReader
     // Longer than a node takes to notice that another one is gone (links.silence-max).
     private static readonly TimeSpan Noticing = TimeSpan.FromSeconds(3);
 
+    // Longer than a primary takes to become a voter after a start.
+    private static readonly TimeSpan Census = TimeSpan.FromSeconds(5);
+
     /// <summary>Takes a snapshot.</summary>
     /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
     public static async Task<ClusterSnapshot> ReadAsync(CommandRun run, bool skipsData, CancellationToken cancel)
@@ -36,7 +39,14 @@ internal static class SnapshotReader
 
         var types = await run.Node.GetAsync<TypesAnswer>("/types", cancel);
         snapshots = [.. snapshots.Zip(rules, (snapshot, found) => snapshot with { Rules = found })];
-        return new ClusterSnapshot([.. snapshots], [.. types.Types.Where(type => !type.Retired)]) { At = DateTimeOffset.UtcNow };
+        var homes = (await IfServedAsync<HomesAnswer>(run.Node, "/cluster/homes", cancel))?.Homes ?? [];
+        var active = types.Types.Where(type => !type.Retired)
+            .Select(type => type with { Home = homes.FirstOrDefault(home => home.Type == type.Name)?.Region });
+        return new ClusterSnapshot([.. snapshots], [.. active])
+        {
+            Primaries = [.. (await IfServedAsync<RingAnswer>(run.Node, "/cluster/ring?primaries=true", cancel))?.Primaries ?? []],
+            At = DateTimeOffset.UtcNow,
+        };
 
         Task<NodeSnapshot[]> CheckAsync() => Task.WhenAll(nodes.All.Select(node => NodeAsync(node, cancel)));
     }
@@ -59,6 +69,7 @@ internal static class SnapshotReader
                 Member = seen.All.FirstOrDefault(member => member.Self) ?? snapshot.Member,
                 Peers = [.. seen.Members.Where(member => !member.Self)],
                 Replicas = await ReplicasAsync(node, cancel),
+                RefusedCommands = [.. (await IfServedAsync<RedisAnswer>(client, "/cluster/redis", cancel))?.Refused ?? []],
                 Audits = await AuditsAsync(node, cancel),
                 Types = [.. (await client.GetAsync<TypesAnswer>("/types", cancel)).Types.Select(type => $"{type.Name} ({type.Datatype}, n_val {type.NVal})")],
             };
@@ -69,10 +80,26 @@ internal static class SnapshotReader
         }
     }
 
+    /// <summary>Null if the node does not have the resource, because it is older or still starting.</summary>
+    private static async Task<T?> IfServedAsync<T>(GossipClusterClient node, string path, CancellationToken cancel)
+        where T : class
+    {
+        try
+        {
+            return await node.GetAsync<T>(path, cancel);
+        }
+        catch (GossipClusterException refused) when (refused.Status is not null)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads the replicas of a node; null if it cannot report them yet. If differences last longer than a moment, a second sample shows whether they shrink.</summary>
     private static async Task<ReplicasSnapshot?> ReplicasAsync(NodeInSet node, CancellationToken cancel)
     {
         var first = await CheckAsync();
+        for (var watch = Stopwatch.StartNew(); first is { NonVoters.IsEmpty: false } && watch.Elapsed < Census; first = await CheckAsync())
+            await Task.Delay(Census / 10, cancel);
         if (first is null || first.Lacking.All(peer => peer.Age < RecheckAfter)) return first;
         await Task.Delay(RecheckAfter, cancel);
         return await CheckAsync() is not { } second ? null : second with
@@ -92,6 +119,7 @@ internal static class SnapshotReader
         return new ReplicasSnapshot
         {
             Unsynced = primaries.Count(replica => !replica.Synced),
+            NonVoters = [.. primaries.Where(replica => !replica.Voter).Select(replica => (replica.N, replica.Partition))],
             Lacking =
             [
                 .. primaries.SelectMany(replica => replica.Peers).Where(peer => peer is { Reachable: true, DotsLacking: > 0 }).GroupBy(peer => peer.Node, StringComparer.Ordinal)
@@ -122,4 +150,12 @@ internal static class SnapshotReader
     }
 
     private sealed record TypesAnswer(TypeAnswer[] Types);
+
+    private sealed record HomesAnswer(HomeAnswer[] Homes);
+
+    private sealed record HomeAnswer(string Type, string Region = "");
+
+    private sealed record RingAnswer(string[][]? Primaries = null);
+
+    private sealed record RedisAnswer(RefusedCommand[]? Refused = null);
 }

@@ -67,6 +67,12 @@ internal sealed record HintStatus(bool Paused = false, long Bytes = 0, long Keys
 /// <summary>One replica of a partition.</summary>
 internal sealed record Replica(bool Primary = true, bool Synced = true)
 {
+    public int N { get; init; }
+
+    public int Partition { get; init; }
+
+    public bool Voter { get; init; } = true;
+
     public long LogBytes { get; init; }
 
     public long HintDots { get; init; }

@@ -17,6 +17,18 @@ public sealed class CheckTests
 
     private static readonly ClusterSnapshot Healthy = new([Node("n1"), Node("n2"), Node("n3")], [new TypeAnswer("sets"), new TypeAnswer("counters")]) { At = Now };
 
+    private static readonly ClusterSnapshot Voting =
+        Healthy with { Types = [new("sets") { Home = "" }], Primaries = [["n1", "n2", "n3"], ["n3", "n1", "n2"]] };
+
+    /// <summary>Findings that never come alone.</summary>
+    private static readonly (string Cause, string Id, string Says, ClusterSnapshot Snapshot)[] Consequences =
+    [
+        ("node-down", "no-majority", "on n1 and n2 for 1 of 2 partitions of pairs:",
+            Away(Voting with { Types = [.. Voting.Types, new("pairs", NVal: 2) { Home = "" }] }, "n3", isHanging: false)),
+        ("version-differs", "decisions-off", "older version of n1 and n3",
+            Change(CannotVote(Voting, "n2"), "n2", node => node with { Member = node.Member with { Capabilities = ["decisions"] } })),
+    ];
+
     /// <summary>Changes that cause a problem, by the id of its finding.</summary>
     private static readonly (string Id, Func<ClusterSnapshot, ClusterSnapshot> Spoil)[] Ills =
     [
@@ -59,6 +71,8 @@ public sealed class CheckTests
         ("log-shortened", snapshot => Self(snapshot, "n2", self => self with { LogShortenedAt = Now.AddDays(-6) })),
         ("certificate-ends", snapshot => Self(snapshot, "n2", self => self with { CertificateEnd = Now.AddDays(9) })),
         ("open", snapshot => Self(snapshot, "n2", self => self with { Open = true })),
+        ("too-few-voters", _ => CannotVote(CannotVote(Voting, "n1"), "n2")),
+        ("commands-refused", snapshot => Refuses(Refuses(snapshot, "n1", 5, secondsAgo: 3), "n2", 5, secondsAgo: 3)),
     ];
 
     [Fact]
@@ -78,7 +92,40 @@ public sealed class CheckTests
     }
 
     [Fact]
-    public void Every_check_has_its_own_problem() => Assert.Equal(Check.All.Select(check => check.Id).Order(StringComparer.Ordinal), Ills.Select(ill => ill.Id).Order(StringComparer.Ordinal));
+    public void Every_check_has_its_own_problem() => Assert.Equal(
+        Check.All.Select(check => check.Id).Order(StringComparer.Ordinal),
+        Ills.Select(ill => ill.Id).Concat(Consequences.Select(one => one.Id)).Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Unavailable_decisions_are_reported_after_their_cause() => Assert.All(Consequences, one =>
+    {
+        Assert.Equal([one.Cause, one.Id], Ids(one.Snapshot).Distinct());
+        Assert.Contains(one.Says, Check.CheckInvariants(one.Snapshot)[^1].What, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Decisions_need_only_a_majority_of_voters()
+    {
+        var oneAway = Away(Voting, "n3", isHanging: false);
+
+        Assert.Equal(["node-down"], Ids(oneAway));
+        Assert.Empty(Ids(CannotVote(Voting, "n1")));
+        Assert.Equal(["node-down", "too-few-voters"], Ids(CannotVote(oneAway, "n1")));
+    }
+
+    [Theory]
+    [InlineData("eu", false)]
+    [InlineData("us", true)]
+    public void Only_the_home_region_needs_a_majority(string home, bool isLost)
+    {
+        var nodes = Away(Voting, "n3", isHanging: false).Nodes.Select(node => node with { Region = node.Name == "n3" ? "us" : "eu" });
+
+        Assert.Equal(isLost, Ids(Voting with { Nodes = [.. nodes], Types = [new("sets") { Home = home }] }).Contains("no-majority"));
+    }
+
+    [Fact]
+    public void Few_or_old_refusals_of_a_command_are_not_a_finding() =>
+        Assert.Empty(Ids(Refuses(Refuses(Healthy, "n1", 9, secondsAgo: 3), "n2", 500, secondsAgo: 601)));
 
     [Fact]
     public void Divergence_that_shrinks_or_is_recent_and_an_uncertain_clock_are_not_findings()
@@ -148,6 +195,12 @@ public sealed class CheckTests
             "Region eu cannot reach us. Changes that us has not confirmed: 14, for at least 3.0 s.",
             Assert.Single(Check.CheckInvariants(Lags(Healthy, cut, cut))).What);
     }
+
+    private static ClusterSnapshot CannotVote(ClusterSnapshot snapshot, string name) =>
+        Replicas(snapshot, name, replicas => replicas with { NonVoters = [(3, 1)] });
+
+    private static ClusterSnapshot Refuses(ClusterSnapshot snapshot, string name, int count, int secondsAgo) =>
+        Change(snapshot, name, node => node with { RefusedCommands = [new("XADD", count, secondsAgo, "No streams.")] });
 
     private static ClusterSnapshot Lags(ClusterSnapshot snapshot, params RegionPair[] pairs) =>
         Replicas(snapshot, "n2", replicas => replicas with { Regions = [.. pairs] });
