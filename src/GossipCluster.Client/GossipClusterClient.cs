@@ -34,6 +34,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     private const string IdempotencyHeader = "Idempotency-Key";
     private static readonly MediaTypeHeaderValue Json = new("application/json");
 
+    // The tag of a missing key. With null, a write that passes it on would have no condition.
+    private const string AbsentTag = "absent";
+
     // Whether an earlier attempt of the request may have been applied.
     private static readonly HttpRequestOptionsKey<bool> MayBeDone = new("GossipCluster.MayBeDone");
 
@@ -167,7 +170,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             // 404 also means an unknown bucket type. A missing key has its own title, or a JSON body on servers that do not send problem details.
             var problem = await Problem.OfAsync(response, cancel);
             var isMissing = response.StatusCode == HttpStatusCode.NotFound && (problem.Title == Problem.NotFound || response.Content.Headers.ContentType?.MediaType == "application/json");
-            return isMissing ? new Datum<JsonElement>(false, default, Header(response, ContextHeader)) : throw NotDone(response, problem);
+            if (!isMissing) throw NotDone(response, problem);
+            return new Datum<JsonElement>(false, default, Header(response, ContextHeader)) { ETag = AbsentTag };
         }
 
         using var document = await ParseAsync(response, cancel);
@@ -199,7 +203,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
         var name = key.Key ?? Uri.UnescapeDataString(response.Headers.Location!.OriginalString.Split('/')[^1]);
         _ = int.TryParse(Header(response, CopiesHeader), CultureInfo.InvariantCulture, out var copies);
-        if (!options.ReturnBody) return new Written<JsonElement>(name, default, Header(response, ContextHeader), copies);
+        if (!options.ReturnBody)
+            return new Written<JsonElement>(name, default, Header(response, ContextHeader), copies) { ETag = string.Empty };
 
         using var document = await ParseAsync(response, cancel);
         return new Written<JsonElement>(name, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document), copies)
@@ -272,8 +277,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     private static void AddConditions(HttpRequestHeaders headers, WriteOptions options)
     {
-        if (options.IfMatch is { } tag) headers.TryAddWithoutValidation("If-Match", tag == "*" ? tag : $"\"{tag.Trim('"')}\"");
-        if (options.IfAbsent) headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
+        if (options.IfMatch is { } tag and not AbsentTag)
+            headers.TryAddWithoutValidation("If-Match", tag == "*" ? tag : $"\"{tag.Trim('"')}\"");
+        if (options.IfAbsent || options.IfMatch == AbsentTag) headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
     }
 
     /// <summary>An older node sends none. The tag is then empty and matches nothing, because null would remove the condition.</summary>

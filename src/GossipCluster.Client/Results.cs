@@ -11,7 +11,7 @@ public sealed record Datum<T>(bool Exists, T? Value, string? Context)
     /// <summary>The time until the key expires; null if it does not expire.</summary>
     public TimeSpan? TimeToLive { get; init; }
 
-    /// <summary>Identifies the value, for <see cref="WriteOptions.IfMatch"/>; null if the key does not exist.</summary>
+    /// <summary>Identifies the value, or that the key does not exist, for <see cref="WriteOptions.IfMatch"/>.</summary>
     public string? ETag { get; init; }
 }
 
@@ -26,6 +26,7 @@ public sealed record Written<T>(string Key, T? Value, string? Context, int Copie
     public bool WasAbsent { get; init; }
 
     /// <summary>With <see cref="WriteOptions.ReturnBody"/>, identifies the value for <see cref="WriteOptions.IfMatch"/>.</summary>
+    /// <value>Otherwise it matches no value.</value>
     public string? ETag { get; init; }
 }
 

@@ -26,6 +26,22 @@ public sealed class SingleAddressTests
         Assert.Single(server.Requests.Select(request => request.Split("Idempotency-Key: ")[1][..36]).Distinct(StringComparer.Ordinal));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_condition_has_failed_only_if_no_earlier_attempt_can_take_effect(bool isLost)
+    {
+        var failed = ScriptedServer.Answer("412 Precondition Failed", """{"title":"condition-failed"}""", "application/problem+json");
+        await using var server = new ScriptedServer(isLost ? Lost : Starting, failed) { CloseAfterEach = true };
+        using var client = new GossipClusterClient(server.Url);
+
+        var error = await Assert.ThrowsAsync<GossipClusterException>(
+            () => client.Registers.AssignAsync("b", "k", "a", new WriteOptions { IfMatch = "1f", AllRegions = true }, Cancel));
+
+        Assert.Equal((isLost, !isLost), (error.MayHaveBeenApplied, error.IsConditionFailed));
+        Assert.All(server.Requests, request => Assert.Matches("(?s)w=decide&regions=all .*If-Match: \"1f\"", request));
+    }
+
     [Fact]
     public async Task A_retry_opens_a_new_connection()
     {

@@ -52,11 +52,11 @@ public partial class RegisterType(IGossipCluster client, string bucketType) : Bu
         {
             var read = await ReadAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
             if (next(read.Exists ? read.Value : null) is not { } text) return false;
-            if (read.Exists && string.IsNullOrEmpty(read.ETag))
+            if (string.IsNullOrEmpty(read.ETag))
                 throw new GossipClusterException(Failure.Refused, "The answer has no ETag. A proxy or decorator must pass it on.");
             try
             {
-                await AssignAsync(bucket, key, text, options with { IfMatch = read.ETag, IfAbsent = !read.Exists }, cancel);
+                await AssignAsync(bucket, key, text, options with { IfMatch = read.ETag }, cancel);
                 return true;
             }
             catch (GossipClusterException refused) when (refused.IsConditionFailed)

@@ -32,4 +32,18 @@ public sealed class SchemaValueTests
 
         Assert.Equal((type, Capability.Regions), (SchemaValue.ReadType(name, SchemaValue.Of(type)), SchemaValue.NeedOf(type)));
     }
+
+    [Theory]
+    [InlineData(false, false, null)]
+    [InlineData(true, false, Capability.Decisions)]
+    [InlineData(false, true, Capability.Decisions)]
+    public void Only_decide_and_multi_need_the_capability_of_decisions(bool decidesAll, bool refusesMultiKey, Capability? need)
+    {
+        var properties = BucketProperties.Standard with { DecidesAll = decidesAll, RefusesMultiKey = refusesMultiKey };
+        var type = BucketType.Redis with { Properties = properties };
+
+        Assert.True(SchemaValue.TryReadBucket(SchemaValue.Of(properties), out var read));
+        Assert.Equal((properties, need, need is null), (read, SchemaValue.NeedOf(properties), SchemaValue.Of(properties)[0] == 1));
+        Assert.Equal((type, need), (SchemaValue.ReadType(type.Name, SchemaValue.Of(type)), SchemaValue.NeedOf(type)));
+    }
 }

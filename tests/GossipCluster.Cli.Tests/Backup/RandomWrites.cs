@@ -47,6 +47,8 @@ internal sealed class RandomWrites(ClusterNode node, int seed, CancellationToken
             if (before.TryGetProperty("ttl", out _)) props["ttl"] = Pick(0, 86_400);
             if (datatype != "limit" && before.TryGetProperty("evict", out var evict)) props["evict"] = !evict.GetBoolean();
             if (datatype == "hll") props["hll_precision"] = 10;
+            if (datatype is "set" or "register") props["decide"] = "all";
+            if (type == "redis") props["multi"] = "one-key";
             await PutAsync($"{path}/props", props);
             await ChangeBucketAsync(path, Buckets[2], datatype == "hll" ? 8 : null);
         }

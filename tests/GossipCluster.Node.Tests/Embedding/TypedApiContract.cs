@@ -14,6 +14,32 @@ public abstract class TypedApiContract
     protected abstract IGossipCluster Store { get; }
 
     [Fact]
+    public async Task Compare_and_set_changes_only_the_expected_text()
+    {
+        Assert.False(await Store.Registers.CompareAndSetAsync(_bucket, Key, string.Empty, "a", Cancel));
+        Assert.True(await Store.Registers.CompareAndSetAsync(_bucket, Key, null, "a", Cancel));
+        Assert.False(await Store.Registers.CompareAndSetAsync(_bucket, Key, null, "b", Cancel));
+        Assert.True(await Store.Registers.CompareAndSetAsync(_bucket, Key, "a", "c", Cancel));
+
+        Assert.Equal("c", (await Store.Registers.ReadAsync(_bucket, Key, cancel: Cancel)).Value);
+    }
+
+    [Fact]
+    public async Task A_failed_condition_throws_even_for_a_remove()
+    {
+        var first = await Store.SortedSets.AddAsync(_bucket, Key, "ann", 1, new() { IfAbsent = true, ReturnBody = true }, Cancel);
+        var old = new WriteOptions { IfMatch = first.ETag };
+        await Store.SortedSets.AddAsync(_bucket, Key, "ann", 2, old, Cancel);
+
+        var failed = await Assert.ThrowsAsync<GossipClusterException>(() => Store.SortedSets.RemoveAsync(_bucket, Key, "ann", old, Cancel));
+
+        Assert.True(failed.IsConditionFailed);
+        var (key, read) = (new DataKey("sortedsets", _bucket, Key), await Store.SortedSets.ReadAsync(_bucket, Key, cancel: Cancel));
+        await Assert.ThrowsAsync<GossipClusterException>(() => Store.DeleteWithAsync(key, old, Cancel));
+        Assert.True(await Store.DeleteWithAsync(key, new() { IfMatch = Assert.IsType<string>(read.ETag) }, Cancel));
+    }
+
+    [Fact]
     public async Task Every_data_type_is_written_and_read()
     {
         byte[] bytes = [255, 0, 128];

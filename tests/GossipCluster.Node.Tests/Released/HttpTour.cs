@@ -11,7 +11,8 @@ internal sealed class HttpTour(WatchedServer server)
     // These belong to HTTP itself, to browsers, proxies and libraries, or to this test.
     private static readonly HashSet<string> OtherHeaders = new(
         [
-            .. typeof(HeaderNames).GetFields().Select(field => (string)field.GetValue(null)!).Except(["Location", "Link"]),
+            .. typeof(HeaderNames).GetFields().Select(field => (string)field.GetValue(null)!)
+                .Except(["Location", "Link", "ETag"]),
             "Sec-Fetch-Site", "X-Accel-Buffering", "X-Prometheus-Scrape-Timeout-Seconds",
             WatchedServer.RouteHeader, WatchedServer.ReadsHeader,
         ],

@@ -52,7 +52,7 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
         };
         return await store.WriteAsync(command) switch
         {
-            WriteReply.Written { Value: { } value } done => new ReadReply.Found(value, done.Clock),
+            WriteReply.Written { Value: { } value } done => new ReadReply.Found(value, done.Clock) { ExpiresAt = done.ExpiresAt },
             WriteReply.Written done => new ReadReply.NotFound(done.Clock),
             WriteReply.Refused { Error.Problem: OperationProblem.NotPresent } => new ReadReply.NotFound(DotSet.Empty),
             WriteReply.Refused refused => new ReadReply.Unsatisfied(refused.Error.Sentence),

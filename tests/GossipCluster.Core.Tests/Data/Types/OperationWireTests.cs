@@ -31,6 +31,8 @@ public sealed class OperationWireTests
         new Operation.RunCommands([Operation.Utf8("INCRBY", "2"), Operation.Utf8("GET")], OnlyReads: false, R: 2, Seed: 7),
         Operation.Delete.Instance,
         Operation.Touch.Instance,
+        new Operation.Conditional(Operation.AssignText("value")) { IfMatch = [7, ulong.MaxValue], IfNoneMatch = [] },
+        new Operation.Conditional(Inner: null),
     ];
 
     [Fact]
@@ -45,6 +47,10 @@ public sealed class OperationWireTests
             Assert.Equal(bytes, Bytes(read));
         }
     }
+
+    [Fact]
+    public void Conditions_cannot_be_nested() =>
+        Assert.False(Form.TryRead(Bytes(new Operation.Conditional(new Operation.Conditional(Inner: null))), out _, out _));
 
     [Fact]
     public void There_is_a_form_for_every_operation() =>

@@ -21,6 +21,10 @@ public sealed class RegisterTieTests
         Assert.Equal("b"u8.ToArray(), Assert.IsType<DataValue.Register>(one.Read(Datum)).Value.ToArray());
     }
 
+    [Fact]
+    public void The_tag_of_a_register_does_not_depend_on_ids() =>
+        Assert.Equal(ValueTag.Of(Assigned(1, "a").Read(Datum)!), ValueTag.Of(Assigned(2, "a").Read(Datum)!));
+
     private static Replica Assigned(ulong incarnation, string value)
     {
         var replica = new Replica(new ReplicaId(NodeName.Of("n1"), incarnation));

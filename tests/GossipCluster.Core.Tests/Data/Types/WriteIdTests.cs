@@ -367,6 +367,26 @@ public sealed class WriteIdTests
 
     private static string Text(Replica replica) => Text(replica.Read(Datum));
 
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void The_receipt_of_a_decision_outlasts_its_key_until_it_is_settled(string name)
+    {
+        var ((type, write, value, _, _), id) = (Writes[name], NewId());
+        var create = new Operation.Conditional(write) { IfNoneMatch = [ValueTag.Any] };
+        Write(_a, type, create, id);
+        SyncBoth();
+
+        Write(_b, type, create, id);
+        Assert.Equal(value, Text(_b.Read(Datum)));
+        Write(_b, type, new Operation.Conditional(Operation.Delete.Instance) { IfMatch = [ValueTag.Of(_a.Read(Datum)!)] }, NewId());
+        Write(_b, type, create, id);
+        Assert.Null(_b.Read(Datum));
+        SyncBoth();
+        Settle();
+
+        Assert.Empty(_a.LiveDots(Datum).Dots());
+    }
+
     internal static string Text(DataValue? value) => value switch
     {
         DataValue.Elements set => "{" + string.Join(' ', set.Texts) + "}",

@@ -31,6 +31,12 @@ public sealed class RealClusterTests : ICollectionFixture<RealCluster>
 public sealed class RealBatchTests(RealCluster cluster) : BatchContract(cluster);
 
 [Collection(RealClusterTests.Name)]
+public sealed class RealConditionTests(RealCluster cluster) : ConditionContract(cluster)
+{
+    protected override IEnumerable<Uri> Addresses => Enumerable.Range(0, 3).Select(node => ((RealCluster)Node).Nodes[node].Url);
+}
+
+[Collection(RealClusterTests.Name)]
 public sealed class RealContextTests(RealCluster cluster) : ContextContract(cluster);
 
 [Collection(RealClusterTests.Name)]

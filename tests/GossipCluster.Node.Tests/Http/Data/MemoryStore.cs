@@ -49,7 +49,10 @@ internal sealed class MemoryStore(TimeProvider clock) : IStore
             var staged = _replica.Stage(command.Type, command.Key, command.Operation, new WriteContext(clock.GetUtcNow(), command.Observed, Id: command.Id, TimeToLive: command.TimeToLive));
             if (staged.Error is { } error) return new WriteReply.Refused(error);
             _replica.Commit(_replica.Seal());
-            return new WriteReply.Written(1, _replica.Clock, command.ReturnValue ? _replica.Read(command.Key) : null);
+            return new WriteReply.Written(1, _replica.Clock, command.ReturnValue ? _replica.Read(command.Key) : null)
+            {
+                ExpiresAt = _replica.SnapshotOf(command.Key).ExpiresAt,
+            };
         }
     }
 

@@ -16,6 +16,25 @@ public class SchemaTests(MemoryNode node) : SchemaContract(node), IClassFixture<
         Assert.Equal(204, reply.Status);
         Assert.True(fresh.Store.Schema.Find("redis") is { IsRedis: true, Properties.Evict: true });
     }
+
+    [Fact]
+    public async Task A_database_of_redis_has_its_own_decide_and_multi()
+    {
+        await using var fresh = new MemoryNode();
+        await fresh.InitializeAsync();
+
+        Assert.Equal(204, await PutAsync("redis/buckets/1", """{"multi":"one-key"}"""));
+        Assert.Equal(204, await PutAsync("redis", """{"decide":"all"}"""));
+        Assert.Equal(400, await PutAsync("redis", """{"decide":true}"""));
+        Assert.Equal(400, await PutAsync("limits/buckets/b", """{"decide":"all"}"""));
+        Assert.Equal(400, await PutAsync("sets", """{"multi":"one-key"}"""));
+
+        Assert.Matches("""decide":"auto.*multi":"one-key""", (await fresh.GetAsync("/types/redis/buckets/1/props")).Body);
+        Assert.Matches("""decide":"all(?!.*"multi")""", (await fresh.GetAsync("/types/redis/buckets/0/props")).Body);
+
+        async Task<int> PutAsync(string place, string props) => (await fresh.SendAsync(
+            "PUT", $"/types/{place}/props", System.Text.Encoding.UTF8.GetBytes($$"""{"props":{{props}}}"""), "application/json")).Status;
+    }
 }
 
 /// <summary>The tests that every node must pass.</summary>

@@ -1,0 +1,116 @@
+using GossipCluster.Client;
+using GossipCluster.MultiNode.TestKit;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GossipCluster.Node.Tests.Embedding;
+
+public sealed class LeaseTests : IDisposable
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.UtcNow);
+    private readonly InMemoryNode _node;
+
+    public LeaseTests() => _node = new InMemoryNode(_clock);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private LeaseType Leases => new(_node.Client, "registers", _clock);
+
+    [Fact]
+    public async Task A_lease_passes_on_when_it_ends_or_is_released()
+    {
+        var first = (await AcquireAsync(Leases))!;
+        _clock.Advance(Minute / 2);
+        await Leases.RenewAsync(first, Minute, Cancel);
+        await Leases.RenewAsync(first, Minute / 60, Cancel);
+        _clock.Advance(Minute / 2);
+        Assert.Null(await AcquireAsync(Leases));
+        _clock.Advance(Minute / 2);
+
+        var second = (await AcquireAsync(Leases))!;
+
+        Assert.Null(await Leases.RenewAsync(first, Minute, Cancel));
+        Assert.False(await Leases.ReleaseAsync(first, Cancel));
+        Assert.True(await Leases.ReleaseAsync(second, Cancel));
+        Assert.Null(await Leases.RenewAsync(second, Minute, Cancel));
+        Assert.Equal((1, 2, 3), (first.Fence, second.Fence, (await AcquireAsync(Leases))!.Fence));
+    }
+
+    [Fact]
+    public async Task The_fencing_number_does_not_expire_with_the_keys_of_its_type()
+    {
+        await _node.Client.CreateTypeAsync("brief", "register", Minute, Cancel);
+        var leases = new LeaseType(_node.Client, "brief", _clock);
+        await AcquireAsync(leases);
+
+        _clock.Advance(2 * Minute);
+
+        Assert.Equal(2, (await AcquireAsync(leases))!.Fence);
+    }
+
+    [Fact]
+    public async Task Work_keeps_its_lease_and_releases_it()
+    {
+        Assert.True(await Leases.TryRunAsync("b", "k", "ann", Minute, WorkAsync, Cancel));
+        Assert.Null(await Leases.ReadAsync("b", "k", Cancel));
+
+        async Task WorkAsync(Lease lease, CancellationToken ended)
+        {
+            for (var step = 0; step < 6; step++)
+            {
+                _clock.Advance(Minute / 4);
+                await Eventually.TrueAsync(
+                    async token => (await Leases.ReadAsync("b", "k", token))?.Until == _clock.GetUtcNow() + Minute ? null : "not renewed",
+                    Minute, ended);
+            }
+
+            Assert.False(await Leases.TryRunAsync("b", "k", "bob", Minute, (_, _) => throw new InvalidOperationException(), ended));
+        }
+    }
+
+    [Fact]
+    public Task Work_is_cancelled_when_its_lease_ends_in_an_outage() => Assert.ThrowsAsync<OperationCanceledException>(() =>
+        Leases.TryRunAsync("b", "k", "ann", Minute, (_, ended) =>
+        {
+            _node.FailsWith = Failure.Unavailable;
+            _clock.Advance(Minute / 2);
+            Assert.False(ended.IsCancellationRequested);
+            _clock.Advance(Minute / 2);
+            ended.ThrowIfCancellationRequested();
+            return Task.CompletedTask;
+        }, Cancel));
+
+    [Theory]
+    [InlineData("text")]
+    [InlineData("""{"fence":1}""")]
+    public async Task A_register_with_other_content_is_left_alone(string text)
+    {
+        await _node.Client.Registers.AssignAsync("b", "k", text, cancel: Cancel);
+
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => AcquireAsync(Leases));
+
+        Assert.Equal("b/k does not hold a lease. Use another key.", refused.Message);
+    }
+
+    [Theory]
+    [InlineData("registers")]
+    [InlineData("caches")]
+    public async Task An_expired_key_is_absent_and_a_retry_does_not_create_it_again(string type)
+    {
+        var registers = new RegisterType(_node.Client, type);
+        var once = new WriteOptions { IfAbsent = true, TimeToLive = Minute, IdempotencyKey = Guid.CreateVersion7(_clock.GetUtcNow()) };
+        await registers.AssignAsync("b", "k", "a", once, Cancel);
+        _clock.Advance(2 * Minute);
+
+        Assert.False(await registers.CompareAndSetAsync("b", "k", "a", "b", Cancel));
+        await registers.AssignAsync("b", "k", "a", once, Cancel);
+
+        Assert.True(await registers.CompareAndSetAsync("b", "k", null, "b", Cancel));
+        Assert.Equal("b", (await registers.ReadAsync("b", "k", cancel: Cancel)).Value);
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    private static Task<Lease?> AcquireAsync(LeaseType leases) => leases.TryAcquireAsync("b", "k", "ann", Minute, Cancel);
+}
