@@ -22,11 +22,14 @@ public sealed record ReadOptions
     /// <summary>How long the server waits for replicas at most.</summary>
     public TimeSpan? Timeout { get; init; }
 
+    /// <summary>True also asks a quorum in every other region. A read that decides asks only the home region.</summary>
+    public bool AllRegions { get; init; }
+
     /// <summary>True makes the read linearizable: it sees every earlier decision. It needs a majority of the key's primaries.</summary>
     public bool Decides { get; init; }
 
     internal string Query() => QueryText.Of(
-        ("r", Decides ? "decide" : R.Value), ("pr", PR.Value), ("timeout", Timeout),
+        ("r", Decides ? "decide" : R.Value), ("pr", PR.Value), ("timeout", Timeout), ("regions", AllRegions ? "all" : null),
         ("include_context", IncludeContext ? null : "false"));
 }
 

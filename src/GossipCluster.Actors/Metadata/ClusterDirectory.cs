@@ -143,6 +143,8 @@ public sealed class ClusterDirectory : ISchema
         return new ClusterView(View.Self, ring, peers.ToImmutable())
         {
             Departed = [.. table.Departed()],
+            Homes = table.Homes(),
+            FirstRegion = table.DefaultHome(),
             HasOtherSeeds = HasOtherSeeds,
             EvictingTypes = [.. schema.All.Where(type => mayEvict && type.Properties.Evict).Select(type => type.Name)],
             HasLeft = table.StandingOf(View.Self) == RingStanding.Left,

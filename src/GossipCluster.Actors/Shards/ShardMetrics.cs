@@ -17,6 +17,7 @@ internal sealed class ShardMetrics : IDisposable
         Gauge("replicas.entropy", "{dot}", counts => counts.EntropyDots, "Divergence: changes that this node or another primary still lacks. 0 means that the replicas have converged.");
         Gauge("replicas.entropy.age", "s", counts => counts.EntropyAgeSeconds, "Minimum age of the oldest change that a reachable primary still lacks.");
         Gauge("replicas.unsynced", "{replica}", counts => counts.Unsynced, "Replicas that this node is a primary of and has not fully received yet.");
+        Gauge("replicas.nonvoters", "{replica}", counts => counts.NonVoters, "Primary replicas that cannot vote on decisions yet.");
         Gauge("replicas.held", "By", counts => counts.HeldBytes, "Approximate memory that items and delta logs use.");
         Gauge("replicas.keys", "{key}", counts => counts.Keys, "Keys in all replicas.");
         Count("replicas.evicted", "{key}", counts => counts.Evicted, "Keys that this node deleted because memory was short.");

@@ -40,7 +40,7 @@ public static class DataPalette
     public static CommandPalette Create() => new("data", "Reads and changes data.",
     [
         new("get", "Reads a key, or a field of a map. Exit code 5: it does not exist.", GetAsync,
-            Type, Bucket, Key, Field, R, PR, AtLeast, Timeout, Decide),
+            Type, Bucket, Key, Field, R, PR, AtLeast, Timeout, Decide, Regions),
         .. DataTypes.Verbs.Select(verb => new CommandDefinition(
             verb.Name, verb.Description, (run, cancel) => ChangeAsync(run, verb, cancel),
             [
@@ -63,7 +63,7 @@ public static class DataPalette
         var options = new ReadOptions
         {
             R = QuorumOf(run, R), PR = QuorumOf(run, PR), AtLeast = run.TextOf(AtLeast), Timeout = run.DurationOf(Timeout),
-            Decides = run.Has(Decide),
+            Decides = run.Has(Decide), AllRegions = run.TextOf(Regions) == "all",
         };
         var read = await run.Node.ReadJsonAsync(key, options, cancel);
         var field = run.TextOf(Field);

@@ -23,7 +23,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     private const int MadeKeyLength = 22;
 
     private static readonly string[] ReadParameters =
-        ["r", "pr", "n_val", "include_context", "value", "context", "read_repair", "timeout", "view"];
+        ["r", "pr", "regions", "n_val", "include_context", "value", "context", "read_repair", "timeout", "view"];
     private static readonly string[] WriteParameters =
         ["w", "dw", "pw", "node_confirms", "regions", "n_val", "returnbody", "include_context", "value", "timeout", "ttl"];
     private static readonly (string Name, string Json)[] Operations =

@@ -91,7 +91,7 @@ internal readonly record struct RequestParameters
         if (RefuseN(type) is { } refusal) return refusal;
         List<QuorumError> errors = [];
         if (!ReadQuorum.TryResolve(N ?? type.N, Quorums, properties.Quorums, errors, out quorum)) return Refusal.BadParameter(errors[0].Sentence);
-        quorum = quorum with { N = type.N };
+        quorum = quorum with { N = type.N, InAllRegions = InAllRegions == true };
         return null;
     }
 

@@ -28,7 +28,7 @@ internal static class OpenApi
             + " With `decide`, the write is linearizable, and needs a majority of the primaries.",
         ["dw"] = "On how many disks a write must be before it is acknowledged.",
         ["pw"] = "On how many primaries a write must be before it is acknowledged. If too few are reachable, the answer is 503.",
-        ["regions"] = "With `all`, a write also waits for `w` primaries in every other region. With `local`, it waits only for its own.",
+        ["regions"] = "With `all`, a request also waits for `w` or `r` primaries in every other region. With `local`, only for its own.",
         ["node_confirms"] = "On how many different nodes a write must be before it is acknowledged.",
         ["n_val"] = "The number of replicas from which `quorum` and `all` are calculated. Default: the n_val of the bucket type.",
         ["timeout"] = "The time limit in milliseconds; 0 for the longest that the node allows.",
