@@ -14,7 +14,7 @@ public sealed record ShardEntropy(ImmutableArray<ReplicaEntropy> Replicas, Repai
 /// Measures the divergence of replicas: what other primaries are not known to have, and what they have and this node lacks.
 /// </summary>
 internal sealed class Divergence(
-    ShardContext shard, HostedReplicas replicas, SyncSchedule syncs, RepairPacing pacing, Hints hints, HintRoom room)
+    ShardContext shard, HostedReplicas replicas, SyncSchedule syncs, RepairPacing pacing, Hints hints, HintRoom room, VoterCensus voters)
 {
     private readonly RegionDivergence _regions = new(shard, replicas);
 
@@ -85,6 +85,7 @@ internal sealed class Divergence(
         var isPrimary = hosted.Protocol.IsPrimary;
         return new ReplicaEntropy(hosted.Address.N, hosted.Address.Partition, isPrimary, hosted.Protocol.Role.HasSynced)
         {
+            IsVoter = voters.IsVoter(hosted),
             Keys = replica.KeyCount,
             Bytes = replica.HeldBytes,
             LogEntries = replica.Log.EntryCount,

@@ -9,6 +9,9 @@ namespace GossipCluster.Core.Shards;
 /// <param name="HasSynced">True if it has everything that the partition had when this node became a primary.</param>
 public sealed record ReplicaEntropy(int N, int Partition, bool IsPrimary, bool HasSynced)
 {
+    /// <summary>True if it can vote on decisions.</summary>
+    public bool IsVoter { get; init; }
+
     /// <summary>The number of keys.</summary>
     public int Keys { get; init; }
 

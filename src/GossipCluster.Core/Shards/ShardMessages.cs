@@ -67,6 +67,7 @@ internal sealed class ShardMessages(ShardContext shard, ShardParts parts)
             case NotTaken refusal:
                 parts.Running[refusal.Call]?.RefusedBy(from, refusal.Reason);
                 parts.Reads.NotTaken(from, refusal);
+                parts.Listing.NotTaken(from, refusal.Call);
                 parts.Decisions.Refused(from, refusal);
                 parts.Subscriptions.Refused(from, refusal.Call);
                 break;

@@ -33,7 +33,7 @@ internal sealed class ShardParts
         Hints = new Hints(shard, Replicas, HintRoom);
         Handoff = new Handoff(shard, Replicas, Hints);
         Draining = new Draining(shard, Replicas, Hints);
-        Divergence = new Divergence(shard, Replicas, Syncs, Pacing, Hints, HintRoom);
+        Divergence = new Divergence(shard, Replicas, Syncs, Pacing, Hints, HintRoom, Voters);
         Invariants = new InvariantChecks(shard, Replicas, journal);
         Audits = new Audits(shard, Replicas, Work, Invariants, journal);
 

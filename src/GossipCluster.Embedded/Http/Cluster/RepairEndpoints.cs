@@ -160,6 +160,7 @@ internal static class RepairEndpoints
         replica.Partition,
         Primary = replica.IsPrimary,
         Synced = replica.HasSynced,
+        Voter = replica.IsVoter,
         replica.Keys,
         replica.Bytes,
         replica.LogEntries,
