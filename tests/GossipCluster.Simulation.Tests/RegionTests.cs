@@ -79,6 +79,22 @@ public sealed class RegionTests
     }
 
     [Fact]
+    public void Steady_writes_cause_few_reports_of_clocks_between_regions()
+    {
+        var world = new RegionScenario();
+        var crossings = world.WatchCrossings();
+
+        for (var i = 0; i < 120; i++)
+        {
+            world.Add(world[0, 0], $"e{i}");
+            world.Pass(.5);
+        }
+
+        // In a minute, each of six primaries reports to three others every five seconds, and at the end of a few syncs.
+        Assert.InRange(crossings.Count(message => message.Content is PeerMessage.Know), 1, 6 * 3 * 15);
+    }
+
+    [Fact]
     public void What_was_written_during_a_cut_crosses_once_after_it()
     {
         var world = new RegionScenario();

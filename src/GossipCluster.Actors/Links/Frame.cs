@@ -18,10 +18,11 @@ namespace GossipCluster.Actors.Links;
 /// <param name="Acked">The last sequence that arrived from that incarnation.</param>
 /// <param name="SentAt">When the frame was sent, on the sender's monotonic clock; whole microseconds on the wire.</param>
 /// <param name="SentAtThere">The same moment on the receiver's clock, or earlier: the time in the receiver's last frame plus the time since. Zero if no frame has arrived in this incarnation.</param>
-/// <param name="Address">Where the sender listens, so that the receiver finds a node that has moved.</param>
+/// <param name="Address">Where the sender listens, so that the receiver finds a node that has moved. Empty if it is known.</param>
 public readonly record struct FrameHead(
     NodeName From, NodeName To, long Incarnation, long Sequence, long AckedIncarnation, long Acked, TimeSpan SentAt, TimeSpan SentAtThere, string Address)
 {
+    // 3 marks a compressed frame.
     private const byte Version = 2;
 
     /// <summary>The longest address, in bytes.</summary>

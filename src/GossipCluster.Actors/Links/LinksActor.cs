@@ -43,6 +43,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private readonly DirectConnections _direct;
     private readonly ReassemblyRoom _room;
     private readonly RegionTraffic _traffic;
+    private readonly WireWriter _compressed = new();
     private List<LinkProtocol.Envelope>?[] _arrived = [];
     private bool _flushing;
 
@@ -149,7 +150,9 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
     private void ReceiveFrame(PooledBytes frame, bool usesRemote)
     {
-        TakeApart(frame, usesRemote);
+        var expanded = FrameCompression.Expand(frame.Memory.Span);
+        TakeApart(expanded ?? frame, usesRemote);
+        expanded?.Release();
         frame.Release();
     }
 
@@ -236,13 +239,21 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
             if (!link.UsesRemote) return;
         }
 
-        while (link.TryNextFrame(_ownAddress, Now, _frame))
+        // A reachable peer has received the address of this incarnation.
+        var isDistant = IsInOtherRegion(link.Peer);
+        while (link.TryNextFrame(isDistant && link.IsReachable ? string.Empty : _ownAddress, Now, _frame))
         {
-            _traffic.Add(link.Peer, _frame.Written.Length);
-            if (connection is not null) connection.Send(_frame.Written);
-            else RemoteOf(link).Tell(new LinkFrame(_frame.ToArray()), Self);
+            var frame = isDistant ? FrameCompression.Compress(_frame.Written, _compressed) : _frame.Written;
+            _traffic.Add(link.Peer, frame.Length);
+            if (connection is not null) connection.Send(frame);
+            else RemoteOf(link).Tell(new LinkFrame(frame.ToArray()), Self);
         }
     }
+
+    /// <summary>A ring has several regions only if all members have <see cref="Capability.Regions"/>.</summary>
+    private bool IsInOtherRegion(NodeName peer) =>
+        _served.View?.Ring is { Regions.Length: > 1 } ring
+        && ring.Find(peer) is { } other && ring.Find(_self) is { } own && other.Region != own.Region;
 
     private bool MayConnect(PeerLink link) => _transport is not null && _served.View?.Can(link.Peer, Capability.DirectLinks) == true;
 

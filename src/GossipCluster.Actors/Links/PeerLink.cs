@@ -63,7 +63,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
     {
         if (factsIncarnation <= _locatedBy) return;
         _locatedBy = factsIncarnation;
-        if (!IsReachable) Address = address;
+        if (!IsReachable || Address is null) Address = address;
     }
 
     public bool Enqueue(Lane lane, PooledBytes messageRun) => (lane == Lane.Foreground ? _foreground : _background).Add(messageRun);
@@ -75,7 +75,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
         var isOld = head.Incarnation < PeerIncarnation || (head.Incarnation == PeerIncarnation && head.SentAt < _timeThere);
         if (isOld && _receivedAt != TimeSpan.MinValue && now - _receivedAt <= options.SilenceMax) return false;
         if (head.Incarnation != PeerIncarnation) MeetNewIncarnation(head.Incarnation, now);
-        Address = head.Address;
+        if (head.Address.Length > 0) Address = head.Address;
         (_receivedAt, _timeThere) = (now, head.SentAt);
         _knowsThisIncarnation = head.AckedIncarnation == incarnation;
 

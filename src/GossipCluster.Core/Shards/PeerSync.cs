@@ -29,6 +29,9 @@ internal sealed class PeerSync
     /// <summary>The clock that the peer was last sent in place of a sync.</summary>
     public DotSet? Reported { get; set; }
 
+    /// <summary>When that was.</summary>
+    public TimeSpan ReportedAt { get; set; }
+
     /// <summary>True while a sync is running and counts against the limit.</summary>
     public bool IsRunning { get; set; }
 

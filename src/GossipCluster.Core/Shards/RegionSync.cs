@@ -12,8 +12,11 @@ internal sealed class RegionSync(ShardContext shard)
     // After so many intervals, other primaries fetch too. The gateway may be the only node that cannot reach the other region.
     private const int IntervalsOfGateway = 30;
 
+    // While writes go on, a report in every interval could take more bytes than the writes.
+    private const int IntervalsOfReport = 5;
+
     /// <summary>True if a sync that is due may be queued. Otherwise the peer only learns this replica's clock, to trim its log.</summary>
-    public bool MayFetch(HostedReplica hosted, NodeName node, bool isNew)
+    public bool MayFetch(HostedReplica hosted, NodeName node, bool isNew, bool isAtRest)
     {
         var role = hosted.Protocol.Role;
         if (role.IsLocal(node)) return true;
@@ -28,7 +31,7 @@ internal sealed class RegionSync(ShardContext shard)
         peer.LeftToGatewayAt ??= shard.Now;
         var hasWaited = shard.Now - peer.LeftToGatewayAt >= IntervalsOfGateway * shard.Options.Repair.SyncInterval;
         if (role.HasSynced && (isNew || hasWaited)) return true;
-        Report(hosted, node, peer);
+        if (isAtRest || shard.Now - peer.ReportedAt >= IntervalsOfReport * shard.Options.Repair.SyncInterval) Report(hosted, node, peer);
         return false;
     }
 
@@ -48,7 +51,7 @@ internal sealed class RegionSync(ShardContext shard)
     private void Report(HostedReplica hosted, NodeName node, PeerSync peer)
     {
         if (hosted.Replica.Clock.Equals(peer.Reported)) return;
-        peer.Reported = hosted.Replica.Clock;
+        (peer.Reported, peer.ReportedAt) = (hosted.Replica.Clock, shard.Now);
         shard.Effects.Send(node, hosted.Address, new PeerMessage.Know(hosted.Protocol.Commit.Stamp));
     }
 }

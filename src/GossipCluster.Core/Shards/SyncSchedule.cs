@@ -137,7 +137,7 @@ internal sealed class SyncSchedule(ShardContext shard, HostedReplicas replicas, 
             if (!shard.Reachable.Contains(node) || peer.IsRunning) continue;
             if (isAtRest && known.Equals(clock)) regions.Confirm(hosted, node);
             if (RankOf(hosted, peer, !known.Equals(clock), isAtRest, isInWindow) is not { } rank) continue;
-            if (!regions.MayFetch(hosted, node, IsNew(hosted))) continue;
+            if (!regions.MayFetch(hosted, node, IsNew(hosted), isAtRest)) continue;
             _due.Enqueue((hosted, node), (rank, peer.SyncedAt ?? peer.RequestedAt ?? TimeSpan.MinValue));
         }
     }

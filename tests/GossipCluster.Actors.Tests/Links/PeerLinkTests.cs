@@ -317,6 +317,16 @@ public sealed class PeerLinkTests
         Assert.False(b.Receive(Head(earlier), _now));
     }
 
+    [Fact]
+    public void A_frame_without_an_address_keeps_the_known_one()
+    {
+        var (a, _) = Connected();
+
+        Assert.True(a.Receive(new FrameHead(B, A, 2, 0, 1, 0, _now, _now, string.Empty), _now));
+
+        Assert.Equal("akka.tcp://x@b:1", a.Address);
+    }
+
     private (PeerLink A, PeerLink B) Pair(LinkOptions? optionsOfB = null)
     {
         var (a, b) = (new PeerLink(A, B, incarnation: 1, Options, new ReassemblyRoom(1 << 30)), new PeerLink(B, A, incarnation: 2, optionsOfB ?? Options, new ReassemblyRoom(1 << 30)));
