@@ -14,7 +14,7 @@ public sealed class NemesisTests : ClusterTest
     private const int Nodes = 4;
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(180);
 
-    private static readonly ClusterPlan Plan = new()
+    internal static readonly ClusterPlan Plan = new()
     {
         LinkFaults = true,
         Redis = true,
@@ -66,6 +66,6 @@ public sealed class NemesisTests : ClusterTest
         Assert.True(!verdict.Violations.Any(), verdict.Report(file));
     }
 
-    private static int? Setting(string name) =>
+    internal static int? Setting(string name) =>
         int.TryParse(Environment.GetEnvironmentVariable($"GOSSIPCLUSTER_NEMESIS_{name}"), CultureInfo.InvariantCulture, out var value) ? value : null;
 }

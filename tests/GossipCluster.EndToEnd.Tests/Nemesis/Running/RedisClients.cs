@@ -73,14 +73,14 @@ internal sealed class RedisClients(LoadGate gate, Func<IReadOnlyList<ClusterNode
     }
 
     /// <summary>Returns the last reply; null if the node accepts no connection.</summary>
-    private static async Task<string?> SendAsync(ClusterNode node, string commands)
+    internal static async Task<string?> SendAsync(ClusterNode node, string commands)
     {
         RedisClient? client = null;
         try
         {
             client = await RedisClient.ConnectAsync(node.RedisPort);
             client.Patience = TimeSpan.FromSeconds(8);
-            return (await client.RunAsync(commands)).Split("; ")[^1];
+            return (await client.RunAsync(commands)).Split("; ", commands.Split("; ").Length)[^1];
         }
         catch (Exception failed) when (failed is IOException or TimeoutException)
         {
