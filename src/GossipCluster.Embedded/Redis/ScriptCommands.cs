@@ -49,7 +49,8 @@ internal static class ScriptCommands
             throw new RedisCommandException("CROSSSLOT A script is atomic only on one key, so it cannot have several. Use one hash.");
         onlyReads |= DeclaresNoWrites(script.Span);
         var mayPublish = !onlyReads && client.Caller!.May(Access.Write, Actors.Store.BucketType.Redis.Name, ChannelCommands.Bucket);
-        var rights = (client.Server.Memory.IsShort ? ScriptRights.None : ScriptRights.Grow) | (mayPublish ? ScriptRights.Publish : 0);
+        var rights = (client.Server.Memory.IsShort ? ScriptRights.None : ScriptRights.Grow);
+        if (mayPublish) rights |= ScriptRights.Publish;
         var (command, key) = keyCount == 0 ? ("EVAL.KEYLESS", NoKey) : (onlyReads ? "EVAL.READ" : "EVAL.WRITE", words[0]);
         var call = new KeyCall(command, key, [Digit((int)rights), script, Digit(keyCount), .. words]);
         return new CommandPlan([call], _ => ResultOf(client, call.Reply)) { IsComposite = true };
