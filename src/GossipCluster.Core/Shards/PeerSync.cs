@@ -32,6 +32,9 @@ internal sealed class PeerSync
     /// <summary>When that was.</summary>
     public TimeSpan ReportedAt { get; set; }
 
+    /// <summary>When a waiting write may next ask the peer to sync.</summary>
+    public TimeSpan NextOfferAt { get; set; }
+
     /// <summary>True while a sync is running and counts against the limit.</summary>
     public bool IsRunning { get; set; }
 
