@@ -143,8 +143,8 @@ internal sealed partial class SimNode
         var table = new ReplicaTable();
         Check.That(Delta.TryRead(record.Bytes, table, null, out var delta, out var error), error.ToString());
 
-        // A decision may become durable on another node first.
-        if (table[delta!.WriterSlot].Node != Name && world.Plan.Deciding is null) return;
+        // A decision may become durable on another node first. Runs with decisions have no other clients.
+        if (table[delta!.WriterSlot].Node != Name && world.Ops.Count > 0) return;
         var write = world.Oracles[partition].Register(delta, table, out var isNew);
         if (!isNew) return;
         world.Trace($"{Name} made {write.Own} of {write.Key}: {write.Items.Length} items, supersedes {write.Superseded}");

@@ -187,6 +187,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             HedgeDelay = TimeSpan.FromMilliseconds(random.Next(2) == 0 ? 50 : 15),
             StartsSynced = random.Next(3) != 0,
             IsUpgrade = seed % 4 == 3,
+            Deciding = seed % 4 < 2 && mutant == Mutant.None ? Decisions.DecidingMutant.None : null,
             WriteFailure = random.Next(4) == 0 ? .03 : 0,
             CrashBetweenEffects = random.Next(3) == 0 ? .01 : 0,
             Lean = lean,

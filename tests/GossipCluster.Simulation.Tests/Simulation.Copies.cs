@@ -13,7 +13,7 @@ internal sealed partial class Simulation
     public void CheckCopy(SimNode holder, int partition, ulong number)
     {
         // A node that asks for rights to a limit writes without a client. So does one that deletes expired keys, with the number 0.
-        if (number == 0 || ((Plan.HasLimits || Plan.Deciding is not null) && !Attempts.ContainsKey(number))) return;
+        if (number == 0 || ((Plan.HasLimits || Ops.Count == 0) && !Attempts.ContainsKey(number))) return;
         var attempt = Attempts[number];
         var replica = holder.ReplicaOf(partition);
         Check.That(

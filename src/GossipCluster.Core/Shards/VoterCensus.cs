@@ -20,7 +20,8 @@ internal sealed class VoterCensus(ShardContext shard, Census census)
     {
         foreach (var (name, value) in facts)
         {
-            if (name.StartsWith(Prefix, StringComparison.Ordinal) && Forms.Long.TryRead(value.Span, out var ring, out _)) _onDisk[name] = ring;
+            if (name.StartsWith(Prefix, StringComparison.Ordinal) && Forms.Long.TryRead(value.Span, out var ring, out _))
+                _onDisk[name] = ring;
         }
     }
 

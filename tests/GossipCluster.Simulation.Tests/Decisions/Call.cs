@@ -65,11 +65,18 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
         Check.That(Reply is null, $"{this} is answered twice");
         Reply = reply;
         if (reply is WriteReply.Written { Replies: [var first, ..] }) (End, Seen) = (world.Now, [.. TextsOf(first)]);
-        IsOnVoters = IsAnswered && View == world.Rings.Count - 1 && world.Plan.Regions == 1;
+        IsOnVoters = IsAnswered && View == world.Rings.Count - 1 && world.Plan.Regions == 1 && !Enumerable.Range(0, View).Any(CanDecide);
         world.Trace($"{At.Name} answers {this}: {(IsAnswered ? Text : reply.ToString())}");
     }
 
     public override string ToString() => $"{(Decides ? "deciding" : "plain")} {key} '{commands}' of {Start.TotalMilliseconds:0.0}";
+
+    /// <summary>True while most voters of an earlier ring have not learned of a later one.</summary>
+    private bool CanDecide(int view)
+    {
+        var voters = world.Rings[view].PreferenceList(0).Primaries(world.Plan.N).ToArray();
+        return voters.Count(voter => world.Node(voter).View <= view) > voters.Length / 2;
+    }
 
     private static IEnumerable<string> TextsOf(RedisReply reply) => reply switch
     {

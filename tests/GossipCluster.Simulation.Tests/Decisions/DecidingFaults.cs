@@ -1,5 +1,6 @@
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -19,7 +20,7 @@ internal sealed class DecidingFaults
     public DecidingFaults(Simulation world, Random random, TimeSpan skewMax)
     {
         (_world, _random, _skewMax, _mayLoseData) = (world, random, skewMax, world.Plan.N > 1);
-        _kinds = [Crash, CutOff, CutLink, Suspect, ChangeRing, LoseDisk, Restore, Remove, Settle, SetClock, SaveSnapshots];
+        _kinds = [Crash, CutOff, CutLink, Suspect, ChangeRing, LoseDisk, Restore, Remove, Settle, SaveSnapshots];
         (_frequent, _ambushes) = (Pick(_kinds[..8]), Pick([.02, .05, .15]));
         world.Net.Hold(IsLost);
         foreach (var node in world.Nodes) SetClock(node);
@@ -28,6 +29,7 @@ internal sealed class DecidingFaults
     public void Step()
     {
         if (_random.Next(12) == 0) (_random.Next(3) == 0 ? _frequent : Pick(_kinds))(PickNode());
+        if (_random.Next(3) == 0) SetClock(PickNode());
         if (_random.Next(400) == 0) RestartBesideAbsentMember();
         if (_random.Next(7) != 0) return;
 
@@ -38,16 +40,18 @@ internal sealed class DecidingFaults
 
     public void End() => _hasEnded = true;
 
-    /// <summary>Many rounds reach only a bare majority. Some reach nobody, and some lose their holder.</summary>
+    /// <summary>Many rounds and plain writes reach only a bare majority. Some reach nobody, and some lose their holder.</summary>
     private bool IsLost(SimMessage message)
     {
+        if (!_hasEnded && message.Content is PeerMessage.Copies) return _world.Chance(2 * _ambushes);
         if (_hasEnded || message.Content is not VoteRequest request) return false;
         if (_lostOfRound.TryGetValue(request.Call, out var isLost)) return isLost(message);
 
         var (deaf, until) = (PickNode().Name, _world.Now + _world.Delay(200));
         var isAmbush = request.Step >= VoteStep.Propose && _world.Chance(_ambushes);
         var isMute = isAmbush && _random.Next(2) == 0;
-        if (isAmbush) Later(2 * _world.Plan.DelayMax, () => Pick<Action<SimNode>>([CutOff, CutOff, Suspect, Crash])(_world.Node(message.From)));
+        var holder = _world.Node(message.From);
+        if (isAmbush) Later(2 * _world.Plan.DelayMax, () => Pick<Action<SimNode>>([CutOff, CutOff, Suspect, Crash])(holder));
         if (isAmbush && _random.Next(3) == 0) Later(4 * _world.Plan.DelayMax, () => _frequent(PickNode()));
         return (_lostOfRound[request.Call] = sent => _world.Now < until && (isMute || sent.To == deaf))(message);
     }

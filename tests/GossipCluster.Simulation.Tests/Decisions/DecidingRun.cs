@@ -2,9 +2,11 @@ using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>Clients decide on two keys through all nodes, during <see cref="DecidingFaults"/>. Afterwards nothing may be left open.</summary>
+/// <summary>Clients decide on two keys through all nodes, during <see cref="DecidingFaults"/>. Then nothing may stay open.</summary>
 internal sealed class DecidingRun : ISeededRun
 {
+    public const string Noticed = "clients notice";
+
     private const int Steps = 100;
 
     private readonly Random _random;
@@ -19,7 +21,7 @@ internal sealed class DecidingRun : ISeededRun
         var n = Pick([1, 2, 3, 3, 3, 3, 3, 3, 3, 5]);
         var plan = SimPlan.Of(seed) with
         {
-            Deciding = mutant, N = n, W = (n / 2) + 1, Nodes = 5, Partitions = 1, IsAutomatic = true, IsScheduleFast = true,
+            Deciding = mutant, N = n, W = (n / 2) + 1, Nodes = 5, Partitions = 1, IsAutomatic = true, IsScheduleFast = _random.Next(2) == 0,
             IsUpgrade = false, Expires = false, HasEqualClocks = true, DelayMax = Pick([3, 3, 10, 30]), Loss = Pick([0, 0, .05]),
             CrashBetweenEffects = Pick([0, 0, .001]), RetryWindow = TimeSpan.FromSeconds(2), PaceMax = 64 << 20, EventsMax = 300_000,
             SliceInterval = TimeSpan.FromMilliseconds(.1),
@@ -34,7 +36,7 @@ internal sealed class DecidingRun : ISeededRun
     public void Run()
     {
         foreach (var node in World.Nodes) node.Start();
-        World.Advance(TimeSpan.FromMilliseconds(300));
+        World.Advance(TimeSpan.FromMilliseconds(World.Plan.IsScheduleFast ? 300 : 2000));
         for (var step = 0; step < Steps; step++)
         {
             _faults.Step();
@@ -72,7 +74,7 @@ internal sealed class DecidingRun : ISeededRun
         while (!_calls[^1].IsAnswered);
 
         var calls = _calls.FindAll(call => call.Key == workload.Key && !call.IsRefused);
-        foreach (var violation in workload.Violations(World, calls)) Check.That(false, $"{workload.Key}: {violation}");
+        foreach (var violation in workload.Violations(World, calls)) Check.That(false, $"{Noticed} in the {workload.Key}: {violation}");
         World.Checks.Count(Workload.Kept, calls.Count(call => call is { Decides: true, IsAnswered: true }));
     }
 

@@ -1,11 +1,15 @@
 namespace GossipCluster.Simulation.Tests.Decisions;
 
 /// <summary>One request in the history of a key.</summary>
+/// <param name="Commands">Equal for requests with equal effects.</param>
 /// <param name="Start">When it was sent.</param>
 /// <param name="End">When it was answered. With <see cref="TimeSpan.MaxValue"/>, it may take effect at any later time, or never.</param>
 /// <param name="Found">The value before it, as its answer says.</param>
 /// <param name="Effect">The value after it, for any value before it.</param>
-internal sealed record Step(TimeSpan Start, TimeSpan End, string Found, Func<string, string> Effect);
+internal sealed record Step(string Commands, TimeSpan Start, TimeSpan End, string Found, Func<string, string> Effect)
+{
+    public bool IsAnswered => End < TimeSpan.MaxValue;
+}
 
 /// <summary>Searches for an order of requests that explains all answers and respects real time (Wing and Gong, 1993).</summary>
 internal static class Linearizability
@@ -14,7 +18,7 @@ internal static class Linearizability
     /// <param name="mayBeSeen">False for a value that cannot lead to any answer. This keeps the search short.</param>
     public static bool Holds(IReadOnlyList<Step> steps, Func<string, bool> mayBeSeen)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(steps.Count, 128);
+        Assert.InRange(steps.Count, 0, 128);
         var visited = new HashSet<(UInt128, string)>();
         return Search(0, string.Empty);
 
@@ -25,13 +29,17 @@ internal static class Linearizability
             var horizon = open.Select(i => steps[i].End).DefaultIfEmpty(TimeSpan.MaxValue).Min();
             if (horizon == TimeSpan.MaxValue) return true;
 
-            // Of the uncertain requests with one result, the earliest is as good as any.
-            var results = new HashSet<string>(StringComparer.Ordinal) { value };
-            foreach (var i in open.Where(i => steps[i].Start <= horizon).OrderBy(i => steps[i].End))
+            open.RemoveAll(i => steps[i].Start > horizon || (steps[i].IsAnswered && steps[i].Found != value));
+
+            // No later place is better for a request that changes nothing.
+            if (open.FindIndex(i => steps[i].IsAnswered && steps[i].Effect(value) == value) is >= 0 and var read)
+                return Search(done | (UInt128.One << open[read]), value);
+
+            // Of equal requests, the one that must end first is as good as any.
+            foreach (var i in open.OrderBy(i => steps[i].End).DistinctBy(i => (steps[i].Commands, steps[i].IsAnswered)))
             {
                 var next = steps[i].Effect(value);
-                var fits = steps[i].End < TimeSpan.MaxValue ? steps[i].Found == value : mayBeSeen(next) && results.Add(next);
-                if (fits && Search(done | (UInt128.One << i), next)) return true;
+                if (next != value && (steps[i].IsAnswered || mayBeSeen(next)) && Search(done | (UInt128.One << i), next)) return true;
             }
 
             return false;

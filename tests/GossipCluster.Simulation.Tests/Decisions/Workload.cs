@@ -7,12 +7,10 @@ namespace GossipCluster.Simulation.Tests.Decisions;
 /// <summary>The clients of one key: what they send, and what their answers must show.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Read">Reads all of it.</param>
-/// <param name="Writes">"#" is a new value, "?" an earlier one, and "~" marks a plain write. Others run after <paramref name="Read"/>.</param>
+/// <param name="Writes">"#" is a new value, "?" an earlier one, and "~" marks a plain write. Others read first.</param>
 /// <param name="Violations">Checks the calls that were not refused. The last one is a read after all faults.</param>
 internal sealed record Workload(string Key, string Read, string[] Writes, Func<Simulation, List<Call>, IEnumerable<string>> Violations)
 {
-    public const string NotLinearizable = "is not linearizable";
-
     public static readonly Promise Kept = new("decisions are linearizable", _ => true);
 
     /// <summary>The most by which two clocks differ in runs with a lease.</summary>
@@ -43,7 +41,7 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
 
     private static IEnumerable<string> OfString(Simulation world, List<Call> calls)
     {
-        var named = calls.SelectMany(call => (string[])[call.Text, call.Commands.Split(' ')[^1]]).ToHashSet();
+        var named = calls.SelectMany(call => (string[])[call.Text, Has(call, "IFEQ") ? call.Commands.Split(' ')[^1] : ""]).ToHashSet();
         return Search(calls, value => value.Length == 0 || named.Contains(value), (call, value) => call.Commands.Split(' ') switch
         {
             [_, "SET", var next] => next,
@@ -71,7 +69,8 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
             var seeing = answered.FindAll(call => call.Seen.Contains(add.Value));
             var removes = calls.FindAll(call => Has(call, "SREM") && call.Value == add.Value);
             var from = Earliest(seeing.Concat(add.IsOnVoters ? [add] : []).Select(call => call.End));
-            var (until, gone) = (Earliest(removes.Select(call => call.Start)), Earliest(removes.Intersect(seeing).Select(call => call.End)));
+            var until = Earliest(removes.Select(call => call.Start));
+            var gone = Earliest(removes.Intersect(seeing).Select(call => call.End));
 
             if (answered.Except(seeing).FirstOrDefault(call => call.Start > from && call.End < until) is { } blind)
                 yield return $"{blind} does not see {add.Value}";
@@ -92,12 +91,13 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
     /// <summary>With a lost disk, plain increments can be lost or count twice (docs/design.md#0032).</summary>
     private static IEnumerable<string> OfSum(Simulation world, List<Call> calls)
     {
-        var (increments, sum, hasAllDisks) = (calls.FindAll(call => Has(call, "INCR")), NumberOf(calls[^1].Text), world.Lost.DiskCount == 0);
+        var increments = calls.FindAll(call => Has(call, "INCR"));
+        var (sum, hasAllDisks) = (NumberOf(calls[^1].Text), world.Lost.DiskCount == 0);
         if (sum < increments.Count(call => call.IsAnswered && (call.Decides || hasAllDisks))) yield return "an increment is lost";
         if (!world.Checks.Excuses(Kept, !hasAllDisks) && sum > increments.Count) yield return "an increment counts twice";
     }
 
-    /// <summary>A lease lasts as long as was granted, less the difference of the clocks. Once it was seen to be over, it stays so.</summary>
+    /// <summary>A lease lasts as long as was granted, less the difference of the clocks. Once over, it stays over.</summary>
     private static IEnumerable<string> OfLease(Simulation world, List<Call> calls)
     {
         var answered = calls.FindAll(call => call.IsAnswered);
@@ -119,8 +119,8 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
 
     private static IEnumerable<string> Search(List<Call> calls, Func<string, bool> mayBeSeen, Func<Call, string, string> effect)
     {
-        var steps = calls.ConvertAll(call => new Step(call.Start, call.End, call.Text, value => effect(call, value)));
-        return Linearizability.Holds(steps, mayBeSeen) ? [] : [$"the history {NotLinearizable}"];
+        var steps = calls.ConvertAll(call => new Step(call.Commands, call.Start, call.End, call.Text, value => effect(call, value)));
+        return Linearizability.Holds(steps, mayBeSeen) ? [] : ["the history is not linearizable"];
     }
 
     private static bool Has(Call call, string word) => call.Commands.Contains(word, StringComparison.Ordinal);

@@ -117,7 +117,8 @@ public static class CoordinationWire
         (20, Fields(
             Varint, Outcome, DotSet.Form, ListOf(RedisReply.Form), (call, outcome, clock, replies) => new RelayedReplies(call, outcome, clock, replies), m => (m.Call, m.Outcome, m.Clock, m.Replies))),
         (21, Fields(Varint, Long, (call, ring) => new BarrierRequest(call, ring), m => (m.Call, m.RingVersion))),
-        (22, Fields(Varint, Flag, DotSet.Form, (call, behind, clock) => new BarrierReply(call, behind, clock), m => (m.Call, m.Behind, m.Clock))),
+        (22, Fields(
+            Varint, Flag, DotSet.Form, (call, behind, clock) => new BarrierReply(call, behind, clock), m => (m.Call, m.Behind, m.Clock))),
         (23, VoteRequest.Form),
         (24, Vote.Form),
         (25, BallotsRequest.Form),

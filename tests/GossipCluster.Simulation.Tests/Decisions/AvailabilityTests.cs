@@ -1,0 +1,158 @@
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Coordination;
+
+namespace GossipCluster.Simulation.Tests.Decisions;
+
+/// <summary>When decisions are served or refused, and what they cost.</summary>
+public sealed class AvailabilityTests
+{
+    [Fact]
+    public void In_a_cut_only_the_majority_decides_and_pops_go_on_everywhere()
+    {
+        var s = new Story();
+        s.Run(s.A, "RPUSH job");
+        s.Wait(.1);
+
+        s.CutOff(s.A);
+
+        var refusal = Assert.IsType<WriteReply.Unavailable>(s.Run(s.A, "LPOP").Reply);
+        Assert.Contains("only 1 can be reached", refusal.Sentence, StringComparison.Ordinal);
+        Assert.Equal("job", s.Run(s.C, "LPOP").Text);
+        Assert.Equal("job", s.Run(s.A, "LPOP", Deciding.IfPossible).Text);
+    }
+
+    [Fact]
+    public void A_voter_that_restarts_while_a_member_is_away_votes_again()
+    {
+        var s = new Story();
+        s.C.Crash("is killed");
+        s.Wait(.1);
+        s.Run(s.A, "SET mine");
+
+        s.A.SaveSnapshots();
+        s.Restart(s.A);
+
+        Assert.Equal("mine", s.Run(s.B, "GET").Text);
+    }
+
+    [Fact]
+    public void After_a_change_of_the_ring_decisions_wait_until_an_absent_member_is_removed()
+    {
+        var s = new Story();
+        s.Run(s.A, "RPUSH one two");
+        s.C.Crash("is killed");
+
+        Show(s, s.World.Rings[^1].With(s.World.MemberOf(s.World.NodeAt(3).Name)));
+        Assert.True(s.Run(s.A, "LPOP").IsRefused);
+        Assert.Equal("one", s.Run(s.A, "LPOP", Deciding.IfPossible).Text);
+
+        Show(s, s.World.Rings[^1].Without(s.C.Name));
+        Assert.Equal("two", s.Run(s.A, "LPOP").Text);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_single_node_decides_unless_it_has_never_reached_its_other_seeds(bool hasOtherSeeds)
+    {
+        var s = new Story(change: plan => plan with { Nodes = 1, FirstMembers = 1 });
+
+        s.A.IsAlone = hasOtherSeeds;
+        s.A.See(0);
+
+        Assert.Equal(hasOtherSeeds, s.Run(s.A, "SET mine NX").IsRefused);
+    }
+
+    [Fact]
+    public void Beside_older_nodes_conditions_are_refused_and_pops_are_plain()
+    {
+        var s = new Story(mutant: null);
+        var votes = s.World.Net.Hold(message => message.Content is VoteRequest or BallotsRequest);
+        s.Run(s.A, "RPUSH job", Deciding.Never);
+
+        Assert.Equal(OperationProblem.OlderNodes, Assert.IsType<WriteReply.Refused>(s.Run(s.A, "LPOP").Reply).Error.Problem);
+        Assert.Equal("job", s.Run(s.A, "LPOP", Deciding.IfPossible).Text);
+        Assert.Equal(0, votes.Count);
+    }
+
+    [Fact]
+    public void Two_holders_that_cannot_reach_each_other_answer_all_clients_with_one_id_each()
+    {
+        var s = new Story();
+        s.Cut(s.A, s.B);
+        s.Wait(.1);
+
+        var calls = Enumerable.Range(0, 20).SelectMany(_ => s.World.Nodes.Take(3)
+            .Select(node => new Call(s.World, "key", "INCR", Deciding.Always).SendTo(node)).ToList().Select(s.Await)).ToList();
+
+        Assert.Equal(Enumerable.Range(1, 60).Select(number => $"{number}").ToHashSet(), calls.Select(call => call.Text).ToHashSet());
+        Assert.Equal(2, s.C.ClockOf(0).ReplicaCount);
+    }
+
+    [Theory]
+    [InlineData("SET other", Deciding.Never, 0)]
+    [InlineData("SET other NX", Deciding.Always, 1)]
+    [InlineData("SET other XX", Deciding.Always, 3)]
+    public void A_change_takes_three_rounds_and_a_failed_condition_one(string command, Deciding deciding, int rounds)
+    {
+        var s = new Story();
+        s.Begin(s.A, "SET mine");
+        var toThird = s.Hold(s.A, VoteStep.TakeOver, to: s.C);
+
+        Assert.True(s.Run(s.A, command, deciding).IsAnswered);
+
+        Assert.Equal(rounds, toThird.Count);
+    }
+
+    [Fact]
+    public void A_slot_does_not_keep_data_for_long()
+    {
+        var s = new Story();
+        s.Run(s.A, "SET secret");
+
+        s.Wait(3);
+
+        Assert.All([s.A, s.B, s.C], node => Assert.Empty(node.ReplicaOf(0).Ballots.Of("redis")!.Slot!.Records));
+    }
+
+    [Fact]
+    public void The_home_region_decides_at_local_speed_and_in_a_cut()
+    {
+        var s = InTwoRegions();
+        var (away, delay) = (s.Member(4), TimeSpan.FromMilliseconds(s.World.Plan.RegionDelay));
+        Assert.True(s.Run(away, "SET theirs NX").IsAnswered);
+
+        var local = s.Run(s.B, "SET ours GET");
+        s.World.CutRegion(1);
+        s.Wait(.1);
+
+        Assert.Equal(("theirs", true), (local.Text, local.End - local.Start < delay));
+        Assert.Equal("ours", s.Run(s.C, "GET").Text);
+        Assert.True(s.Run(away, "GET").IsRefused);
+    }
+
+    [Fact]
+    public void A_decision_that_waits_for_all_regions_survives_the_loss_of_its_home()
+    {
+        var s = InTwoRegions();
+        var everywhere = new WriteQuorum(3, 2, 2, 0, 0) { InAllRegions = true };
+        s.World.Net.Hold(message => message.Content is Core.Shards.Replication.PeerMessage.Relay);
+        Assert.True(s.Run(s.B, "SET mine NX", quorum: everywhere).IsAnswered);
+
+        s.World.CutRegion(0);
+        Show(s, s.World.Rings[0].Without(s.A.Name).Without(s.B.Name).Without(s.C.Name));
+
+        Assert.Equal("mine", s.Run(s.Member(4), "GET").Text);
+    }
+
+    private static Story InTwoRegions() => new(change: plan => plan with { Nodes = 6, FirstMembers = 6, Regions = 2, RegionDelay = 40 });
+
+    private static void Show(Story story, Core.Cluster.Placement.Ring ring)
+    {
+        story.World.AddRing(ring);
+        foreach (var node in story.World.Nodes) node.See(story.World.Rings.Count - 1);
+        story.Wait(3);
+    }
+}

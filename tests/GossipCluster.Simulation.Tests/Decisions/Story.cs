@@ -1,0 +1,89 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Coordination;
+using Record = GossipCluster.Core.Data.Items.Record;
+
+namespace GossipCluster.Simulation.Tests.Decisions;
+
+/// <summary>A calm cluster with the schedule of real nodes, in which a test causes each fault. A, B and C vote, in this order.</summary>
+internal sealed class Story
+{
+    public Story(DecidingMutant? mutant = DecidingMutant.None, Func<SimPlan, SimPlan>? change = null)
+    {
+        var plan = new SimPlan(1)
+        {
+            Deciding = mutant, Nodes = 4, FirstMembers = 3, IsAutomatic = true, IsScheduleFast = false, IsEncoded = true,
+            HasEqualClocks = true, DetectorDelayMax = 0,
+        };
+        World = new Simulation(change?.Invoke(plan) ?? plan);
+        World.StartAll();
+    }
+
+    public Simulation World { get; }
+
+    public SimNode A => Member(0);
+
+    public SimNode B => Member(1);
+
+    public SimNode C => Member(2);
+
+    public SimNode Member(int place) => World.Node(World.Rings[0].PreferenceList(0).Members[place]);
+
+    /// <summary>Sends commands, and waits for the reply.</summary>
+    public Call Run(SimNode node, string commands, Deciding deciding = Deciding.Always, WriteQuorum? quorum = null) =>
+        Await(new Call(World, "key", commands, deciding).SendTo(node, quorum));
+
+    /// <summary>Sends commands, and waits as long as they take without a fault.</summary>
+    public Call Begin(SimNode node, string commands)
+    {
+        var call = new Call(World, "key", commands, Deciding.Always).SendTo(node);
+        Wait(.1);
+        return call;
+    }
+
+    public Call Await(Call call)
+    {
+        World.AdvanceUntil(() => call.Reply is not null);
+        return call;
+    }
+
+    public void Wait(double seconds) => World.Advance(TimeSpan.FromSeconds(seconds));
+
+    /// <summary>Holds the requests of a holder from a step on, to one voter or to all.</summary>
+    public HeldMessages Hold(SimNode holder, VoteStep from, SimNode? to = null) => World.Net.Hold(message =>
+        message.From == holder.Name && (to is null || message.To == to.Name) && (message.Content as VoteRequest)?.Step >= from);
+
+    /// <summary>Heals all other cuts.</summary>
+    public void CutOff(SimNode? node)
+    {
+        World.Net.HealAll();
+        if (node is not null) foreach (var other in World.Nodes.Where(other => other != node)) Cut(node, other);
+        Wait(.05);
+    }
+
+    public void Cut(SimNode one, SimNode other)
+    {
+        World.Net.Cut(one.Name, other.Name);
+        World.Net.Cut(other.Name, one.Name);
+    }
+
+    /// <summary>Restarts a node, and waits until it votes even if a member is away.</summary>
+    public void Restart(SimNode node)
+    {
+        node.Crash("is killed");
+        var log = node.Disk.Log[0];
+        for (var i = 0; i < log.Count; i++) log[i] = [.. log[i].SelectMany(AfterRestart)];
+        node.Start();
+        Wait(2.1);
+    }
+
+    private Record[] AfterRestart(Record record) =>
+        record.Kind != RecordKind.Ballot || !Ballot.Form.TryRead(record.Bytes.Span, out var ballot, out _) ? [record]
+        : World.Plan.Deciding switch
+        {
+            DecidingMutant.SlotInMemory => [(ballot with { Slot = null }).ToRecord()],
+            DecidingMutant.PromiseInMemory when ballot.Slot is null => [],
+            _ => [record],
+        };
+}
