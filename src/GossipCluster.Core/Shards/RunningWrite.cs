@@ -16,15 +16,17 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     // Peers whose acknowledgement did not count, and that were sent the write a second time.
     private HashSet<NodeName>? _askedAgain;
+    private LaggingPeers? _lagging;
 
     // Peers that got the write before it was durable here, and their answers until then.
     private Dictionary<NodeName, ReplicaEffect.Acknowledged?>? _early;
 
-    public override TimeSpan NextDeadline => coordination.NextDeadline;
+    public override TimeSpan NextDeadline => _lagging?.DueAt < coordination.NextDeadline ? _lagging.DueAt : coordination.NextDeadline;
 
     /// <summary>Passes an input to the coordination, and takes the steps that follow from it.</summary>
     public override void Advance(in WriteInput input)
     {
+        foreach (var peer in _lagging?.TakeDue() ?? []) Replicate(peer, isFirst: false, isNeeded: true);
         coordination.Handle(input, Shard.Now, Parts.Steps);
         foreach (var step in Parts.Steps)
         {
@@ -111,7 +113,8 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
             return;
         }
 
-        var counts = Shard.Rules.Counts(answer.Counts || HasWithPast(stamp.Clock));
+        var hasPast = Shard.Rules.Counts(answer.Counts || HasWithPast(stamp.Clock));
+        var counts = hasPast;
         foreach (var admission in Parts.Admissions) counts &= admission.Counts(this, stamp);
         var isContested = Shard.Rules.IsContested(stamp.IsRingConfirmed, stamp.RingVersion, RingVersion);
         Trace?.Acknowledged(peer, counts, isContested);
@@ -122,6 +125,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
             return;
         }
 
+        if (!hasPast && (_lagging ??= new(Shard, Hosted, Key)).TryAdd(peer, stamp.Clock)) return;
         Parts.Latency.Record(Shard.Now - StartedAt);
         Advance(WriteInput.Acked(peer, counts, isContested));
     }
