@@ -14,6 +14,7 @@ public sealed class CoordinationWireTests
     private static readonly Key Key = Key.Of("counters", "b", "k");
     private static readonly DotSet Clock = DotSet.Of(TestReplicas.Id(0), 1, 7);
     private static readonly Record State = StateOf();
+    private static readonly Term Term = new(2, TestReplicas.Id(0));
 
     private static readonly CoordinationMessage[] Messages =
     [
@@ -32,6 +33,13 @@ public sealed class CoordinationWireTests
             false, null, new TimeToLive(Default: null, TimeSpan.FromSeconds(1))),
         new CoordinationMessage.RelayedReplies(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [
             RedisReply.Ok, RedisReply.Nil, new RedisReply.Failure("ERR no"), RedisReply.Many([RedisReply.Of(-1), RedisReply.Many([RedisReply.Of("a"), new RedisReply.Real(1.5)], ReplyShape.Pairs)])]),
+        new CoordinationMessage.Forward(
+            1, Key, DataType.Set, new Operation.Conditional(null), new WriteQuorum(3, 2, 2, 0, 0), TimeSpan.FromSeconds(5), TimeSpan.Zero,
+            null, true, null, null) { Decides = true },
+        new VoteRequest(3, 17, VoteStep.Write, new Ballot("redis", Term, new Proposal(Term, 4, [State], Clock, 99)), Clock),
+        new Vote(3, new Ballot("redis", Term, Slot: null), Clock),
+        new BallotsRequest(3, 17),
+        new BallotsReply(3, [new Ballot("redis", Term, Proposal.Empty(Term, 0))], Clock),
         new CoordinationMessage.BarrierRequest(3, 17),
         new CoordinationMessage.BarrierReply(3, Behind: true, Clock),
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
@@ -70,7 +78,9 @@ public sealed class CoordinationWireTests
 
     [Fact]
     public void Every_message_has_a_binary_form() =>
-        Assert.Equal(typeof(CoordinationMessage).GetNestedTypes().Length, Messages.Select(message => message.GetType()).Distinct().Count());
+        Assert.Equal(
+            typeof(CoordinationMessage).Assembly.GetTypes().Count(type => type.BaseType == typeof(CoordinationMessage)),
+            Messages.Select(message => message.GetType()).Distinct().Count());
 
     [Fact(DisplayName = "Truncated, changed or random bytes are either a message or refused with a reason; nothing throws")]
     public void Untrusted_bytes_are_read_or_refused() => Property.ForAll(
