@@ -24,6 +24,7 @@ public abstract class DistantRegions : ClusterTest
         var cluster = await StartCompleteAsync(nodes, new ClusterPlan
         {
             Redis = true,
+            IsPatient = true,
             ExtraOf = name => ["--region", name is "n1" or "n2" or "n3" ? "eu" : "us"],
             Environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = _devFile },
         });

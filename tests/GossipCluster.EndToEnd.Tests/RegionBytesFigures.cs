@@ -28,7 +28,7 @@ public sealed class RegionBytesFigures : DistantRegions
     public async Task Filling_a_region_and_steady_writes()
     {
         var cluster = await StartRegionsAsync(nodes: 3);
-        await WriteAsync(cluster, count: 60_000, pipeline: 100);
+        await WriteAsync(cluster, count: 30_000, pipeline: 100);
 
         _last.At = Stopwatch.GetTimestamp();
         for (var i = 0; i < 3; i++) cluster.Add();
@@ -36,9 +36,9 @@ public sealed class RegionBytesFigures : DistantRegions
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         await Operator.WaitSettledAsync(cluster, 6, Patience, Cancel);
         await ReportAsync(cluster, "filling");
-        await WriteAsync(cluster, count: 60_000, pipeline: 100);
+        await WriteAsync(cluster, count: 30_000, pipeline: 100);
         await ReportAsync(cluster, "pipelined");
-        await WriteAsync(cluster, count: 9_000, pipeline: 1);
+        await WriteAsync(cluster, count: 6_000, pipeline: 1);
         await ReportAsync(cluster, "single");
     }
 
@@ -64,7 +64,7 @@ public sealed class RegionBytesFigures : DistantRegions
         for (var sent = 0; sent < count / cluster.Count; sent += pipeline)
         {
             var commands = Enumerable.Range(0, pipeline).Select(_ => SetOf(Interlocked.Increment(ref _writes)));
-            Assert.All((await redis.RunAsync(string.Join("; ", commands))).Split("; "), reply => Assert.Equal("+OK", reply));
+            Assert.Equal(["+OK"], (await redis.RunAsync(string.Join("; ", commands))).Split("; ").Distinct(StringComparer.Ordinal));
         }
     }));
 

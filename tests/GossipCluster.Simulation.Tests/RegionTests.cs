@@ -52,6 +52,7 @@ public sealed class RegionTests
     [InlineData(1942, 8)] // Offers of former primaries displace the requests of a slow transfer.
     [InlineData(102778044, 7)] // A transfer waits for the repair rate for longer than the patience of a sync.
     [InlineData(102781708, 7)] // The ring shrinks to the coordinator of a running write.
+    [InlineData(102799256, 5)] // A write builds on one that its coordinator made as the only member.
     public void Rare_runs_keep_every_invariant(int seed, int members) =>
         Assert.Null(Simulation.BrokenBy(SimPlan.Of(seed).InRegions() with { FirstMembers = members }));
 

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Simulation.Tests.Checks;
 
@@ -84,14 +85,23 @@ internal sealed partial class Simulation
         var past = elsewhere.Dominates(before) ? [] : oracle.WritesOf(attempt.Op.Key, before);
 
         // The coordinator may rely on the report of a node that has lost the write with its disk since.
-        // If it has become the only primary meanwhile, the others have handed their copies off to it.
-        var isOnlyPrimary = Rings.Skip(attempt.Ring + 1).Any(ring => ring.Members is [var only] && only.Name == attempt.At.Name);
         Checks.None(
             Promise.PastIsOnTwoDisks,
             past.Where(write => !write.IsIn(elsewhere, oracle)),
-            write => others.Exists(node =>
-                write.LostOn.Contains(node.Name) || (isOnlyPrimary && write.IsIn(EverHad(node, partition), oracle))),
+            write => others.Exists(node => write.LostOn.Contains(node.Name)) || WasHeldAlone(attempt, write),
             write => $"op {attempt.Op.Number} is acknowledged, but only {attempt.At.Name} has {write.Own}, on which it may build");
+    }
+
+    /// <summary>
+    /// A ring of one member has one disk. That member counts its data as stable, also after others have joined (docs/design.md#0005).
+    /// And if the ring shrinks to it during a write, the others hand their copies off.
+    /// </summary>
+    private bool WasHeldAlone(WriteAttempt attempt, Write earlier)
+    {
+        var (at, partition, oracle) = (attempt.At, attempt.Op.Partition, Oracles[attempt.Op.Partition]);
+        bool IsAloneIn(Ring ring) => ring.Members is [var only] && only.Name == at.Name;
+        if (Rings.Take(at.View + 1).Any(IsAloneIn) && earlier.IsIn(at.ReplicaOf(partition).Log.Stable.ToSet(), oracle)) return true;
+        return Rings.Skip(attempt.Ring + 1).Any(IsAloneIn) && _nodes.Any(node => earlier.IsIn(node.Forgotten[partition], oracle));
     }
 
     /// <summary>Checks that a fallback deleted only data that the primaries had, in the ring that it saw when it decided.</summary>
