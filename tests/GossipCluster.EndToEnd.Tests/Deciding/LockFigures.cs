@@ -140,7 +140,7 @@ public sealed class LockFigures(ITestOutputHelper output) : ClusterTest
             _servers.Add(Platform.Start(
                 "etcd", "--name", $"e{i}", "--data-dir", Path.Combine(_folder.FullName, $"etcd{i}"), "--log-level", "fatal",
                 "--listen-client-urls", Url(i), "--advertise-client-urls", Url(i), "--initial-cluster", members,
-                "--listen-peer-urls", Url(3 + i), "--initial-advertise-peer-urls", Url(3 + i)));
+                "--listen-peer-urls", Url(3 + i), "--initial-advertise-peer-urls", Url(3 + i), "--logger", "zap"));
         }
 
         return client => Task.FromResult<ILocks>(new EtcdLocks(port + (client % 3)));
