@@ -27,7 +27,11 @@ public sealed class ClientTests(RedisNode node)
         Assert.True(await transaction.ExecuteAsync());
         Assert.Equal([new HashEntry("tea", 2)], await db.HashGetAllAsync("cart"));
         Assert.Equal(3, await redis.GetServers()[0].KeysAsync(database: 2).CountAsync(TestContext.Current.CancellationToken));
-        Assert.Contains("PostgreSQL", (await Assert.ThrowsAsync<RedisServerException>(() => db.LockTakeAsync("lock", "me", TimeSpan.FromHours(1)))).Message, StringComparison.Ordinal);
+        Assert.True(await db.LockTakeAsync("lock", "me", TimeSpan.FromHours(1)));
+        Assert.False(await db.LockTakeAsync("lock", "you", TimeSpan.FromHours(1)));
+        Assert.False(await db.LockReleaseAsync("lock", "you"));
+        Assert.True(await db.LockExtendAsync("lock", "me", TimeSpan.FromHours(2)));
+        Assert.True(await db.LockReleaseAsync("lock", "me"));
 
         var messages = await redis.GetSubscriber().SubscribeAsync(RedisChannel.Literal(protocol));
         await db.PublishAsync(RedisChannel.Literal(protocol), "hello");
