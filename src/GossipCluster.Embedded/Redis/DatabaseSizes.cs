@@ -12,16 +12,15 @@ internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimePro
 {
     private const int SampleKeysMax = 512;
 
-    // A slow count is followed by a pause that is about so many times as long.
+    // A count is followed by a pause that is so many times as long.
     private const int PauseFactor = 30;
 
-    private static readonly TimeSpan PauseForKey = TimeSpan.FromMilliseconds(0.2);
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private volatile DatabaseSize[] _sizes = [];
     private Task _counting = Task.CompletedTask;
-    private long _startedAt;
+    private long _endedAt;
     private TimeSpan _pause;
 
     /// <summary>A new count if one is due and ends soon; otherwise the last one.</summary>
@@ -30,10 +29,9 @@ internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimePro
         Task soon;
         lock (_gate)
         {
-            if (_counting.IsCompleted && clock.GetElapsedTime(_startedAt) >= _pause)
-                (_startedAt, _counting) = (clock.GetTimestamp(), Task.Run(CountAsync));
-            var left = Patience - clock.GetElapsedTime(_startedAt);
-            soon = left > TimeSpan.Zero ? _counting.WaitAsync(left, clock) : Task.CompletedTask;
+            if (!_counting.IsCompleted || clock.GetElapsedTime(_endedAt) < _pause) return _sizes;
+            _counting = Task.Run(CountAsync);
+            soon = _counting.WaitAsync(Patience, clock);
         }
 
         await soon.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -58,8 +56,9 @@ internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimePro
             // Some keys are unreachable. The last count is nearer to the truth than a partial one.
         }
 
-        var delay = clock.GetElapsedTime(startedAt) - Patience;
-        _pause = (PauseForKey * _sizes.Sum(size => size.Keys)) + (delay > TimeSpan.Zero ? delay * PauseFactor : TimeSpan.Zero);
+        // The first keys of a new cluster should show at once.
+        var took = clock.GetElapsedTime(startedAt);
+        (_endedAt, _pause) = (clock.GetTimestamp(), _sizes.Length == 0 && took < Patience ? TimeSpan.Zero : took * PauseFactor);
     }
 
     private async Task<DatabaseSize> CountAsync(string bucket)

@@ -75,7 +75,7 @@ internal static class MultiKeyCommands
 
     private static CommandPlan CountShared(string read, Arguments args)
     {
-        var (keys, limit) = (args.NextKeys(), args.Take("LIMIT") ? args.NextInteger() : 0);
+        var (keys, limit) = (args.NextKeys(), args.Take("LIMIT") ? RedisText.IntegerOf(args.Next().Span) ?? -1 : 0);
         if (limit < 0) throw new RedisCommandException("ERR LIMIT can't be negative");
         args.End();
         return CommandPlan.Of<Aggregate>(Each(read, keys), sets =>

@@ -79,7 +79,10 @@ internal static class PopCommands
         {
             client.Output.Flush();
             while (taken is null && await waiter.WaitAsync(end.Token))
-                taken = await TryAsync(client, pop, await FindAsync(client, pop, type => type == pop.Type));
+            {
+                var keys = await FindAsync(client, pop, type => type == pop.Type);
+                if (!client.Closed.IsCancellationRequested) taken = await TryAsync(client, pop, keys);
+            }
         }
         finally
         {

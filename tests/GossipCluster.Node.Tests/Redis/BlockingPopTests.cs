@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Redis;
 
@@ -30,6 +31,28 @@ public sealed class BlockingPopTests(RedisNode node)
 
         await WaitBlockedAsync(producer, 0);
         Assert.Equal(":1; *[k x]", await producer.RunAsync("RPUSH k x; BLPOP k 0"));
+    }
+
+    [Theory]
+    [InlineData("BLMPOP 0 1 k LEFT COUNT 2", "RPUSH k a b", "LRANGE k 0 -1", "*[a b]")]
+    [InlineData("BZMPOP 0 1 k MAX COUNT 2", "ZADD k 1 a 2.5 b", "ZRANGE k 0 -1 WITHSCORES", "*[a 1 b 2.5]")]
+    public async Task If_a_client_leaves_while_it_is_woken_the_elements_are_sent_or_stay(string pop, string add, string read, string all)
+    {
+        using var producer = await node.EmptyAsync();
+        for (var delay = 0; delay < 20; delay++)
+        {
+            var stream = (NetworkStream)await RedisClient.OpenAsync(node.Port);
+            using var client = new RedisClient(stream);
+            await client.SendAsync($"{pop}\r\n");
+            await WaitBlockedAsync(producer, 1);
+
+            await producer.RunAsync(add);
+            for (var i = 0; i < delay; i++) await producer.RunAsync("INCR other");
+            stream.Socket.Shutdown(SocketShutdown.Send);
+
+            var left = await client.ReadAsync() == RedisClient.Closed ? $"{all}; :1" : "*[]; :0";
+            Assert.Equal(left, await producer.RunAsync($"{read}; DEL k"));
+        }
     }
 
     [Fact]
