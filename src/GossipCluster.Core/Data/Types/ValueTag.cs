@@ -50,22 +50,15 @@ public static class ValueTag
                 }
 
                 break;
-            default:
-                tag = Add(tag, NumberOf(value));
-                break;
+            case DataValue.Counter counter: tag = Add(tag, counter.Sum); break;
+            case DataValue.Flag flag: tag = Add(tag, flag.Enabled ? 1 : 0); break;
+            case DataValue.Hll hll: tag = Add(tag, hll.Estimate); break;
+            case DataValue.Limit limit: tag = Add(tag, limit.Remaining); break;
+            default: throw new UnreachableException($"No tag for type {value.Type}.");
         }
 
         return Math.Max(tag, Any + 1);
     }
-
-    private static Int128 NumberOf(DataValue value) => value switch
-    {
-        DataValue.Counter counter => counter.Sum,
-        DataValue.Flag flag => flag.Enabled ? 1 : 0,
-        DataValue.Hll hll => hll.Estimate,
-        DataValue.Limit limit => limit.Remaining,
-        _ => throw new UnreachableException($"No tag for type {value.Type}."),
-    };
 
     private static ulong Add(ulong tag, ReadOnlySpan<byte> bytes) => Add(tag, XxHash3.HashToUInt64(bytes));
 
