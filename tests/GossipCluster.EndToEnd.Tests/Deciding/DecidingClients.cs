@@ -73,8 +73,9 @@ internal sealed class DecidingClients(Func<IReadOnlyList<ClusterNode>> nodes, Ca
             if (lease.Fence % 4 != 0) await AnyNode().Client.Leases.ReleaseAsync(lease, cancel);
             return true;
         }
-        catch (GossipClusterException)
+        catch (Exception failed) when (failed is GossipClusterException or ObjectDisposedException or OperationCanceledException)
         {
+            // A node that restarts on other ports disposes its client.
             return false;
         }
     }
