@@ -11,7 +11,11 @@ public sealed class KeyCommandTests
     private static readonly string[] Words = ["a", "b", "", "0", "1", "2", "-1", "1.5", "inf", "-inf", "(1", "[a", "-", "+", "9223372036854775807", "-9223372036854775808", "1e308", "PX", "XX", "GET", "INCR", "LIMIT", "WITHSCORES", "MATCH"];
 
     private static readonly KeyCommand[] Commands =
-        [.. KeyCommand.All.Values.Where(one => one.Name != ReplyRoom.Name).OrderBy(one => one.Name, StringComparer.Ordinal)];
+    [
+        // A version depends on dots, and a failed check ends its request. So both differ by design when commands run one by one.
+        .. KeyCommand.All.Values.Where(one => one.Name is not (ReplyRoom.Name or KeyVersion.Read or KeyVersion.Check))
+            .OrderBy(one => one.Name, StringComparer.Ordinal),
+    ];
 
     private static readonly Gen<string> AnyCommand = Gen.OneOf(Commands).SelectMany(command =>
         Gen.OneOf(Words).Array[Math.Abs(command.Arity) - 2, Math.Abs(command.Arity) + (command.Arity < 0 ? 1 : -2)].Select(args => string.Join(' ', [command.Name, .. args])));
