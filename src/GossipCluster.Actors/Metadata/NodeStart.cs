@@ -155,7 +155,11 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
 
     private void EnterRing(MetadataTable staged, List<StartEffect> effects)
     {
-        if (RegionStart.OlderNodes(staged, node) is { } older) WaitingFor = older.Sentence;
+        if (RegionStart.WhyWait(staged, node) is { Sentence: var reason })
+        {
+            if (reason != WaitingFor) effects.Add(new StartEffect.Log("This node waits to join. {Reason}", reason) { IsWarning = true });
+            WaitingFor = reason;
+        }
         else if (!staged.TryAdd(node.Member, mayReturn: false, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
         else if (entry is not null) effects.Add(new StartEffect.Stage(entry));
     }

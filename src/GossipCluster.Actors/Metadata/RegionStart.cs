@@ -14,7 +14,7 @@ internal static class RegionStart
     /// <summary>Why the node cannot run with its region; null if it can.</summary>
     public static MetadataError? Refuse(MetadataTable table, LocalNode node, EnterStep step) => step switch
     {
-        EnterStep.Enter => RingOf(table, node).RefuseRegion(node.Region),
+        EnterStep.Enter when node.Region.Length == 0 => RingOf(table, node).RefuseRegion(node.Region),
         EnterStep.Entered => StartAsMember(table, node).Error,
         _ => null,
     };
@@ -36,9 +36,10 @@ internal static class RegionStart
         return 1 + others.Count(level.Contains) > members.Length / 2 ? null : [.. others.Except(level)];
     }
 
-    /// <summary>The members that must be upgraded before this node joins; null if there are none.</summary>
-    public static MetadataError? OlderNodes(MetadataTable table, LocalNode node)
+    /// <summary>What the members lack before this node can join: a region, or an upgrade. Null if they lack nothing.</summary>
+    public static MetadataError? WhyWait(MetadataTable table, LocalNode node)
     {
+        if (RingOf(table, node).RefuseRegion(node.Region) is { } unnamed) return unnamed;
         if (!table.IsNewToOlderNodes(node.Region)) return null;
         var older = RingOf(table, node).Members.Select(member => member.Name).Where(name => !KnowsRegions(table, name)).ToList();
         return older.Count == 0 ? null : new MetadataError.OlderNodes(Capability.Regions, [.. older]);

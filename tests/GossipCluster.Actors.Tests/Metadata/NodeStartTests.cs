@@ -105,16 +105,31 @@ public sealed class NodeStartTests
         Assert.Empty(Run(start, TimeSpan.FromHours(1)));
     }
 
-    [Theory]
-    [InlineData("", "us", "The members of the cluster have no region yet.")]
-    [InlineData("eu", "", "The cluster has regions (eu). Start this node with --region.")]
-    public void A_node_does_not_join_a_ring_if_only_one_of_them_has_a_region(string ofRing, string ofNode, string sentence)
+    [Fact]
+    public void A_node_of_a_second_region_waits_until_the_first_one_has_a_name()
     {
-        LearnCluster(ofRing);
+        LearnCluster();
+        var facts = new PeerFacts(1, Address(2), "http://n2", "0") { Capabilities = Capabilities.All };
+        Save(MetadataEntry.Of(MetadataName.Node(N2), 1, N2, PeerFactsValue.Of(facts)));
+        var start = NodeOf(seeds: [Address(2)], "us");
 
-        var refused = Assert.IsType<StartEffect.Refuse>(Assert.Single(Run(NodeOf(seeds: [Address(2)], ofNode), Start)));
+        Assert.Contains(new StartEffect.Ask(Address(2)), Run(start, Start));
+        Assert.StartsWith("The members of the cluster have no region yet.", start.WaitingFor, StringComparison.Ordinal);
+        Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
 
-        Assert.StartsWith(sentence, refused.Sentence, StringComparison.Ordinal);
+        Save(MetadataEntry.Of(MetadataName.FirstRegion, 1, N2, "eu"u8.ToArray()));
+        Run(start, Start);
+        Assert.Equal(["eu", "us"], _table.Durable.Ring(64).Regions);
+    }
+
+    [Fact]
+    public void A_node_without_a_region_does_not_join_a_ring_with_regions()
+    {
+        LearnCluster("eu");
+
+        var refused = Assert.IsType<StartEffect.Refuse>(Assert.Single(Run(NodeOf(seeds: [Address(2)]), Start)));
+
+        Assert.Equal("The cluster has regions (eu). Start this node with --region.", refused.Sentence);
         Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
     }
 
