@@ -21,6 +21,9 @@ internal sealed class Holder(ShardContext shard, HostedReplica hosted, string ty
     private const int BatchBytesMax = 1 << 20;
     private const int PauseMillisecondsMax = 50;
 
+    // All requests of a batch wait for its last one, which may be a slow script.
+    private static readonly TimeSpan BatchTimeMax = TimeSpan.FromMilliseconds(50);
+
     private readonly List<RunningDecision> _waiting = [];
     private Drafts? _drafts;
     private VoteRound? _round;
@@ -185,7 +188,8 @@ internal sealed class Holder(ShardContext shard, HostedReplica hosted, string ty
         var (drafts, term, refusedUpTo, count) = (_drafts!, _term, shard.RefusedUpTo, 0);
         Ballots.Holders[term.Holder] = refusedUpTo;
         drafts.Start();
-        for (var bytes = 0L; count < requests.Count && bytes < BatchBytesMax; count++) bytes += await requests[count].RunOn(drafts, slicer);
+        for (var (bytes, endsAt) = (0L, shard.Now + BatchTimeMax); count < requests.Count && bytes < BatchBytesMax && shard.Now < endsAt;)
+            bytes += await requests[count++].RunOn(drafts, slicer);
 
         var (proposal, deltas) = drafts.End(term, _sequence, refusedUpTo);
         return new DraftedBatch(requests[..count], proposal, deltas);

@@ -137,7 +137,7 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         else Route();
     }
 
-    /// <summary>The second half of the client's time is for the vote, or for a plain request.</summary>
+    /// <summary>The second half of the client's time is for the vote.</summary>
     private void RetryLater(RefusalReason reason)
     {
         (_refusals, _retryAt) = (null, Shard.Now + RetryPause);
@@ -149,7 +149,7 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         var outcome = new WriteOutcome.NoCoordinator(NoCoordinatorReason.Refused, reason);
         End(outcome);
         if (Origin is not null) Reply(new CoordinationMessage.NotTaken(Origin.Call, reason));
-        else if (Command.Deciding == Deciding.IfPossible && reason != RefusalReason.Busy) MakePlain(Command, Client!);
+        else if (Command.Deciding == Deciding.IfPossible && !IsBrief(reason)) MakePlain(Command, Client!);
         else Client!.Send(WriteReplies.Undecided(reason, holder.Voters, Shard));
     }
 

@@ -6,12 +6,16 @@ namespace GossipCluster.Core.Shards;
 /// <summary>Brings one request of a holder to a majority of the voters. The holder's own vote is always among them.</summary>
 internal sealed class VoteRound(ShardContext shard, HostedReplica hosted, Electorate voters, VoteRequest request)
 {
+    // A slow rate for network and disk. Repeating a large proposal sooner would only delay the first copy.
+    private const double BytesPerSecondMin = 2 << 20;
+
     private static readonly TimeSpan ResendAfterMin = TimeSpan.FromMilliseconds(50);
 
     // Changes that a voter has reported may have been lost with its disk.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly TimeSpan _startedAt = shard.Now;
+    private readonly TimeSpan _transferTime = TimeSpan.FromSeconds(BytesOf(request, hosted) / BytesPerSecondMin);
     private readonly Dictionary<NodeName, Vote> _votes = [];
     private Dictionary<NodeName, RefusalReason>? _refusals;
     private TimeSpan? _sendAt;
@@ -27,7 +31,7 @@ internal sealed class VoteRound(ShardContext shard, HostedReplica hosted, Electo
     public RefusalReason? Failure =>
         _refusals is not null && (_refusals.ContainsKey(shard.Self) || voters.Reachable.Except(_refusals.Keys).Count() < voters.Majority)
             ? _refusals.Values.MinBy(RunningDecision.SeverityOf)
-            : shard.Now >= _startedAt + Patience ? RefusalReason.Busy : null;
+            : shard.Now >= _startedAt + Patience + _transferTime ? RefusalReason.Busy : null;
 
     public void Receive(NodeName from, Vote vote) => _votes.TryAdd(from, vote);
 
@@ -39,7 +43,7 @@ internal sealed class VoteRound(ShardContext shard, HostedReplica hosted, Electo
     {
         if (shard.Now < _sendAt) return;
         if (_sendAt is null) shard.Send(shard.Self, hosted.Address, request);
-        _sendAt = shard.Now + ResendAfterMin + ((shard.Now - _startedAt) / 2);
+        _sendAt = shard.Now + ResendAfterMin + _transferTime + ((shard.Now - _startedAt) / 2);
 
         foreach (var node in voters.Nodes)
         {
@@ -48,6 +52,11 @@ internal sealed class VoteRound(ShardContext shard, HostedReplica hosted, Electo
             else if (!Counts(vote)) hosted.Protocol.Sync.StartNow(node);
         }
     }
+
+    /// <summary>The size of the proposal that travels. In a takeover, the voters probably answer with the same slot as the own.</summary>
+    private static long BytesOf(VoteRequest request, HostedReplica hosted) =>
+        (request.Step == VoteStep.TakeOver ? hosted.Replica.Ballots.Of(request.Ballot.Type) : request.Ballot)?.Slot?.Records
+            .Sum(record => (long)record.Bytes.Length) ?? 0;
 
     private bool Counts(Vote vote) =>
         request.Step >= VoteStep.Propose || shard.Rules.Deciding.CountsClock(request.Step, hosted.Replica.HasAll(vote.Clock));

@@ -37,7 +37,7 @@ internal static class WriteReplies
         {
             _ when !voters.HasMajority => $"only {voters.Reachable.Count()} can be reached",
             _ when shard.IsProvisional => "this node has never reached its other seeds",
-            RefusalReason.Busy => "they did not answer in time",
+            RefusalReason.Busy => "they are too slow, or busy with other decisions such as long scripts",
             RefusalReason.StorageUnavailable => "a disk accepts no writes",
             _ => "too few can vote. After a change of the ring or a lost disk, they must first reach every member. Run gossip doctor",
         };

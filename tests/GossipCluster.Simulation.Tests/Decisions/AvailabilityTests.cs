@@ -107,6 +107,43 @@ public sealed class AvailabilityTests
     }
 
     [Fact]
+    public void A_pop_does_not_become_plain_because_a_census_is_slow()
+    {
+        var s = new Story();
+        s.Run(s.A, "RPUSH job");
+        s.World.Net.Hold(message => message.Content is BallotsReply);
+
+        Show(s, s.World.Rings[0].WithWeight(s.A.Name, 101));
+
+        Assert.True(s.Run(s.A, "LPOP", Deciding.IfPossible).IsRefused);
+    }
+
+    [Fact]
+    public void A_large_proposal_gets_time_before_it_is_sent_again()
+    {
+        var s = new Story();
+        s.Begin(s.A, "SET small");
+        var slow = s.Hold(s.A, VoteStep.Propose);
+
+        s.Begin(s.A, $"SET {new string('x', 1_000_000)}");
+        s.Wait(.4);
+
+        Assert.Equal(2, slow.Count);
+    }
+
+    [Fact]
+    public void A_slow_request_is_answered_without_waiting_for_the_slow_ones_behind_it()
+    {
+        var s = new Story(change: plan => plan with { Replica = new() { SliceBytes = 60 } });
+        s.Run(s.A, $"RPUSH {string.Join(' ', Enumerable.Range(0, 20))}");
+
+        var calls = Enumerable.Range(0, 40).Select(_ => new Call(s.World, "key", "LRANGE 0 -1", Deciding.Always).SendTo(s.A)).ToList();
+
+        Assert.True(s.Await(calls[1]).IsAnswered);
+        Assert.Null(calls[^1].Reply);
+    }
+
+    [Fact]
     public void A_slot_does_not_keep_data_for_long()
     {
         var s = new Story();

@@ -8,9 +8,9 @@ public sealed class DecidingTests
     /// <summary>For each mutant without a story, a seed that detects it.</summary>
     private static readonly Dictionary<DecidingMutant, int> KnownSeeds = new()
     {
-        [DecidingMutant.NoCatchUp] = 14,
-        [DecidingMutant.PromiseIgnored] = 46,
-        [DecidingMutant.RingWithoutCensus] = 4,
+        [DecidingMutant.NoCatchUp] = 19,
+        [DecidingMutant.PromiseIgnored] = 276,
+        [DecidingMutant.RingWithoutCensus] = 28,
     };
 
     public static TheoryData<DecidingMutant> Mutants => [.. Enum.GetValues<DecidingMutant>().Skip(1).Except(StoryTests.All.Keys)];
