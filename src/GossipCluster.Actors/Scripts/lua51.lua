@@ -66,6 +66,12 @@ function library.tonumber(value, base)
   return number and number * 1.0
 end
 
+-- Lua 5.4 would calculate with integers if both operands are strings.
+for _, name in ipairs { '__add', '__sub', '__mul', '__mod' } do
+  local calculate = getmetatable('')[name]
+  getmetatable('')[name] = function(a, b) return calculate(library.tonumber(b) and library.tonumber(a) or a, b) end
+end
+
 function library.unpack(list, first, last)
   first, last = whole(first) or 1, whole(last) or rawlen(list)
   if last * 1.0 - first >= 8000 then error('too many results to unpack') end
@@ -127,10 +133,23 @@ function tables.remove(list, position)
   return value
 end
 
--- With a Lua function, the budget counts each comparison.
-function tables.sort(list, isLess)
-  table.sort(list, function(a, b) if isLess then return isLess(a, b) else return a < b end end)
+local function ascending(a, b) return a < b end
+
+-- A merge sort, because a script cannot pause inside table.sort.
+local function sort(list, spare, first, last, isLess)
+  if first >= last then return end
+  local middle = (first + last) // 2
+  sort(list, spare, first, middle, isLess)
+  sort(list, spare, middle + 1, last, isLess)
+  for i = first, middle do spare[i - first + 1] = list[i] end
+  local from, to = middle + 1, first
+  for i = 1, middle - first + 1 do
+    while from <= last and isLess(list[from], spare[i]) do list[to], from, to = list[from], from + 1, to + 1 end
+    list[to], to = spare[i], to + 1
+  end
 end
+
+function tables.sort(list, isLess) sort(list, {}, 1, #list, isLess or ascending) end
 
 for name in string.gmatch('abs acos asin atan ceil cos deg exp floor fmod log rad sin sqrt tan', '%S+') do
   maths[name] = function(...) return math[name](...) * 1.0 end

@@ -25,6 +25,8 @@ public sealed class ScriptTests(RedisNode node)
         "math.max('10', 9), math.min(3, 1, 2), math.pow(2, 3), math.floor('2.5'), tonumber('ff', 16), tonumber('x') == nil, unpack({1, 2})",
         "bit.band(-1, 255, 15), bit.lshift(1, 31), bit.rshift(-1, 28), bit.arshift(-256, 4), bit.rol(-2, 1), bit.tohex(bit.bswap(1))",
         "(function(t) table.insert(t, 1, 9) table.insert(t, 0) table.remove(t, 2) table.sort(t) return table.concat(t, 1) end)({3, 2})",
+        "(function(t) table.sort(t, function(a, b) return redis.call('time') and a > b end) return t end)({3, 9, 1, 3, 7, 2, 8})",
+        "tostring('10000000000' * '10000000000'), '1' % '0' ~= 0, '7' - 2, 2 + '1', (pcall(function() return '1' + 'x' end))",
         @"cjson.encode({1, 2.5, 'a/\n\1', {}, {a = false}, cjson.null}), cjson.encode({[3] = 1}), (pcall(cjson.encode, {[99] = 1}))",
         """cjson.decode([[ {"a" : [1e2, "\u00e9\ud83d\ude00\t", false, [], true]} ]]).a, cjson.decode('null') == cjson.null""",
         "pcall(cjson.decode, '[1,]'), pcall(cjson.decode, '{1:2}'), pcall(cjson.decode, '1 2'), (pcall(cjson.decode, ''))",
