@@ -56,6 +56,7 @@ public sealed class RegionEndpointsTests : IAsyncLifetime
     [InlineData("GET", "ring/plan?leave_region=asia", null, 404)]
     [InlineData("GET", "ring/plan?leave_region=us&leave=a", null, 400)]
     [InlineData("GET", "ring/plan?join=e,&region=asia", null, 400)]
+    [InlineData("GET", "ring/plan?join=e&region=aws/us", null, 409)]
     [InlineData("PUT", "homes/sets", """{"region":"asia"}""", 404)]
     [InlineData("PUT", "homes/unknown", """{"region":"us"}""", 404)]
     [InlineData("PUT", "homes/sets", "{}", 400)]
