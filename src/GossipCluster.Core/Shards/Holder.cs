@@ -34,6 +34,10 @@ internal sealed class Holder(ShardContext shard, HostedReplica hosted, string ty
     private long _sequence;
     private TimeSpan _takeOverAt;
 
+    // The majority of the last round.
+    private ICollection<NodeName>? _fastest;
+    private TimeSpan _askAllAt;
+
     // So many of the waiting requests came before the running barrier.
     private int _covered;
     private bool _isDrafting;
@@ -152,6 +156,7 @@ internal sealed class Holder(ShardContext shard, HostedReplica hosted, string ty
 
     private void Advance(VoteRound won)
     {
+        _fastest = won.Answered;
         switch (won.Request)
         {
             case { Step: VoteStep.TakeOver }:
@@ -240,7 +245,15 @@ internal sealed class Holder(ShardContext shard, HostedReplica hosted, string ty
         Ask(new VoteRequest(shard.NextNumber(), Voters.Ring, step, new Ballot(type, _term, proposal), basis));
     }
 
-    private void Ask(VoteRequest request) => (_round = new VoteRound(shard, hosted, Voters, request)).SendDue();
+    /// <summary>Only a write is for all voters. But each gets a proposal now and then, or it would take over to clear its slot.</summary>
+    private void Ask(VoteRequest request)
+    {
+        var isForAll = !HasTerm || request.Step == VoteStep.Write || shard.Now >= _askAllAt;
+        if (isForAll && request is { Step: VoteStep.Propose, Ballot.Slot.Sequence: > 0 })
+            _askAllAt = shard.Now + (shard.Options.Repair.SyncInterval / 2);
+        _round = new VoteRound(shard, hosted, Voters, request) { Preferred = isForAll ? null : _fastest };
+        _round.SendDue();
+    }
 
     private sealed record DraftedBatch(List<RunningDecision> Requests, Proposal Proposal, List<Delta> Deltas);
 }

@@ -22,6 +22,11 @@ internal sealed class VoteRound(ShardContext shard, HostedReplica hosted, Electo
 
     public VoteRequest Request => request;
 
+    /// <summary>The voters to ask at first; null for all. The others are asked if these do not answer soon.</summary>
+    public ICollection<NodeName>? Preferred { get; init; }
+
+    public ICollection<NodeName> Answered => _votes.Keys;
+
     /// <summary>The votes that count.</summary>
     public IEnumerable<Vote> Votes => _votes.Values.Where(Counts);
 
@@ -42,12 +47,13 @@ internal sealed class VoteRound(ShardContext shard, HostedReplica hosted, Electo
     public void SendDue()
     {
         if (shard.Now < _sendAt) return;
+        var only = _sendAt is null ? Preferred : null;
         if (_sendAt is null) shard.Send(shard.Self, hosted.Address, request);
         _sendAt = shard.Now + ResendAfterMin + _transferTime + ((shard.Now - _startedAt) / 2);
 
         foreach (var node in voters.Nodes)
         {
-            if (node == shard.Self || !shard.Reachable.Contains(node)) continue;
+            if (node == shard.Self || !shard.Reachable.Contains(node) || only?.Contains(node) == false) continue;
             if (!_votes.TryGetValue(node, out var vote)) shard.Send(node, hosted.Address, request);
             else if (!Counts(vote)) hosted.Protocol.Sync.StartNow(node);
         }

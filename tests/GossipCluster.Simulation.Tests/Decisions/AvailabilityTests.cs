@@ -92,18 +92,23 @@ public sealed class AvailabilityTests
     }
 
     [Theory]
-    [InlineData("SET other", Deciding.Never, 0)]
-    [InlineData("SET other NX", Deciding.Always, 1)]
-    [InlineData("SET other XX", Deciding.Always, 3)]
-    public void A_change_takes_three_rounds_and_a_failed_condition_one(string command, Deciding deciding, int rounds)
+    [InlineData("SET other", Deciding.Never, 0, 0)]
+    [InlineData("SET other NX", Deciding.Always, 1, 1)]
+    [InlineData("SET other XX", Deciding.Always, 3, 4)]
+    public void A_change_takes_three_rounds_and_a_failed_condition_one(string command, Deciding deciding, int rounds, int requests)
     {
         var s = new Story();
         s.Begin(s.A, "SET mine");
-        var toThird = s.Hold(s.A, VoteStep.TakeOver, to: s.C);
+        var calls = new List<ulong>();
+        s.World.Net.Hold(message =>
+        {
+            if (message.Content is VoteRequest request) calls.Add(request.Call);
+            return false;
+        });
 
         Assert.True(s.Run(s.A, command, deciding).IsAnswered);
 
-        Assert.Equal(rounds, toThird.Count);
+        Assert.Equal((rounds, requests), (calls.Distinct().Count(), calls.Count));
     }
 
     [Fact]
@@ -123,6 +128,7 @@ public sealed class AvailabilityTests
     {
         var s = new Story();
         s.Begin(s.A, "SET small");
+        s.Wait(3);
         var slow = s.Hold(s.A, VoteStep.Propose);
 
         s.Begin(s.A, $"SET {new string('x', 1_000_000)}");

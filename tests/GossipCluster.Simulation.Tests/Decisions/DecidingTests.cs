@@ -9,7 +9,7 @@ public sealed class DecidingTests
     private static readonly Dictionary<DecidingMutant, int> KnownSeeds = new()
     {
         [DecidingMutant.NoCatchUp] = 19,
-        [DecidingMutant.PromiseIgnored] = 276,
+        [DecidingMutant.PromiseIgnored] = 358,
         [DecidingMutant.RingWithoutCensus] = 28,
     };
 
