@@ -46,7 +46,8 @@ internal static class RingChange
     {
         if ((run.DurationOf(Timeout) ?? (run.Has(Wait) ? PatienceStandard : null)) is not { } patience)
         {
-            run.Output.Line(run.IsJson ? accepted.GetRawText() : $"{sentence}. Its data is moving. To see the progress: gossip cluster status");
+            run.Output.Line(
+                run.IsJson ? accepted.GetRawText() : $"{sentence}. Its data is moving. To see the progress: gossip cluster status");
             return ExitCode.Done;
         }
 

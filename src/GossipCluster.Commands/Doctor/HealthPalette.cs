@@ -48,7 +48,7 @@ public static class HealthPalette
     private static void ShowRegions(ICommandOutput output, RegionPair[] pairs, bool isComplete)
     {
         output.Table(["from", "to region", "reachable", "changes behind", "oldest", "sends"], [.. pairs.Select(RowOfPair)]);
-        output.Line("If a region is destroyed now, at most its 'changes behind' are missing in the other region."
+        output.Line("If a region is destroyed now, at most its 'changes behind' and its hints are missing in the other region."
             + (isComplete ? string.Empty : " The numbers may be too low, because not all nodes answered."));
     }
 

@@ -101,6 +101,7 @@ internal sealed class MemoryCluster : ICluster
         if (!MetadataName.TryNodeOf(entry.Name, MetadataName.RingPrefix, out var name)) return null;
         var ring = RingEntry.FromValue(entry.Value.Span)!;
         var facts = new PeerFacts(7, new Address("akka.tcp", "s", name.Text, 4053), $"http://{name}:8098", "1.2.3");
-        return new NodeState(_table.MemberOf(name, ring), ring.Standing, !Away.Contains(name.Text), facts, name == Self ? "up" : null, false);
+        return new NodeState(
+            _table.MemberOf(name, ring), ring.Standing, !Away.Contains(name.Text), facts, name == Self ? "up" : null, false);
     }
 }
