@@ -32,7 +32,7 @@ internal static class NodeOptionsRules
         if (!Ring.TryCreate([new RingMember(NodeName.Of("n"), Region: options.Region)], 1, 0, out _, out _))
         {
             yield return $"--region '{options.Region}' is not valid. "
-                + $"A region has at most {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - / and :.";
+                + $"A region has at most {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - and :.";
         }
 
         if (options.StorageProvider is not ("sqlite" or "postgresql")) yield return $"--storage-provider must be sqlite or postgresql, not '{options.StorageProvider}'.";

@@ -61,18 +61,18 @@ public sealed class DashboardSpec(Application application) : ClusterTest
     public async Task A_visitor_cuts_a_region_off_and_sees_it_fall_behind_and_catch_up()
     {
         await using var page = await DashboardPage.StartAsync();
-        await using var dev = new GossipDev("--regions", "eu/west,us", "--nodes", "2", "--latency", "80ms");
+        await using var dev = new GossipDev("--regions", "eu:west,us", "--nodes", "2", "--latency", "80ms");
         await page.OpenAsync(await dev.ReadyAsync(Cancel), "/");
-        await page.ShowsAsync("#node-table", "n1 in eu/west.*n2 in us");
+        await page.ShowsAsync("#node-table", "n1 in eu:west.*n2 in us");
 
-        await page.PressAsync("Cut region eu/west");
+        await page.PressAsync("Cut region eu:west");
         await page.PressAsync("Start writes");
-        await page.ShowsAsync("#region-table", @"eu/west\s+us\s+down\s+[1-9].*us\s+eu/west\s+down\s+[1-9]");
+        await page.ShowsAsync("#region-table", @"eu:west\s+us\s+down\s+[1-9].*us\s+eu:west\s+down\s+[1-9]");
         await page.InspectAsync("regions");
 
         await page.PressAsync("Stop the writes");
-        await page.PressAsync("Heal region eu/west");
-        await page.ShowsAsync("#region-table", @"eu/west\s+us\s+up\s+0\s.*us\s+eu/west\s+up\s+0\s");
+        await page.PressAsync("Heal region eu:west");
+        await page.ShowsAsync("#region-table", @"eu:west\s+us\s+up\s+0\s.*us\s+eu:west\s+up\s+0\s");
     }
 
     [Fact]

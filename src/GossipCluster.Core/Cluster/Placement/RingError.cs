@@ -60,7 +60,7 @@ public abstract record RingError
         /// <inheritdoc/>
         public override string Sentence =>
             $"The region of '{Name}' is not valid. "
-            + $"A region has up to {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - / and :.";
+            + $"A region has up to {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - and :.";
     }
 
     /// <summary>There are more members than <see cref="Ring.MembersMax"/>.</summary>

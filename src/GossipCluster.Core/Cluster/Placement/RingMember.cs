@@ -37,7 +37,9 @@ public sealed record RingMember(NodeName Name, int Weight = RingMember.WeightDef
         if (Name == default) return new RingError.NamelessMember();
         if (Weight is < WeightMin or > WeightMax) return new RingError.WeightOutOfRange(Name, Weight);
         if (!IsZone(Zone)) return new RingError.MalformedZone(Name);
-        return IsZone(Region) ? null : new RingError.MalformedRegion(Name);
+
+        // The name of a region is part of a URL's path.
+        return IsZone(Region) && !Region.Contains('/', StringComparison.Ordinal) ? null : new RingError.MalformedRegion(Name);
     }
 
     private static bool IsZone(string? zone) => zone is { Length: <= ZoneLengthMax } && !zone.AsSpan().ContainsAnyExcept(ZoneCharacters);

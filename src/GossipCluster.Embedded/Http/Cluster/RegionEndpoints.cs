@@ -38,8 +38,6 @@ internal static class RegionEndpoints
     /// </remarks>
     internal static async Task<IResult> LeaveAsync(string name, HttpContext http, ICluster cluster, AuditLog log)
     {
-        // Routing leaves a slash encoded.
-        name = name.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         var state = cluster.State;
         var nodes = state.Nodes.Where(node => node.Member.Region == name).Select(node => node.Member.Name).ToList();
         if (nodes.Count == 0 && RefuseUnknown(state.Ring, name) is { } unknown) return unknown;

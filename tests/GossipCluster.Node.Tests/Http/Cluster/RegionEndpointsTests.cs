@@ -35,10 +35,6 @@ public sealed class RegionEndpointsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_name_of_a_region_can_have_a_slash() =>
-        Assert.Contains("aws/us", (await SendAsync("POST", "regions/aws%2Fus/leave")).Body, StringComparison.Ordinal);
-
-    [Fact]
     public async Task A_home_moves_with_a_new_version_of_the_ring_and_only_if_all_members_are_reachable()
     {
         var before = _node.Cluster.State.Ring;
@@ -60,6 +56,7 @@ public sealed class RegionEndpointsTests : IAsyncLifetime
     [InlineData("GET", "ring/plan?leave_region=asia", null, 404)]
     [InlineData("GET", "ring/plan?leave_region=us&leave=a", null, 400)]
     [InlineData("GET", "ring/plan?join=e,&region=asia", null, 400)]
+    [InlineData("GET", "ring/plan?join=e&region=aws/us", null, 409)]
     [InlineData("PUT", "homes/sets", """{"region":"asia"}""", 404)]
     [InlineData("PUT", "homes/unknown", """{"region":"us"}""", 404)]
     [InlineData("PUT", "homes/sets", "{}", 400)]
