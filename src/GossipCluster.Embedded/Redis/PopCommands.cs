@@ -67,6 +67,12 @@ internal static class PopCommands
         using var timeout = new CancellationTokenSource(pop.Timeout ?? Timeout.InfiniteTimeSpan, client.Server.Clock);
         var taken = await TryAsync(client, pop, pop.Keys.Length == 1 ? pop.Keys : await FindAsync(client, pop, type => type != "none"));
         if (pop.Timeout is not null) taken ??= await WaitAsync(client, pop, timeout.Token);
+        if (pop.Timeout is not null && client.Closed.IsCancellationRequested)
+        {
+            if (taken is not null) await client.RunAsync(CommandPlan.Of(pop.Undo(taken)));
+            throw new OperationCanceledException(client.Closed);
+        }
+
         return taken is var (key, elements) ? pop.ReplyOf(key, elements) : Nothing;
     }
 
@@ -90,9 +96,7 @@ internal static class PopCommands
         }
 
         if (taken is null) client.Server.Stopping.ThrowIfCancellationRequested();
-        if (!client.Closed.IsCancellationRequested) return taken;
-        if (taken is not null) await client.RunAsync(CommandPlan.Of(pop.Undo(taken)));
-        throw new OperationCanceledException(client.Closed);
+        return taken;
     }
 
     /// <summary>Reads the types of all keys at once, so that empty keys cost no decision.</summary>

@@ -56,6 +56,27 @@ public sealed class BlockingPopTests(RedisNode node)
     }
 
     [Fact]
+    public async Task A_client_that_leaves_during_its_first_attempt_takes_nothing()
+    {
+        using var producer = await node.EmptyAsync();
+
+        // The pop can be faster than the end of the connection. Then it is repeated.
+        await Eventually.EqualAsync(RedisClient.Closed, _ => PopAndLeaveAsync(), producer.Patience, TestContext.Current.CancellationToken);
+
+        Assert.Equal("*[x]", await producer.RunAsync("LRANGE k 0 -1"));
+
+        async Task<string> PopAndLeaveAsync()
+        {
+            await producer.RunAsync("RPUSH k x");
+            var stream = (NetworkStream)await RedisClient.OpenAsync(node.Port);
+            using var client = new RedisClient(stream);
+            await client.SendAsync("BLPOP k 0\r\n");
+            stream.Socket.Shutdown(SocketShutdown.Send);
+            return await client.ReadAsync();
+        }
+    }
+
+    [Fact]
     public async Task Timeouts_lose_no_element()
     {
         using var producer = await node.EmptyAsync();
