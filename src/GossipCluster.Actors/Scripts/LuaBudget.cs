@@ -15,7 +15,7 @@ internal unsafe struct LuaBudget
 
     private const int BytesMax = 64 << 20;
     private const int ProcessBytesMax = 256 << 20;
-    private const int InstructionsMax = 20_000_000;
+    private const int InstructionsMax = 30_000_000;
     private const int StepInstructions = 32 << 10;
 
     // One instruction can compare or copy whole strings. So strings are limited to the largest value, and time is checked often.

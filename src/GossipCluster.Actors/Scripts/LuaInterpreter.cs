@@ -8,7 +8,7 @@ namespace GossipCluster.Actors.Scripts;
 /// <summary>A Lua state whose coroutine in sandbox.lua runs one script after another. The finalizer frees an abandoned run.</summary>
 internal sealed unsafe class LuaInterpreter : SafeHandle
 {
-    private static readonly string[] Modules = ["lua51", "patterns", "cjson", "cmsgpack", "sandbox"];
+    private static readonly string[] Modules = ["lua51", "patterns", "cjson", "cmsgpack", "struct", "sandbox"];
 
     private readonly LuaBudget* _budget = (LuaBudget*)NativeMemory.AllocZeroed((nuint)sizeof(LuaBudget));
     private readonly nint _thread;

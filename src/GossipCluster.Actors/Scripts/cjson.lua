@@ -1,6 +1,13 @@
--- JSON as the cjson of Redis reads and writes it with its default settings.
+-- JSON as the cjson of Redis reads and writes it.
 local find, sub, match = string.find, string.sub, string.match
-local DEPTH_MAX = 1000
+
+-- Each setting has a function that takes and returns these values.
+local defaults = { __index = {
+  encode_max_depth = { 1000 }, decode_max_depth = { 1000 }, encode_number_precision = { 14 }, encode_keep_buffer = { true },
+  encode_invalid_numbers = { false }, decode_invalid_numbers = { true }, encode_sparse_array = { false, 2, 10 },
+} }
+local settings
+function resetJson() settings = setmetatable({}, defaults) end
 
 -- As in Redis, null is a light userdata. This is the only function that makes one.
 local null = debug.upvalueid(text, 1)
@@ -17,21 +24,30 @@ local function lengthOf(value)
     if math.type(key) ~= 'integer' or key < 1 then return 0 end
     length, count = math.max(length, key), count + 1
   end
-  return (length <= 10 or length <= 2 * count) and length or error('Cannot serialise table: excessively sparse array')
+  local converts, ratio, safeLength = table.unpack(settings.encode_sparse_array)
+  if ratio == 0 or length <= safeLength or length <= ratio * count then return length end
+  return converts and 0 or error('Cannot serialise table: excessively sparse array')
+end
+
+local function encodeNumber(value)
+  local allowed = value - value == 0 or settings.encode_invalid_numbers[1] or error('Cannot serialise number: must not be NaN or Inf')
+  return allowed == 'null' and 'null' or value ~= value and 'nan'
+    or string.format('%.' .. settings.encode_number_precision[1] .. 'g', value)
 end
 
 local function encode(value, depth)
   local kind = type(value)
   if kind == 'string' then return '"' .. string.gsub(value, '[%c"\\/]', escaped) .. '"' end
-  if kind == 'number' then return value - value == 0 and text(value) or error('Cannot serialise number: must not be NaN or Inf') end
+  if kind == 'number' then return encodeNumber(value) end
   if kind == 'boolean' then return tostring(value) end
   if value == nil or value == null then return 'null' end
   if kind ~= 'table' then error('Cannot serialise ' .. kind .. ': type not supported') end
-  if depth > DEPTH_MAX then error('Cannot serialise, excessive nesting') end
+  if depth > settings.encode_max_depth[1] then error('Cannot serialise, excessive nesting') end
   local parts = {}
   for i = 1, lengthOf(value) do parts[i] = encode(rawget(value, i), depth + 1) end
   if #parts > 0 then return '[' .. table.concat(parts, ',') .. ']' end
   for key, item in next, value do parts[#parts + 1] = encode(text(key)) .. ':' .. encode(item, depth + 1) end
+  sortFields(parts)
   return '{' .. table.concat(parts, ',') .. '}'
 end
 
@@ -66,9 +82,10 @@ local function decode(json, from, depth)
   if not closers[first] then
     local word, after = match(json, '^([%w.+-]*)()', at - #first)
     if literals[word] ~= nil then return literals[word], after end
-    return library.tonumber(word) or expected('value', at - #first), after
+    local isAllowed = settings.decode_invalid_numbers[1] or find(word, '^%-?%d') and not find(word, '^%-?0[%dxX]')
+    return isAllowed and (word == 'nan' and 0 / 0 or library.tonumber(word)) or expected('value', at - #first), after
   end
-  if depth > DEPTH_MAX then error('Found too many nested data structures') end
+  if depth > settings.decode_max_depth[1] then error('Found too many nested data structures') end
   local result, separator, after = {}, mark(json, at)
   if separator == closers[first] then return result, after end
   repeat
@@ -93,3 +110,24 @@ library.cjson = {
     return value
   end,
 }
+
+local switches = { [true] = true, on = true, [false] = false, off = false }
+
+local function settingOf(name, old, new)
+  if new == nil then return old end
+  if type(old) == 'number' then
+    local least, most = name == 'encode_sparse_array' and 0 or 1, name == 'encode_number_precision' and 14 or 0x7fffffff
+    return whole(new) >= least and whole(new) <= most and whole(new) or error('expected integer between ' .. least .. ' and ' .. most)
+  end
+  if switches[new] ~= nil then return switches[new] end
+  return name == 'encode_invalid_numbers' and new == 'null' and new or error('invalid option for ' .. name)
+end
+
+for name in pairs(defaults.__index) do
+  library.cjson[name] = function(...)
+    local given, values = { ... }, {}
+    for i, old in ipairs(settings[name]) do values[i] = settingOf(name, old, given[i]) end
+    settings[name] = values
+    return table.unpack(values)
+  end
+end

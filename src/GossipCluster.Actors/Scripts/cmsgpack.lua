@@ -1,51 +1,75 @@
 -- MessagePack as the cmsgpack of Redis reads and writes it. Tables below the 16th level are written as nil.
-local pack, DEPTH_MAX = string.pack, 16
+local pack, unpack, byte, DEPTH_MAX = string.pack, string.unpack, string.byte, 16
 
--- What follows each tag: a number, or the size of a string (from 0xd9), an array (from 0xdc) or a map (from 0xde).
-local layouts = {
-  [0xca] = 'f', [0xcb] = 'd', [0xcc] = 'I1', [0xcd] = 'I2', [0xce] = 'I4', [0xcf] = 'I8', [0xd0] = 'i1', [0xd1] = 'i2', [0xd2] = 'i4',
-  [0xd3] = 'i8', [0xd9] = 'I1', [0xda] = 'I2', [0xdb] = 'I4', [0xdc] = 'I2', [0xdd] = 'I4', [0xde] = 'I2', [0xdf] = 'I4',
-}
+-- `tag` is that for a size of 16 bits. The next one is for 32 bits.
+local function sized(tag, size) return size <= 0xffff and pack('>BI2', tag, size) or pack('>BI4', tag + 1, size) end
 
--- Uses the first tag from `tag` on that has room for the number.
-local function tagged(tag, number)
-  local fits, bytes = pcall(pack, '>B' .. layouts[tag], tag, number)
-  return fits and bytes or tagged(tag + 1, number)
+-- By the type of the value.
+local writers = {}
+for kind in string.gmatch('nil function userdata thread', '%S+') do writers[kind] = function() return '\xc0' end end
+function writers.boolean(value) return value and '\xc3' or '\xc2' end
+function writers.string(s) return (#s < 32 and pack('B', 0xa0 + #s) or #s <= 0xff and pack('BB', 0xd9, #s) or sized(0xda, #s)) .. s end
+
+function writers.number(n)
+  if not math.tointeger(n) then return unpack('f', pack('f', n)) == n and pack('>Bf', 0xca, n) or pack('>Bd', 0xcb, n) end
+  if n > 0xffff then return n <= 0xffffffff and pack('>BI4', 0xce, n) or pack('>BI8', 0xcf, n) end
+  if n > 0x7f then return n <= 0xff and pack('BB', 0xcc, n) or pack('>BI2', 0xcd, n) end
+  if n >= -0x80 then return n >= -32 and pack('b', n) or pack('Bb', 0xd0, n) end
+  return n >= -0x8000 and pack('>Bi2', 0xd1, n) or n >= -0x80000000 and pack('>Bi4', 0xd2, n) or pack('>Bi8', 0xd3, n)
 end
 
-local function encode(value, depth)
-  local kind = type(value)
-  if kind == 'boolean' then return value and '\xc3' or '\xc2' end
-  if kind == 'string' then return (#value < 32 and pack('B', 0xa0 + #value) or tagged(0xd9, #value)) .. value end
-  if kind == 'number' then
-    if not math.tointeger(value) then return tagged(string.unpack('f', pack('f', value)) == value and 0xca or 0xcb, value) end
-    return value >= -32 and value < 128 and pack('b', value) or tagged(value < 0 and 0xd0 or 0xcc, value)
+function writers.table(value, depth)
+  if depth == DEPTH_MAX then return '\xc0' end
+  local parts, count, isArray, below = {}, 0, true, depth + 1
+  for _ in next, value do
+    count = count + 1
+    if rawget(value, count) == nil then isArray = false break end
   end
-  if kind ~= 'table' or depth == DEPTH_MAX then return '\xc0' end
-  local parts, count, isArray = {}, 0, true
-  for _ in next, value do count, isArray = count + 1, isArray and rawget(value, count + 1) ~= nil end
   for key, item in next, value do
-    parts[isArray and key or #parts + 1] = (isArray and '' or encode(key, depth + 1)) .. encode(item, depth + 1)
+    local bytes = writers[type(item)](item, below)
+    if isArray then parts[key] = bytes else parts[#parts + 1] = writers[type(key)](key, below) .. bytes end
   end
-  return (count < 16 and pack('B', (isArray and 0x90 or 0x80) + count) or tagged(isArray and 0xdc or 0xde, count)) .. table.concat(parts)
+  if not isArray then sortFields(parts) end
+  return (#parts < 16 and pack('B', (isArray and 0x90 or 0x80) + #parts) or sized(isArray and 0xdc or 0xde, #parts)) .. table.concat(parts)
 end
 
-local function decode(bytes, from)
-  local tag, at = string.unpack('B', bytes, from)
-  if tag < 0x80 or tag >= 0xe0 then return string.unpack('b', bytes, from) * 1.0, at end
-  if tag == 0xc0 then return nil, at elseif tag == 0xc2 or tag == 0xc3 then return tag == 0xc3, at end
-  local number
-  if tag < 0xc0 then number, tag = tag % (tag < 0xa0 and 16 or 32), tag < 0x90 and 0xde or tag < 0xa0 and 0xdc or 0xd9
-  else number, at = string.unpack('>' .. (layouts[tag] or error('Bad data format in input.')), bytes, at) end
-  if tag < 0xd9 then return tag == 0xcf and number % 2 ^ 64 or number * 1.0, at end
-  if tag < 0xdc then return string.unpack('c' .. number, bytes, at) end
+-- By tag. A reader takes the position of its tag, and returns the value and the position after it.
+local readers = setmetatable({}, { __index = function(_, tag) error(tag and 'Bad data format in input.' or 'Missing bytes in input.') end })
+
+local function readArray(bytes, count, at)
   local result = {}
-  for i = 1, number do
-    local key = i
-    if tag >= 0xde then key, at = decode(bytes, at) end
-    result[key], at = decode(bytes, at)
+  for i = 1, count do result[i], at = readers[byte(bytes, at)](bytes, at) end
+  return result, at
+end
+
+local function readMap(bytes, count, at)
+  local result = {}
+  for _ = 1, count do
+    local key, after = readers[byte(bytes, at)](bytes, at)
+    result[key], at = readers[byte(bytes, after)](bytes, after)
   end
   return result, at
+end
+
+local function constant(value) return function(_, at) return value, at + 1 end end
+local function stringOf(layout) return function(bytes, at) return unpack(layout, bytes, at) end end
+local function tableOf(layout, read) return function(bytes, at) return read(bytes, unpack(layout, bytes, at)) end end
+
+readers[0xc0], readers[0xc2], readers[0xc3] = constant(nil), constant(false), constant(true)
+readers[0xd9], readers[0xda], readers[0xdb] = stringOf('>xs1'), stringOf('>xs2'), stringOf('>xs4')
+readers[0xdc], readers[0xdd] = tableOf('>xI2', readArray), tableOf('>xI4', readArray)
+readers[0xde], readers[0xdf] = tableOf('>xI2', readMap), tableOf('>xI4', readMap)
+for number = -32, 127 do readers[number & 0xff] = constant(number * 1.0) end
+for length = 0, 31 do readers[0xa0 + length] = stringOf('xc' .. length) end
+for count = 0, 15 do
+  readers[0x80 + count] = function(bytes, at) return readMap(bytes, count, at + 1) end
+  readers[0x90 + count] = function(bytes, at) return readArray(bytes, count, at + 1) end
+end
+for i, layout in ipairs { '>xf', '>xd', '>xI1', '>xI2', '>xI4', '>xI8', '>xi1', '>xi2', '>xi4', '>xi8' } do
+  readers[0xc9 + i] = function(bytes, at)
+    local number, after = unpack(layout, bytes, at)
+    return number < 0 and layout == '>xI8' and number + 2 ^ 64 or number * 1.0, after
+  end
 end
 
 -- Returns the offset of the rest, or -1 at the end, and then the values.
@@ -53,7 +77,7 @@ local function decodeSome(bytes, countMax, offset)
   local values, count, at = {}, 0, (offset or 0) + 1
   while at <= #bytes and count < countMax do
     count = count + 1
-    values[count], at = decode(bytes, at)
+    values[count], at = readers[byte(bytes, at)](bytes, at)
   end
   return at > #bytes and -1 or at - 1, library.unpack(values, 1, count)
 end
@@ -61,7 +85,7 @@ end
 library.cmsgpack = {
   pack = function(...)
     local values = table.pack(...)
-    for i = 1, values.n do values[i] = encode(values[i], 0) end
+    for i = 1, values.n do values[i] = writers[type(values[i])](values[i], 0) end
     return table.concat(values)
   end,
   unpack = function(bytes) return select(2, decodeSome(bytes, math.huge)) end,

@@ -151,6 +151,11 @@ end
 
 function tables.sort(list, isLess) sort(list, {}, 1, #list, isLess or ascending) end
 
+-- Each state of Lua 5.4 visits fields in another order, but scripts compare what they have encoded. Larger tables would cost too much.
+function sortFields(encoded)
+  if #encoded <= 1000 then tables.sort(encoded) end
+end
+
 for name in string.gmatch('abs acos asin atan ceil cos deg exp floor fmod log rad sin sqrt tan', '%S+') do
   maths[name] = function(...) return math[name](...) * 1.0 end
 end

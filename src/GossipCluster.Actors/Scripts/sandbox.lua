@@ -1,5 +1,6 @@
 -- The table `redis`, the protection of everything that scripts share, and the coroutine that LuaInterpreter resumes.
 local SHA1, NEXT_SCRIPT = 1, 4
+local SOURCE_BYTES_MAX = 64 << 10
 local yield, protocol = coroutine.yield, 2
 local redis = {
   LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3,
@@ -77,6 +78,14 @@ end
 local globals = setmetatable({}, { __index = function(_, name)
   error("Script attempted to access nonexistent global variable '" .. text(name) .. "'", 2)
 end })
+
+-- The budget cannot interrupt the compiler, so the text has the limit of a script.
+function library.loadstring(source)
+  if #text(source) > SOURCE_BYTES_MAX then return nil, 'a chunk has at most ' .. SOURCE_BYTES_MAX .. ' bytes' end
+  local chunk, problem = compile('return function(...) ' .. text(source) .. '\nend')
+  if chunk then return chunk(globals._G, joint) else return nil, problem end
+end
+
 for name, value in pairs(library) do globals[name] = type(value) == 'table' and readOnly(value) or value end
 globals._G = readOnly(globals)
 local ofStrings = getmetatable('')
@@ -109,6 +118,7 @@ local function run(source, keys, arguments, seed)
   compiled[source] = script
   if not seed then return true end
   math.randomseed(seed | 0)
+  resetJson()
   globals.KEYS, globals.ARGV, protocol = keys, arguments, 2
   local isOk, result = pcall(script, globals._G, joint)
   globals.KEYS, globals.ARGV = false, false
