@@ -10,12 +10,14 @@ internal static class MultiKeyCommands
     public const string NotAtomic = "Not atomic across keys.";
     private const string TwoHashes = "An element counts twice if it is in an imported HyperLogLog and in one that was created here.";
 
-    public static readonly IEqualityComparer<Bulk> ByContent = EqualityComparer<Bulk>.Create((x, y) => x!.Bytes.Span.SequenceEqual(y!.Bytes.Span), bulk =>
-    {
-        var hash = default(HashCode);
-        hash.AddBytes(bulk.Bytes.Span);
-        return hash.ToHashCode();
-    });
+    public static readonly IEqualityComparer<Bulk> ByContent = EqualityComparer<Bulk>.Create(
+        (x, y) => x!.Bytes.Span.SequenceEqual(y!.Bytes.Span),
+        bulk =>
+        {
+            var hash = default(HashCode);
+            hash.AddBytes(bulk.Bytes.Span);
+            return hash.ToHashCode();
+        });
 
     public static RedisCommand[] All =>
     [
@@ -25,6 +27,7 @@ internal static class MultiKeyCommands
         OnKeys("TOUCH", keys => Count("EXISTS", keys)),
         OnKeys("MGET", keys => new CommandPlan([.. Each("GET", keys)], Strings)),
         new("MSET", -3, NotAtomic) { Plan = args => CommandPlan.Of<Status>(args.Pairs().Select(pair => new KeyCall("SET", pair.Name, pair.Value)), _ => Ok), Keys = (1, -1, 2) },
+        new("MSETNX", -3, "Decides. Only one key.") { Plan = SetIfMissing, Keys = (1, -1, 2) },
         .. OnSets("SUNION", (result, other) => result.UnionWith(other)),
         .. OnSets("SINTER", (result, other) => result.IntersectWith(other)),
         .. OnSets("SDIFF", (result, other) => result.ExceptWith(other)),
@@ -42,6 +45,10 @@ internal static class MultiKeyCommands
     public static CommandPlan Count(string command, IEnumerable<ReadOnlyMemory<byte>> keys) => CommandPlan.Of<Whole>(Each(command, keys), counts => Of(counts.Sum(count => count.Value)));
 
     private static RedisCommand OnKeys(string name, Func<ReadOnlyMemory<byte>[], CommandPlan> plan) => new(name, -2, NotAtomic) { Plan = args => plan(args.Rest()), Keys = (1, -1, 1) };
+
+    private static CommandPlan SetIfMissing(Arguments args) => args.Pairs().ToArray() is [var (key, value)]
+        ? CommandPlan.Of(new KeyCall("SETNX", key, value))
+        : throw new RedisCommandException("ERR MSETNX is refused with several keys. Use SETNX for each key, or use one hash.");
 
     /// <summary>A key of another type counts as missing. A key that cannot be read does not.</summary>
     private static RedisReply Strings(KeyCall[] calls)

@@ -1,3 +1,5 @@
+using GossipCluster.Core.Data.Redis;
+
 namespace GossipCluster.Node.Redis;
 
 /// <summary>A command that clients have sent in vain, with the time and the reason of its last refusal.</summary>
@@ -42,11 +44,15 @@ internal sealed class RedisStatistics(TimeProvider clock)
         // Any other first word may be data or a password, and every token can read these names.
         var isName = name.Length is > 0 and <= NameLengthMax && name.All(letter => letter is (>= 'A' and <= 'Z') or '.' or '_' or '-');
         if (!isUnsupported || !isName || Probes.Contains(name, StringComparer.Ordinal)) return;
-        var reason = RefusedCommands.Reasons.GetValueOrDefault(name) ?? error.Split(' ', 2)[1];
-        lock (_gate)
+        Count(name, RefusedCommands.Reasons.GetValueOrDefault(name) ?? error.Split(' ', 2)[1]);
+    }
+
+    /// <summary>The same for the error of a script. Only its fixed beginning is kept, because the rest may be data.</summary>
+    public void CountIfUnsupportedScript(string error)
+    {
+        foreach (var refusal in (ReadOnlySpan<string>)[ScriptRefusals.UnknownCommand, ScriptRefusals.OtherKey])
         {
-            _refused[name] = (_refused.GetValueOrDefault(name).Count + 1, clock.GetTimestamp(), reason);
-            if (_refused.Count > RefusedNamesMax) _refused.Remove(_refused.MinBy(entry => entry.Value.At).Key);
+            if (error.StartsWith(refusal, StringComparison.Ordinal)) Count("EVAL", $"{refusal["ERR ".Length..]}.");
         }
     }
 
@@ -57,6 +63,15 @@ internal sealed class RedisStatistics(TimeProvider clock)
         {
             return [.. _refused.OrderByDescending(entry => entry.Value.Count).Select(entry => new RefusedCommand(
                 entry.Key, entry.Value.Count, (long)clock.GetElapsedTime(entry.Value.At).TotalSeconds, entry.Value.Reason))];
+        }
+    }
+
+    private void Count(string name, string reason)
+    {
+        lock (_gate)
+        {
+            _refused[name] = (_refused.GetValueOrDefault(name).Count + 1, clock.GetTimestamp(), reason);
+            if (_refused.Count > RefusedNamesMax) _refused.Remove(_refused.MinBy(entry => entry.Value.At).Key);
         }
     }
 }

@@ -9,14 +9,13 @@ internal static class RefusedCommands
 
     public static readonly (string Names, string Reason)[] Groups =
     [
-        ("MSETNX", "A decision is about one key. Use SETNX for each key, or put the values into one hash."),
         ("FCALL FCALL_RO FUNCTION", "Nodes store no functions. Use EVAL on one key."),
         ("RENAME RENAMENX COPY MOVE SWAPDB SMOVE LMOVE RPOPLPUSH BLMOVE BRPOPLPUSH", "A change of two keys cannot be atomic. Write the new key, then change the old one."),
         ("LSET LINSERT", "Lists take new elements only at their ends. Use a sorted set or a hash."),
         ("XADD XREAD XREADGROUP XRANGE XREVRANGE XLEN XDEL XTRIM XACK XCLAIM XAUTOCLAIM XGROUP XINFO XPENDING XSETID", "A stream needs one order for all writers. Use a list, or the change feed over HTTP."),
         ("SETBIT GETBIT BITCOUNT BITPOS BITOP BITFIELD BITFIELD_RO", "Concurrent writes to different bits would overwrite each other. Use a set or a hash."),
         ("GEOADD GEODIST GEOHASH GEOPOS GEOSEARCH GEOSEARCHSTORE GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO", "There is no geospatial index. Use a sorted set with geohashes as scores."),
-        ("ZRANGESTORE SORT SORT_RO LCS RANDOMKEY", "Read the values, and compute the result in your application."),
+        ("ZRANGESTORE LCS RANDOMKEY", "Read the values, and compute the result in your application."),
         ("SPUBLISH SSUBSCRIBE SUNSUBSCRIBE", "Every message reaches all nodes. Use PUBLISH and SUBSCRIBE."),
         ("SAVE BGSAVE BGREWRITEAOF LASTSAVE DUMP MIGRATE", "Every write is on disk before its reply. To copy data, use gossip backup."),
         ("RESTORE RESTORE-ASKING", $"A node cannot read the format of DUMP. {UseImport}"),

@@ -63,7 +63,8 @@ internal static class ScriptCommands
 
     private static RedisReply ResultOf(RedisConnection client, RedisReply reply)
     {
-        if (reply is not Aggregate { Items: var items }) return reply;
+        var items = (reply as Aggregate)?.Items ?? [reply];
+        if (items[0] is Failure failure) client.Server.Statistics.CountIfUnsupportedScript(failure.Text);
         for (var i = 1; i < items.Count; i += 2) client.PublishBeforeReply(((Bulk)items[i]).Bytes, ((Bulk)items[i + 1]).Bytes);
         return items[0];
     }

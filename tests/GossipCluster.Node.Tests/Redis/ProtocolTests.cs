@@ -27,6 +27,8 @@ public sealed class ProtocolTests(RedisNode node)
 
     [Theory]
     [InlineData("MSETNX a 1 b 1", "Use SETNX for each key")]
+    [InlineData("SORT a BY weight_*", "only one key")]
+    [InlineData("SORT a STORE b", "only one key")]
     [InlineData("FCALL x 0", "Use EVAL on one key")]
     [InlineData("WATCH a b; MULTI; SET a 1; EXEC", "WATCH failed: CROSSSLOT")]
     [InlineData("WATCH a; MULTI; SET a 1; SET b 1; EXEC", "-CROSSSLOT")]

@@ -24,6 +24,7 @@ public sealed class RedisOracleTests(RedisNode node)
         "ZRANGEBYSCORE key bound bound WITHSCORES", "ZPOPMIN key", "ZPOPMAX key 2", "ZREMRANGEBYRANK key int int", "ZREMRANGEBYSCORE key bound bound",
         "ZADD key real text real text real text", "ZMPOP 2 key key MIN COUNT 2", "ZINTERCARD 2 key key LIMIT int", "ZDIFF 2 key key",
         "ZINTER 2 key key WEIGHTS 2 1 AGGREGATE MAX WITHSCORES", "ZUNIONSTORE key 2 key key", "ZDIFFSTORE key 2 key key",
+        "SORT key", "SORT key ALPHA DESC", "SORT_RO key LIMIT int int ALPHA", "~SORT key BY nosort", "MSETNX key text",
     ];
 
     private static readonly Dictionary<string, string[]> Values = new(StringComparer.Ordinal)

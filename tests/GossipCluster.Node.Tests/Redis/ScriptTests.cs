@@ -18,6 +18,8 @@ public sealed class ScriptTests(RedisNode node)
         "redis.call('unlink', KEYS[1]), redis.call('get', KEYS[1]), redis.call('incrby', KEYS[1], 10 / 2), redis.call('del', KEYS[1])",
         "redis.call('zadd', KEYS[1], 1.5, 0.1), redis.call('zrange', KEYS[1], 0, -1, 'withscores'), pcall(redis.call, 'get', KEYS[1])",
         "redis.setresp(3) or 0, redis.call('zrange', KEYS[1], 0, -1, 'withscores')",
+        "redis.call('del', KEYS[1]), redis.call('rpush', KEYS[1], 10, 9, -1.5, '9.0'), redis.call('sort', KEYS[1], 'desc')",
+        "redis.call('msetnx', KEYS[1], 1), redis.call('del', KEYS[1]), redis.call('msetnx', KEYS[1], 2), redis.call('get', KEYS[1])",
         "#redis.call('time'), redis.sha1hex('a'), redis.error_reply('bad'), redis.status_reply('good'), redis.replicate_commands()",
         "'a' .. 10 / 2 .. 'b' .. 2 ^ 53, 1 .. 2, tostring(1e15), tostring(4000000000 * 4000000000), '' .. 0x10 + 1e-2, 1 % 0 ~= 0",
         @"'1..2', ""\""..3\-"", [==[..]]4]==], --[[ ' ]] 5 .. '', '', '\\', '\065'",
@@ -32,6 +34,16 @@ public sealed class ScriptTests(RedisNode node)
         "pcall(cjson.decode, '[1,]'), pcall(cjson.decode, '{1:2}'), pcall(cjson.decode, '1 2'), (pcall(cjson.decode, ''))",
         "cmsgpack.pack(1, -33, 300, -2 ^ 40, 0.5, 0.1, ('x'):rep(40), {a = {true, false}}, {[2] = 1}, nil)",
         "cmsgpack.unpack(cmsgpack.pack({a = {-1, 2 ^ 40, ('x'):rep(300)}})).a, cmsgpack.unpack_one(cmsgpack.pack(1, 'a', 3), 1)",
+        "cmsgpack.pack(127, 128, 255, 256, 65535, 65536, 2 ^ 32, -32, -128, -129, -32768, -32769, -2 ^ 31, -2 ^ 31 - 1, ('x'):rep(256))",
+        @"pcall(cmsgpack.unpack, '\146\1'), pcall(cmsgpack.unpack, '\193'), (pcall(cmsgpack.unpack, '\163ab'))",
+        "cjson.encode_number_precision(3), cjson.encode(1 / 3), cjson.encode_number_precision(14), (pcall(cjson.encode_max_depth, 0))",
+        "cjson.decode_max_depth(1), pcall(cjson.decode, '[[]]'), cjson.decode_max_depth(1000), cjson.encode_max_depth()",
+        "cjson.encode_invalid_numbers('null'), cjson.encode(1 / 0), cjson.encode_invalid_numbers('off'), cjson.encode_keep_buffer()",
+        "{cjson.encode_sparse_array(true)}, cjson.encode({[99] = 1}), cjson.encode_sparse_array(false)",
+        "struct.pack('>bBhHi3I<lLxfdsc2c0', -1, 257, -2, 3, -4, 5.5, -6, 2 ^ 40, 0.5, 0.1, 'a', 'bcd', 7), struct.size('!4bdc3h')",
+        "{struct.unpack('dLc0s>h', struct.pack('dLc0s>h', 9, 3, 'abc', 'de', -2))}, struct.unpack('!bi', struct.pack('!bbi', 1, 2, 3), 2)",
+        "pcall(struct.unpack, 'i', 'a'), pcall(struct.pack, 'c3', 'a'), pcall(struct.pack, 'q', 1), (pcall(struct.size, 's'))",
+        "loadstring('return KEYS[1] .. 4 / 2 .. select(1, ...) --')(7), loadstring('(') == nil",
         "setmetatable({}, {__index = function(_, k) return k end}).x, xpcall(function() error({7}) end, function(e) return e[1] end)",
         "{('a.b'):find('.', 1, true)}, {('abab'):find('a', -2)}, {('abc'):gsub('.', {a = 1}, 2)}, {('ab'):gsub('.', string.upper)}",
     ];
@@ -74,6 +86,8 @@ public sealed class ScriptTests(RedisNode node)
     [InlineData("pcall(string.rep, 'x', 1e12)")]
     [InlineData("local t, s = {}, ('x'):rep(1e6) for i = 1, 99 do t[i] = s .. i end")]
     [InlineData("local s = ('x'):rep(4e6) while true do redis.sha1hex(s) end")]
+    [InlineData("loadstring('while true do end')()")]
+    [InlineData("redis.call('del', KEYS[1]) for i = 1, 3 do redis.pcall('hset', KEYS[1], i, ('x'):rep(3e6)) end")]
     [InlineData("table.insert({}, -1e15, 1)")]
     [InlineData("while true do redis.pcall('get', KEYS[1]) end")]
     [InlineData("local t = {} for i = 1, 9 do t[i] = t end return t")]
@@ -96,6 +110,8 @@ public sealed class ScriptTests(RedisNode node)
     [InlineData("return io", "nonexistent global")]
     [InlineData("return os", "nonexistent global")]
     [InlineData("return load", "nonexistent global")]
+    [InlineData("return loadstring('return io')()", "nonexistent global")]
+    [InlineData("assert(loadstring(('a'):rep(7e4)))", "at most 65536 bytes")]
     [InlineData("return debug", "nonexistent global")]
     [InlineData("return (", "Error compiling")]
     [InlineData("redis.call('eval.write', KEYS[1], 3, '', 0)", "Unknown Redis command")]
@@ -120,6 +136,28 @@ public sealed class ScriptTests(RedisNode node)
         using var client = await node.EmptyAsync();
 
         Assert.Matches($"^-.*{error}", await client.RunAsync(Eval("return 1", keys)));
+    }
+
+    [Theory]
+    [InlineData("cjson.encode")]
+    [InlineData("cmsgpack.pack")]
+    public async Task Fields_are_encoded_in_one_order_so_that_a_script_finds_its_member_again(string encode)
+    {
+        using var client = await node.EmptyAsync();
+
+        var reply = await client.RunAsync(Eval($"return ({encode}({{h=1, c=1, a=1, f=1, b=1, g=1, e=1, d=1}}):gsub('[^a-h]', ''))"));
+
+        Assert.Equal("abcdefgh", reply);
+    }
+
+    [Fact]
+    public async Task Settings_of_cjson_end_with_their_script()
+    {
+        using var client = await node.EmptyAsync();
+
+        var replies = await client.RunAsync($"{Eval("return cjson.encode_max_depth(1)")}; {Eval("return cjson.encode({{1}})")}");
+
+        Assert.Equal(":1; [[1]]", replies);
     }
 
     [Fact]

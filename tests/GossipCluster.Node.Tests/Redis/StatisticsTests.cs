@@ -47,6 +47,21 @@ public sealed class StatisticsTests(RedisNode node)
         Assert.DoesNotMatch("CLUSTER|SECRET7", page);
     }
 
+    [Theory]
+    [InlineData("redis.call('secret8',KEYS[1])", "Unknown Redis command called from script")]
+    [InlineData("redis.call('get','secret8')", "A script can use only one key")]
+    public async Task What_scripts_need_in_vain_is_counted_without_their_data(string script, string reason)
+    {
+        using var client = await node.EmptyAsync();
+        using var http = new HttpClient { BaseAddress = node.Node.Url };
+
+        await client.RunAsync($"EVAL {script} 1 k");
+
+        var page = await http.GetStringAsync("/cluster/redis", Cancel);
+        Assert.Contains(reason, page, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret8", page, StringComparison.OrdinalIgnoreCase);
+    }
+
     [Fact]
     public void The_number_of_refused_names_is_limited()
     {

@@ -38,7 +38,8 @@ public sealed class KeyCommand
     public static FrozenDictionary<string, KeyCommand> All { get; } =
         new[] { StringCommands.All, ExpiryCommands.All, HashCommands.All, SetCommands.All, ListCommands.All, SortedSetCommands.All }
             .SelectMany(group => group).Concat(HllCommands.All).Concat(ScriptCall.Commands).Append(ReplyRoom.Command)
-            .Concat(KeyVersion.Commands).ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
+            .Concat(KeyVersion.Commands).Concat(SortCommands.All)
+            .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>
     public string Name { get; }

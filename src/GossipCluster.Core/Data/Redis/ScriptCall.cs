@@ -18,6 +18,16 @@ public enum ScriptRights
     Publish = 2,
 }
 
+/// <summary>How the errors begin that say that a script needs more than this store offers.</summary>
+public static class ScriptRefusals
+{
+    /// <summary>It has called a command that scripts do not have.</summary>
+    public const string UnknownCommand = "ERR Unknown Redis command called from script, or the command is not allowed there";
+
+    /// <summary>It has used a key that it has not declared.</summary>
+    public const string OtherKey = "ERR A script can use only one key, which it must declare as KEYS[1]";
+}
+
 /// <summary>Runs one script, and its commands on the draft of its key.</summary>
 /// <remarks>
 /// The arguments are the <see cref="ScriptRights"/>, then those of EVAL. The reply is an array: the script's result, then channels and
@@ -33,7 +43,11 @@ internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, Scri
     private const int ChannelBytesMax = 1024;
     private const int MessageBytesMax = 512 << 10;
 
+    // As for a transaction. All changes travel to the voters in one proposal.
+    private const int WrittenBytesMax = 8 << 20;
+
     private readonly List<RedisReply> _reply = [Nil];
+    private long _writtenBytes;
 
     public static KeyCommand[] Commands =>
     [
@@ -97,6 +111,7 @@ internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, Scri
                 ("EXISTS" or "TOUCH", _) => await OnKey("EXISTS", words, keyStep: 1),
                 ("MGET", _) => Many([await OnKey("GET", words, keyStep: 1)]),
                 ("MSET", _) => await OnKey("SET", words, keyStep: 2),
+                ("MSETNX", _) => await OnKey("SETNX", words, keyStep: 2),
                 var (name, _) => await OnKey(name, words, keyStep: words.Length),
             };
         }
@@ -111,15 +126,17 @@ internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, Scri
     private Sliced<RedisReply> OnKey(string name, ReadOnlyMemory<byte>[] words, int keyStep)
     {
         if (name.Contains('.', StringComparison.Ordinal) || !KeyCommand.All.TryGetValue(name, out var command))
-            throw new RedisCommandException($"ERR Unknown Redis command called from script, or the command is not allowed there: {name}");
+            throw new RedisCommandException($"{ScriptRefusals.UnknownCommand}: {name}");
         if (words.Length < Math.Abs(command.Arity) || (command.Arity > 0 && Math.Min(words.Length, 1 + keyStep) > command.Arity))
             throw WrongArity;
         if (words.Length > 1 + keyStep || keys.Length == 0 || !words[1].Span.SequenceEqual(keys[0].Span))
-            throw new ScriptAbortedException("ERR A script can use only one key, which it must declare as KEYS[1]. Nothing was changed.");
+            throw new ScriptAbortedException($"{ScriptRefusals.OtherKey}. Nothing was changed.");
         if (command.Use != KeyUse.Read && !mayWrite)
             throw new RedisCommandException("ERR Write commands are not allowed from read-only scripts.");
         if (command.Grows && !rights.HasFlag(ScriptRights.Grow))
             throw new ScriptAbortedException("OOM This node is short of memory, and the script adds data. Nothing was changed.");
+        if (command.Use != KeyUse.Read && (_writtenBytes += words.Sum(word => word.Length)) > WrittenBytesMax)
+            throw ScriptAbortedException.Exceeded($"{WrittenBytesMax} bytes in commands that write");
         key.Args.Start([words[0], .. words.AsSpan(2)]);
         return command.Run(key, key.Args);
     }

@@ -1,0 +1,47 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>Sorts the elements of one list, set or sorted set.</summary>
+internal static class SortCommands
+{
+    private const string Difference = "Without `GET`, `STORE` and patterns in `BY`. `ALPHA` compares bytes.";
+
+    private static readonly Comparer<ScoredMember> Order = Comparer<ScoredMember>.Create((x, y) =>
+        x.Score.CompareTo(y.Score) is not 0 and var order ? order : x.Name.Span.SequenceCompareTo(y.Name.Span));
+
+    public static KeyCommand[] All => [new("SORT", -2, KeyUse.Read, Sort, Difference), new("SORT_RO", -2, KeyUse.Read, Sort, Difference)];
+
+    private static async Sliced<RedisReply> Sort(KeyDraft key, Arguments args)
+    {
+        var (isDescending, isText, keepsOrder, offset, count) = (false, false, false, 0, -1);
+        while (args.Left > 0)
+        {
+            switch (args.NextWord())
+            {
+                case "ASC": isDescending = false; break;
+                case "DESC": isDescending = true; break;
+                case "ALPHA": isText = true; break;
+                case "LIMIT": (offset, count) = (int.CreateSaturating(args.NextInteger()), int.CreateSaturating(args.NextInteger())); break;
+                case "BY" when !args.Next().Span.Contains((byte)'*'): keepsOrder = true; break;
+                case "BY" or "GET" or "STORE":
+                    throw new RedisCommandException("CROSSSLOT SORT can use only one key, so it has no GET, STORE or pattern in BY.");
+                default: throw RedisCommandException.Syntax;
+            }
+        }
+
+        var type = key.View.Type is DataType.List or DataType.SortedSet ? key.View.Type.Value : DataType.Set;
+        var elements = await key.Slicer.ToList((await key.Search(type))
+            .Select(member => type == DataType.List ? ((Bulk)Collections.ValueOf(key, type, member)).Bytes : member.Name)
+            .Select(bytes => new ScoredMember(bytes, isText || keepsOrder || bytes.IsEmpty ? 0 : ScoreOf(bytes.Span))));
+        if (!keepsOrder) await key.Slicer.Sort(elements, Order);
+        if (isDescending) elements.Reverse();
+        return await key.Many(elements.Skip(offset).Take(count < 0 ? int.MaxValue : count).Select(element => new Bulk(element.Name)));
+    }
+
+    private static double ScoreOf(ReadOnlySpan<byte> text) =>
+        RedisText.RealOf(text) ?? throw new RedisCommandException("ERR One or more scores can't be converted into double");
+}
