@@ -98,6 +98,15 @@ internal sealed class HostedReplica : IReplicaHost
     public int RegionAfter(int region) =>
         region < Regions.Length ? Array.FindIndex(Regions, region + 1, nodes => nodes.FirstReachablePrimary is not null) : -1;
 
+    /// <summary>The copies that a write needs in the other regions; null if it does not wait for them.</summary>
+    public RegionCopies[]? OtherRegions(WriteQuorum quorum)
+    {
+        if (!quorum.InAllRegions) return null;
+        var regions = new RegionCopies[Regions.Length - 1];
+        for (var i = 0; i < regions.Length; i++) regions[i] = new RegionCopies(Regions[i + 1], quorum);
+        return regions;
+    }
+
     private Candidates FindCandidates(ImmutableArray<NodeName> members) =>
         Candidates.Of(_shard.Self, members, Address.N, members.Except([_shard.Self, .. _shard.Reachable]).ToHashSet());
 

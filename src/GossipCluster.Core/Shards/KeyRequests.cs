@@ -106,18 +106,10 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, D
         var decides = command.Deciding == Deciding.Always || (command.Deciding == Deciding.IfPossible && shard.CanDecide);
         KeyRequest request = decides ? new RunningDecision(parts, hosted, command, decisions.HolderOf(hosted, command.Key))
             : command.Operation is Operation.RunCommands { OnlyReads: true } ? new CommandRead(parts, hosted, command, nodes, options)
-            : new RunningWrite(parts, hosted, command, new WriteCoordination(nodes, quorum, options, OtherRegions(hosted, quorum)));
+            : new RunningWrite(parts, hosted, command, new WriteCoordination(nodes, quorum, options, hosted.OtherRegions(quorum)));
         (request.Client, request.Origin, request.Trace, request.Region) = (client, origin, trace, region);
         parts.Running.Add(request);
         request.Advance(WriteInput.Start);
-    }
-
-    private static RegionCopies[]? OtherRegions(HostedReplica hosted, WriteQuorum quorum)
-    {
-        if (!quorum.InAllRegions) return null;
-        var regions = new RegionCopies[hosted.Regions.Length - 1];
-        for (var i = 0; i < regions.Length; i++) regions[i] = new RegionCopies(hosted.Regions[i + 1], quorum);
-        return regions;
     }
 
     private WriteReply? Refuse(WriteCommand command, ReplicaAddress address)

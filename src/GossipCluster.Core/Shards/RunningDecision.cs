@@ -20,10 +20,16 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
     private static readonly Operation Unchanged = new Operation.Conditional(null);
 
+    // How long it waits for changes that cross between regions. They were sent before the request or its result, but may be lost.
+    private static readonly TimeSpan CrossingTimeMax = TimeSpan.FromMilliseconds(500);
+
     private Dictionary<NodeName, RefusalReason>? _refusals;
     private NodeName? _asked;
     private TimeSpan _retryAt = TimeSpan.MaxValue;
     private (StageResult Staged, DotSet Clock, Record? State) _result;
+
+    // Not null while it waits for the own region: before it goes to the home, or before the client gets the result.
+    private (RegionClocks Clocks, CoordinationMessage.Relayed? Result)? _region;
 
     /// <summary>The holder on this node, which gets the request if no earlier voter takes it.</summary>
     public Holder Holder => holder;
@@ -35,6 +41,11 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
 
     public override TimeSpan NextDeadline => _retryAt < EndsAt ? _retryAt : EndsAt;
 
+    private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
+
+    private bool IsOutsideHome =>
+        Origin is null && Hosted.Regions.Length > 1 && holder.Voters.Nodes is [var voter, ..] && Hosted.Candidates.BitOf(voter) == 0;
+
     /// <summary>0: ask the same voter again. 1: ask the next one, and later all again. 2: waiting does not help.</summary>
     public static int SeverityOf(RefusalReason reason) => reason switch { RefusalReason.Busy => 0, RefusalReason.NotSynced => 1, _ => 2 };
 
@@ -44,11 +55,14 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
     {
         switch (input)
         {
+            case { Kind: WriteInputKind.Tick } when _region is not null: AskRegion(); break;
             case { Kind: WriteInputKind.Tick } when Shard.Now >= EndsAt: Abandon(); break;
+            case { Kind: WriteInputKind.Start } when IsOutsideHome && Operation is Operation.RunCommands: AwaitRegion(result: null); break;
             case { Kind: WriteInputKind.Start or WriteInputKind.Tick }: Route(); break;
-            case { Node: var node } when node != _asked: break;
+            case { Node: var node } when node != _asked || _region is not null: break;
             case { Kind: WriteInputKind.Refused }: Refused(input.Reason); break;
             case { Outcome: WriteOutcome.NoCoordinator none }: Refused(none.LastRefusal ?? RefusalReason.Busy); break;
+            case { Outcome: WriteOutcome.Written } when IsOutsideHome: AwaitRegion(Relayed); break;
             case { Outcome: WriteOutcome.Written }: Succeed(Relayed!); break;
             case { Outcome: { } outcome }: Answer(outcome); break;
             case { Kind: WriteInputKind.ReachabilityChanged, Yes: false }: Abandon(); break;
@@ -56,6 +70,12 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
     }
 
     public override void Committed(ReplicaEffect.Committed committed) => throw new UnreachableException("A decision stages nothing.");
+
+    public void Received(NodeName from, CoordinationMessage.BarrierReply reply)
+    {
+        _region?.Clocks.Receive(from, reply.Clock);
+        ContinueAfterRegion();
+    }
 
     /// <summary>Runs the operation and keeps its result. Returns the size of that in bytes.</summary>
     public async Sliced<long> RunOn(Drafts drafts, Slicer slicer)
@@ -106,10 +126,56 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
     {
         if (HasEnded) return;
         if (reply is WriteReply.Written written) Succeed(written.Copies, written.IsShort);
-        else Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.W, holder.Voters.Majority, Command.Quorum.W));
+        else Answer(OutOfReach() ?? new WriteOutcome.Unsatisfied(UnmetQuorum.W, holder.Voters.Majority, Command.Quorum.W));
     }
 
-    protected override void Coordinate() => Admit(Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? EndsAt) ? null : RefusalReason.Busy);
+    protected override void Coordinate()
+    {
+        if (Operation is Operation.RunCommands && Observed is { } ofRegion)
+        {
+            if (!Hosted.Replica.HasAll(ofRegion) && Shard.Now < CrossingEnd(StartedAt))
+            {
+                _retryAt = Shard.Now;
+                return;
+            }
+
+            Observed = null;
+        }
+
+        if (OutOfReach() is { } unmet) Answer(unmet);
+        else Admit(Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? EndsAt) ? null : RefusalReason.Busy);
+    }
+
+    /// <summary>As for a plain write. Otherwise each pop would take an element and then fail.</summary>
+    private WriteOutcome? OutOfReach()
+    {
+        if (OnlyReads || Command.Quorum is { Pw: 0, NodeConfirms: 0, InAllRegions: false }) return null;
+        var options = new WriteOptions { HedgeDelay = RetryPause, RequestTimeout = RetryPause };
+        return new WriteCoordination(Hosted.Candidates, Command.Quorum, options, Hosted.OtherRegions(Command.Quorum)).OutOfReach;
+    }
+
+    private TimeSpan CrossingEnd(TimeSpan from) => from + (EndsAt - from < 4 * CrossingTimeMax ? (EndsAt - from) / 4 : CrossingTimeMax);
+
+    private void AwaitRegion(CoordinationMessage.Relayed? result)
+    {
+        _region = (new RegionClocks(Shard, this, result?.Clock ?? DotSet.Empty, CrossingEnd(Shard.Now)), result);
+        AskRegion();
+    }
+
+    private void AskRegion()
+    {
+        _retryAt = Shard.Now;
+        _region?.Clocks.Ask();
+        ContinueAfterRegion();
+    }
+
+    private void ContinueAfterRegion()
+    {
+        if (_region is not ({ HasEnded: true } clocks, var result)) return;
+        (_region, Observed) = (null, result is null ? clocks.Clock : Command.Observed);
+        if (result is null) Advance(WriteInput.Tick);
+        else Succeed(result);
+    }
 
     private void Route()
     {
@@ -122,7 +188,7 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         else if (voter == Shard.Self) Coordinate();
         else
         {
-            MayBeApplied = Operation is not Operation.RunCommands { OnlyReads: true };
+            MayBeApplied = !OnlyReads;
             Forward(voter, EndsAt);
         }
     }

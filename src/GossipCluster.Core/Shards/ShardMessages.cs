@@ -53,6 +53,7 @@ internal sealed class ShardMessages(ShardContext shard, ShardParts parts)
         switch (message)
         {
             case BarrierRequest question: parts.Barriers.Answer(from, parts.Replicas[replica], question); break;
+            case BarrierReply answer when parts.Running[answer.Call] is RunningDecision decision: decision.Received(from, answer); break;
             case BarrierReply answer: parts.Barriers.Received(from, answer); break;
             case ReadDigest m: parts.Reads.Answer(from, parts.Replicas[replica], m.Call, m.Key, m.RingVersion, withState: false); break;
             case ReadState m: parts.Reads.Answer(from, parts.Replicas[replica], m.Call, m.Key, m.RingVersion, withState: true); break;

@@ -2,6 +2,7 @@ using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -181,13 +182,63 @@ public sealed class AvailabilityTests
     {
         var s = InTwoRegions();
         var everywhere = new WriteQuorum(3, 2, 2, 0, 0) { InAllRegions = true };
-        s.World.Net.Hold(message => message.Content is Core.Shards.Replication.PeerMessage.Relay);
+        s.World.Net.Hold(message => message.Content is PeerMessage.Relay);
         Assert.True(s.Run(s.B, "SET mine NX", quorum: everywhere).IsAnswered);
 
         s.World.CutRegion(0);
         Show(s, s.World.Rings[0].Without(s.A.Name).Without(s.B.Name).Without(s.C.Name));
 
         Assert.Equal("mine", s.Run(s.Member(4), "GET").Text);
+    }
+
+    [Theory]
+    [InlineData(Deciding.Always, Deciding.Never)]
+    [InlineData(Deciding.Never, Deciding.Always)]
+    public void Outside_the_home_decisions_and_plain_commands_see_each_other(Deciding first, Deciding second)
+    {
+        var s = InTwoRegions();
+        s.Run(s.Member(4), "SET old");
+        var slow = s.World.Net.Hold(message => message.Content is PeerMessage.Relay);
+        var write = new Call(s.World, "key", "SET new", first).SendTo(s.Member(4));
+        Call? read = null;
+
+        for (var step = 0; step < 50; step++)
+        {
+            s.Wait(.01);
+            if (step == 18) slow.Release();
+            if (write.IsAnswered) read ??= new Call(s.World, "key", "GET", second).SendTo(s.Member(4));
+        }
+
+        Assert.Equal("new", read?.Text);
+    }
+
+    [Fact]
+    public void Outside_the_home_a_pop_gets_its_element_also_if_no_changes_cross()
+    {
+        var s = InTwoRegions();
+        s.Run(s.A, "RPUSH job");
+        s.World.Net.Hold(message => message.Content is PeerMessage and not PeerMessage.Copies
+            and not PeerMessage.ReplicatedAll and not PeerMessage.Replicated);
+        s.Run(s.Member(4), "RPUSH later", Deciding.Never);
+
+        Assert.Equal("job", s.Run(s.Member(4), "LPOP").Text);
+    }
+
+    [Theory]
+    [InlineData(true, 0, "region")]
+    [InlineData(false, 3, "PW")]
+    public void A_pop_whose_copies_are_out_of_reach_takes_nothing(bool inAllRegions, int pw, string cause)
+    {
+        var s = InTwoRegions();
+        s.Run(s.A, "RPUSH job");
+        s.C.Crash("is killed");
+        s.World.CutRegion(1);
+        s.Wait(.1);
+
+        var pop = s.Run(s.B, "LPOP", Deciding.IfPossible, new WriteQuorum(3, 2, 2, pw, 0) { InAllRegions = inAllRegions });
+
+        Assert.Equal("job", s.Run(s.B, "LPOP").Text);
+        Assert.Contains(cause, Assert.IsType<WriteReply.Unsatisfied>(pop.Reply).Sentence, StringComparison.Ordinal);
     }
 
     private static Story InTwoRegions() => new(change: plan => plan with { Nodes = 6, FirstMembers = 6, Regions = 2, RegionDelay = 40 });

@@ -60,6 +60,9 @@ internal sealed class WriteCoordination
     /// <summary>True if the write itself goes to the primaries of other regions, and needs no relay.</summary>
     public bool WaitsForRegions => _regions.Length > 0;
 
+    /// <summary>The outcome if the reachable nodes cannot meet the strict parts of the quorum; otherwise null.</summary>
+    public WriteOutcome? OutOfReach => _copies.CheckStrictQuorums() ?? UnmetRegion;
+
     private WriteOutcome? UnmetRegion => Array.Find(_regions, region => region.Unmet is not null)?.Unmet;
 
     /// <summary>True if the node was to get a copy, so that its answer counts.</summary>
@@ -120,7 +123,7 @@ internal sealed class WriteCoordination
                 _phase = Phase.Choosing;
                 effects.Add(forward);
                 break;
-            case { Kind: WriteEffectKind.StageLocally } when (_copies.CheckStrictQuorums() ?? UnmetRegion) is { } unmet:
+            case { Kind: WriteEffectKind.StageLocally } when OutOfReach is { } unmet:
                 Answer(unmet, effects);
                 break;
             case { Kind: WriteEffectKind.StageLocally } stage:
