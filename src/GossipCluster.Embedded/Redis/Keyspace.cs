@@ -55,14 +55,15 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         var (startedAt, isRefused) = (clock.GetTimestamp(), default(bool?));
         while (true)
         {
+            WriteCommand[]? commands = null;
             var replies = directory.Find(BucketType.Redis.Name) is null && await CreateTypeAsync(Left()) is { } noType
                 ? Enumerable.Repeat(noType, groups.Length).ToArray()
-                : await new OnLoop<WriteReply[]>(store.WriteAllAsync(Admit(bucket, ref groups, Left())), options.AnswersOnLoop);
+                : await new OnLoop<WriteReply[]>(store.WriteAllAsync(commands = Admit(bucket, ref groups, Left())), options.AnswersOnLoop);
             List<KeyGroup>? again = null;
             for (var i = 0; i < groups.Length; i++)
             {
                 // Nothing was applied, so the node tries again for the client, while there is enough time for a certain result.
-                var (isUnavailable, decides) = (replies[i] is WriteReply.Unavailable, groups[i].Deciding == Deciding.Always);
+                var (isUnavailable, decides) = (replies[i] is WriteReply.Unavailable, commands?[i].Deciding == Deciding.Always);
                 if (isUnavailable && (retriesDecisions || !decides) && Left() >= (timeout / 8) + RetryPause)
                 {
                     (again ??= []).Add(groups[i]);

@@ -45,6 +45,9 @@ public sealed class DecidingCommandsSpec : ClusterTest
         Assert.Equal("-UNAVAILABLE +OK +QUEUED -EXECABORT 400", await CodesAsync(a, "WATCH k; MULTI; INCR k; EXEC; GETDEL k"));
         Assert.Matches(@"\*\[-UNAVAILABLE .* :1\]; \*\[jobs x\]$", await a.RunAsync("MULTI; SETNX k 1; RPUSH jobs x; EXEC; BLPOP jobs 0"));
         Assert.Equal("+OK -TRYAGAIN", await CodesAsync(a, "SELECT 1; INCR k"));
+        Assert.Equal(
+            string.Join(' ', Enumerable.Range(1, 100).Select(i => $"+OK -UNAVAILABLE +OK :{i}")),
+            await CodesAsync(a, string.Join("; ", Enumerable.Repeat("SELECT 1; INCR k; SELECT 0; INCR j", 100))));
     }
 
     private static async Task CountAsync(RedisClient client)
