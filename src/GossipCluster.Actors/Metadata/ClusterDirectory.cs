@@ -63,7 +63,7 @@ public sealed class ClusterDirectory : ISchema
     public BucketProperties PropertiesOf(BucketType type, string bucket)
     {
         ArgumentNullException.ThrowIfNull(type);
-        return _state.Schema.Buckets.GetValueOrDefault((type.Name, bucket)) ?? type.Properties;
+        return _state.Schema.Buckets.GetValueOrDefault((type.Name, bucket))?.InheritFrom(type) ?? type.Properties;
     }
 
     /// <inheritdoc/>

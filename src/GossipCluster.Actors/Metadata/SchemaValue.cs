@@ -13,7 +13,7 @@ namespace GossipCluster.Actors.Metadata;
 /// Type: version byte, data type, n_val, properties; from version 2 on a priority; from version 3 on a flag that is 1 for a retired type; from version 4 on the time for retries, in seconds; from version 5 on the time to live of new keys in seconds plus 1, or 0 if they do not expire.
 /// Version 6 adds the flag <c>evict</c>; before, only <c>caches</c> has it. Version 7 adds flags for <c>ttl</c> and <c>regions=all</c>.
 /// Bucket: version byte, then 1 and properties, or 0 for a bucket that has none of its own any more.
-/// Version 8, of both, adds flags for <c>decide=all</c> and <c>multi=one-key</c>.
+/// Version 8, of both, adds flags for <c>decide=all</c> and <c>multi=one-key</c>. In a bucket, 0 follows the type, 1 is on, 2 is off.
 /// Properties: eight quorum values and flags, then the HLL precision. Quorum values are stored as clients write them, because <c>quorum</c> must not become a number.
 /// </remarks>
 internal static class SchemaValue
@@ -29,6 +29,7 @@ internal static class SchemaValue
     private const byte RegionsVersion = 7;
     private const byte DecisionsVersion = 8;
     private const int WordBytesMax = 32;
+    private const byte Inherited = 0, On = 1, Off = 2;
 
     public static byte[] Of(BucketType type)
     {
@@ -71,7 +72,9 @@ internal static class SchemaValue
 
     /// <summary>The same for the properties of a bucket.</summary>
     public static Capability? NeedOf(BucketProperties? properties) =>
-        properties is { DecidesAll: true } or { RefusesMultiKey: true } ? Capability.Decisions : null;
+        properties is { DecidesAll: true } or { RefusesMultiKey: true } or { OverridesDecide: true } or { OverridesMulti: true }
+            ? Capability.Decisions
+            : null;
 
     public static byte[] Of(BucketProperties? properties)
     {
@@ -79,7 +82,7 @@ internal static class SchemaValue
         var writer = Begin(version);
         writer.WriteByte(properties is null ? (byte)0 : (byte)1);
         if (properties is not null) Write(writer, properties);
-        if (version == DecisionsVersion) WriteDecisions(writer, properties!);
+        if (version == DecisionsVersion) WriteOverrides(writer, properties!);
         return writer.ToArray();
     }
 
@@ -113,7 +116,7 @@ internal static class SchemaValue
         if (version is not (Version or DecisionsVersion)) reader.Fail("the properties of a bucket of version 1 or 8");
         properties = reader.ReadByte() switch
         {
-            1 when version == DecisionsVersion => ReadDecisions(ref reader, Read(ref reader)),
+            1 when version == DecisionsVersion => ReadOverrides(ref reader, Read(ref reader)),
             1 => Read(ref reader),
             0 => null,
             _ => Fail(ref reader),
@@ -142,6 +145,25 @@ internal static class SchemaValue
 
     private static BucketProperties ReadDecisions(ref WireReader reader, BucketProperties properties) =>
         properties with { DecidesAll = ReadFlag(ref reader), RefusesMultiKey = ReadFlag(ref reader) };
+
+    private static void WriteOverrides(WireWriter writer, BucketProperties properties)
+    {
+        writer.WriteByte(properties.DecidesAll ? On : properties.OverridesDecide ? Off : Inherited);
+        writer.WriteByte(properties.RefusesMultiKey ? On : properties.OverridesMulti ? Off : Inherited);
+    }
+
+    private static BucketProperties ReadOverrides(ref WireReader reader, BucketProperties properties)
+    {
+        var (decide, multi) = (reader.ReadByte(), reader.ReadByte());
+        if (decide > Off || multi > Off) reader.Fail("decide and multi of a bucket");
+        return properties with
+        {
+            DecidesAll = decide == On,
+            OverridesDecide = decide != Inherited,
+            RefusesMultiKey = multi == On,
+            OverridesMulti = multi != Inherited,
+        };
+    }
 
     private static BucketProperties? Fail(ref WireReader reader)
     {

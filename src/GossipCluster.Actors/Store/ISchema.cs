@@ -125,9 +125,23 @@ public sealed record BucketProperties(QuorumProperties Quorums, int HllPrecision
     /// <summary><c>multi=one-key</c>: a Redis transaction over several keys is refused, because it would not be atomic.</summary>
     public bool RefusesMultiKey { get; init; }
 
+    /// <summary>True if <c>decide</c> was set for this bucket. Otherwise the bucket follows its type.</summary>
+    public bool OverridesDecide { get; init; }
+
+    /// <summary>True if <c>multi</c> was set for this bucket. Otherwise the bucket follows its type.</summary>
+    public bool OverridesMulti { get; init; }
+
     /// <summary>The longest time to live, in seconds: 10 years.</summary>
     public const int TimeToLiveSecondsMax = 315_360_000;
 
     /// <summary>The properties of a type that sets none itself.</summary>
     public static BucketProperties Standard { get; } = new(QuorumProperties.Standard);
+
+    /// <summary>Adds the type's <c>decide</c> and <c>multi</c> to the stored properties of a bucket, unless it overrides them.</summary>
+    public BucketProperties InheritFrom(BucketType type)
+    {
+        ArgumentNullException.ThrowIfNull(type);
+        var result = type.Properties.DecidesAll && !OverridesDecide ? this with { DecidesAll = true } : this;
+        return type.Properties.RefusesMultiKey && !OverridesMulti ? result with { RefusesMultiKey = true } : result;
+    }
 }

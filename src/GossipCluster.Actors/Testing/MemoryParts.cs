@@ -44,7 +44,8 @@ public sealed class MemoryParts : ISchema, IDisposable
     public BucketType? Find(string type) => _schema.Types.GetValueOrDefault(type);
 
     /// <inheritdoc/>
-    public BucketProperties PropertiesOf(BucketType type, string bucket) => _schema.Buckets.GetValueOrDefault((type.Name, bucket)) ?? type.Properties;
+    public BucketProperties PropertiesOf(BucketType type, string bucket) =>
+        _schema.Buckets.GetValueOrDefault((type.Name, bucket))?.InheritFrom(type) ?? type.Properties;
 
     /// <inheritdoc/>
     public ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel) =>

@@ -43,7 +43,8 @@ public sealed class SchemaValueTests
         var type = BucketType.Redis with { Properties = properties };
 
         Assert.True(SchemaValue.TryReadBucket(SchemaValue.Of(properties), out var read));
-        Assert.Equal((properties, need, need is null), (read, SchemaValue.NeedOf(properties), SchemaValue.Of(properties)[0] == 1));
+        var own = properties with { OverridesDecide = decidesAll, OverridesMulti = refusesMultiKey };
+        Assert.Equal((own, need, need is null), (read, SchemaValue.NeedOf(properties), SchemaValue.Of(properties)[0] == 1));
         Assert.Equal((type, need), (SchemaValue.ReadType(type.Name, SchemaValue.Of(type)), SchemaValue.NeedOf(type)));
     }
 }

@@ -69,6 +69,22 @@ public sealed class BackupTests : ClusterTest
     }
 
     [Fact]
+    public async Task A_restored_bucket_follows_its_type_except_where_it_did_not_before()
+    {
+        var old = await StartCompleteAsync(1);
+        await RunAsync(old, ExitCode.Done, "types", "set", "redis", "decide=all");
+        await RunAsync(old, ExitCode.Done, "types", "set", "redis", "multi=any", "--bucket", "1");
+        await JsonAsync(old, "create", _folder);
+        var restored = await StartCompleteAsync(1);
+        await RunAsync(restored, ExitCode.Done, "backup", "restore", _folder);
+
+        await RunAsync(restored, ExitCode.Done, "types", "set", "redis", "decide=auto", "multi=one-key");
+
+        var props = await restored.Client.JsonAsync(HttpMethod.Get, "/types/redis/buckets/1/props", cancel: Cancel);
+        Assert.Matches("""^(?!.*"decide").*multi":"any""", props.GetRawText());
+    }
+
+    [Fact]
     public async Task The_data_of_Redis_clients_is_restored()
     {
         const string Reads = "GET text; GET \u00ff; GET real; HGETALL hash; LRANGE list 0 -1; SMEMBERS set; ZRANGE scores 0 -1 WITHSCORES; PFCOUNT hll; PERSIST text; PERSIST list";

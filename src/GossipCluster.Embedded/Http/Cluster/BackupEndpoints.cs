@@ -51,7 +51,8 @@ internal static class BackupEndpoints
                          from partition in Enumerable.Range(0, ring.PartitionCount)
                          select new { NVal = n, Partition = partition, Nodes = ring.PreferenceList(partition).Primaries(n).ToArray().Select(node => node.Text) },
             Types = schema.Types.Select(type => new { type.Name, Props = SchemaEndpoints.Describe(schema, type, string.Empty) }),
-            Buckets = schema.Buckets.Select(bucket => new { bucket.Type, bucket.Bucket, Props = SchemaEndpoints.Describe(schema, schema.Find(bucket.Type)!, bucket.Bucket) }),
+            Buckets = schema.Buckets.Select(
+                bucket => new { bucket.Type, bucket.Bucket, Props = SchemaEndpoints.DescribeOwn(schema, bucket.Type, bucket.Bucket) }),
         });
     }
 

@@ -49,8 +49,10 @@ internal sealed class PropertiesReader
         {
             Quorums = current.Quorums,
             HllPrecision = current.HllPrecision,
-            DecidesAll = current.DecidesAll,
-            RefusesMultiKey = current.RefusesMultiKey,
+            DecidesAll = current.DecidesAll && (bucket is null || current.OverridesDecide),
+            OverridesDecide = current.OverridesDecide,
+            RefusesMultiKey = current.RefusesMultiKey && (bucket is null || current.OverridesMulti),
+            OverridesMulti = current.OverridesMulti,
         });
         var reasons = reader.Read(body);
         properties = reader._properties;
@@ -115,9 +117,11 @@ internal sealed class PropertiesReader
             value.ValueKind == (_properties.Evict ? JsonValueKind.True : JsonValueKind.False),
             "belongs to the bucket type. Change it there"),
         "regions" => TakeRegions(value.ValueKind == JsonValueKind.String ? RequestParameters.WaitsForRegions(value.GetString()) : null),
-        "decide" => TakeChoice(value, "auto", "all", isAll => _properties with { DecidesAll = isAll }),
+        "decide" => TakeChoice(
+            value, "auto", "all", isAll => _properties with { DecidesAll = isAll, OverridesDecide = _bucket is not null }),
         "multi" when _name != BucketType.Redis.Name => "is a property of the bucket type redis",
-        "multi" => TakeChoice(value, "any", "one-key", isOneKey => _properties with { RefusesMultiKey = isOneKey }),
+        "multi" => TakeChoice(
+            value, "any", "one-key", isOneKey => _properties with { RefusesMultiKey = isOneKey, OverridesMulti = _bucket is not null }),
         "n_val" => TakeN(value),
         "datatype" => TakeType(value),
         "hll_precision" => TakePrecision(value),

@@ -74,12 +74,12 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         foreach (var (name, value) in PropertiesReader.Fixed) props[name] = value?.DeepClone();
         props["basic_quorum"] = quorums.BasicQuorum;
         props["datatype"] = TypeJson.Of(type.DataType).Name;
-        if (properties.DecidesAll || type.Properties.DecidesAll) props["decide"] = properties.DecidesAll ? "all" : "auto";
+        if (properties.DecidesAll || properties.OverridesDecide) props["decide"] = properties.DecidesAll ? "all" : "auto";
         props["dw"] = Quorum(quorums.Dw);
         if (type.Properties.TimeToLive is not null) props["evict"] = type.Properties.Evict;
         if (type.Properties.WaitsForRegions) props["regions"] = "all";
         if (type.DataType == DataType.Hll) props["hll_precision"] = properties.HllPrecision;
-        if (properties.RefusesMultiKey || type.Properties.RefusesMultiKey) props["multi"] = properties.RefusesMultiKey ? "one-key" : "any";
+        if (properties.RefusesMultiKey || properties.OverridesMulti) props["multi"] = properties.RefusesMultiKey ? "one-key" : "any";
         props["n_val"] = type.N;
         props["node_confirms"] = Quorum(quorums.NodeConfirms);
         props["notfound_ok"] = quorums.NotFoundOk;
@@ -94,6 +94,16 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         return props;
 
         static JsonNode Quorum(QuorumValue value) => int.TryParse(value.ToString(), CultureInfo.InvariantCulture, out var count) ? count : value.ToString();
+    }
+
+    /// <summary>The properties of a bucket for a backup. A restore must not set those in which the bucket follows its type.</summary>
+    public static JsonObject DescribeOwn(ISchema schema, string typeName, string bucket)
+    {
+        var type = schema.Find(typeName)!;
+        var (props, properties) = (Describe(schema, type, bucket), schema.PropertiesOf(type, bucket));
+        if (!properties.OverridesDecide) props.Remove("decide");
+        if (!properties.OverridesMulti) props.Remove("multi");
+        return props;
     }
 
     /// <summary>Change the properties of a bucket type or a bucket</summary>

@@ -113,7 +113,7 @@ internal sealed class MemorySchema : ISchema
     public BucketType? Find(string type) => _types.GetValueOrDefault(type);
 
     public BucketProperties PropertiesOf(BucketType type, string bucket) =>
-        _buckets.GetValueOrDefault((type.Name, bucket)) ?? (Find(type.Name) ?? type).Properties;
+        _buckets.GetValueOrDefault((type.Name, bucket))?.InheritFrom(type) ?? (Find(type.Name) ?? type).Properties;
 
     public ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel)
     {

@@ -29,8 +29,16 @@ public class SchemaTests(MemoryNode node) : SchemaContract(node), IClassFixture<
         Assert.Equal(400, await PutAsync("limits/buckets/b", """{"decide":"all"}"""));
         Assert.Equal(400, await PutAsync("sets", """{"multi":"one-key"}"""));
 
-        Assert.Matches("""decide":"auto.*multi":"one-key""", (await fresh.GetAsync("/types/redis/buckets/1/props")).Body);
+        Assert.Matches("""decide":"all.*multi":"one-key""", (await fresh.GetAsync("/types/redis/buckets/1/props")).Body);
         Assert.Matches("""decide":"all(?!.*"multi")""", (await fresh.GetAsync("/types/redis/buckets/0/props")).Body);
+
+        Assert.Equal(204, await PutAsync("redis/buckets/2", """{"decide":"all","multi":"any"}"""));
+        Assert.Equal(204, await PutAsync("redis/buckets/2", """{"w":2}"""));
+        Assert.Equal(204, await PutAsync("redis/buckets/3", """{"w":2}"""));
+        Assert.Equal(204, await PutAsync("redis", """{"decide":"auto","multi":"one-key"}"""));
+
+        Assert.Matches("""decide":"all.*multi":"any""", (await fresh.GetAsync("/types/redis/buckets/2/props")).Body);
+        Assert.Matches("""^(?!.*"decide").*multi":"one-key""", (await fresh.GetAsync("/types/redis/buckets/3/props")).Body);
 
         async Task<int> PutAsync(string place, string props) => (await fresh.SendAsync(
             "PUT", $"/types/{place}/props", System.Text.Encoding.UTF8.GetBytes($$"""{"props":{{props}}}"""), "application/json")).Status;
