@@ -16,8 +16,8 @@ internal static class DecisionChecks
     public static ImmutableArray<Check> All { get; } =
     [
         new("decisions-off", "All members support decisions.", Off),
-        new("no-majority", "Every node reaches a majority of each partition's primaries in the home region.", NoMajority),
-        new("too-few-voters", "A majority of each partition's primaries can vote on decisions.", TooFewVoters),
+        new("no-majority", "Every node reaches a majority of each partition's primaries in the home region.", ByHome(NoMajority)),
+        new("too-few-voters", "A majority of each partition's primaries can vote on decisions.", ByHome(TooFewVoters)),
         new("commands-refused", "Redis clients do not keep sending commands that are refused.", CommandsRefused),
     ];
 
@@ -29,25 +29,28 @@ internal static class DecisionChecks
             Refused + ".", "Upgrade these nodes, or remove them from the ring.");
     }
 
-    private static IEnumerable<Finding> NoMajority(ClusterSnapshot snapshot)
+    private static Func<ClusterSnapshot, IEnumerable<Finding>> ByHome(Func<ClusterSnapshot, Vote[], IEnumerable<Finding>> find) =>
+        snapshot => VotesOf(snapshot).GroupBy(vote => vote.Home, StringComparer.Ordinal).SelectMany(votes => find(snapshot, [.. votes]));
+
+    private static IEnumerable<Finding> NoMajority(ClusterSnapshot snapshot, Vote[] votes)
     {
-        var lost = VotesOf(snapshot).Where(vote => !vote.IsMajority(vote.Reached)).ToArray();
+        var lost = votes.Where(vote => !vote.IsMajority(vote.Reached)).ToArray();
         if (lost.Length == 0) yield break;
         var away = Names(lost.SelectMany(vote => vote.Primaries.Except(vote.Reached, StringComparer.Ordinal)));
         yield return new Finding(
             "no-majority", Gravity.Service, away, $"{Extent(snapshot, lost)}: a majority of their primaries is out of reach.", InPartitions,
             [
-                $"Start {List(away)}, or repair the network.",
+                HowToReach(snapshot, away),
                 .. snapshot.Members.Any(node => node.Region is not null)
                     ? ["Only the home region of a bucket type votes. To see it: gossip ring home"]
                     : Array.Empty<string>(),
             ]);
     }
 
-    private static IEnumerable<Finding> TooFewVoters(ClusterSnapshot snapshot)
+    private static IEnumerable<Finding> TooFewVoters(ClusterSnapshot snapshot, Vote[] votes)
     {
         var waiting = snapshot.Nodes.SelectMany(node => node.Replicas?.NonVoters ?? [], (node, place) => (node.Name, place)).ToHashSet();
-        var lost = VotesOf(snapshot)
+        var lost = votes
             .Where(vote => vote.IsMajority(vote.Reached) && !vote.IsMajority(vote.Reached.Where(node => !Waits(node, vote)))).ToArray();
         if (lost.Length == 0) yield break;
         var nodes = Names(lost.SelectMany(vote => vote.Reached.Where(node => Waits(node, vote))));
@@ -59,7 +62,7 @@ internal static class DecisionChecks
             InPartitions,
             away.IsEmpty
                 ? "This ends when the nodes have received their data. To follow it: gossip cluster status"
-                : $"Start or reconnect {List(away)}. To remove a node that is lost: gossip cluster leave NAME");
+                : $"{HowToReach(snapshot, away)} To remove a node that is lost: gossip cluster leave NAME");
 
         bool Waits(string node, Vote vote) => waiting.Contains((node, (vote.N, vote.Partition)));
     }
@@ -97,14 +100,21 @@ internal static class DecisionChecks
         let primaries = partition.Item.Intersect(home, StringComparer.Ordinal).Take(types.Key.NVal).ToArray()
         from node in snapshot.Answering
         where node is { IsMember: true, Self.Ready: true } && primaries.Length > 0
-        select new Vote(node, types, types.Key.NVal, partition.Index, primaries);
+        select new Vote(node, types, types.Key.Home, types.Key.NVal, partition.Index, primaries);
 
     private static string Extent(ClusterSnapshot snapshot, Vote[] lost) =>
         $"Decisions are unavailable on {List(lost.Select(vote => vote.Asked.Name))} for {lost.DistinctBy(vote => vote.Partition).Count()} "
-        + $"of {snapshot.Primaries.Length} partitions of {List(lost.SelectMany(vote => vote.Types))}";
+        + $"of {snapshot.Primaries.Length} partitions of {List(lost.SelectMany(vote => vote.Types))}"
+        + (lost[0].Home is { Length: > 0 } home ? $" (home region {home})" : string.Empty);
+
+    /// <summary>A node that seems down may also run behind a broken link. All other nodes are known to run.</summary>
+    private static string HowToReach(ClusterSnapshot snapshot, ImmutableArray<string> away) => string.Join(
+        ' ',
+        away.GroupBy(name => snapshot.Down.Any(node => node.Name == name))
+            .Select(nodes => nodes.Key ? $"Start {List(nodes)}, or repair the network." : $"Repair the network to {List(nodes)}."));
 
     /// <summary>Who votes if a client asks one node about a key of these bucket types in one partition.</summary>
-    private sealed record Vote(NodeSnapshot Asked, IEnumerable<string> Types, int N, int Partition, string[] Primaries)
+    private sealed record Vote(NodeSnapshot Asked, IEnumerable<string> Types, string? Home, int N, int Partition, string[] Primaries)
     {
         public IEnumerable<string> Reached => Primaries.Where(node => node == Asked.Name || Asked.Reaches(node));
 

@@ -124,6 +124,29 @@ public sealed class CheckTests
     }
 
     [Fact]
+    public void Regions_that_are_cut_off_get_one_finding_for_each_home()
+    {
+        var nodes = Voting.Nodes.Select(node => node with
+        {
+            Region = node.Name == "n3" ? "us" : "eu",
+            Peers = [.. node.Peers.Select(peer => peer with { Reachable = node.Name != "n3" && peer.Name != "n3" })],
+        });
+        var cut = Voting with { Nodes = [.. nodes], Types = [new("sets") { Home = "eu" }, new("redis") { Home = "us" }] };
+
+        Assert.Collection(
+            Said(cut),
+            eu => Assert.Matches(@"on n3 for .* of sets \(home region eu\).* Repair the network to n1 and n2\.", eu),
+            us => Assert.Matches(@"on n1 and n2 for .* of redis \(home region us\).* Repair the network to n3\.", us));
+        Assert.All(Said(cut), text => Assert.DoesNotContain("Start", text, StringComparison.Ordinal));
+        Assert.Contains(
+            "Start n1, or repair the network. Repair the network to n2.",
+            Said(Change(Away(cut, "n1", isHanging: false), "n1", node => node with { Region = "eu" })).First(), StringComparison.Ordinal);
+
+        static IEnumerable<string> Said(ClusterSnapshot snapshot) => Check.CheckInvariants(snapshot)
+            .Where(finding => finding.Id == "no-majority").Select(finding => $"{finding.What} {string.Join(' ', finding.Remedy)}");
+    }
+
+    [Fact]
     public void Few_or_old_refusals_of_a_command_are_not_a_finding() =>
         Assert.Empty(Ids(Refuses(Refuses(Healthy, "n1", 9, secondsAgo: 3), "n2", 500, secondsAgo: 601)));
 
