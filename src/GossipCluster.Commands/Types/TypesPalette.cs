@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Commands.Data;
 
@@ -35,11 +36,20 @@ public static class TypesPalette
                 ["name", "holds", "n_val", "r", "pr", "w", "dw", "pw", "priority", ""],
                 [.. types.Zip(all, (type, props) => (IReadOnlyList<string>)
                 [
-                    type.TextOf("name"), props.TextOf("datatype"), .. ((string[])["n_val", "r", "pr", "w", "dw", "pw", "priority"]).Select(name => props.GetProperty(name).ToString()), props.GetProperty("retired").GetBoolean() ? "retired" : "",
+                    type.TextOf("name"), props.TextOf("datatype"),
+                    .. ((string[])["n_val", "r", "pr", "w", "dw", "pw", "priority"]).Select(name => props.GetProperty(name).ToString()),
+                    string.Join(' ', NotesOf(props)),
                 ])]);
         }
 
         return ExitCode.Done;
+    }
+
+    private static IEnumerable<string> NotesOf(JsonElement props)
+    {
+        if (props.GetProperty("retired").GetBoolean()) yield return "retired";
+        if (props.TryGetProperty("decide", out var decide)) yield return $"decide={decide}";
+        if (props.TryGetProperty("multi", out var multi)) yield return $"multi={multi}";
     }
 
     private static Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
@@ -60,10 +70,12 @@ public static class TypesPalette
         using var answer = await run.Node.SendAsync(HttpMethod.Put, path, new JsonObject { ["props"] = props }.ToJsonString(), cancel: cancel);
         var members = (await run.Node.GetAsync("/cluster/members", cancel)).GetProperty("members").GetArrayLength();
         var nodes = answer.Headers.TryGetValues("GossipCluster-Nodes", out var active) ? int.Parse(active.First(), CultureInfo.InvariantCulture) : 0;
-        if (run.IsJson) run.JsonLine(new { name = run.TextOf(Name), created = answer.StatusCode == HttpStatusCode.Created, nodes, members });
+        var (name, bucket) = (run.TextOf(Name), run.TextOf(Bucket));
+        if (run.IsJson) run.JsonLine(new { name, bucket, created = answer.StatusCode == HttpStatusCode.Created, nodes, members });
         else
         {
-            run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"'{run.TextOf(Name)}' {done}. Active on {nodes} of {members} nodes."));
+            var subject = bucket is null ? $"'{name}'" : $"Bucket '{bucket}' of '{name}'";
+            run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"{subject} {done}. Active on {nodes} of {members} nodes."));
             if (nodes < members) run.Output.Line("The other nodes get the change when they are reachable again.");
         }
 
