@@ -15,7 +15,11 @@ internal static class LeasePalette
     public static CommandPalette Create() => new("lease", "Takes, renews and releases locks that end by themselves.",
     [
         new("acquire", "Takes a lease and prints its fencing number. Exit code 6: it is held.", AcquireAsync, Bucket, Key, For, Owner),
-        new("renew", "Extends a lease. Exit code 6: it was released, or has another holder.", RenewAsync, Bucket, Key, Fence, For),
+        new(
+            "renew",
+            "Extends a lease, even an expired one that nobody else has taken. Never shortens it. "
+                + "Exit code 6: it was released, or has another holder.",
+            RenewAsync, Bucket, Key, Fence, For),
         new("release", "Ends a lease. Exit code 6: it was released, or has another holder.", ReleaseAsync, Bucket, Key, Fence),
         new("show", "Shows who holds a lease. Exit code 5: it is free.", ShowAsync, Bucket, Key),
     ]);
