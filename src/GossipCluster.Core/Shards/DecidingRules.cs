@@ -27,6 +27,9 @@ internal class DecidingRules
     /// <summary>A key that has expired for one command has expired for all later ones, whatever their clocks say.</summary>
     public virtual bool DeletesExpired => true;
 
+    /// <summary>Outside the home, a request has a <see cref="RegionWait"/> both before and after it is decided.</summary>
+    public virtual bool AwaitsRegion(bool isOutsideHome, bool isDecided) => isOutsideHome;
+
     /// <summary>A census adopts promises and slots, because this node may have lost its own, or replaces a former voter.</summary>
     public virtual Ballot Adopted(Ballot ballot) => ballot;
 

@@ -20,16 +20,13 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
     private static readonly Operation Unchanged = new Operation.Conditional(null);
 
-    // How long it waits for changes that cross between regions. They were sent before the request or its result, but may be lost.
-    private static readonly TimeSpan CrossingTimeMax = TimeSpan.FromMilliseconds(500);
-
     private Dictionary<NodeName, RefusalReason>? _refusals;
     private NodeName? _asked;
     private TimeSpan _retryAt = TimeSpan.MaxValue;
     private (StageResult Staged, DotSet Clock, Record? State) _result;
 
     // Not null while it waits for the own region: before it goes to the home, or before the client gets the result.
-    private (RegionClocks Clocks, CoordinationMessage.Relayed? Result)? _region;
+    private RegionWait? _region;
 
     /// <summary>The holder on this node, which gets the request if no earlier voter takes it.</summary>
     public Holder Holder => holder;
@@ -43,9 +40,6 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
 
     private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
 
-    private bool IsOutsideHome =>
-        Origin is null && Hosted.Regions.Length > 1 && holder.Voters.Nodes is [var voter, ..] && Hosted.Candidates.BitOf(voter) == 0;
-
     /// <summary>0: ask the same voter again. 1: ask the next one, and later all again. 2: waiting does not help.</summary>
     public static int SeverityOf(RefusalReason reason) => reason switch { RefusalReason.Busy => 0, RefusalReason.NotSynced => 1, _ => 2 };
 
@@ -55,14 +49,16 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
     {
         switch (input)
         {
-            case { Kind: WriteInputKind.Tick } when _region is not null: AskRegion(); break;
+            case { Kind: WriteInputKind.Tick } when _region is not null: Ask(_region); break;
             case { Kind: WriteInputKind.Tick } when Shard.Now >= EndsAt: Abandon(); break;
-            case { Kind: WriteInputKind.Start } when IsOutsideHome && Operation is Operation.RunCommands: AwaitRegion(result: null); break;
+            case { Kind: WriteInputKind.Start } when Operation is Operation.RunCommands && AwaitsRegion(isDecided: false):
+                Ask(new RegionWait(Shard, this, result: null));
+                break;
             case { Kind: WriteInputKind.Start or WriteInputKind.Tick }: Route(); break;
             case { Node: var node } when node != _asked || _region is not null: break;
             case { Kind: WriteInputKind.Refused }: Refused(input.Reason); break;
             case { Outcome: WriteOutcome.NoCoordinator none }: Refused(none.LastRefusal ?? RefusalReason.Busy); break;
-            case { Outcome: WriteOutcome.Written } when IsOutsideHome: AwaitRegion(Relayed); break;
+            case { Outcome: WriteOutcome.Written } when AwaitsRegion(isDecided: true): Ask(new RegionWait(Shard, this, Relayed)); break;
             case { Outcome: WriteOutcome.Written }: Succeed(Relayed!); break;
             case { Outcome: { } outcome }: Answer(outcome); break;
             case { Kind: WriteInputKind.ReachabilityChanged, Yes: false }: Abandon(); break;
@@ -73,7 +69,7 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
 
     public void Received(NodeName from, CoordinationMessage.BarrierReply reply)
     {
-        _region?.Clocks.Receive(from, reply.Clock);
+        _region?.Receive(from, reply.Clock);
         ContinueAfterRegion();
     }
 
@@ -131,9 +127,9 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
 
     protected override void Coordinate()
     {
-        if (Operation is Operation.RunCommands && Observed is { } ofRegion)
+        if (Operation is Operation.RunCommands)
         {
-            if (!Hosted.Replica.HasAll(ofRegion) && Shard.Now < CrossingEnd(StartedAt))
+            if (RegionWait.AreChangesCrossing(this, Shard.Now))
             {
                 _retryAt = Shard.Now;
                 return;
@@ -154,25 +150,19 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         return new WriteCoordination(Hosted.Candidates, Command.Quorum, options, Hosted.OtherRegions(Command.Quorum)).OutOfReach;
     }
 
-    private TimeSpan CrossingEnd(TimeSpan from) => from + (EndsAt - from < 4 * CrossingTimeMax ? (EndsAt - from) / 4 : CrossingTimeMax);
+    private bool AwaitsRegion(bool isDecided) => Shard.Rules.Deciding.AwaitsRegion(RegionWait.IsNeeded(this, holder.Voters), isDecided);
 
-    private void AwaitRegion(CoordinationMessage.Relayed? result)
+    private void Ask(RegionWait region)
     {
-        _region = (new RegionClocks(Shard, this, result?.Clock ?? DotSet.Empty, CrossingEnd(Shard.Now)), result);
-        AskRegion();
-    }
-
-    private void AskRegion()
-    {
-        _retryAt = Shard.Now;
-        _region?.Clocks.Ask();
+        (_region, _retryAt) = (region, Shard.Now);
+        region.Ask();
         ContinueAfterRegion();
     }
 
     private void ContinueAfterRegion()
     {
-        if (_region is not ({ HasEnded: true } clocks, var result)) return;
-        (_region, Observed) = (null, result is null ? clocks.Clock : Command.Observed);
+        if (_region is not { HasEnded: true, Clock: var clock, Result: var result }) return;
+        (_region, Observed) = (null, result is null ? clock : Command.Observed);
         if (result is null) Advance(WriteInput.Tick);
         else Succeed(result);
     }

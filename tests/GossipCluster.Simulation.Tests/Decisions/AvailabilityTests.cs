@@ -191,27 +191,6 @@ public sealed class AvailabilityTests
         Assert.Equal("mine", s.Run(s.Member(4), "GET").Text);
     }
 
-    [Theory]
-    [InlineData(Deciding.Always, Deciding.Never)]
-    [InlineData(Deciding.Never, Deciding.Always)]
-    public void Outside_the_home_decisions_and_plain_commands_see_each_other(Deciding first, Deciding second)
-    {
-        var s = InTwoRegions();
-        s.Run(s.Member(4), "SET old");
-        var slow = s.World.Net.Hold(message => message.Content is PeerMessage.Relay);
-        var write = new Call(s.World, "key", "SET new", first).SendTo(s.Member(4));
-        Call? read = null;
-
-        for (var step = 0; step < 50; step++)
-        {
-            s.Wait(.01);
-            if (step == 18) slow.Release();
-            if (write.IsAnswered) read ??= new Call(s.World, "key", "GET", second).SendTo(s.Member(4));
-        }
-
-        Assert.Equal("new", read?.Text);
-    }
-
     [Fact]
     public void Outside_the_home_a_pop_gets_its_element_also_if_no_changes_cross()
     {
@@ -241,7 +220,7 @@ public sealed class AvailabilityTests
         Assert.Contains(cause, Assert.IsType<WriteReply.Unsatisfied>(pop.Reply).Sentence, StringComparison.Ordinal);
     }
 
-    private static Story InTwoRegions() => new(change: plan => plan with { Nodes = 6, FirstMembers = 6, Regions = 2, RegionDelay = 40 });
+    private static Story InTwoRegions() => new(change: Story.TwoRegions);
 
     private static void Show(Story story, Core.Cluster.Placement.Ring ring)
     {

@@ -62,6 +62,12 @@ public enum DecidingMutant
 
     /// <summary>An expired key is deleted although a proposal renews it.</summary>
     SettlesOpenSlot,
+
+    /// <summary>A request goes to the home without the clock of its client's region.</summary>
+    NoRegionClock,
+
+    /// <summary>A client outside the home gets the result before its region has it.</summary>
+    AnswerOvertakesChange,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
@@ -90,6 +96,9 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
         base.IsDeposed(request, promise) && !(mutant == DecidingMutant.PromiseIgnored && request.Step == VoteStep.Propose);
 
     public override bool MayVoteOn(bool hasBasis) => base.MayVoteOn(hasBasis) || mutant == DecidingMutant.NoPast;
+
+    public override bool AwaitsRegion(bool isOutsideHome, bool isDecided) => base.AwaitsRegion(isOutsideHome, isDecided)
+        && mutant != (isDecided ? DecidingMutant.AnswerOvertakesChange : DecidingMutant.NoRegionClock);
 
     public override Ballot Adopted(Ballot ballot) =>
         mutant == DecidingMutant.CensusWithoutSlot ? ballot with { Slot = null } : base.Adopted(ballot);

@@ -28,6 +28,9 @@ internal sealed class Story
 
     public SimNode C => Member(2);
 
+    /// <summary>A, B and C are the home, and the members 3 to 5 are the other region.</summary>
+    public static SimPlan TwoRegions(SimPlan plan) => plan with { Nodes = 6, FirstMembers = 6, Regions = 2, RegionDelay = 40 };
+
     public SimNode Member(int place) => World.Node(World.Rings[0].PreferenceList(0).Members[place]);
 
     /// <summary>Sends commands, and waits for the reply.</summary>

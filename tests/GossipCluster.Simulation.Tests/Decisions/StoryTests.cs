@@ -26,6 +26,8 @@ public sealed class StoryTests
         [DecidingMutant.OldCopyTrusted] = OldCopyWaitsForItsCensus,
         [DecidingMutant.CompactsOpenId] = LateIncrementCountsOnce,
         [DecidingMutant.SettlesOpenSlot] = SlowRenewalKeepsItsKey,
+        [DecidingMutant.NoRegionClock] = s => WriteOutsideHomeIsSeen(s, Deciding.Never, Deciding.Always),
+        [DecidingMutant.AnswerOvertakesChange] = s => WriteOutsideHomeIsSeen(s, Deciding.Always, Deciding.Never),
     };
 
     public static TheoryData<DecidingMutant> Mutants => [.. All.Keys];
@@ -34,8 +36,11 @@ public sealed class StoryTests
     [MemberData(nameof(Mutants))]
     public void A_story_ends_well_only_with_its_rule(DecidingMutant mutant)
     {
-        Assert.True(All[mutant](new Story()));
-        Assert.False(All[mutant](new Story(mutant)));
+        Assert.True(All[mutant](new Story(change: Change)));
+        Assert.False(All[mutant](new Story(mutant, Change)));
+
+        SimPlan Change(SimPlan plan) =>
+            mutant is DecidingMutant.NoRegionClock or DecidingMutant.AnswerOvertakesChange ? Story.TwoRegions(plan) : plan;
     }
 
     /// <summary>Why limits do not follow the rule of voters: they keep their promise even on an old copy of a disk.</summary>
@@ -83,6 +88,23 @@ public sealed class StoryTests
         s.World.Net.Hold(message => message.To == s.A.Name && message.Content is PeerMessage.Copies);
         s.Run(s.B, "SET 2", Deciding.Never);
         return s.Run(s.A, "GET").Text == "2";
+    }
+
+    private static bool WriteOutsideHomeIsSeen(Story s, Deciding ofWrite, Deciding ofRead)
+    {
+        s.Run(s.Member(4), "SET old");
+        var slow = s.World.Net.Hold(message => message.Content is PeerMessage.Relay);
+        var write = new Call(s.World, "key", "SET new", ofWrite).SendTo(s.Member(4));
+        Call? read = null;
+
+        for (var step = 0; step < 50; step++)
+        {
+            s.Wait(.01);
+            if (step == 18) slow.Release();
+            if (write.IsAnswered) read ??= new Call(s.World, "key", "GET", ofRead).SendTo(s.Member(4));
+        }
+
+        return read?.Text == "new";
     }
 
     private static bool WhatWasSeenStays(Story s)
