@@ -24,13 +24,17 @@ public sealed class RemoteRedisFigures : DistantRegions
         MoveApart(cluster);
         using var local = await RedisClient.ConnectAsync(cluster[4].RedisPort);
         using var remote = await RedisClient.ConnectAsync(cable.Port);
+        using var home = await RedisClient.ConnectAsync(cluster[1].RedisPort);
         await RunAsync(local, "warm-up", WarmUp);
+        await LockAsync(home, "warm-up", WarmUp);
         _times.Clear();
 
         for (var round = 0; round < Rounds; round++)
         {
             await RunAsync(local, "GossipCluster in the own region", RoundTime);
             await RunAsync(remote, "Redis primary in the other region", RoundTime);
+            await LockAsync(home, "in the home region", RoundTime);
+            await LockAsync(local, "outside the home region", RoundTime);
         }
 
         // This shows that the regions of the cluster are as far apart as the Redis primary.
@@ -46,16 +50,22 @@ public sealed class RemoteRedisFigures : DistantRegions
     {
         for (var (time, key) = (Stopwatch.StartNew(), 0); time.Elapsed < duration; key = (key + 1) % Keys)
         {
-            await TimeAsync($"SET, {name}", $"SET k{key} {Value}", "+OK");
-            await TimeAsync($"GET, {name}", $"GET k{key}", Value);
+            await TimeAsync(client, $"SET, {name}", $"SET k{key} {Value}", "+OK");
+            await TimeAsync(client, $"GET, {name}", $"GET k{key}", Value);
         }
+    }
 
-        async Task TimeAsync(string label, string command, string expected)
-        {
-            var start = Stopwatch.GetTimestamp();
-            var reply = await client.RunAsync(command);
-            _times.Add((label, Stopwatch.GetElapsedTime(start).TotalMilliseconds));
-            Assert.Equal(expected, reply);
-        }
+    private async Task LockAsync(RedisClient client, string name, TimeSpan duration)
+    {
+        for (var time = Stopwatch.StartNew(); time.Elapsed < duration;)
+            await TimeAsync(client, $"SET NX, {name}", $"SET {Guid.NewGuid():N} {Value} NX", "+OK");
+    }
+
+    private async Task TimeAsync(RedisClient client, string label, string command, string expected)
+    {
+        var start = Stopwatch.GetTimestamp();
+        var reply = await client.RunAsync(command);
+        _times.Add((label, Stopwatch.GetElapsedTime(start).TotalMilliseconds));
+        Assert.Equal(expected, reply);
     }
 }

@@ -44,7 +44,7 @@ internal sealed class DecidingClients(Func<IReadOnlyList<ClusterNode>> nodes, Ca
     }
 
     /// <summary>The lock never expires. If its owner has given up, whoever finds it releases it.</summary>
-    private async Task<bool> LockAsync()
+    public async Task<bool> LockAsync()
     {
         var self = $"owner{Interlocked.Increment(ref _ids)}";
         var owner = await SendAsync($"SET lock {self} NX GET");
@@ -62,7 +62,7 @@ internal sealed class DecidingClients(Func<IReadOnlyList<ClusterNode>> nodes, Ca
         return owner == Nil;
     }
 
-    private async Task<bool> LeaseAsync()
+    public async Task<bool> LeaseAsync()
     {
         var before = _fences.Keys.DefaultIfEmpty().Max();
         try
@@ -80,7 +80,7 @@ internal sealed class DecidingClients(Func<IReadOnlyList<ClusterNode>> nodes, Ca
         }
     }
 
-    private async Task<bool> WorkAsync()
+    public async Task<bool> WorkAsync()
     {
         var job = $"job{Interlocked.Increment(ref _ids)}";
         _pushes[job] = await SendAsync($"RPUSH jobs {job}", JobDatabase);
@@ -102,7 +102,7 @@ internal sealed class DecidingClients(Func<IReadOnlyList<ClusterNode>> nodes, Ca
         return reply;
     }
 
-    private async Task<bool> CountAsync()
+    public async Task<bool> CountAsync()
     {
         var before = _counts.Keys.DefaultIfEmpty().Max();
         if (await ReadCountAsync() is not { } count) return false;

@@ -49,6 +49,24 @@ public sealed class DecidingNemesisTests(ITestOutputHelper output) : ClusterTest
         }
     }
 
+    [Fact]
+    public async Task The_clients_notice_if_two_nodes_decide_independently()
+    {
+        TakesLong();
+        var plan = new ClusterPlan { Redis = true };
+        ClusterNode[] both = [(await StartCompleteAsync(1, plan))[0], (await StartCompleteAsync(1, plan))[0]];
+        var clients = new DecidingClients(() => both, Cancel);
+
+        Assert.Contains("has lost its lock", await FailureOfAsync(clients.LockAsync), StringComparison.Ordinal);
+        Assert.Contains("is not new", await FailureOfAsync(clients.LeaseAsync), StringComparison.Ordinal);
+        Assert.Contains("went back", await FailureOfAsync(clients.CountAsync), StringComparison.Ordinal);
+
+        static async Task<string?> FailureOfAsync(Func<Task<bool>> workload) => (await Record.ExceptionAsync(async () =>
+        {
+            for (var time = Stopwatch.StartNew(); time.Elapsed < Patience;) await workload();
+        }))?.Message;
+    }
+
     private static async Task DecideAllJobsAsync(ProcessCluster cluster)
     {
         const string Path = $"/types/redis/buckets/{DecidingClients.JobDatabase}/props";
