@@ -64,27 +64,37 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
     /// <summary>The present lease; null if it is free.</summary>
     public async Task<Lease?> ReadAsync(string bucket, string key, CancellationToken cancel = default)
     {
-        var read = await _registers.ReadAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
+        var read = await _registers.ReadBytesAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
         var last = Parse(bucket, key, read.Exists ? read.Value : null);
         return last.Until > _clock.GetUtcNow() ? last : null;
     }
 
     /// <summary>Takes a lease, renews it while the work runs, and releases it. Returns false without working if it is held.</summary>
     /// <remarks>The token of the work is cancelled when the lease ends, because it could not be renewed.</remarks>
+    /// <exception cref="OperationCanceledException">The lease ended before the work, or the caller has cancelled.</exception>
     public async Task<bool> TryRunAsync(
         string bucket, string key, string owner, TimeSpan duration, Func<Lease, CancellationToken, Task> work,
         CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        if (await TryAcquireAsync(bucket, key, owner, duration, cancel) is not { } lease) return false;
+        cancel.ThrowIfCancellationRequested();
+
+        // A cancelled write could take the lease, and nobody would release it.
+        if (await TryAcquireAsync(bucket, key, owner, duration, CancellationToken.None) is not { } lease) return false;
         using var ended = new CancellationTokenSource(LeftOf(lease), _clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(ended.Token, cancel);
-        var renewals = KeepAsync(lease, duration, ended);
+        GossipClusterException? cause = null;
+        var renewals = KeepAsync(lease, duration, ended, failure => cause = failure);
         try
         {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(ended.Token, cancel);
             either.Token.ThrowIfCancellationRequested();
             await work(lease, either.Token);
+            ended.Token.ThrowIfCancellationRequested();
             return true;
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested && !cancel.IsCancellationRequested)
+        {
+            throw new OperationCanceledException($"The lease {bucket}/{key} ended before the work, because it was not renewed.", cause);
         }
         finally
         {
@@ -96,7 +106,7 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
         }
     }
 
-    private async Task KeepAsync(Lease lease, TimeSpan duration, CancellationTokenSource ended)
+    private async Task KeepAsync(Lease lease, TimeSpan duration, CancellationTokenSource ended, Action<GossipClusterException> failed)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(Math.Max(1, duration.TotalMilliseconds / 4)), _clock);
         while (await timer.WaitForNextTickAsync(ended.Token))
@@ -105,9 +115,10 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
             {
                 ended.CancelAfter(await RenewAsync(lease, duration, ended.Token) is { } renewed ? LeftOf(renewed) : TimeSpan.Zero);
             }
-            catch (GossipClusterException)
+            catch (GossipClusterException failure)
             {
                 // The next attempt may still be in time.
+                failed(failure);
             }
         }
     }
@@ -127,12 +138,12 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
         await _registers.ReplaceAsync(bucket, key, Replace, ForEver, cancel);
         return next;
 
-        string? Replace(string? text) => (next = change(Parse(bucket, key, text), _clock.GetUtcNow())) is null
+        string? Replace(byte[]? text) => (next = change(Parse(bucket, key, text), _clock.GetUtcNow())) is null
             ? null
             : new JsonObject { ["fence"] = next.Fence, ["owner"] = next.Owner, ["until"] = next.Until }.ToJsonString();
     }
 
-    private static Lease Parse(string bucket, string key, string? text)
+    private static Lease Parse(string bucket, string key, byte[]? text)
     {
         if (text is null) return new Lease(bucket, key, Fence: 0);
         try

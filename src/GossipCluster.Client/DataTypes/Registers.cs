@@ -29,8 +29,15 @@ public partial class RegisterType(IGossipCluster client, string bucketType) : Bu
     /// <summary>Assigns the text if the register holds the expected one; null expects that the key does not exist.</summary>
     /// <returns>False if the register holds something else. Nothing was changed then.</returns>
     /// <exception cref="GossipClusterException">There is no majority, or the result is unknown.</exception>
-    public Task<bool> CompareAndSetAsync(string bucket, string key, string? expected, string text, CancellationToken cancel = default) =>
-        ReplaceAsync(bucket, key, current => current == expected ? text : null, WriteOptions.None, cancel);
+    public Task<bool> CompareAndSetAsync(string bucket, string key, string? expected, string text, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return ReplaceAsync(bucket, key, current => IsExpected(current) ? text : null, WriteOptions.None, cancel);
+
+        // Different bytes that are not UTF-8 can be read as the same text.
+        bool IsExpected(byte[]? current) =>
+            expected is null ? current is null : current is not null && current.SequenceEqual(Encoding.UTF8.GetBytes(expected));
+    }
 
     /// <summary>Assigns any bytes, up to 4 MiB.</summary>
     public Task<Written<string>> AssignBytesAsync(string bucket, string? key, ReadOnlyMemory<byte> bytes, WriteOptions? options = null, CancellationToken cancel = default) =>
@@ -46,11 +53,12 @@ public partial class RegisterType(IGossipCluster client, string bucketType) : Bu
 
     /// <summary>Reads and assigns until no other write comes in between. Returns false as soon as the function returns null.</summary>
     internal async Task<bool> ReplaceAsync(
-        string bucket, string key, Func<string?, string?> next, WriteOptions options, CancellationToken cancel)
+        string bucket, string key, Func<byte[]?, string?> next, WriteOptions options, CancellationToken cancel)
     {
+        ArgumentException.ThrowIfNullOrEmpty(key);
         while (true)
         {
-            var read = await ReadAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
+            var read = await ReadBytesAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
             if (next(read.Exists ? read.Value : null) is not { } text) return false;
             if (string.IsNullOrEmpty(read.ETag))
                 throw new GossipClusterException(Failure.Refused, "The answer has no ETag. A proxy or decorator must pass it on.");

@@ -81,6 +81,41 @@ public sealed class LeaseTests : IDisposable
             return Task.CompletedTask;
         }, Cancel));
 
+    [Fact]
+    public async Task Work_that_outlasts_its_lease_is_no_success()
+    {
+        var lost = await Assert.ThrowsAsync<OperationCanceledException>(() => Leases.TryRunAsync("b", "k", "ann", Minute, (_, _) =>
+        {
+            _node.FailsWith = Failure.Unavailable;
+            _clock.Advance(Minute);
+            return Task.CompletedTask;
+        }, Cancel));
+
+        Assert.StartsWith("The lease b/k ended before the work", lost.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Work_that_ends_in_time_is_not_cancelled()
+    {
+        var isLost = false;
+
+        await Leases.TryRunAsync("b", "k", "ann", Minute, (_, ended) => Task.FromResult(ended.Register(() => isLost = true)), Cancel);
+
+        Assert.False(isLost);
+    }
+
+    [Fact]
+    public async Task Compare_and_set_does_not_take_different_bytes_for_the_same_text()
+    {
+        var registers = _node.Client.Registers;
+        await registers.AssignBytesAsync("b", "k", new byte[] { 0xFF }, cancel: Cancel);
+        var seen = (await registers.ReadAsync("b", "k", cancel: Cancel)).Value;
+        await registers.AssignBytesAsync("b", "k", new byte[] { 0xFE }, cancel: Cancel);
+
+        Assert.False(await registers.CompareAndSetAsync("b", "k", seen, "new", Cancel));
+        await Assert.ThrowsAsync<ArgumentNullException>(() => registers.CompareAndSetAsync("b", "k", seen, null!, Cancel));
+    }
+
     [Theory]
     [InlineData("text")]
     [InlineData("""{"fence":1}""")]
