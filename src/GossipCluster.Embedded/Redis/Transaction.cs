@@ -29,7 +29,7 @@ internal sealed class Transaction(RedisConnection client)
     /// <summary>The size of its commands.</summary>
     public long Bytes { get; private set; }
 
-    private WatchedKey? Watched { get; } = client.Watched;
+    private WatchedKey? Watched { get; set; } = client.Watched;
 
     public void Add(RedisCommand command, Arguments args, long bytes)
     {
@@ -82,6 +82,7 @@ internal sealed class Transaction(RedisConnection client)
     private async ValueTask<RedisReply?> RunAsync()
     {
         if (HasFailed) throw new RedisCommandException("EXECABORT Transaction discarded because of previous errors.");
+        if (Watched?.IsUnrelatedTo(_firstKey) == true) Watched = null;
         if (Watched?.Error is { } error) throw new RedisCommandException($"EXECABORT Transaction discarded because WATCH failed: {error}");
         if (Watched is { HasChanged: true }) return KeyVersion.Changed;
         var queued = _plans.SelectMany(plan => plan.Calls);

@@ -11,6 +11,7 @@ namespace GossipCluster.Node.Redis;
 internal sealed class WatchedKey(string bucket, ReadOnlyMemory<byte> name)
 {
     private string? _version;
+    private bool _hasOtherKeys;
 
     public static RedisCommand[] Commands =>
     [
@@ -33,6 +34,10 @@ internal sealed class WatchedKey(string bucket, ReadOnlyMemory<byte> name)
 
     /// <summary>The first call of the transaction.</summary>
     public KeyCall ToCheck() => new(KeyVersion.Check, name, Encoding.ASCII.GetBytes(_version!)) { IsInTransaction = true };
+
+    /// <summary>True if WATCH has failed, and a transaction with this first key belongs to the next user of a pooled connection.</summary>
+    /// <remarks>A successful WATCH would have refused that transaction, so no working program relies on the guard.</remarks>
+    public bool IsUnrelatedTo(string? firstKey) => MayStartAgain && !_hasOtherKeys && firstKey is not null && firstKey != Key;
 
     /// <summary>Throws unless all these keys are the watched one.</summary>
     public void RequireOnly(string database, IEnumerable<string> keys)
@@ -73,6 +78,7 @@ internal sealed class WatchedKey(string bucket, ReadOnlyMemory<byte> name)
         catch (RedisCommandException error)
         {
             (watched.Error, watched.MayStartAgain) = (error.Message, watched._version is null && !client.HasMoreInput);
+            watched._hasOtherKeys = names.Length > 1;
             throw;
         }
     }

@@ -43,6 +43,12 @@ public sealed class DecidingCommandsSpec : ClusterTest
         var pipeline = string.Join("; ", Enumerable.Repeat("SETNX k 7; INCR k", 400));
         Assert.Equal(string.Join(' ', Enumerable.Range(1, 400).Select(i => $"-UNAVAILABLE :{i}")), await CodesAsync(a, pipeline));
         Assert.Equal("-UNAVAILABLE +OK +QUEUED -EXECABORT 400", await CodesAsync(a, "WATCH k; MULTI; INCR k; EXEC; GETDEL k"));
+
+        // A pool gives the connection to other code without UNWATCH.
+        Assert.Equal("-TRYAGAIN", await CodesAsync(a, "WATCH k"));
+        Assert.Equal("+OK +QUEUED *[:1]", await CodesAsync(a, "MULTI; INCR unrelated; EXEC"));
+        Assert.Equal("-TRYAGAIN", await CodesAsync(a, "WATCH k"));
+        Assert.Equal("+OK +QUEUED -EXECABORT", await CodesAsync(a, "MULTI; INCR k; EXEC"));
         Assert.Matches(@"\*\[-UNAVAILABLE .* :1\]; \*\[jobs x\]$", await a.RunAsync("MULTI; SETNX k 1; RPUSH jobs x; EXEC; BLPOP jobs 0"));
         Assert.Equal("+OK -TRYAGAIN", await CodesAsync(a, "SELECT 1; INCR k"));
         Assert.Equal(
