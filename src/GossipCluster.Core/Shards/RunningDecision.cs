@@ -51,6 +51,10 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         {
             case { Kind: WriteInputKind.Tick } when _region is not null: Ask(_region); break;
             case { Kind: WriteInputKind.Tick } when Shard.Now >= EndsAt: Abandon(); break;
+            case { Kind: WriteInputKind.Start } when Origin is null && OutOfReach() is WriteOutcome.Unsatisfied unmet:
+                End(unmet);
+                Client!.Send(new WriteReply.Unavailable($"Nothing was changed. {unmet.Sentence}", WriteReplies.RetryAfter));
+                break;
             case { Kind: WriteInputKind.Start } when Operation is Operation.RunCommands && AwaitsRegion(isDecided: false):
                 Ask(new RegionWait(Shard, this, result: null));
                 break;

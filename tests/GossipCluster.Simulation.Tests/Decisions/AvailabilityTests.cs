@@ -217,7 +217,7 @@ public sealed class AvailabilityTests
         var pop = s.Run(s.B, "LPOP", Deciding.IfPossible, new WriteQuorum(3, 2, 2, pw, 0) { InAllRegions = inAllRegions });
 
         Assert.Equal("job", s.Run(s.B, "LPOP").Text);
-        Assert.Contains(cause, Assert.IsType<WriteReply.Unsatisfied>(pop.Reply).Sentence, StringComparison.Ordinal);
+        Assert.Contains(cause, Assert.IsType<WriteReply.Unavailable>(pop.Reply).Sentence, StringComparison.Ordinal);
     }
 
     private static Story InTwoRegions() => new(change: Story.TwoRegions);
