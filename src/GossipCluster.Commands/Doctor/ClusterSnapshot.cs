@@ -176,7 +176,7 @@ internal sealed record InvariantsAnswer(long Items, BrokenRule[] Breaches);
 internal sealed record BrokenRule(string Rule, int Partition, string? Key = null, string? Peer = null);
 
 /// <summary>One bucket type in the answer of <c>/types</c>.</summary>
-internal sealed record TypeAnswer(string Name, string Datatype = "set", int NVal = 3, bool Retired = false)
+internal sealed record TypeAnswer(string Name, string Datatype = "set", int NVal = 3, bool Retired = false, string? Regions = null)
 {
     /// <summary>The region that votes on its decisions; empty in a cluster without regions, and null if it is not known.</summary>
     public string? Home { get; init; }

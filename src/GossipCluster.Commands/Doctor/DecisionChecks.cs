@@ -8,7 +8,7 @@ internal static class DecisionChecks
 {
     private const string Capability = "decisions";
     private const string Refused = "Locks, leases, conditional writes, scripts and all requests to buckets with decide=all are refused";
-    private const string InPartitions = Refused + " for these keys. Pops can hand out an element twice. Other requests are not affected.";
+    private const string InPartitions = Refused + " for these keys. Pops can hand out an element twice. Other requests need no majority.";
 
     // Fewer or older refusals are somebody who tries a command.
     private const int RefusalsMin = 10, RefusalSecondsMax = 600, CommandsMax = 5;
@@ -42,7 +42,7 @@ internal static class DecisionChecks
             [
                 HowToReach(snapshot, away),
                 .. snapshot.Members.Any(node => node.Region is not null)
-                    ? ["Only the home region of a bucket type votes. To see it: gossip ring home"]
+                    ? ["Only the home region of a bucket type votes: gossip ring home. If it is destroyed, see docs/regions.md."]
                     : Array.Empty<string>(),
             ]);
     }
@@ -54,7 +54,8 @@ internal static class DecisionChecks
             .Where(vote => vote.IsMajority(vote.Reached) && !vote.IsMajority(vote.Reached.Where(node => !Waits(node, vote)))).ToArray();
         if (lost.Length == 0) yield break;
         var nodes = Names(lost.SelectMany(vote => vote.Reached.Where(node => Waits(node, vote))));
-        var away = Names(snapshot.Down.Concat(snapshot.Broken.Select(link => link.To)).Select(node => node.Name));
+        var cutOff = snapshot.Broken.Where(link => nodes.Contains(link.From.Name)).Select(link => link.To);
+        var away = Names(snapshot.Down.Concat(cutOff).Select(node => node.Name));
         yield return new Finding(
             "too-few-voters", Gravity.Service, nodes,
             $"{Extent(snapshot, lost)}: {List(nodes)} cannot vote yet. "
@@ -62,7 +63,8 @@ internal static class DecisionChecks
             InPartitions,
             away.IsEmpty
                 ? "This ends when the nodes have received their data. To follow it: gossip cluster status"
-                : $"{HowToReach(snapshot, away)} To remove a node that is lost: gossip cluster leave NAME");
+                : $"{HowToReach(snapshot, away)} Remove a node only if it is lost, because it may have the last copy of a lock: "
+                    + "gossip cluster leave NAME");
 
         bool Waits(string node, Vote vote) => waiting.Contains((node, (vote.N, vote.Partition)));
     }

@@ -13,15 +13,16 @@ internal static class RegionChecks
     public static ImmutableArray<Check> All { get; } =
     [
         new("region-behind", "Every region is reachable, and receives the changes of the others within a minute.", Behind),
+        new("region-needed", "No bucket type with regions=all waits for an unreachable region.", Needed),
         new("region-too-small", "Every region has at least as many members as keys have copies.", TooSmall),
     ];
 
     private static IEnumerable<Finding> Behind(ClusterSnapshot snapshot) =>
-        from pair in RegionPair.Sum(snapshot.Answering.SelectMany(node => node.Replicas?.Regions ?? []))
+        from pair in PairsOf(snapshot)
         let age = TimeSpan.FromSeconds(pair.SecondsBehind)
         where !pair.Reachable || age > AgeMax
         select new Finding(
-            "region-behind", Gravity.Data, Names(snapshot.Members.Where(node => node.Region == pair.Region).Select(node => node.Name)),
+            "region-behind", Gravity.Data, MembersOf(snapshot, pair.Region),
             (pair.Reachable ? $"Region {pair.Region} is behind {pair.From}. " : $"Region {pair.From} cannot reach {pair.Region}. ")
                 + (pair.ChangesBehind == 0
                     ? $"{pair.Region} has all changes so far."
@@ -31,6 +32,17 @@ internal static class RegionChecks
                 ? "This is normal while a region is filled, or after a cut. Otherwise check the bandwidth between the regions."
                 : $"Start the nodes of {pair.Region}, or repair the network between the regions. They catch up automatically.",
             "To follow the numbers: gossip entropy --watch");
+
+    private static IEnumerable<Finding> Needed(ClusterSnapshot snapshot) =>
+        from pair in PairsOf(snapshot)
+        let types = Names(snapshot.Types.Where(type => type.Regions == "all").Select(type => type.Name))
+        where !pair.Reachable && !types.IsEmpty
+        select new Finding(
+            "region-needed", Gravity.Service, MembersOf(snapshot, pair.From),
+            $"Writes to {List(types)} fail in region {pair.From}, because regions=all needs copies in {pair.Region}.",
+            "This includes locks, pops and other decisions, also in their home region.",
+            $"Start the nodes of {pair.Region}, or repair the network between the regions.",
+            "To accept writes that only one region has: gossip types set TYPE regions=local");
 
     private static IEnumerable<Finding> TooSmall(ClusterSnapshot snapshot) =>
         from region in snapshot.Members.GroupBy(node => node.Region, node => node.Name, StringComparer.Ordinal)
@@ -44,4 +56,10 @@ internal static class RegionChecks
             $"Writes in {region.Key} are acknowledged with fewer copies than these types promise. Nodes of other regions do not count.",
             $"Start more nodes with --region {region.Key}; each one joins by itself.",
             $"To see how much data would move: gossip ring plan --join NAME --region {region.Key}");
+
+    private static IEnumerable<RegionPair> PairsOf(ClusterSnapshot snapshot) =>
+        RegionPair.Sum(snapshot.Answering.SelectMany(node => node.Replicas?.Regions ?? []));
+
+    private static ImmutableArray<string> MembersOf(ClusterSnapshot snapshot, string region) =>
+        Names(snapshot.Members.Where(node => node.Region == region).Select(node => node.Name));
 }

@@ -25,6 +25,8 @@ public sealed class CheckTests
     [
         ("node-down", "no-majority", "on n1 and n2 for 1 of 2 partitions of pairs:",
             Away(Voting with { Types = [.. Voting.Types, new("pairs", NVal: 2) { Home = "" }] }, "n3", isHanging: false)),
+        ("region-behind", "region-needed", "Writes to orders fail in region eu",
+            Lags(Healthy, new RegionPair("eu", "us", Reachable: false, 0, 0, 0)) with { Types = [new("orders", Regions: "all")] }),
         ("version-differs", "decisions-off", "older version of n1 and n3",
             Change(CannotVote(Voting, "n2"), "n2", node => node with { Member = node.Member with { Capabilities = ["decisions"] } })),
     ];
@@ -144,6 +146,19 @@ public sealed class CheckTests
 
         static IEnumerable<string> Said(ClusterSnapshot snapshot) => Check.CheckInvariants(snapshot)
             .Where(finding => finding.Id == "no-majority").Select(finding => $"{finding.What} {string.Join(' ', finding.Remedy)}");
+    }
+
+    [Fact]
+    public void A_primary_that_cannot_vote_needs_only_the_nodes_that_it_does_not_reach()
+    {
+        var nodes = CannotVote(Voting, "n2").Nodes.Select(node => node with
+        {
+            Peers = [.. node.Peers.Select(peer => peer with { Reachable = node.Name != "n1" && peer.Name != "n1" })],
+        });
+
+        var finding = Check.CheckInvariants(Voting with { Nodes = [.. nodes] }).Single(finding => finding.Id == "too-few-voters");
+
+        Assert.StartsWith("Repair the network to n1. ", finding.Remedy[0], StringComparison.Ordinal);
     }
 
     [Fact]

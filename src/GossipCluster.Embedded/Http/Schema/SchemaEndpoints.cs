@@ -35,7 +35,11 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
     /// <summary>List the bucket types</summary>
     internal IResult ListTypes() => Answer.Json(new
     {
-        Types = Schema.Types.Select(type => new { type.Name, Datatype = TypeJson.Of(type.DataType).Name, NVal = type.N, type.Properties.Retired }),
+        Types = Schema.Types.Select(type => new
+        {
+            type.Name, Datatype = TypeJson.Of(type.DataType).Name, NVal = type.N, type.Properties.Retired,
+            Regions = type.Properties.WaitsForRegions ? "all" : null,
+        }),
     });
 
     /// <summary>Create a bucket type</summary>
