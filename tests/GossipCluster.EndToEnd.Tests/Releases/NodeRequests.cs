@@ -46,7 +46,8 @@ internal static class NodeRequests
                 if (id is not null) request.Headers.Add("Idempotency-Key", id.ToString());
                 using var answer = await Http.SendAsync(request, cancel);
                 var body = await answer.Content.ReadAsStringAsync(cancel);
-                reply = new((int)answer.StatusCode, body.Trim(), Header("GossipCluster-Context"), Header("GossipCluster-TTL"));
+                reply = new(
+                    (int)answer.StatusCode, body.Trim(), Header("GossipCluster-Context"), Header("GossipCluster-TTL"), Header("ETag"));
 
                 // A write may be applied twice, because tests compare only with what the cluster answers afterwards.
                 return reply.Status == 503 ? $"{node.Name}: {method} {path}: {reply}" : null;
@@ -60,4 +61,4 @@ internal static class NodeRequests
 }
 
 /// <summary>The answer of a node.</summary>
-internal sealed record NodeReply(int Status, string Body, string? Context, string? TimeToLive);
+internal sealed record NodeReply(int Status, string Body, string? Context, string? TimeToLive, string? ETag);

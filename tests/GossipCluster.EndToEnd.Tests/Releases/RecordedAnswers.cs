@@ -14,11 +14,12 @@ internal static class RecordedAnswers
 
     public static async Task SaveAnswersAsync(this Recording recording, SampleData data, ClusterNode node)
     {
-        List<string> answers = [], expiring = [], replies = [];
+        List<string> answers = [], expiring = [], replies = [], tags = [];
         foreach (var path in data.Keys.Select(key => $"{key}?include_context=false"))
         {
             var reply = await node.GetAsync($"{path}&r=all");
             answers.Add($"{path}{(reply.Context is null ? null : "&context=")}{reply.Context} {reply.Body}");
+            if (reply.ETag is not null) tags.Add($"{path} {reply.ETag}");
         }
 
         foreach (var path in data.ExpiringKeys.Select(key => $"{key}?include_context=false"))
@@ -32,12 +33,13 @@ internal static class RecordedAnswers
         recording.Save("answers.txt", answers);
         recording.Save("expiring.txt", expiring);
         recording.Save("redis.txt", replies);
+        recording.Save("etags.txt", tags);
     }
 
     /// <summary>Asserts that the node has all recorded data.</summary>
     /// <param name="recording">The expected answers.</param>
     /// <param name="node">The node to ask.</param>
-    /// <param name="withContexts">Whether reads send their recorded contexts. They are not valid after a restore.</param>
+    /// <param name="withContexts">Whether recorded contexts and ETags are checked. They are not valid after a restore.</param>
     public static async Task AssertAnswersAsync(this Recording recording, ClusterNode node, bool withContexts = true)
     {
         Assert.NotEmpty(recording.Lines("answers.txt"));
@@ -47,6 +49,8 @@ internal static class RecordedAnswers
             var plain = row[0].Split("&context=")[0];
             foreach (var path in withContexts ? [plain, row[0]] : (string[])[plain]) AssertBody(path, row[1], await ReadAsync(node, path));
         }
+
+        foreach (var row in withContexts ? recording.Rows("etags.txt", 2) : []) Assert.Equal(row[1], (await ReadAsync(node, row[0])).ETag);
 
         foreach (var row in recording.Rows("expiring.txt", 3))
         {

@@ -16,6 +16,7 @@ internal static class RecordedFrame
     public static List<string>? KindsIn(byte[] frame)
     {
         if (FrameTransport.TryReadGreeting(frame, out _, out _)) return ["Greeting"];
+        if (FrameCompression.Expand(frame) is { } expanded) return KindsIn(expanded.Memory.ToArray())?.Prepend("Brotli").ToList();
         var reader = new WireReader(frame);
         FrameHead.Read(ref reader);
         List<string> kinds = [];
@@ -23,7 +24,8 @@ internal static class RecordedFrame
         {
             var kind = (MessageKind)reader.ReadByte();
             if (Read(kind, reader.ReadPrefixed()) is not { } message) return null;
-            kinds.Add($"{kind}.{message.GetType().Name}");
+            var decision = message is CoordinationMessage.Forward { Decides: true } forward ? $".{forward.Operation.GetType().Name}" : null;
+            kinds.Add($"{kind}.{message.GetType().Name}{decision}");
         }
 
         Assert.False(reader.Failed, reader.Error.ToString());

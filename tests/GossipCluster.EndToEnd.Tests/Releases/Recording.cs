@@ -27,6 +27,7 @@ internal sealed record Recording(string Folder)
     public Dictionary<string, string> EnvironmentOf(bool isOpen)
     {
         Dictionary<string, string> environment = [];
+        if (Lines("region.txt") is [var region]) environment["GOSSIPCLUSTER__REGION"] = region;
         if (Lines("secret.txt") is not [var secret]) return environment;
         environment["GOSSIPCLUSTER__CLUSTER_SECRET"] = secret;
         if (isOpen) environment["GOSSIPCLUSTER__OPEN"] = "on";

@@ -29,6 +29,7 @@ public sealed class ReleaseRecorder : ClusterTest
         var recording = new Recording(Directory.CreateDirectory(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_RECORD")!).FullName);
         var secret = ClusterSecret.Create();
         recording.Save("secret.txt", [secret]);
+        recording.Save("region.txt", ["eu"]);
         var environment = recording.EnvironmentOf(isOpen: true);
         environment[TailBytesMax] = "16KiB";
         var ofN3 = PostgresDatabase.EnvironmentOf(database.Connection).ToDictionary();
@@ -37,13 +38,15 @@ public sealed class ReleaseRecorder : ClusterTest
             Loopback = Public,
             Redis = true,
             Extra = [.. Recording.Arguments, "--remote-bind", Bound],
+            ExtraOf = name => name == "n4" ? ["--region", "us"] : [],
             Environment = environment,
             EnvironmentOf = name => name == "n3" ? ofN3 : [],
         });
         var taps = await Task.WhenAll(cluster.Select(node => TapAsync(IPEndPoint.Parse(node.Remote), secret)));
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
-        var (data, backups) = (new SampleData(cluster, hasRedis: true), cluster[0].DataFolder + "-backups");
+        var (data, backups) = (new SampleData(cluster, hasRedis: true, hasDecisions: true), cluster[0].DataFolder + "-backups");
         await data.CreateTypesAsync();
+        await cluster[0].ChangeAsync(HttpMethod.Put, "/cluster/homes/strict", """{"region":"eu"}""");
 
         // The early writes end in snapshots and in a full backup.
         await data.WriteAsync("early");
@@ -69,6 +72,14 @@ public sealed class ReleaseRecorder : ClusterTest
         await StartAgainAsync(cluster);
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
         foreach (var node in cluster) DataDump.Save(node.DataFolder, recording.PathOf(node.Name));
+
+        // A second region joins only for its messages.
+        await StartAgainAsync(cluster);
+        var distant = cluster.Add();
+        taps = [.. taps, await TapAsync(IPEndPoint.Parse(distant.Remote), secret)];
+        await distant.WaitReadyAsync(Patience, Cancel);
+        await Operator.WaitSettledAsync(cluster, 4, Patience, Cancel);
+        await data.WriteAsync("relayed");
 
         foreach (var tap in taps) await tap.StopAsync();
         recording.Save("capabilities.txt", Capabilities.All.ToNames());

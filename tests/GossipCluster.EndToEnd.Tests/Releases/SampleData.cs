@@ -5,7 +5,8 @@ namespace GossipCluster.EndToEnd.Tests.Releases;
 /// <summary>Data of every kind that a cluster can store, and the reads that show it.</summary>
 /// <param name="cluster">Three nodes.</param>
 /// <param name="hasRedis">Whether their version has Redis keys, lists and sorted sets.</param>
-internal sealed class SampleData(ProcessCluster cluster, bool hasRedis)
+/// <param name="hasDecisions">Whether it also has decisions, regions, eviction, and expiry in all types.</param>
+internal sealed class SampleData(ProcessCluster cluster, bool hasRedis, bool hasDecisions = false)
 {
     // Seven of at most ten years, so that a backup can be restored also on a machine whose clock is years behind.
     private const int LongSeconds = 7 * 365 * 86_400;
@@ -20,6 +21,13 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis)
 
     private static readonly (string Path, string Props)[] SchemaWithRedis =
         [("/types/lists", """{"datatype":"list"}"""), ("/types/ranks", """{"datatype":"sortedset"}""")];
+
+    private static readonly (string Path, string Props)[] SchemaWithDecisions =
+    [
+        ("/types/strict", """{"datatype":"map","ttl":0,"evict":true,"regions":"all","decide":"all"}"""),
+        ("/types/strict/buckets/other/props", """{"decide":"auto"}"""),
+        ("/types/redis/buckets/2/props", """{"decide":"all","multi":"one-key"}"""),
+    ];
 
     private static readonly (string Type, string Json)[] Writes =
     [
@@ -54,6 +62,12 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis)
         ("SELECT 1; SET #:other b", "SELECT 1; GET #:other"),
     ];
 
+    private static readonly (string Write, string Read)[] CommandsWithDecisions =
+    [
+        ("SET #:lock a NX; SET #:lock b IFEQ a", "GET #:lock"),
+        ("EVAL return(redis.call('hincrby',KEYS[1],'n',2)) 1 #:script", "HGETALL #:script"),
+    ];
+
     private readonly List<string> _names = [];
 
     /// <summary>The paths of keys that do not expire, and of deleted keys.</summary>
@@ -66,7 +80,7 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis)
     public IEnumerable<string> ExpiringKeys =>
         from name in _names
         from seconds in (int[])[ShortSeconds, LongSeconds]
-        from bucket in hasRedis ? ["expiring/buckets/b", "redis/buckets/0"] : (string[])["expiring/buckets/b"]
+        from bucket in Known(["expiring/buckets/b"], ["redis/buckets/0"], ["counters/buckets/b"])
         select $"/types/{bucket}/datatypes/{name}-{seconds}";
 
     /// <summary>The paths of the properties of bucket types and buckets.</summary>
@@ -76,11 +90,11 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis)
     /// <summary>Redis commands that read.</summary>
     public IEnumerable<string> RedisReads => from name in _names from command in AllCommands select With(name, command.Read);
 
-    private IEnumerable<(string Path, string Props)> AllSchema => hasRedis ? Schema.Concat(SchemaWithRedis) : Schema;
+    private IEnumerable<(string Path, string Props)> AllSchema => Known(Schema, SchemaWithRedis, SchemaWithDecisions);
 
-    private IEnumerable<(string Type, string Json)> AllWrites => hasRedis ? Writes.Concat(WritesWithRedis) : Writes;
+    private IEnumerable<(string Type, string Json)> AllWrites => Known(Writes, WritesWithRedis, []);
 
-    private IEnumerable<(string Write, string Read)> AllCommands => hasRedis ? Commands : [];
+    private IEnumerable<(string Write, string Read)> AllCommands => Known([], Commands, CommandsWithDecisions);
 
     /// <summary>Creates the bucket types. Call it first.</summary>
     public async Task CreateTypesAsync()
@@ -103,6 +117,9 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis)
         {
             await cluster[2].ChangeAsync(HttpMethod.Post, $"{PathOf("expiring", $"{name}-{seconds}")}?ttl={seconds}", """{"add":"a"}""");
             if (hasRedis) await WriteRedisAsync(cluster[2], $"SET {name}-{seconds} a EX {seconds}");
+            var decided = $"{PathOf("counters", $"{name}-{seconds}")}?ttl={seconds}&w=decide";
+            foreach (var node in hasDecisions ? cluster.Take(2) : [])
+                await node.ChangeAsync(HttpMethod.Post, decided, "1", Guid.CreateVersion7());
         }
 
         await cluster[2].ChangeAsync(HttpMethod.Post, $"{PathOf("sets", $"{name}-deleted")}?w=all", """{"add":"a"}""");
@@ -113,6 +130,9 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis)
     {
         foreach (var name in _names) await cluster[2].ChangeAsync(HttpMethod.Delete, $"/types/sets/buckets/b/keys/{name}-deleted", null);
     }
+
+    private T[] Known<T>(T[] always, T[] withRedis, T[] withDecisions) =>
+        [.. always, .. hasRedis ? withRedis : [], .. hasDecisions ? withDecisions : []];
 
     private static Task WriteRedisAsync(ClusterNode node, string commands) => Eventually.TrueAsync(
         async _ => await node.RedisAsync(commands) is var replies && replies.Split("; ").Any(reply => reply[0] == '-') ? replies : null,
