@@ -13,9 +13,9 @@ public sealed class ReleaseSpec : ClusterTest
 
     private PostgresDatabase? _database;
 
-    public static TheoryData<string> Releases => ["0.1", "3072a2a"];
+    public static TheoryData<string> Releases => ["0.1", "3072a2a", "2d8c811"];
 
-    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a"];
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", "2d8c811"];
 
     [Theory]
     [MemberData(nameof(Releases))]
