@@ -54,7 +54,7 @@ internal static class DecisionChecks
             .Where(vote => vote.IsMajority(vote.Reached) && !vote.IsMajority(vote.Reached.Where(node => !Waits(node, vote)))).ToArray();
         if (lost.Length == 0) yield break;
         var nodes = Names(lost.SelectMany(vote => vote.Reached.Where(node => Waits(node, vote))));
-        var cutOff = snapshot.Broken.Where(link => nodes.Contains(link.From.Name)).Select(link => link.To);
+        var cutOff = snapshot.Broken.Where(link => nodes.Contains(link.From.Name, StringComparer.Ordinal)).Select(link => link.To);
         var away = Names(snapshot.Down.Concat(cutOff).Select(node => node.Name));
         yield return new Finding(
             "too-few-voters", Gravity.Service, nodes,

@@ -57,7 +57,7 @@ internal static class RegionChecks
             $"Start more nodes with --region {region.Key}; each one joins by itself.",
             $"To see how much data would move: gossip ring plan --join NAME --region {region.Key}");
 
-    private static IEnumerable<RegionPair> PairsOf(ClusterSnapshot snapshot) =>
+    private static RegionPair[] PairsOf(ClusterSnapshot snapshot) =>
         RegionPair.Sum(snapshot.Answering.SelectMany(node => node.Replicas?.Regions ?? []));
 
     private static ImmutableArray<string> MembersOf(ClusterSnapshot snapshot, string region) =>
