@@ -15,8 +15,8 @@ internal sealed class CommandInput(PipeReader pipe, RedisMemory memory, TimeProv
     /// <summary>The size of the last command.</summary>
     public long CommandBytes => _reader.Bytes;
 
-    /// <summary>True if bytes have arrived after the last command.</summary>
-    public bool HasMore => _next is not { IsCompleted: false } || _isInsideCommand;
+    /// <summary>True if bytes have arrived after the last command. A stop also ends the read, but no further command runs then.</summary>
+    public bool HasMore => (_next is not { IsCompleted: false } || _isInsideCommand) && !stopping.IsCancellationRequested;
 
     /// <summary>True if the client sends nothing after the bytes that have arrived.</summary>
     public bool HasEnded { get; private set; }
