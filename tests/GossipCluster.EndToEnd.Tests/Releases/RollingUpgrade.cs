@@ -9,9 +9,10 @@ namespace GossipCluster.EndToEnd.Tests.Releases;
 internal static class RollingUpgrade
 {
     private const int RequestsBetweenSteps = 200;
+    private const int IncrementsBetweenSteps = 100;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    /// <summary>Upgrades all nodes, and asserts that no acknowledged write and no earlier data is lost.</summary>
+    /// <summary>Upgrades all nodes, and asserts that no acknowledged write and no earlier data is lost, and that totals are exact.</summary>
     /// <param name="cluster">Running nodes of the old version.</param>
     /// <param name="recording">What the old version has answered.</param>
     /// <param name="upgrade">Installs the new version on a stopped node.</param>
@@ -23,9 +24,10 @@ internal static class RollingUpgrade
         using var load = new RetryingLoad([.. cluster], cancel);
         using var gate = new LoadGate(clients: 2);
         var redis = recording.HasRedis ? new RedisClients(gate, () => cluster) : null;
+        using var counters = new BusyCounters(cluster, recording.HasRedis, cancel);
 
         var steps = StepsAsync();
-        await Task.WhenAll(steps, redis?.RunAsync(steps, cancel) ?? Task.CompletedTask);
+        await Task.WhenAll(steps, counters.RunAsync(steps), redis?.RunAsync(steps, cancel) ?? Task.CompletedTask);
         await load.StopAsync();
 
         Assert.Empty(load.Failures);
@@ -37,7 +39,8 @@ internal static class RollingUpgrade
         }
 
         var ofRedis = redis is null ? "Redis: not served" : await redis.CheckAsync(cluster, Patience, cancel);
-        return $"HTTP: {load.Done} requests were answered. {ofRedis}.";
+        var ofCounters = await counters.CheckAsync();
+        return $"HTTP: {load.Done} requests were answered. {ofRedis}.\n{ofCounters}";
 
         async Task StepsAsync()
         {
@@ -52,10 +55,11 @@ internal static class RollingUpgrade
             }
         }
 
-        Task WaitForRequestsAsync()
+        async Task WaitForRequestsAsync()
         {
             var enough = load.Done + RequestsBetweenSteps;
-            return Eventually.TrueAsync(_ => Task.FromResult(load.Done < enough ? "too few requests" : null), Patience, cancel);
+            await counters.WaitForMoreAsync(IncrementsBetweenSteps, Patience);
+            await Eventually.TrueAsync(_ => Task.FromResult(load.Done < enough ? "too few requests" : null), Patience, cancel);
         }
     }
 
