@@ -160,7 +160,7 @@ Task("Format")
     .Does(() => Run("dotnet", "format GossipCluster.sln"));
 
 Task("Ci")
-    .Description("What continuous integration runs, and nothing else.")
-    .Does(() => Run("bash", ".ci/run"));
+    .Description("What continuous integration runs, and nothing else. With --all, every long test instead of a fifth.")
+    .Does(() => Run("bash", HasArgument("all") ? ".ci/run --all" : ".ci/run"));
 
 RunTarget(target);

@@ -33,7 +33,7 @@ public sealed class KillTests : ClusterTest
     [Fact]
     public async Task Killing_all_nodes_at_once_under_load_loses_no_acknowledged_write()
     {
-        TakesLong();
+        TakesLong(inEveryFifth: true);
         var cluster = await StartCompleteAsync();
         var kills = int.TryParse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_KILLS"), System.Globalization.CultureInfo.InvariantCulture, out var count) ? count : 1;
         List<Load> loads = [];
@@ -62,7 +62,7 @@ public sealed class KillTests : ClusterTest
     [Fact]
     public async Task A_large_key_survives_kills_during_its_writes_and_is_transferred_to_an_empty_node()
     {
-        TakesLong();
+        TakesLong(inEveryFifth: true);
         var cluster = await StartCompleteAsync();
         var (majority, one) = (new WriteOptions { Timeout = TimeSpan.FromSeconds(30) }, new ReadOptions { R = Quorum.One, Timeout = TimeSpan.FromSeconds(30) });
         await cluster[0].Client.Sets.UpdateAsync("b", "large", Operation.Add(Elements(0)), majority, Cancel);
@@ -91,7 +91,7 @@ public sealed class KillTests : ClusterTest
     [Fact]
     public async Task A_node_that_was_down_serves_what_was_written_in_the_meantime()
     {
-        TakesLong();
+        TakesLong(inEveryFifth: true);
         var cluster = await StartCompleteAsync();
         await cluster[0].Client.Sets.AddAsync("carts", "alice", "milk", new WriteOptions { W = Quorum.All }, Cancel);
         await cluster[2].KillAsync();

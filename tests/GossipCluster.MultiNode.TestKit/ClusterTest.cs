@@ -34,7 +34,8 @@ public abstract class ClusterTest : IAsyncLifetime
     }
 
     /// <summary>Skips a long test unless long tests are enabled. Call this method first in the test.</summary>
-    protected static void TakesLong() => LongTests.Require();
+    /// <param name="inEveryFifth">True for the few tests that every run of <c>.ci/run</c> includes.</param>
+    protected static void TakesLong(bool inEveryFifth = false) => LongTests.Require(inEveryFifth);
 
     /// <summary>Deletes other resources of the test, after its clusters ended.</summary>
     protected virtual ValueTask CleanUpAsync() => ValueTask.CompletedTask;

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -12,7 +13,7 @@ public sealed class GrowthTests
     [Fact]
     public void A_thousand_restarts_of_each_node_leave_clocks_counters_and_tokens_small()
     {
-        Assert.SkipUnless(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1", "Takes a minute: set GOSSIPCLUSTER_LONG=1, as .ci/run does.");
+        LongTests.Require();
         var plan = new SimPlan(1) { Nodes = 3, FirstMembers = 3, Partitions = 1, N = 3, W = 2, EventsMax = int.MaxValue, Loss = 0, Duplication = 0, DelayMax = 5 };
         var world = new Simulation(plan);
         var key = Key.Of("Counter", "b", "visits");

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
@@ -21,30 +22,29 @@ internal static class Seeds
     private const int FailuresMax = 20;
     private const int SearchedMax = 400;
 
-    /// <summary>True in the longer runs of continuous integration.</summary>
-    public static bool AreLong => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1";
+    /// <summary>True if the current test runs in its long form.</summary>
+    public static bool AreLong => LongTests.AreOn;
 
     /// <summary>Runs the seeds that GOSSIPCLUSTER_FIRST_SEED and GOSSIPCLUSTER_SEEDS select, and prints what was checked.</summary>
-    /// <remarks>A single seed also prints its trace.</remarks>
+    /// <remarks>
+    /// Without GOSSIPCLUSTER_SEEDS, the seeds from 0 on always run, and a first seed adds as many again. Only those from 0 on decide
+    /// whether checks are effective, because a few hundred arbitrary seeds could miss that bound by chance.
+    /// A single seed also prints its trace.
+    /// </remarks>
     /// <param name="countDefault">The number of seeds.</param>
     /// <param name="promises">Each must be checked effectively.</param>
     /// <param name="create">Creates the run of a seed, with or without a trace.</param>
     public static void Run(int countDefault, Promise[] promises, Func<int, bool, ISeededRun> create)
     {
-        var (first, count) = (Setting("GOSSIPCLUSTER_FIRST_SEED") ?? 0, Setting("GOSSIPCLUSTER_SEEDS") ?? countDefault);
-        var (report, output) = (new CheckReport(promises), TestContext.Current.TestOutputHelper!);
-        var failures = new ConcurrentDictionary<int, Exception>();
-        Parallel.For(first, first + count, LowPriority.OneThreadPerCore, (seed, loop) =>
+        var first = Setting("GOSSIPCLUSTER_FIRST_SEED") ?? 0;
+        if (Setting("GOSSIPCLUSTER_SEEDS") is { } count)
         {
-            var run = create(seed, count == 1);
-            if (Xunit.Record.Exception(run.Run) is not { } broken) report.Add(run.World.Plan, run.World.Checks);
-            else if (failures.TryAdd(seed, broken) && failures.Count >= FailuresMax) loop.Stop();
-            if (count == 1 && failures.IsEmpty) output.WriteLine($"{run.World.Plan}\n{run.World.TraceText}");
-        });
+            RunRange(first, count, promises, create, isJudged: true);
+            return;
+        }
 
-        output.WriteLine($"Seeds {first} to {first + count - 1}:\n{report}");
-        if (!failures.IsEmpty) Assert.Fail(Describe(failures, create));
-        if (count >= JudgedCountMin) Assert.Empty(report.Weak);
+        RunRange(0, countDefault, promises, create, isJudged: true);
+        if (first != 0) RunRange(first, countDefault, promises, create, isJudged: false);
     }
 
     /// <summary>Checks that a seed detects a mutant. Other code gives other runs, so the next seeds are tried too.</summary>
@@ -58,6 +58,24 @@ internal static class Seeds
     /// <summary>True if a run fails with an error that contains the text.</summary>
     public static bool Shows(ISeededRun run, string text) =>
         Xunit.Record.Exception(run.Run)?.Message.Contains(text, StringComparison.Ordinal) == true;
+
+    private static void RunRange(int first, int count, Promise[] promises, Func<int, bool, ISeededRun> create, bool isJudged)
+    {
+        var report = new CheckReport(promises);
+        var output = TestContext.Current.TestOutputHelper!;
+        var failures = new ConcurrentDictionary<int, Exception>();
+        Parallel.For(first, first + count, LowPriority.OneThreadPerCore, (seed, loop) =>
+        {
+            var run = create(seed, count == 1);
+            if (Xunit.Record.Exception(run.Run) is not { } broken) report.Add(run.World.Plan, run.World.Checks);
+            else if (failures.TryAdd(seed, broken) && failures.Count >= FailuresMax) loop.Stop();
+            if (count == 1 && failures.IsEmpty) output.WriteLine($"{run.World.Plan}\n{run.World.TraceText}");
+        });
+
+        output.WriteLine($"Seeds {first} to {first + count - 1}:\n{report}");
+        if (!failures.IsEmpty) Assert.Fail(Describe(failures, create));
+        if (isJudged && count >= JudgedCountMin) Assert.Empty(report.Weak);
+    }
 
     /// <summary>Runs the first failed seed again with a trace, and lists all failures.</summary>
     private static string Describe(IReadOnlyDictionary<int, Exception> failures, Func<int, bool, ISeededRun> create)

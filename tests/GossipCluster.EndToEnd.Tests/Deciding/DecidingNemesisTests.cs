@@ -19,13 +19,15 @@ public sealed class DecidingNemesisTests(ITestOutputHelper output) : ClusterTest
     public async Task Locks_leases_jobs_and_counters_have_one_winner_under_random_faults()
     {
         var seconds = NemesisTests.Setting("SECONDS");
-        if (seconds is null) TakesLong();
-        var plan = NemesisPlan.Of(NemesisTests.Setting("SEED") ?? 1, TimeSpan.FromSeconds(seconds ?? 15), Nodes);
+        if (seconds is null) TakesLong(inEveryFifth: true);
+        var duration = TimeSpan.FromSeconds(seconds ?? NemesisTests.SecondsDefault);
+        var plan = NemesisPlan.Of(NemesisTests.Setting("SEED") ?? 1, duration, Nodes);
         output.WriteLine(plan.ToString());
         var cluster = await StartCompleteAsync(Nodes, NemesisTests.Plan with { Extra = ["--partitions", "8"] });
         await DecideAllJobsAsync(cluster);
         using var gate = new LoadGate(Rivals * Rivals);
-        using var faults = new FaultRunner(cluster, new HistoryRecorder(), gate);
+        var history = new HistoryRecorder();
+        using var faults = new FaultRunner(cluster, history, gate);
         var clients = new DecidingClients(() => faults.Nodes, Cancel);
         await WinEachAsync();
 
@@ -36,6 +38,7 @@ public sealed class DecidingNemesisTests(ITestOutputHelper output) : ClusterTest
         await WinEachAsync();
         output.WriteLine($"Every workload has won again {recovery.ElapsedMilliseconds} ms after the faults.");
         output.WriteLine(await clients.CheckAsync(Patience));
+        NemesisTests.AssertDiskWasLost(plan, history.ToHistory());
 
         Task WinEachAsync() => Task.WhenAll(clients.Workloads.Select(win => Eventually.EqualAsync(true, _ => win(), Patience, Cancel)));
 

@@ -14,6 +14,20 @@ public sealed class NemesisPlanTests
         Assert.NotEqual(NemesisPlan.Of(7, Long).ToString(), NemesisPlan.Of(8, Long).ToString());
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void Every_plan_of_the_default_duration_loses_a_disk_and_has_other_faults(int nodes)
+    {
+        for (var seed = 0; seed < 10_000; seed++)
+        {
+            var plan = NemesisPlan.Of(seed, TimeSpan.FromSeconds(NemesisTests.SecondsDefault), nodes);
+
+            Assert.Single(plan.Faults.OfType<Fault.LoseDisk>());
+            Assert.Contains(plan.Faults, fault => fault is not Fault.LoseDisk);
+        }
+    }
+
     [Fact]
     public void A_hundred_plans_keep_their_limits_and_contain_every_kind_of_fault()
     {

@@ -11,6 +11,9 @@ namespace GossipCluster.EndToEnd.Tests.Nemesis;
 /// </summary>
 public sealed class NemesisTests : ClusterTest
 {
+    /// <summary>Long enough for one lost disk and for other faults before and after it.</summary>
+    internal const int SecondsDefault = 40;
+
     private const int Nodes = 4;
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(180);
 
@@ -34,8 +37,8 @@ public sealed class NemesisTests : ClusterTest
     public async Task Random_faults_under_a_mixed_load_break_no_promise()
     {
         var seconds = Setting("SECONDS");
-        if (seconds is null) TakesLong();
-        var plan = NemesisPlan.Of(Setting("SEED") ?? 1, TimeSpan.FromSeconds(seconds ?? 20), Nodes);
+        if (seconds is null) TakesLong(inEveryFifth: true);
+        var plan = NemesisPlan.Of(Setting("SEED") ?? 1, TimeSpan.FromSeconds(seconds ?? SecondsDefault), Nodes);
         TestContext.Current.TestOutputHelper?.WriteLine(plan.ToString());
         var cluster = Start(Nodes, Plan);
         await cluster.WaitRingCompleteAsync(StartPatience, Cancel);
@@ -47,6 +50,7 @@ public sealed class NemesisTests : ClusterTest
             var report = verdict.Report(string.Empty);
             TestContext.Current.TestOutputHelper?.WriteLine(report);
             Assert.True(!verdict.Violations.Any(), $"{plan}\n{report}");
+            AssertDiskWasLost(plan, run.History);
         }
         catch
         {
@@ -64,6 +68,14 @@ public sealed class NemesisTests : ClusterTest
         var file = Environment.GetEnvironmentVariable("GOSSIPCLUSTER_NEMESIS_HISTORY") ?? throw new InvalidOperationException("Set GOSSIPCLUSTER_NEMESIS_HISTORY.");
         var verdict = Verdict.Of(HistoryReader.Read(await File.ReadAllLinesAsync(file, Cancel)));
         Assert.True(!verdict.Violations.Any(), verdict.Report(file));
+    }
+
+    /// <summary>A node keeps its disk if the replicas do not become equal. Such a run must not pass without its main fault.</summary>
+    internal static void AssertDiskWasLost(NemesisPlan plan, History history)
+    {
+        if (!plan.Faults.OfType<Fault.LoseDisk>().Any()) return;
+
+        Assert.True(history.LosesDiskAfter(TimeSpan.Zero), $"No disk was lost:\n{string.Join('\n', history.Notes)}");
     }
 
     internal static int? Setting(string name) =>

@@ -9,7 +9,7 @@ public sealed class RedisSplitSpec : ClusterTest
     [Fact]
     public async Task Both_sides_of_a_split_accept_commands_and_their_effects_merge()
     {
-        TakesLong();
+        TakesLong(inEveryFifth: true);
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
             Redis = true,

@@ -9,13 +9,16 @@ public sealed class ReleaseSpec : ClusterTest
     /// <summary>The first format. Its data is promised to open, but not its messages and contexts.</summary>
     private const string First = "6db27b2";
 
+    /// <summary>The latest release, cab719bd, has the same formats and capabilities as this recording.</summary>
+    private const string Latest = "2d8c811";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private PostgresDatabase? _database;
 
-    public static TheoryData<string> Releases => ["0.1", "3072a2a", "2d8c811"];
+    public static TheoryData<string> Releases => ["0.1", "3072a2a", Latest];
 
-    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", "2d8c811"];
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", Latest];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -125,7 +128,7 @@ public sealed class ReleaseSpec : ClusterTest
     [MemberData(nameof(Releases))]
     public async Task Its_cluster_is_upgraded_node_by_node_under_load(string release)
     {
-        TakesLong();
+        TakesLong(inEveryFifth: release == Latest);
         var recording = Recording.Of(release);
         var newer = string.Join(',', Capabilities.All.ToNames().Except(recording.Lines("capabilities.txt")));
         Dictionary<string, string> asOld = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = newer };

@@ -19,14 +19,14 @@ public abstract class SplitSpec : MultiNodeSpec
     [Fact(DisplayName = "Three nodes that cannot reach each other all accept writes, and are equal afterwards")]
     public Task Three_single_nodes()
     {
-        TakesLong();
+        TakesLong(inEveryFifth: true);
         return PlayAsync(Three, play => SplitAsync(play, Three, [[Three.Roles[0]], [Three.Roles[1]], [Three.Roles[2]]]));
     }
 
     [Fact(DisplayName = "In a split of five nodes into two and three, both sides accept writes and are equal afterwards")]
     public async Task Two_and_three_nodes()
     {
-        TakesLong();
+        TakesLong(inEveryFifth: true);
         await PlayAsync(Five, play => SplitAsync(play, Five, [[.. Five.Roles.Take(2)], [.. Five.Roles.Skip(2)]]));
     }
 

@@ -165,7 +165,7 @@ internal sealed class FaultRunner(ProcessCluster cluster, HistoryRecorder histor
     {
         using (await gate.CloseAsync(cancel))
         {
-            if (await Settling.ComplaintWithinAsync(Members, Left, Patience, cancel) is { } complaint)
+            if (await Settling.ComplaintWithinAsync(Members, Left, RefillPatience, cancel) is { } complaint)
             {
                 history.Note(Mark.Fault, $"{node.Name} keeps its disk, because the replicas are not equal: {complaint}");
                 return;

@@ -22,7 +22,8 @@ internal sealed record NemesisPlan(int Seed, TimeSpan Duration, int Nodes, IRead
     public static readonly TimeSpan FaultMax = TimeSpan.FromSeconds(20);
 
     // A lost disk waits twice for convergence, which takes too long for a short run.
-    private static readonly TimeSpan LoseDiskFrom = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan LoseDiskFrom = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LoseTwoDisksFrom = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan RingChangeTakes = TimeSpan.FromSeconds(10);
 
     /// <summary>Creates the plan for a seed.</summary>
@@ -47,7 +48,9 @@ internal sealed record NemesisPlan(int Seed, TimeSpan Duration, int Nodes, IRead
         public List<Fault> Make()
         {
             // A disk is lost only while no other fault runs. Random times would rarely allow that.
-            var losses = new Queue<TimeSpan>(duration < LoseDiskFrom ? [] : [duration * (0.2 + (random.NextDouble() * 0.3)), duration * (0.6 + (random.NextDouble() * 0.3))]);
+            var losses = new Queue<TimeSpan>();
+            if (duration >= LoseDiskFrom) losses.Enqueue(duration * (0.2 + (random.NextDouble() * 0.3)));
+            if (duration >= LoseTwoDisksFrom) losses.Enqueue(duration * (0.6 + (random.NextDouble() * 0.3)));
             for (var at = TimeSpan.FromSeconds(1); at < duration; at += Between(0.3, 3))
             {
                 var busy = _faults.Where(fault => End(fault) > at).ToArray();
