@@ -8,8 +8,6 @@ namespace GossipCluster.Core.Shards;
 /// <summary>Admits a request once its replica has fetched what the client or a read quorum has seen.</summary>
 internal sealed class ContextPulls(ShardContext shard) : Admission
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
-
     private readonly List<Pull> _pulls = [];
 
     public override bool IsBusy => _pulls.Count > 0;
@@ -23,8 +21,8 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
 
         // A fallback accepts no data from peers.
         HashSet<NodeName> open = protocol.IsPrimary ? [.. holders.Where(shard.Reachable.Contains)] : [];
-        var pull = new Pull(request, open, protocol.Sync.RequestsSoFar, shard.Now + Timeout);
-        foreach (var holder in open) protocol.Sync.StartNow(holder);
+        var pull = new Pull(request, open, protocol.Sync.RequestsSoFar, shard.Now + RepairPacing.PullTimeout);
+        foreach (var holder in open) request.Hosted.Pull(holder);
         if (!TryEnd(pull)) _pulls.Add(pull);
         return null;
     }

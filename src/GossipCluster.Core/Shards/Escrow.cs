@@ -223,7 +223,7 @@ internal sealed class Escrow(ShardContext shard, Census census) : ITurnEnd
     {
         var (hosted, hasAnswered) = (demand.Hosted, round.Votes.TryGetValue(to, out var clock));
         if (!hasAnswered && round.Request is { } request) hosted.Protocol.ReplicateTo(to, round.Call, demand.Key, request);
-        if (clock is not null && !hosted.Replica.HasAll(clock)) hosted.Protocol.Sync.StartNow(to);
+        if (clock is not null && !hosted.Replica.HasAll(clock)) hosted.Pull(to);
         if (!hasAnswered) shard.Effects.Send(to, hosted.Address, new CoordinationMessage.RightsRequest(round.Call, demand.Key, round.Recalls));
     }
 

@@ -85,6 +85,9 @@ internal sealed class HostedReplica : IReplicaHost
         return sync;
     }
 
+    /// <summary>Starts a sync that a client waits for. For <see cref="RepairPacing.PullTimeout"/>, no part waits for the rate.</summary>
+    public void Pull(NodeName peer) => _pacing.Pull(this, peer);
+
     /// <summary>True if the replica holds data, durable or still being written.</summary>
     public bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending || Protocol.Commit.IsPaused;
 

@@ -44,6 +44,9 @@ internal sealed class PeerSync
     /// <summary>Bytes that were reserved from the repair rate and have not arrived yet.</summary>
     public int Reserved { get; set; }
 
+    /// <summary>Until when a client may wait for what the peer sends. The rate of repairs does not apply until then.</summary>
+    public TimeSpan AwaitedUntil { get; set; }
+
     /// <summary>True while a request is held back because repairs have reached their rate.</summary>
     public bool Waits { get; set; }
 

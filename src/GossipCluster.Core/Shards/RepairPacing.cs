@@ -6,6 +6,9 @@ namespace GossipCluster.Core.Shards;
 /// <summary>Limits the rate at which repairs arrive: this node requests the next part only when the rate permits it.</summary>
 internal sealed class RepairPacing(ShardContext shard)
 {
+    /// <summary>How long a client waits for a pull.</summary>
+    public static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Queue<(HostedReplica Hosted, NodeName Peer)> _waiting = new();
 
     /// <summary>The rate, which falls when clients have to wait.</summary>
@@ -17,10 +20,18 @@ internal sealed class RepairPacing(ShardContext shard)
     /// <summary>Bytes that repairs received, since the start.</summary>
     public long ReceivedBytes { get; private set; }
 
+    /// <inheritdoc cref="HostedReplica.Pull"/>
+    public void Pull(HostedReplica hosted, NodeName node)
+    {
+        hosted.PeerOf(node).AwaitedUntil = shard.Now + PullTimeout;
+        hosted.Protocol.Sync.StartNow(node);
+    }
+
     /// <inheritdoc cref="IReplicaHost.MayRequest"/>
     public bool MayRequest(HostedReplica hosted, NodeName node, bool isTransfer)
     {
         var peer = hosted.PeerOf(node);
+        if (IsAwaited(peer)) return true;
         peer.WantsChunk = isTransfer || (peer.Waits && peer.WantsChunk);
         if (peer.Waits) return false;
         peer.Waits = !Pace.HasRoom(shard.Now);
@@ -55,8 +66,10 @@ internal sealed class RepairPacing(ShardContext shard)
         var peer = hosted.PeerOf(from);
         peer.ReceivedAt = shard.Now;
         Refund(peer);
-        Pace.Spend(bytes);
         ReceivedBytes += bytes;
+
+        // A pull can bring what the rate permits in minutes. All other repairs would stop until that debt is paid.
+        if (!IsAwaited(peer)) Pace.Spend(bytes);
     }
 
     /// <summary>Returns the bytes of a reservation for data that will not arrive.</summary>
@@ -65,6 +78,8 @@ internal sealed class RepairPacing(ShardContext shard)
         Pace.Spend(-peer.Reserved);
         peer.Reserved = 0;
     }
+
+    private bool IsAwaited(PeerSync peer) => shard.Now < peer.AwaitedUntil;
 
     /// <summary>
     /// Reserves bytes for an answer. The first answer of a sync is usually small; each further one is a part of the full size.

@@ -55,7 +55,7 @@ internal sealed class VoteRound(ShardContext shard, HostedReplica hosted, Electo
         {
             if (node == shard.Self || !shard.Reachable.Contains(node) || only?.Contains(node) == false) continue;
             if (!_votes.TryGetValue(node, out var vote)) shard.Send(node, hosted.Address, request);
-            else if (!Counts(vote)) hosted.Protocol.Sync.StartNow(node);
+            else if (!Counts(vote)) hosted.Pull(node);
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class Voter(ShardContext shard, HostedReplica hosted, VoterCensu
     /// <summary>A holder repeats its request only if it needs this vote. Then the changes are fetched.</summary>
     private void Wait(NodeName from, VoteRequest request)
     {
-        if (_waiting?.Request.Call == request.Call) hosted.Protocol.Sync.StartNow(from);
+        if (_waiting?.Request.Call == request.Call) hosted.Pull(from);
         _waiting = (from, request);
     }
 

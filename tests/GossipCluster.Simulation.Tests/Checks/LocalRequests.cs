@@ -37,7 +37,6 @@ internal sealed class LocalRequests(Simulation world)
             var reply = Start(node, isRedis);
             world.AdvanceUntil(() => reply() is not null || world.Now >= deadline);
             lost.Close();
-            if (world.Checks.Excuses(Promise.StaysLocal, reply() is null && WaitsForRepairRate(node))) return;
             world.Checks.That(
                 Promise.StaysLocal,
                 reply() is WriteReply.Written or ReadReply.Found or ReadReply.NotFound
@@ -45,12 +44,6 @@ internal sealed class LocalRequests(Simulation world)
                 $"a request at {node.Name} waited for another region: {reply()}");
         }
     }
-
-    /// <summary>In runs that allow repairs only a few bytes a second, even a sync inside the region takes long.</summary>
-    private bool WaitsForRepairRate(SimNode asked) => world.Nodes.Any(node =>
-        world.RegionOf(node.Name) == world.RegionOf(asked.Name)
-        && node.Shard.Parts.Replicas.All.Any(hosted =>
-            hosted.Peers.Any(peer => peer.Value.Waits && hosted.Protocol.Role.IsLocal(peer.Key))));
 
     private Func<object?> Start(SimNode node, bool isRedis) => (isRedis, _random.Next(3)) switch
     {

@@ -78,6 +78,46 @@ public sealed class RepairTests
         Assert.Equal(600, empty.ReplicaOf(0).KeyCount);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void What_a_client_waits_for_ignores_the_rate_limit(bool needsTransfer)
+    {
+        var world = new Scenario(options: Limited);
+        var behind = world[2];
+        if (!needsTransfer) world.CutOff(behind);
+        AddElements(world, count: 600);
+        if (needsTransfer) world.LoseDisk(behind);
+        world.Heal();
+        world.Start(behind);
+        var sentAt = world.Now;
+
+        var reply = world.WriteBy(behind, Key.Of("sets", "b", "k0"), Operation.Delete.Instance, observed: world[0].ClockOf(0));
+
+        Assert.IsType<WriteReply.Written>(reply);
+        Assert.InRange(world.Now - sentAt, TimeSpan.Zero, TimeSpan.FromMilliseconds(200));
+        Assert.Equal(599, behind.ReplicaOf(0).Keys.Count());
+    }
+
+    [Fact]
+    public void After_a_client_has_waited_repairs_keep_to_their_rate_limit_and_owe_nothing()
+    {
+        var world = new Scenario(options: Limited);
+        var behind = world[2];
+        world.CutOff(behind);
+        AddElements(world, count: 600);
+        world.Heal();
+        world.WriteBy(behind, Key.Of("sets", "b", "k0"), Operation.Delete.Instance, observed: world[0].ClockOf(0));
+        world.CutOff(behind);
+        AddElements(world, count: 600);
+        var before = behind.Shard.Count().RepairedBytes;
+
+        world.Heal();
+        world.Pass(2.5);
+
+        Assert.InRange(behind.Shard.Count().RepairedBytes - before, 100_000, 450_000);
+    }
+
     [Fact]
     public void Hints_are_delivered_as_soon_as_their_primary_returns()
     {
@@ -193,6 +233,12 @@ public sealed class RepairTests
     private static ShardOptions Limited => Options(new RepairOptions { BytesPerSecondMax = 100_000, BytesPerSecondMin = 100_000 });
 
     private static ShardOptions Options(RepairOptions repair) => new() { Repair = repair };
+
+    /// <summary>Adds a long element to each of many sets, through the first primary.</summary>
+    private static void AddElements(Scenario world, int count)
+    {
+        for (var i = 0; i < count; i++) world.WriteBy(world[0], Key.Of("sets", "b", $"k{i}"), Operation.AddToSet($"{Element}{i}"));
+    }
 
     /// <summary>Creates a cluster in which the second primary is unreachable, and the fallback keeps its hints.</summary>
     private static (Scenario World, SimNode Fallback) WithOneGone(RepairOptions repair)
