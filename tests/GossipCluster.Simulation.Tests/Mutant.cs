@@ -192,6 +192,12 @@ public enum Mutant
     /// <summary>Expiry: a node deletes what has expired by its own clock, although another node's clock is behind.</summary>
     ExpiredByOwnClock,
 
+    /// <summary>Covers: a cover names only the items of its own write, so that earlier items never expire.</summary>
+    CoversOnlyItsWrite,
+
+    /// <summary>Covers: a cover also names later writes, as a record alone would, and so hides those of a node that missed it.</summary>
+    CoversLaterWrites,
+
     /// <summary>A seed that has lost its disk and reaches nobody believes that it is the whole cluster.</summary>
     LoneSeedIsTheCluster,
 

@@ -49,6 +49,8 @@ public sealed class MutantTests(ITestOutputHelper output)
         [Mutant.IdsIgnored] = 0,
         [Mutant.SettledAtOnce] = 5,
         [Mutant.NothingExpires] = 64,
+        [Mutant.CoversOnlyItsWrite] = 199,
+        [Mutant.CoversLaterWrites] = 199,
     };
 
     public static TheoryData<Mutant> Often => [.. KnownSeeds.Keys];

@@ -217,9 +217,11 @@ internal sealed class Oracle
         /// <summary>When the item exists. Only if its path has a lifespan.</summary>
         public Lifespan Lifespan => Lifespan.Read(Payload);
 
+        /// <summary>The dots that a cover names; null for other items.</summary>
+        public DotSet? Covered => Path[1] == ItemPath.Cover && DotSet.TryRead(Content, out var dots, out _) ? dots : null;
+
         /// <summary>True for a cover that names the item.</summary>
-        public bool Covers(LiveItem item, Oracle oracle) => Path[1] == ItemPath.Cover
-            && DotSet.TryRead(Content, out var dots, out _) && oracle.Present(dots).Contains(oracle.Present(item.Dot));
+        public bool Covers(LiveItem item, Oracle oracle) => Covered is { } dots && oracle.Present(dots).Contains(oracle.Present(item.Dot));
 
         private ReadOnlySpan<byte> Content => ItemPath.HasLifespan(Path) ? Payload.AsSpan(Lifespan.ByteCount) : Payload;
 

@@ -80,11 +80,25 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
 
     public override long PassedUpTo(long ofAllMembers) => world.Mutant == Mutant.ExpiredByOwnClock ? own.Now() : ofAllMembers;
 
+    public override Func<DotSet, DotSet>? BreakCover => world.Mutant switch
+    {
+        Mutant.CoversOnlyItsWrite => dots => dots.Except(own.Pending.Clock.ToSet()),
+        Mutant.CoversLaterWrites => WithNextDots,
+        _ => base.BreakCover,
+    };
+
     // The transfer keeps its number, but its content is the current state of the replica.
     public override FrozenReplica StateToSend(Replica replica, FrozenReplica frozen) => world.Mutant is Mutant.StreamEnd or Mutant.StreamStart
         ? new FrozenReplica(frozen.Transfer, world.Mutant == Mutant.StreamStart ? frozen.Clock : replica.Clock, replica.Table,
         [new FrozenKeys([.. replica.Durable.Keys])], [])
         : base.StateToSend(replica, frozen);
+
+    private static DotSet WithNextDots(DotSet dots)
+    {
+        var more = dots.ToBuilder();
+        foreach (var range in dots) more.Add(range.Replica, range.Last + 1, range.Last + 100);
+        return more.ToSet();
+    }
 
     private static DotSet LiveDots(Replica replica, ItemTree tree)
     {

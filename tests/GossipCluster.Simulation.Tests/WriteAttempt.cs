@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -71,6 +72,9 @@ internal sealed class WriteAttempt : IWriteTrace
     /// <summary>What the node had before the write, durable or staged. The write may build on it.</summary>
     public DotSet Before { get; private set; } = DotSet.Empty;
 
+    /// <summary>True if the replica was busy, so that it may have changed between <see cref="Before"/> and the write.</summary>
+    public bool WasDeferred { get; private set; }
+
     /// <summary>What the node had when the write was durable. A write that changed nothing relies on some of it.</summary>
     public DotSet Found { get; private set; } = DotSet.Empty;
 
@@ -124,6 +128,7 @@ internal sealed class WriteAttempt : IWriteTrace
         Number = write.Number;
         _world.Attempts[Number] = this;
         _timeout = write.EndsAt - write.StartedAt;
+        WasDeferred = write.Hosted.Protocol.Commit.MustDefer;
         (Before, Observed, IsStaged, StagedAt) = (write.Hosted.Replica.Pending.Clock.ToSet(), write.Observed, true, _world.Now);
     }
 
@@ -143,6 +148,7 @@ internal sealed class WriteAttempt : IWriteTrace
         if (delta is null) return;
         Write = _world.Oracles[Op.Partition].Of(replica.Table[delta.WriterSlot], delta.First);
         Write.Attempt = this;
+        CoverChecks.Run(_world.Oracles[Op.Partition], this, Write);
         Check.That(
             Op.IsRepeatable || Op.Attempts.Count(other => other.Write is not null) == 1,
             $"op {Op.Number} is not repeatable, but is done twice");

@@ -39,11 +39,11 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     }
 
     /// <summary>Ends a write that does not delete its key. The cursor must be at the top.</summary>
-    public void End()
+    public void End(Func<DotSet, DotSet>? breakCover)
     {
         if (!_canExpire) return;
         var isRecorded = _record is { } life && AddRecord(life);
-        if (!ItemPath.IsTimed(cursor.Root) && (isRecorded || (delta.HasItems && writer.Life.Until != Lifespan.Never))) AddCover();
+        if (!ItemPath.IsTimed(cursor.Root) && (isRecorded || (delta.HasItems && writer.Life.Until != Lifespan.Never))) AddCover(breakCover);
     }
 
     /// <summary>For a delete that leaves nothing of the value: supersedes the observed records and covers.</summary>
@@ -73,7 +73,7 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     }
 
     /// <summary>Gives the time of this write to its items, and to all others that have not expired (docs/design.md#0045).</summary>
-    private void AddCover()
+    private void AddCover(Func<DotSet, DotSet>? breakCover)
     {
         var (clock, covers) = (stagedClock.ToSet(), cursor.Notes?.Covers);
 
@@ -84,7 +84,8 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         using var place = cursor.Enter(ItemPath.Cover);
         SupersedeCovers(observed: null);
         writer.Life.Write(writer.Payload);
-        dots.ToSet().Write(writer.Payload);
+        var named = breakCover?.Invoke(dots.ToSet()) ?? dots.ToSet();
+        named.Write(writer.Payload);
         writer.Add();
     }
 

@@ -151,7 +151,7 @@ internal sealed class OperationStager
 
         // If a remove were repeated, it would find nothing to remove, or something that was added since.
         if (Ids.Id is not null && operation.Removes && _context.Observed is null) Ids.Add();
-        if (operation is not Operation.Delete) _expiry.End();
+        if (operation is not Operation.Delete) _expiry.End(_context.BreakCover);
         return null;
     }
 

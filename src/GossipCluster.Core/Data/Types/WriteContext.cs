@@ -18,6 +18,9 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>True if the operation has passed <see cref="OperationValidator"/> on this node.</summary>
     internal bool IsValidated { get; init; }
 
+    /// <summary>Only for the simulator's mutants: changes the dots that the cover of the write names.</summary>
+    internal Func<DotSet, DotSet>? BreakCover { get; init; }
+
     /// <summary>True if a key or field shall exist only while it has content, as in Redis.</summary>
     internal bool OmitsPresence { get; init; }
 }

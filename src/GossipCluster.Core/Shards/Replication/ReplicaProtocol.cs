@@ -278,7 +278,8 @@ internal sealed class ReplicaProtocol
     private static void Acknowledge((GroupCommit Commit, NodeName From, PeerMessage.Copies Message) copy, (bool, bool IsAccepted) staged) =>
         copy.Commit.AcknowledgeWhenDurable(copy.From, copy.Message, counts: copy.Message.IsWhole && staged.IsAccepted);
 
-    private WriteContext InRole(in WriteContext context) => context with { MayRemove = context.MayRemove && _rules.MayRemove(Role) };
+    private WriteContext InRole(in WriteContext context) =>
+        context with { MayRemove = context.MayRemove && _rules.MayRemove(Role), BreakCover = _rules.BreakCover };
 
     private void Defer(ulong op, DataType type, Action later)
     {

@@ -51,6 +51,9 @@ internal class ReplicaRules
     /// <summary>Expired data is deleted only up to the time that the clocks of all members have passed.</summary>
     public virtual long PassedUpTo(long ofAllMembers) => ofAllMembers;
 
+    /// <summary>Null: a cover names the items that its writer has, and no later ones (docs/design.md#0045).</summary>
+    public virtual Func<DotSet, DotSet>? BreakCover => null;
+
     /// <summary>A write is refused once its time for retries is over.</summary>
     public virtual bool IsExpired(WriteId id, long refusedUpTo) => !id.IsOfNode && id.MadeAt <= refusedUpTo;
 }
