@@ -228,8 +228,9 @@ internal sealed partial class Simulation
             Checks.That(Promise.SetElements, isUnexpired || !isThere, $"'{element}' of {key} has expired, but is still there");
             foreach (var (write, item) in adds.Where(add => add.Write.IsAcknowledged && add.Write.Op!.SentAt > lastRemove))
             {
-                if (!IsAlive(item, adds) || IsRemovedLate(item)) continue;
-                if (Checks.Excuses(Promise.LastAddsStay, write.HadNoCopy)) continue;
+                // An add that has certainly expired must be missing, which is checked above.
+                if (!MayExist(key, item, replica, now)) continue;
+                if (Checks.Excuses(Promise.LastAddsStay, write.HadNoCopy || !IsAlive(item, adds) || IsRemovedLate(item))) continue;
                 Checks.That(Promise.LastAddsStay, isThere, $"'{element}' of {key} was added after the last remove, but is missing");
             }
         }

@@ -88,14 +88,22 @@ internal sealed partial class Simulation
         foreach (var (write, holders) in read.Held)
         {
             bool CannotMiss(int holderCount) => holderCount + found.Primaries > read.Primaries.Length;
-            bool HasKept(NodeName name) => !write.LostOn.Contains(name) && !write.IsIn(Node(name).Forgotten[read.Partition], oracle);
             if (!CannotMiss(holders.Count)) continue;
-            if (Checks.Excuses(Promise.ReadsSeeMajority, read.LossesBefore != LossesSoFar && !CannotMiss(holders.Count(HasKept)))) continue;
+            if (Checks.Excuses(Promise.ReadsSeeMajority, !CannotMiss(CountKeepers(read, write)))) continue;
             Checks.That(
                 Promise.ReadsSeeMajority,
                 clock.Dominates(oracle.Present(write)),
                 $"a read of {read.Key} by {found.Primaries} primaries has missed {write.Own}, which {string.Join(' ', holders)} had");
         }
+    }
+
+    /// <summary>How many primaries had a write when a read started, and cannot have lost it or handed it off since.</summary>
+    private int CountKeepers(ClientRead read, Write write)
+    {
+        var holders = read.Held.Find(held => held.Write == write).Holders ?? [];
+        if (read.LossesBefore == LossesSoFar) return holders.Count;
+        var oracle = Oracles[read.Partition];
+        return holders.Count(name => !write.LostOn.Contains(name) && !write.IsIn(Node(name).Forgotten[read.Partition], oracle));
     }
 
     /// <summary>
@@ -109,13 +117,9 @@ internal sealed partial class Simulation
         {
             var isMissed = !clock.Dominates(oracle.Present(write))
                 && (read.Outcome is ReadOutcome.Found || IsLiveAnywhere(write, read.Partition));
-            if (WhyNotOwed(read, upToDate, write.Attempt!) is { } reason)
-            {
-                if (isMissed) Count($"a read has missed what was acknowledged: {reason}");
-                continue;
-            }
-
-            if (Checks.Excuses(Promise.ReadsSeeAcknowledged, LacksLostCopy(read, write))) continue;
+            var reason = WhyNotOwed(read, upToDate, write);
+            if (reason is not null && isMissed) Count($"a read has missed what was acknowledged: {reason}");
+            if (Checks.Excuses(Promise.ReadsSeeAcknowledged, reason is not null || LacksLostCopy(read, write))) continue;
             Checks.That(
                 Promise.ReadsSeeAcknowledged,
                 !isMissed,
@@ -133,8 +137,13 @@ internal sealed partial class Simulation
     }
 
     /// <summary>The cases in which quorums need not overlap (docs/design.md#0028); null if they must.</summary>
-    private string? WhyNotOwed(ClientRead read, int upToDate, WriteAttempt attempt)
+    private string? WhyNotOwed(ClientRead read, int upToDate, Write write)
     {
+        // However few acknowledged the write, it may have reached so many primaries since that one of them is in the answer.
+        var answering = read.Outcome is ReadOutcome.Found found ? found.Primaries : upToDate;
+        if (CountKeepers(read, write) + answering > read.Primaries.Length) return null;
+
+        var attempt = write.Attempt!;
         var (n, ringOfWrite) = (read.Quorum.N, Rings[attempt.Ring]);
 
         // With one copy, it may be on a node that left the ring and has not yet handed off its data.
@@ -144,7 +153,7 @@ internal sealed partial class Simulation
         if (upToDate <= n / 2 && read.RingVersion < ringOfWrite.Version) return "a minority with an older ring";
         var ring = Rings.First(ring => ring.Version == read.RingVersion);
         var left = attempt.Primaries.Count(primary => !ring.Contains(primary));
-        var lost = attempt.Primaries.Count(primary => ring.Contains(primary) && attempt.Write!.LostOn.Contains(primary));
+        var lost = attempt.Primaries.Count(primary => ring.Contains(primary) && write.LostOn.Contains(primary));
         return left > 0 && left + lost > n / 2 ? "its primaries left at once, or lost their disks then" : null;
     }
 
