@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 
 namespace GossipCluster.Core.Data.Items;
 
@@ -115,6 +116,13 @@ internal readonly struct ItemTree
         return default;
     }
 
+    /// <summary>Adds up increments with ids, whether a note hides them or not. O(log n), see <see cref="IdTally"/>.</summary>
+    /// <param name="pathFrom">The least path. It begins with the place of one counter and <see cref="ItemPath.Write"/>.</param>
+    /// <param name="pathTo">The least path that is left out: at most that place and the byte after <see cref="ItemPath.Write"/>.</param>
+    /// <param name="table">The replica ids of the slots. If the amounts of one id differ, the least dot counts.</param>
+    public IdSum SumOfIds(ReadOnlySpan<byte> pathFrom, ReadOnlySpan<byte> pathTo, ReplicaTable table) =>
+        IdTally.Of(this, pathFrom, pathTo, table).Sum;
+
     /// <summary>True if both are the same tree in memory, and therefore have the same items. If false, the items may still be the same.</summary>
     public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root);
 
@@ -162,6 +170,12 @@ internal readonly struct ItemTree
         }
 
         private Branch(object[] children, byte[]?[] separators, int bytes) => (Children, Separators, Bytes) = (children, separators, bytes);
+
+        /// <summary>The tally of a branch that has only increments of one counter; null until a reader has needed it.</summary>
+        public IdTally? Ids { get; set; }
+
+        /// <summary>The sum of the hashes of all items below; null until a reader has needed it.</summary>
+        public StrongBox<UInt128>? Digest { get; set; }
 
         /// <summary>Returns this branch with one child replaced. Does not read the other children, because in a large tree each read is a cache miss.</summary>
         public Branch With(int index, object child)
@@ -233,7 +247,7 @@ internal readonly struct ItemTree
 
         public readonly Enumerator GetEnumerator() => this;
 
-        public readonly ref readonly ItemView Current => ref System.Runtime.CompilerServices.Unsafe.AsRef(in _current);
+        public readonly ref readonly ItemView Current => ref Unsafe.AsRef(in _current);
 
         public bool MoveNext()
         {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Slicing;
 
@@ -23,6 +24,23 @@ internal static class StateHash
             await slicer.Visit(slice.ByteCount);
         }
 
+        return sum;
+    }
+
+    /// <summary>The same for reads. Branches keep their sums, so only those that have changed since the last read are hashed.</summary>
+    /// <remarks>Audits must not use it, because they look for items that have changed without an edit.</remarks>
+    public static async Sliced<UInt128> Cached(Key key, ItemTree tree, ReplicaTable table, Slicer slicer)
+    {
+        if (tree.Root is not ItemTree.Branch branch)
+        {
+            await slicer.Visit(tree.ByteCount);
+            return Of(key, tree, table);
+        }
+
+        if (branch.Digest is { } known) return known.Value;
+        UInt128 sum = 0;
+        foreach (var child in branch.Children) sum = unchecked(sum + await Cached(key, new ItemTree(child), table, slicer));
+        branch.Digest = new StrongBox<UInt128>(sum);
         return sum;
     }
 

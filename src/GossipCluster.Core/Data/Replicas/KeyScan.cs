@@ -45,23 +45,14 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
 
     public async Sliced Run(Slicer slicer, bool withValue)
     {
-        if (withValue) _validUntil = Lifespan.Never;
+        Digest = await StateHash.Cached(key, tree, table, slicer);
+        if (!withValue) return;
+        _validUntil = Lifespan.Never;
         if (tree.IsEmpty) return;
-        var root = tree.RootByte;
-        ValueBuilder? value = null;
-        foreach (var slice in tree.Slices(slicer.SliceBytes))
-        {
-            Digest = unchecked(Digest + StateHash.Of(key, slice, table));
-            foreach (ref readonly var item in withValue ? slice : default)
-            {
-                if (item.Path[0] != root || !ItemPath.IsOfValue(item.Path)) continue;
-                ValueReader.Take(item, table, _notes, ref value);
-                if (_notes?.HasExpired(item) == false) _validUntil = Math.Min(_validUntil, _notes.EndOf(item));
-            }
 
-            await slicer.Visit(slice.ByteCount);
-        }
-
-        if (value is { HasValue: true }) Value = await value.ToValue(slicer);
+        var walk = new ValueWalk(tree, table, _notes);
+        await walk.Run(slicer);
+        _validUntil = walk.ValidUntil;
+        if (walk.Value is { HasValue: true } value) Value = await value.ToValue(slicer);
     }
 }

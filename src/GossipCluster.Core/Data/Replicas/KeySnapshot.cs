@@ -23,9 +23,10 @@ public readonly struct KeySnapshot
     /// <summary>True if the key existed.</summary>
     public bool Exists => ValueReader.Exists(_tree, _replica.Table, _replica.Now());
 
-    /// <summary>The hash of the key's live items, or 0 if it has none. O(n) in the items of the key.</summary>
+    /// <summary>The hash of the key's live items, or 0 if it has none.</summary>
     /// <remarks>Two replicas have equal digests if neither lacks anything of the key, even if their clocks differ.</remarks>
-    public UInt128 Digest => CompletedScan?.Digest ?? StateHash.Of(Key, _tree, _replica.Table);
+    public UInt128 Digest =>
+        CompletedScan?.Digest ?? StateHash.Cached(Key, _tree, _replica.Table, Slicer.Unlimited).GetResult();
 
     /// <summary>The state, see <see cref="Replica.StateOf"/>.</summary>
     public Record State => Encode(Slicer.Unlimited).GetResult();

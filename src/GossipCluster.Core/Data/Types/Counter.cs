@@ -161,5 +161,7 @@ internal sealed class CounterBuilder : ValueBuilder
         _sum += amount;
     }
 
+    public override void Take(ReadOnlySpan<byte> path, IdRun run) => _sum += run.Sum.Total;
+
     public override DataValue ToValue() => new DataValue.Counter(_sum);
 }

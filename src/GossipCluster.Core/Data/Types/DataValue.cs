@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 
@@ -23,6 +24,9 @@ internal abstract class ValueBuilder
     /// <param name="item">The item.</param>
     /// <param name="table">The replica ids of the slots.</param>
     public abstract void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table);
+
+    /// <summary>Adds the remaining increments of a counter. The path is that of the first one, below the key or field.</summary>
+    public virtual void Take(ReadOnlySpan<byte> path, IdRun run) => throw new UnreachableException("Only counters have runs.");
 
     /// <summary>The value of all items that were added. Not called if there is none.</summary>
     public abstract DataValue ToValue();

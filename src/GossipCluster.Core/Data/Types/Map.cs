@@ -141,15 +141,14 @@ internal sealed class MapBuilder : ValueBuilder
             return;
         }
 
-        var reader = new WireReader(path[1..]);
-        var type = (DataType)reader.ReadByte();
-        var length = reader.ReadPrefixed().Length;
-        var below = path[(1 + reader.Position)..];
-        var field = new FieldName(type, item.PathMemory[^(below.Length + length)..^below.Length]);
+        var field = FieldAt(path, item, out var below);
+        field.Take(below, item, table);
+    }
 
-        // The items of a field follow each other.
-        if (_fields.Count == 0 || !_fields[^1].Name.Equals(field)) _fields.Add((field, DataTypes.NewValue(type)));
-        _fields[^1].Value.Take(below, item, table);
+    public override void Take(ReadOnlySpan<byte> path, IdRun run)
+    {
+        var field = FieldAt(path, run.First, out var below);
+        field.Take(below, run);
     }
 
     public override DataValue ToValue() => ToValue(Slicer.Unlimited).GetResult();
@@ -165,5 +164,18 @@ internal sealed class MapBuilder : ValueBuilder
 
         await slicer.Sort(fields, ByText);
         return new DataValue.Map(fields.ConvertAll(field => KeyValuePair.Create(field.Name, field.Value)));
+    }
+
+    private ValueBuilder FieldAt(ReadOnlySpan<byte> path, scoped in ItemView item, out ReadOnlySpan<byte> below)
+    {
+        var reader = new WireReader(path[1..]);
+        var type = (DataType)reader.ReadByte();
+        var length = reader.ReadPrefixed().Length;
+        below = path[(1 + reader.Position)..];
+        var field = new FieldName(type, item.PathMemory[^(below.Length + length)..^below.Length]);
+
+        // The items of a field follow each other.
+        if (_fields.Count == 0 || !_fields[^1].Name.Equals(field)) _fields.Add((field, DataTypes.NewValue(type)));
+        return _fields[^1].Value;
     }
 }

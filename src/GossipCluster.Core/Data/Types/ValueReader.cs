@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Types;
 
@@ -9,8 +10,16 @@ internal static class ValueReader
     /// <param name="tree">The items of the key.</param>
     /// <param name="table">The replica ids of the slots.</param>
     /// <param name="now">The time, in milliseconds since 1970 UTC; 0 if nothing shall have expired.</param>
-    public static DataValue? Read(ItemTree tree, ReplicaTable table, long now) =>
-        tree.IsEmpty ? null : Read(tree, table, now, ItemPath.IsTimed(tree.RootByte) ? KeyNotes.Of(tree, table, now) : null);
+    public static DataValue? Read(ItemTree tree, ReplicaTable table, long now)
+    {
+        if (tree.IsEmpty) return null;
+        if (tree.Root is not ItemTree.Branch)
+            return Read(tree, table, now, ItemPath.IsTimed(tree.RootByte) ? KeyNotes.Of(tree, table, now) : null);
+
+        var walk = new ValueWalk(tree, table, KeyNotes.Of(tree, table, now));
+        walk.Run(Slicer.Unlimited).GetResult();
+        return ValueOf(walk.Value);
+    }
 
     /// <summary>True if the key exists. For the parameters see <see cref="Read(ItemTree, ReplicaTable, long)"/>.</summary>
     public static bool Exists(ItemTree tree, ReplicaTable table, long now) => Exists(tree, KeyNotes.Of(tree, table, now));

@@ -1,0 +1,76 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>Visits the items of a key in order. Of many increments with ids, it visits the first ones and then one run.</summary>
+/// <param name="tree">The items of the key.</param>
+/// <param name="table">The replica ids of the slots.</param>
+/// <param name="notes">The notes of the key.</param>
+internal abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes)
+{
+    /// <summary>A counter with fewer increments with ids has no run.</summary>
+    public const int SingleIdsMin = 64;
+
+    // What finding a run costs, in bytes of items.
+    private const int RunBytes = 16 << 10;
+
+    private ReadOnlyMemory<byte> _next;
+    private ReadOnlyMemory<byte> _last;
+    private int _idCount;
+    private bool _hasEnded;
+
+    protected ReplicaTable Table => table;
+
+    protected KeyNotes? Notes => notes;
+
+    public async Sliced Run(Slicer slicer)
+    {
+        while (!_hasEnded) await slicer.Visit(Step(Math.Max(slicer.SliceBytes, ItemTree.LeafBytesMax)));
+    }
+
+    protected abstract void Take(in ItemView item);
+
+    /// <summary>Returns false to get the items of the run one by one.</summary>
+    protected abstract bool TryTake(IdRun run);
+
+    /// <summary>Returns how many bytes it has visited. It stops only between paths, because it continues at a path.</summary>
+    private long Step(int bytesMax)
+    {
+        var bytes = 0L;
+        foreach (ref readonly var item in tree.From(_next.Span))
+        {
+            if (!item.Path.SequenceEqual(_last.Span))
+            {
+                _next = item.PathMemory;
+                if (bytes >= bytesMax) return bytes;
+                CountId(item.PathMemory);
+                if (TryTakeRun(item)) return bytes + RunBytes;
+            }
+
+            Take(item);
+            bytes += item.ByteCount;
+        }
+
+        _hasEnded = true;
+        return bytes;
+    }
+
+    /// <summary>Counts the paths in a row that differ only where an id would be.</summary>
+    private void CountId(ReadOnlyMemory<byte> path)
+    {
+        var place = path.Length - WriteId.ByteCount;
+        var isNextId = place > 0 && path.Span[place - 1] == ItemPath.Write && _last.Span.StartsWith(path.Span[..place]);
+        _idCount = isNextId ? _idCount + 1 : 0;
+        _last = path;
+    }
+
+    /// <summary>Hidden increments are usually the oldest ones, so a run is looked for again after twice as many.</summary>
+    private bool TryTakeRun(in ItemView item)
+    {
+        if (_idCount < SingleIdsMin || !int.IsPow2(_idCount)) return false;
+        if (IdRun.From(item, tree, table, notes) is not { } run || !TryTake(run)) return false;
+        _next = run.End;
+        return true;
+    }
+}

@@ -1,0 +1,32 @@
+using GossipCluster.Core.Data.Items;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>Collects the value of a key that may be large. The tree must not be empty.</summary>
+internal sealed class ValueWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes) : KeyWalk(tree, table, notes)
+{
+    private readonly byte _root = tree.RootByte;
+    private ValueBuilder? _value;
+
+    /// <summary>Null if no item counts.</summary>
+    public ValueBuilder? Value => _value;
+
+    /// <summary>No item of the value expires before this time, in milliseconds since 1970 UTC.</summary>
+    public long ValidUntil { get; private set; } = Lifespan.Never;
+
+    protected override void Take(in ItemView item)
+    {
+        if (item.Path[0] != _root || !ItemPath.IsOfValue(item.Path)) return;
+        ValueReader.Take(item, Table, Notes, ref _value);
+        if (Notes?.HasExpired(item) == false) ValidUntil = Math.Min(ValidUntil, Notes.EndOf(item));
+    }
+
+    protected override bool TryTake(IdRun run)
+    {
+        if (run.First.Path[0] != _root) return false;
+        _value ??= DataTypes.NewValue(ItemPath.TypeOf(_root));
+        _value.Take(run.First.Path[1..], run);
+        ValidUntil = Math.Min(ValidUntil, run.CountsUntil);
+        return true;
+    }
+}
