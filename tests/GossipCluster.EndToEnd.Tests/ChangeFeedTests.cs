@@ -15,8 +15,11 @@ public sealed class ChangeFeedTests(SharedCluster shared) : ClusterTest
     public async Task A_watcher_receives_changes_from_other_nodes_in_order_for_each_key()
     {
         var cluster = await shared.CompleteAsync();
-        await cluster[1].Client.Counters.IncrementAsync("pages", "user-0", cancel: Cancel);
-        await cluster[1].Client.Counters.IncrementAsync("pages", "other", cancel: Cancel);
+
+        // The snapshot comes from one copy, which a majority may not include.
+        var everywhere = new WriteOptions { W = Quorum.All };
+        await cluster[1].Client.Counters.IncrementAsync("pages", "user-0", options: everywhere, cancel: Cancel);
+        await cluster[1].Client.Counters.IncrementAsync("pages", "other", options: everywhere, cancel: Cancel);
         await using var feed = new Feed(cluster[0].Client, new DataKey("counters", "pages", null), new WatchOptions { Prefix = "user-", Snapshot = true }, Cancel);
         await feed.ReadyAsync(Patience);
         Assert.Equal("1", feed.Values["user-0"]);
