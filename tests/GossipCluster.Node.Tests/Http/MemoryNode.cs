@@ -63,6 +63,9 @@ public sealed class MemoryNode : IHttpNode, IAsyncLifetime
     /// <summary>The memory that the HTTP server assumes; null for the real amount.</summary>
     internal MemoryRoom? Room { get; init; }
 
+    /// <summary>Replaces services of the HTTP server.</summary>
+    internal Action<IServiceCollection>? Replace { get; init; }
+
     /// <summary>The bytes of large request bodies that the HTTP server holds now.</summary>
     internal long BodiesBytes => _app!.Services.GetRequiredService<RequestBodies>().Bytes;
 
@@ -82,6 +85,7 @@ public sealed class MemoryNode : IHttpNode, IAsyncLifetime
         if (Room is not null) builder.Services.AddSingleton(Room);
         builder.Services.AddSingleton(new AccessTokens(() => Cluster.Table, Secret, TimeProvider.System));
         builder.Services.AddGossipClusterHttp(_options);
+        Replace?.Invoke(builder.Services);
         _app = builder.Build();
         _app.MapGossipClusterHttp();
         await _app.StartAsync(TestContext.Current.CancellationToken);

@@ -60,12 +60,14 @@ internal sealed class ReadyMembers(MemberAddresses addresses, RelayClient client
 }
 
 /// <summary>The HTTP client for requests to other members.</summary>
-internal sealed class RelayClient(HttpCertificate? certificates = null) : IDisposable
+/// <param name="certificates">Decides which certificates of members are accepted; null for the rules of the system.</param>
+/// <param name="connectTimeout">How long a member may take to accept a connection; null for one second.</param>
+internal sealed class RelayClient(HttpCertificate? certificates = null, TimeSpan? connectTimeout = null) : IDisposable
 {
     public HttpMessageInvoker Invoker { get; } = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
-        ConnectTimeout = TimeSpan.FromSeconds(1),
+        ConnectTimeout = connectTimeout ?? TimeSpan.FromSeconds(1),
         UseCookies = false,
         UseProxy = false,
         SslOptions = { RemoteCertificateValidationCallback = certificates is null ? null : certificates.Accepts },

@@ -1,14 +1,18 @@
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Shards;
 using GossipCluster.Node.Http.Server;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GossipCluster.Node.Tests.Http.Server;
 
 /// <summary>A node that is not ready forwards requests to another member. Decision 0030.</summary>
 public sealed class RelayTests : IAsyncLifetime
 {
-    private readonly MemoryNode _starting = new();
-    private readonly MemoryNode _other = new();
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly MemoryNode _starting = new(MemoryNode.Options with { TimeoutDefault = Patience }) { Replace = WaitForMembers };
+    private readonly MemoryNode _other = new(MemoryNode.Options with { TimeoutDefault = Patience });
 
     public async ValueTask InitializeAsync()
     {
@@ -94,6 +98,13 @@ public sealed class RelayTests : IAsyncLifetime
         var reply = await _starting.GetAsync(_starting.PathOf("sets"), (RelayMiddleware.Header, "c"));
 
         Assert.Equal(503, reply.Status);
+    }
+
+    /// <summary>On a busy machine, the other node can need longer than a relay waits for a connection or for a health check.</summary>
+    private static void WaitForMembers(IServiceCollection services)
+    {
+        services.AddSingleton(_ => new RelayClient(connectTimeout: Patience));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReadyMembers>(provider, new FakeTimeProvider()));
     }
 
     private NodeStatus StatusOf(string name, bool isReady) => new(
