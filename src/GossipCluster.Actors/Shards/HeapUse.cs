@@ -34,6 +34,11 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
         return (long)((total - free - (EvictionShare * total)) * now / Math.Max(1, Volatile.Read(ref _held)));
     }
 
+    /// <summary>The later of the last blocking and the last background collection.</summary>
+    /// <remarks>The runtime can list a blocking collection as a background collection too, with its index but without its sizes.</remarks>
+    internal static FullCollection Later(FullCollection blocking, FullCollection background) =>
+        background.Index > blocking.Index ? background : blocking;
+
     private (long Free, long Total) Add(long bytes)
     {
         lock (_lock)
@@ -62,9 +67,14 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
         {
             if (GC.CollectionCount(2) == _countSeen && Environment.TickCount64 - _askedAt < 100) return _last;
             (_countSeen, _askedAt) = (GC.CollectionCount(2), Environment.TickCount64);
-            var (blocking, background) = (GC.GetGCMemoryInfo(GCKind.FullBlocking), GC.GetGCMemoryInfo(GCKind.Background));
-            var last = blocking.Index > background.Index ? blocking : background;
-            return _last = new FullCollection(last.Index, last.HeapSizeBytes - last.FragmentedBytes, last.TotalAvailableMemoryBytes);
+            _last = Later(Read(GCKind.FullBlocking), Read(GCKind.Background));
+            return _last;
+        }
+
+        private static FullCollection Read(GCKind kind)
+        {
+            var info = GC.GetGCMemoryInfo(kind);
+            return new FullCollection(info.Index, info.HeapSizeBytes - info.FragmentedBytes, info.TotalAvailableMemoryBytes);
         }
     }
 }

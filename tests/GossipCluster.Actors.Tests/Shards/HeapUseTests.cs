@@ -20,6 +20,18 @@ public sealed class HeapUseTests
         Assert.Equal(700, heap.Measure().Free);
     }
 
+    [Theory]
+    [InlineData(3, 500, 800)]
+    [InlineData(4, 0, 800)]
+    [InlineData(5, 500, 500)]
+    public void A_background_collection_counts_only_if_it_is_later_than_the_blocking_one(long index, long liveBytes, long expected)
+    {
+        var blocking = new HeapUse.FullCollection(4, LiveBytes: 800, LimitBytes: 1000);
+        var background = new HeapUse.FullCollection(index, liveBytes, LimitBytes: 1000);
+
+        Assert.Equal(expected, HeapUse.Later(blocking, background).LiveBytes);
+    }
+
     [Fact]
     public void Shards_evict_their_shares_of_what_exceeds_60_percent()
     {

@@ -63,13 +63,16 @@ public sealed class OverviewTests(RealCluster cluster)
     {
         await cluster.PostAsync("/types/counters/buckets/figures/datatypes/k?w=all", "1");
 
-        await Eventually.EqualAsync(3, async _ =>
+        await Eventually.TrueAsync(async _ =>
         {
-            var nodes = JsonElement.Parse((await cluster.GetAsync("/cluster/overview")).Body).GetProperty("nodes");
-            return nodes.Deserialize<NodeOverview[]>(Answer.Options)!.Count(node =>
-                node.Report is { UptimeSeconds: > 0, Keys: > 0, Memory: { UsedBytes: > 0 } memory, Disk: { UsedBytes: > 0 } disk }
-                && memory.UsedBytes < memory.LimitBytes && disk.UsedBytes < disk.LimitBytes);
+            var overview = JsonElement.Parse((await cluster.GetAsync("/cluster/overview")).Body);
+            var nodes = overview.GetProperty("nodes").Deserialize<NodeOverview[]>(Answer.Options)!;
+            return nodes.Count(HasFigures) == 3 ? null : string.Join('\n', nodes.AsEnumerable());
         }, TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+
+        static bool HasFigures(NodeOverview node) =>
+            node.Report is { UptimeSeconds: > 0, Keys: > 0, Memory: { UsedBytes: > 0 } memory, Disk: { UsedBytes: > 0 } disk }
+            && memory.UsedBytes < memory.LimitBytes && disk.UsedBytes < disk.LimitBytes;
     }
 
     [Theory]
