@@ -15,6 +15,9 @@ public sealed record ClusterView(NodeName Self, Ring Ring, ImmutableDictionary<N
 {
     /// <inheritdoc/>
     public override bool Can(NodeName peer, Capability capability) => Peers.TryGetValue(peer, out var facts) && facts.Capabilities.Has(capability);
+
+    /// <inheritdoc/>
+    public override bool HasReported(NodeName peer) => Peers.ContainsKey(peer);
 }
 
 /// <summary>The facts that a node last published about itself. Only that node writes them; the greatest incarnation wins.</summary>

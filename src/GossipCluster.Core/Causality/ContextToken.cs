@@ -13,7 +13,8 @@ public readonly record struct TokenPlace(ulong KeyHash, int N);
 
 /// <summary>Encodes a causal context as opaque text: the clock that the reader of a key saw.</summary>
 /// <remarks>
-/// Bytes: version (1), check (8), n (1), hash of the key (8), set of dots. The check is the signature of everything after it, see
+/// Bytes: version (1), check (8), n (1), hash of the key (8), set of dots. Version 3 ends with what the reader saw of counters
+/// and scores, which this class does not interpret. The check is the signature of everything after it, see
 /// <see cref="TokenKeys"/>. A token that is damaged, forged or made for another key is therefore refused before its content is
 /// used. The text is base64url without padding, which is safe in JSON, in a header and in a URL.
 /// <para>
@@ -31,6 +32,7 @@ public sealed class ContextToken
         + "Read this key again and use the context of that response.";
 
     private const byte Version = 2;
+    private const byte VersionWithShares = 3;
     private const int CheckBytes = TokenKeys.CheckBytes;
     private const int PlaceBytes = 1 + sizeof(ulong);
     private const int HeadBytes = 1 + CheckBytes + PlaceBytes;
@@ -46,16 +48,18 @@ public sealed class ContextToken
     /// <summary>Encodes the clock that was read together with a key.</summary>
     /// <param name="place">The hash of the key, and the n_val of its bucket type, 1 to 255.</param>
     /// <param name="clock">The clock that the client saw.</param>
-    public string Encode(TokenPlace place, DotSet clock)
+    /// <param name="shares">What the client saw of counters and scores; empty if the key has none.</param>
+    public string Encode(TokenPlace place, DotSet clock, ReadOnlySpan<byte> shares = default)
     {
         ArgumentNullException.ThrowIfNull(clock);
         var writer = _writer ??= new WireWriter();
         writer.Clear();
-        writer.WriteByte(Version);
+        writer.WriteByte(shares.IsEmpty ? Version : VersionWithShares);
         writer.WriteUInt64(0);
         writer.WriteByte(checked((byte)place.N));
         writer.WriteUInt64(place.KeyHash);
         clock.Write(writer);
+        writer.WriteBytes(shares);
         var bytes = writer.ToArray();
         _keys.Sign(bytes.AsSpan(1 + CheckBytes), bytes.AsSpan(1, CheckBytes));
         return Base64Url.EncodeToString(bytes);
@@ -66,11 +70,17 @@ public sealed class ContextToken
     /// <param name="text">The text that the client sent.</param>
     /// <param name="clock">The clock; empty on failure.</param>
     /// <param name="error">Why the token was refused, and what to do.</param>
-    public bool TryDecode(ulong keyHash, ReadOnlySpan<char> text, out DotSet clock, [NotNullWhen(false)] out string? error)
+    public bool TryDecode(ulong keyHash, ReadOnlySpan<char> text, out DotSet clock, [NotNullWhen(false)] out string? error) =>
+        TryDecode(keyHash, text, out clock, out _, out error);
+
+    /// <summary>The same, and returns the shares that were passed to <see cref="Encode"/>.</summary>
+    public bool TryDecode(
+        ulong keyHash, ReadOnlySpan<char> text, out DotSet clock, out ReadOnlySpan<byte> shares, [NotNullWhen(false)] out string? error)
     {
-        if (!TryDecode(text, out var place, out clock, out error)) return false;
+        if (!TryRead(text, out var place, out clock, out shares, out error)) return false;
         if (place.KeyHash == keyHash) return true;
         clock = DotSet.Empty;
+        shares = default;
         error = NotOurs;
         return false;
     }
@@ -80,9 +90,15 @@ public sealed class ContextToken
     /// <param name="place">The replicas that the token refers to.</param>
     /// <param name="clock">The clock; empty on failure.</param>
     /// <param name="error">Why the token was refused, and what to do.</param>
-    public bool TryDecode(ReadOnlySpan<char> text, out TokenPlace place, out DotSet clock, [NotNullWhen(false)] out string? error)
+    public bool TryDecode(ReadOnlySpan<char> text, out TokenPlace place, out DotSet clock, [NotNullWhen(false)] out string? error) =>
+        TryRead(text, out place, out clock, out _, out error);
+
+    private bool TryRead(
+        ReadOnlySpan<char> text, out TokenPlace place, out DotSet clock, out ReadOnlySpan<byte> shares,
+        [NotNullWhen(false)] out string? error)
     {
         (place, clock, error) = (default, DotSet.Empty, null);
+        shares = default;
         if (text.Length > TextLengthMax)
         {
             error = $"The context has {text.Length} characters; at most {TextLengthMax} are allowed. Send it as it was received.";
@@ -97,7 +113,7 @@ public sealed class ContextToken
         }
 
         var token = bytes.AsSpan(0, length);
-        if (token.Length <= HeadBytes || token[0] != Version)
+        if (token.Length <= HeadBytes || token[0] is not (Version or VersionWithShares))
         {
             error = "The context was not made by this version of the store. "
                 + "Read the key again and use the context of that response.";
@@ -111,8 +127,19 @@ public sealed class ContextToken
         }
 
         place = new TokenPlace(BinaryPrimitives.ReadUInt64LittleEndian(token[(2 + CheckBytes)..]), token[1 + CheckBytes]);
-        if (DotSet.TryRead(token[HeadBytes..], out clock, out var malformed)) return true;
-        error = $"The context cannot be read. {malformed} Read the key again and use the context of that response.";
+        var reader = new WireReader(token[HeadBytes..]);
+        var dots = DotSet.Read(ref reader);
+
+        // The version is not signed, so it must fit the content.
+        if ((reader.Remaining > 0) != (token[0] == VersionWithShares)) reader.Fail("the end of the context");
+        if (!reader.Failed)
+        {
+            clock = dots;
+            shares = token[^reader.Remaining..];
+            return true;
+        }
+
+        error = $"The context cannot be read. {reader.Error} Read the key again and use the context of that response.";
         return false;
     }
 }

@@ -186,6 +186,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         {
             RightsRing = RightsRing,
             IsValidated = Origin is null,
+            HasOlderMembers = Shard.HasOlderCounters,
+            RefusedUpTo = Shard.RefusedUpTo,
         };
 
     protected void Forward(NodeName to, TimeSpan beginBy)

@@ -57,11 +57,19 @@ internal sealed class ShardContext(
     public ShardView View
     {
         get;
-        set => (field, CanDecide) = (value, value.Lacking(Capability.Decisions).IsEmpty);
+        set
+        {
+            field = value;
+            CanDecide = value.Lacking(Capability.Decisions).IsEmpty;
+            HasOlderCounters = value.Lacking(Capability.ExactCounts).Any(value.HasReported);
+        }
     } = new UnknownCluster(self);
 
     /// <summary>False while a member has a version that does not vote.</summary>
     public bool CanDecide { get; private set; }
+
+    /// <summary>True while a member cannot read shares with chains. A node that has not reported yet is taken for a new one.</summary>
+    public bool HasOlderCounters { get; private set; }
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
     public ReplicaId? Identity { get; set; }

@@ -62,6 +62,9 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// </summary>
     public abstract bool Can(NodeName peer, Capability capability);
 
+    /// <summary>False if nothing is known yet about the version of a peer.</summary>
+    public virtual bool HasReported(NodeName peer) => true;
+
     /// <summary>The region whose primaries vote for a bucket type: the chosen one, else the first, else any that has members.</summary>
     public string HomeOf(string type) =>
         Homes.TryGetValue(type, out var home) && Ring.Regions.Contains(home, StringComparer.Ordinal) ? home

@@ -57,6 +57,9 @@ public enum Capability : byte
 
     /// <summary>Votes on decisions, runs conditional writes and scripts, and reads the properties that concern them.</summary>
     Decisions = 16,
+
+    /// <summary>Reads shares with chains, notes about resets, folds, and contexts that say how much of a counter a client saw.</summary>
+    ExactCounts = 17,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -67,7 +70,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
-        "decisions",
+        "decisions", "exact-counts",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -49,6 +49,7 @@ internal static class DataTypeItems
     {
         ItemPath.Life => payload.Length <= 1,
         ItemPath.Cover => DotSet.TryRead(payload, out _, out _),
+        ItemPath.Removed when ResetNote.IsValid(payload) => true,
         ItemPath.Removed => payload.Length > 1 && payload.Length % WriteId.ByteCount == 1 && payload[0] <= 1,
         ItemPath.Unseen => payload.Length > 1 && payload[0] <= 1 && DotSet.TryRead(payload[1..], out _, out _),
         ItemPath.Write when payload.IsEmpty => true,
@@ -57,6 +58,7 @@ internal static class DataTypeItems
 
     private static bool IsContent(DataType type, byte node, ReadOnlySpan<byte> payload) => type switch
     {
+        DataType.Counter when node == ItemPath.Value && (Share.IsValid(payload) || Subtotal.IsValid(payload)) => true,
         DataType.Counter => node is ItemPath.Value or ItemPath.Write && SignedSize(payload) == payload.Length,
         DataType.Set or DataType.GSet => node is ItemPath.Element or ItemPath.Presence && IsEmptyOrId(payload),
         DataType.Register => node == ItemPath.Value && SignedSize(payload) > 0
@@ -69,6 +71,7 @@ internal static class DataTypeItems
             || (node == ItemPath.Write && SignedSize(payload) is > 0 and var size && AreNumbers(payload[size..], 1)),
         DataType.List => (node == ItemPath.Presence && IsEmptyOrId(payload))
             || (node == ItemPath.Element && WriteId.Skip(payload) is [1, ..]),
+        DataType.SortedSet when node == ItemPath.Element && Share.IsValid(payload) => true,
         DataType.SortedSet => (node == ItemPath.Presence && IsEmptyOrId(payload))
             || (node == ItemPath.Element && WriteId.Skip(payload) is ([1, ..] and { Length: 17 }) or ([2, ..] and { Length: 9 })),
         _ => throw new UnreachableException($"No items for type {type}."),

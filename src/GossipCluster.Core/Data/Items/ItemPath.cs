@@ -12,7 +12,7 @@ namespace GossipCluster.Core.Data.Items;
 ///           | 02 bytes                        an element of a set or sorted set, a position in a list, or an account of a limit
 ///           | 03 type varint(length) name node   a map's field and what is below it
 ///           | 04 id                           a write with an id: what it added to a counter; empty if there is only a note that it was done
-///           | 05 place                        only below the type of the key: ids of writes whose effect at this place was removed
+///           | 05 place                        only below the type of the key: what was removed or reset at this place
 ///           | 06 place                        only below the type of the key: dots of items that were removed at this place before they arrived
 ///           | 07                              only below the type of the key: when the key exists
 ///           | 08                              only below a type without 80: which items expire with the key
@@ -112,6 +112,13 @@ internal static class ItemPath
 
     /// <summary>True for an item that only notes that a write was done.</summary>
     public static bool IsNote(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload) => payload.IsEmpty && path[LastNodeOf(path, out _)] == Write;
+
+    /// <summary>True for a share with a chain, of a counter or a score.</summary>
+    public static bool IsShare(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload) => Share.Is(payload) && IsPlaceOfShares(path);
+
+    /// <summary>True for the value of a counter, and for a member of a sorted set.</summary>
+    public static bool IsPlaceOfShares(ReadOnlySpan<byte> path) =>
+        (path[LastNodeOf(path, out var type)], type) is (Value, DataType.Counter) or (Element, DataType.SortedSet);
 
     private static bool HasEnd(DataType type, byte node, int remaining, int depth) => node switch
     {

@@ -8,6 +8,7 @@ namespace GossipCluster.Core.Data.Items;
 /// <remarks>
 /// <code>
 /// payload of 05 := below(1) ids       the effects of these writes at the place, or also below it; ids in order (docs/design.md#0034)
+///                | see ResetNote
 /// payload of 06 := below(1) clock     the items with these dots (docs/design.md#0035)
 /// payload of 07 := [01 | 02]          01 if the key was first given more time (docs/design.md#0036); 02 if a limit was deleted (0037)
 /// </code>
@@ -20,7 +21,6 @@ internal sealed class KeyNotes
     private readonly ItemTree _tree;
     private readonly ReplicaTable _table;
     private readonly long _now;
-    private readonly bool _hasIds;
     private readonly long _deletedAt;
     private readonly List<Unseen>? _unseen;
 
@@ -45,10 +45,13 @@ internal sealed class KeyNotes
             else (_onlyLife, _hasLife) = (item.Lifespan, true);
         }
 
-        _hasIds = tree.Below([root, ItemPath.Removed]).MoveNext();
+        HasRemoves = tree.Below([root, ItemPath.Removed]).MoveNext();
         if (_lives is not null) Join(_lives);
         if (hasCover) Covers = new Covers(tree.At([root, ItemPath.Cover]), table, this);
     }
+
+    /// <summary>True if the key has a note with ids, or a <see cref="ResetNote"/>.</summary>
+    public bool HasRemoves { get; }
 
     /// <summary>The times of items that have none themselves; null if the key has no cover.</summary>
     public Covers? Covers { get; }
@@ -122,7 +125,7 @@ internal sealed class KeyNotes
     public bool IsRemoved(in ItemView item)
     {
         var id = WriteId.Of(item.Path, item.Payload);
-        if (HasId(item.Path, id)) return true;
+        if (HasId(item.Path, id) || IsReset(item)) return true;
         foreach (var (place, isBelow, dots, ids) in CollectionsMarshal.AsSpan(_unseen))
         {
             var isNamed = Contains(dots, item) || (!id.IsEmpty && ids.Contains(WriteId.NumberOf(id)));
@@ -132,12 +135,26 @@ internal sealed class KeyNotes
         return false;
     }
 
+    /// <inheritdoc cref="ResetNote.Apply"/>
+    public Share AfterResets(ReadOnlySpan<byte> path, in Share share) => HasRemoves ? ResetNote.Apply(_tree, path, share) : share;
+
+    /// <summary>True if a remove has seen all that a fold with this clock contains at a path.</summary>
+    public bool HidesFold(ReadOnlySpan<byte> path, DotSet clock)
+    {
+        foreach (var note in CollectionsMarshal.AsSpan(_unseen))
+        {
+            if (IsAt(path, note.Place.Span, note.IsBelow) && note.Dots.Dominates(_table.Resolve(clock))) return true;
+        }
+
+        return HasRemoves && ResetNote.HidesFold(_tree, path, clock, _table);
+    }
+
     /// <summary>True if a note says that the effect of a write at a path was removed.</summary>
     /// <param name="path">The path of the item that the write adds.</param>
     /// <param name="id">The id of the write, in the form that items contain. Empty if it has none.</param>
     public bool HasId(ReadOnlySpan<byte> path, ReadOnlySpan<byte> id)
     {
-        if (!_hasIds || id.IsEmpty) return false;
+        if (!HasRemoves || id.IsEmpty) return false;
 
         // The note is at the same place, at a field above it, or at the key.
         byte[] note = [path[0], ItemPath.Removed, .. path[1..]];
@@ -178,6 +195,16 @@ internal sealed class KeyNotes
         }
 
         return false;
+    }
+
+    /// <summary>True for a share or a fold that a reset has seen completely.</summary>
+    private bool IsReset(in ItemView item)
+    {
+        if (!HasRemoves && _unseen is null) return false;
+        var isShare = Share.Is(item.Payload);
+        if (!(isShare || Subtotal.Is(item.Payload)) || !ItemPath.IsPlaceOfShares(item.Path)) return false;
+        if (isShare && AfterResets(item.Path, Share.Of(item.Payload)) is var share && share.Base.Position >= share.Total.Position) return true;
+        return Fold.ClockOf(item.Payload) is { } clock && HidesFold(item.Path, clock);
     }
 
     /// <summary>When a limit was last deleted; 0 if never. If several nodes deleted the same limit, the first one counts, so that a late delete spares a new limit.</summary>
@@ -242,6 +269,7 @@ internal sealed class KeyNotes
     {
         foreach (ref readonly var note in _tree.At(place))
         {
+            if (ResetNote.Is(note.Path, note.Payload)) continue;
             if ((!isAbove || note.Payload[0] == 1) && Contains(note.Payload[1..], id)) return true;
         }
 

@@ -17,6 +17,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     private MemberIndex? _index;
     private DateTimeOffset _time;
     private bool _isWhole;
+    private bool _hasOlderMembers;
     private ulong _random;
 
     public Key Key => _key;
@@ -56,6 +57,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
         Key key, ItemTree tree, OperationSequence? steps, in WriteContext context, Operation.RunCommands run, Slicer slicer)
     {
         (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
+        _hasOlderMembers = context.HasOlderMembers;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
         return Restart(tree, run);
     }
@@ -125,7 +127,11 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     /// <summary>Applies an operation to the whole key. Without a time to live, an existing key keeps its own.</summary>
     public async Sliced Apply(Operation operation, TimeSpan? timeToLive = null)
     {
-        var step = new WriteContext(_time, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive)) { OmitsPresence = true };
+        var step = new WriteContext(_time, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive))
+        {
+            OmitsPresence = true,
+            HasOlderMembers = _hasOlderMembers,
+        };
         if (await _steps!.Add(operation, step, _view?.Notes) is { } error)
             throw new RedisCommandException($"ERR {error.Sentence}");
         _view = null;

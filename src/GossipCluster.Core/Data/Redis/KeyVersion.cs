@@ -36,6 +36,7 @@ public static class KeyVersion
                 if (item.Path[1] != ItemPath.Field || !view.Counts(item) || !KeyView.IsContent(item)) continue;
                 var replica = view.Table[item.Slot];
                 sum = unchecked(sum + ItemHash.Of([], item.Path, replica.Node, replica.Generation, item.Counter, item.Payload));
+                sum = unchecked(sum + (UInt128)view.ResetOf(item));
             }
 
             await key.Slicer.Visit(slice.ByteCount);

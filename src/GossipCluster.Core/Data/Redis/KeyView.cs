@@ -74,11 +74,15 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     }
 
     /// <summary>The member of a collection to which an item belongs: an element, a position in a list, or a field of a hash. Null for other items.</summary>
-    public static ReadOnlyMemory<byte>? MemberOf(DataType type, in ItemView item)
+    public static ReadOnlyMemory<byte>? MemberOf(DataType type, in ItemView item) =>
+        item.Path.StartsWith(PathOf(type)) && IsContent(item) ? MemberAt(type, item.PathMemory) : null;
+
+    /// <summary>The member of a collection to which a path of content belongs; null if it belongs to none.</summary>
+    public static ReadOnlyMemory<byte>? MemberAt(DataType type, ReadOnlyMemory<byte> path)
     {
         var collection = PathOf(type);
-        if (!item.Path.StartsWith(collection) || !IsContent(item)) return null;
-        var rest = item.PathMemory[(collection.Length + 1)..];
+        if (!path.Span.StartsWith(collection)) return null;
+        var rest = path[(collection.Length + 1)..];
         if (type != DataType.Map) return rest;
         if ((DataType)rest.Span[0] is not (DataType.Register or DataType.Counter or DataType.SortedSet)) return null;
         var reader = new WireReader(rest.Span[1..]);
@@ -87,6 +91,11 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     }
 
     public bool Counts(in ItemView item) => Notes?.Has(item) != true;
+
+    /// <summary>By how many positions notes have moved the base of a share; 0 for other items.</summary>
+    public long ResetOf(in ItemView item) => Notes is { HasRemoves: true } notes && ItemPath.IsShare(item.Path, item.Payload)
+        ? notes.AfterResets(item.Path, Share.Of(item.Payload)).Base.Position - Share.Of(item.Payload).Base.Position
+        : 0;
 
     public bool HasContent(byte[] field) => HasContent(tree.Below(field));
 
@@ -128,13 +137,13 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     public List<double>? ReadTerms(ReadOnlySpan<byte> field)
     {
         if (Read(DataType.SortedSet, field) is not DataValue.Scores scores) return null;
-        var parts = new List<ScorePart>();
+        var score = new Score();
         foreach (ref readonly var item in tree.At([.. field, ItemPath.Element, .. scores.Members[0].Name.Span]))
         {
-            if (Counts(item)) parts.Add(ScorePart.Of(item));
+            if (Counts(item)) score.Add(item, Notes);
         }
 
-        return ScorePart.TermsOf(parts);
+        return score.Terms();
     }
 
     /// <summary>Finds a member of a collection in O(log n). Only members of sorted sets have a score other than 0.</summary>
@@ -174,7 +183,9 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
         ValueBuilder? value = null;
         foreach (ref readonly var item in items)
         {
-            if (Counts(item) && (type == DataType.Register || IsContent(item))) (value ??= DataTypes.NewValue(type)).Take(item.Path[fieldLength..], item, table);
+            if (!Counts(item) || (type != DataType.Register && !IsContent(item))) continue;
+            value ??= DataTypes.NewValue(type);
+            value.Take(item.Path[fieldLength..], item, table, Notes);
         }
 
         return ValueReader.ValueOf(value);

@@ -41,13 +41,16 @@ internal sealed class MemberIndex(DataType type, KeyView view)
         foreach (var item in TreeDifference.Of(before.Tree, view.Tree))
         {
             await slicer.Visit(4 * Slicer.LookupBytes);
-            if (!ItemPath.IsOfValue(item.Path) && (item.Path[1] != ItemPath.Life || item.Lifespan.From != life?.From)) return false;
-            if (KeyView.MemberOf(type, item) is not { } name) continue;
+            var isReset = ResetNote.Is(item.Path, item.Payload);
+            var isSameLife = item.Path[1] == ItemPath.Life && item.Lifespan.From == life?.From;
+            if (!ItemPath.IsOfValue(item.Path) && !isSameLife && !isReset) return false;
+            var changed = isReset ? KeyView.MemberAt(type, ResetNote.SharesOf(item.Path)) : KeyView.MemberOf(type, item);
+            if (changed is not { } name) continue;
             if (before.Find(type, name) is { } old) Members = Members.Remove(old);
 
             // A copy, because the name would keep this version of its leaf in memory.
             if (view.Find(type, name.ToArray()) is { } member) Members = Members.Add(member);
-            if (view.Counts(item)) NoteTimes(item, view.Notes!, life);
+            if (!isReset && view.Counts(item)) NoteTimes(item, view.Notes!, life);
         }
 
         return true;
@@ -63,7 +66,7 @@ internal sealed class MemberIndex(DataType type, KeyView view)
             {
                 if (!view.Counts(item) || KeyView.MemberOf(type, item) is not { } name) continue;
                 NoteTimes(item, view.Notes!, life);
-                if (type == DataType.SortedSet) scores.Take(item.Path[path.Length..], item, view.Table);
+                if (type == DataType.SortedSet) scores.Take(item.Path[path.Length..], item, view.Table, view.Notes);
                 else names.Add(new ScoredMember(name, 0));
             }
 

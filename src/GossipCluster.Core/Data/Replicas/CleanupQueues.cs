@@ -38,13 +38,15 @@ internal sealed class CleanupQueues
             var payload = edit.Content;
             if (ItemPath.HasLifespan(path)) Expiring.Add(key, Lifespan.Read(edit.Payload.Span).Until);
             if (ItemPath.IsAboutRemoves(path) || ItemPath.IsNote(path, payload)) AddWithNotes(key);
+            if (ResetNote.Is(path, payload)) continue;
             var ids = path[1] == ItemPath.Removed ? payload[1..] : WriteId.Of(path, payload);
             for (; !ids.IsEmpty; ids = ids[WriteId.ByteCount..]) LastMadeAt = Math.Max(LastMadeAt, WriteId.MadeAtOf(ids));
         }
 
         // A key that consists only of the record of when it exists was renewed here and deleted elsewhere.
+        // If only notes are left, they may have lost the share that needed them.
         var items = tree.GetEnumerator();
-        if (items.MoveNext() && ItemPath.IsAboutExpiry(items.Current.Path)) AddWithNotes(key);
+        if (items.MoveNext() && !ItemPath.IsOfValue(items.Current.Path)) AddWithNotes(key);
     }
 
     public void Clear()

@@ -18,6 +18,7 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
     public DataValue? Value { get; private set; }
 
     /// <summary>The items that count now. Notes about removes can use names of dots that only replicas know, so they apply here.</summary>
+    /// <remarks>Notes about chains stay, because a share counts only what they have not reset.</remarks>
     public static async Sliced<ItemTree> VisibleOf(ItemTree tree, ReplicaTable names, long now, Slicer slicer)
     {
         if (KeyNotes.Of(tree, names, now) is not { } notes) return tree;
@@ -29,6 +30,7 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
         {
             foreach (ref readonly var item in slice)
             {
+                if (ResetNote.Is(item.Path, item.Payload) && ResetNote.ChainOf(item.Payload) is not null) continue;
                 var isHidden = ItemPath.IsOfValue(item.Path) ? notes.Has(item) : dropsEnded && notes.HasExpired(item);
                 if (isHidden || ItemPath.IsAboutRemoves(item.Path))
                     (visible ??= new KeyEditor().Start(tree, slicer)).Add(ItemEdit.Drop(item));

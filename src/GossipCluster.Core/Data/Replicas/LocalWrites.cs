@@ -22,7 +22,7 @@ internal sealed class LocalWrites
     public LocalWrites(DurableState durable, PendingChanges pending, KeyJoin join, DeltaBuilder delta, SettledItems settled)
     {
         (_durable, _pending, _join, _delta) = (durable, pending, join, delta);
-        _stager = new OperationStager(durable.Table, delta, settled, pending.Clock, durable.Log.Stable);
+        _stager = new OperationStager(durable.Table, delta, settled, pending.Clock, durable.Log.Stable, durable.Options.ShareRules);
         Commands = new CommandRunner(durable.Table, delta, _stager, durable.Options.Limits, durable.Options.Scripts);
     }
 

@@ -117,6 +117,7 @@ internal sealed class OwnRecords(
         views.BreakAll();
         feed.Journal?.Clear();
         (settled.UpTo, settled.ExpiredUpTo, settled.PassedUpTo) = (0, 0, 0);
+        settled.Agreed = DotSet.Empty;
         pending.Own.Use(lastCounter);
         pending.Own.Floor = Math.Max(pending.Own.Floor, lastCounter);
         pending.FollowDurable();

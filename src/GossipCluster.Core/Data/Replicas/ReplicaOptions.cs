@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -26,6 +27,8 @@ public sealed record ReplicaOptions
 
     /// <summary>The limits of operations and keys.</summary>
     public OperationLimits Limits { get; init; } = OperationLimits.Default;
+
+    internal ShareRules ShareRules { get; init; } = ShareRules.Default;
 
     /// <summary>Runs the scripts of Redis clients. Without one, scripts are refused.</summary>
     public IScriptEngine? Scripts { get; init; }

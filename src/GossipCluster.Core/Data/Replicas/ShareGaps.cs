@@ -4,8 +4,8 @@ namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Finds changes that are safe to join only after the earlier changes of their key (docs/design.md#0032).</summary>
 /// <remarks>
-/// A node's share of a counter includes its previous share, and supersedes only that one. A replica that has the first and the third
-/// share counts the first one twice: until the second one arrives, and forever if that one is lost with its disk.
+/// A share includes the previous share of its node, and supersedes only that one. Shares of older versions have no chain, so a replica
+/// that has the first and the third counts the first one twice. A fold names its parts by dots that a replica far behind may not know.
 /// </remarks>
 internal static class ShareGaps
 {
@@ -24,7 +24,7 @@ internal static class ShareGaps
     {
         for (var items = delta.Items; items.MoveNext();)
         {
-            if (IsPlaceOfShares(items.Path.Span)) return true;
+            if (NeedsPast(items.Path.Span, items.Payload.Span)) return true;
         }
 
         return false;
@@ -34,13 +34,16 @@ internal static class ShareGaps
     {
         for (var pieces = delta.Pieces; pieces.MoveNext();)
         {
-            if (pieces.IsLive && IsPlaceOfShares(pieces.Path.Span)) return true;
+            if (pieces.IsLive && NeedsPast(pieces.Path.Span, pieces.Payload.Span)) return true;
         }
 
         return false;
     }
 
-    private static bool IsPlaceOfShares(ReadOnlySpan<byte> path) =>
-        (path[ItemPath.LastNodeOf(path, out var type)], type)
-        is (ItemPath.Value, DataType.Counter) or (ItemPath.Element, DataType.SortedSet);
+    private static bool NeedsPast(ReadOnlySpan<byte> path, ReadOnlySpan<byte> stored)
+    {
+        if (!ItemPath.IsPlaceOfShares(path)) return false;
+        var payload = ItemPath.HasLifespan(path) ? stored[Lifespan.ByteCount..] : stored;
+        return !Share.Is(payload) || Fold.MergedOf(payload) is not null;
+    }
 }

@@ -98,7 +98,7 @@ public abstract partial record Operation
         {
             var (receipt, form) = (new byte[WriteId.ByteCount + sizeof(ulong)], new WireWriter());
             id.CopyTo(receipt);
-            OperationWire.Write(form, Inner!);
+            OperationWire.Write(form, Inner!.After(seen: null));
             XxHash3.Hash(form.Written, receipt.AsSpan(WriteId.ByteCount));
             return receipt;
         }

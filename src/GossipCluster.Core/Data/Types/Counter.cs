@@ -1,4 +1,3 @@
-using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -15,7 +14,7 @@ public abstract partial record Operation
 
         internal override void Write(WireWriter writer) => writer.WriteSigned(By);
 
-        /// <summary>Increases this replica's share of the counter and no other. An increment with an id stays an item of its own until it is settled.</summary>
+        /// <summary>Increases this replica's share of the counter and no other. An increment with an id is an item of its own.</summary>
         internal override Sliced<OperationError?> Stage(OperationStager stager)
         {
             var (ids, writer) = (stager.Ids, stager.Writer);
@@ -27,7 +26,7 @@ public abstract partial record Operation
                 return ids.RefuseOther(amount.Written, payload => payload);
             }
 
-            if (ids.Id is null || ids.HasMany) return StageShare(stager, By, isOwnItem: false);
+            if (ids.Id is null || ids.HasMany) return StageWithoutId(stager);
             using (ids.Enter())
             {
                 if (ids.IsDone()) return null;
@@ -35,40 +34,7 @@ public abstract partial record Operation
 
             writer.Payload.WriteSigned(By);
             ids.Add();
-            return StageShare(stager, 0, isOwnItem: true);
-        }
-
-        private OperationError? StageShare(OperationStager stager, long more, bool isOwnItem)
-        {
-            var (cursor, writer, share, any, overflow) = (stager.Cursor, stager.Writer, 0L, false, false);
-            using (cursor.Enter(ItemPath.Value))
-            {
-                foreach (ref readonly var item in cursor.Items)
-                {
-                    any |= !cursor.IsKept(item);
-                    if (!cursor.IsOwnShare(item) || cursor.IsRemoved(item)) continue;
-                    overflow |= !TryAdd(share, new WireReader(item.Payload).ReadSigned(), out share);
-                }
-            }
-
-            overflow |= !TryAdd(share, more, out share);
-            if (overflow)
-            {
-                return new OperationError(
-                    OperationProblem.CounterOverflow,
-                    $"Adding {By} would exceed the counter's 64 bits on this node. Nothing was added. Use smaller steps or another counter.",
-                    DataType.Counter);
-            }
-
-            if (!stager.Increments.Take(ref share) && (isOwnItem || (more == 0 && any))) return null;
-            using var value = cursor.Enter(ItemPath.Value);
-            foreach (ref readonly var item in cursor.Items)
-            {
-                if (cursor.IsOwnShare(item)) writer.Supersede(item);
-            }
-
-            writer.Payload.WriteSigned(share);
-            writer.Add();
+            if (!stager.Context.HasOlderMembers) stager.Subtotals.FoldSettled();
             return null;
         }
 
@@ -77,91 +43,118 @@ public abstract partial record Operation
             sum = unchecked(left + right);
             return ((left ^ sum) & (right ^ sum)) >= 0;
         }
-    }
-}
 
-/// <summary>Moves increments with ids into the share of this replica, once they are settled.</summary>
-/// <remarks>If several nodes applied an increment, only the one with the least dot adds it. All are known, because it is settled.</remarks>
-internal sealed class SettledIncrements(KeyCursor cursor, DeltaBuilder delta, SettledItems settled)
-{
-    // Increments of other nodes may come first. If there are many, only one write in 64 looks behind them.
-    private const int CheckedMax = 64;
-    private const int TakesPerFullOne = 64;
-
-    private int _takes;
-
-    /// <summary>Supersedes those of the counter at the cursor, and adds them to a sum. Returns false if there are none.</summary>
-    public bool Take(ref long sum)
-    {
-        var isTaken = false;
-        var left = ++_takes % TakesPerFullOne == 0 ? int.MaxValue : CheckedMax;
-        var path = ReadOnlyMemory<byte>.Empty;
-        using var increments = cursor.Enter(ItemPath.Write);
-        foreach (ref readonly var item in cursor.ItemsBelow)
+        private OperationError? StageWithoutId(OperationStager stager)
         {
-            // Items with the same path are the same increment.
-            if (item.Path.SequenceEqual(path.Span)) continue;
-            path = item.PathMemory;
-            if (--left < 0 || !settled.IsSettled(path.Span[^WriteId.ByteCount..])) break;
-            if (cursor.IsRemoved(item) || OwnAmount(path.Span) is not { } amount) continue;
-            if (!Operation.Increment.TryAdd(sum, amount, out var next)) break;
-            (sum, isTaken) = (next, true);
-            foreach (ref readonly var same in cursor.Tree.At(path.Span)) delta.Supersede(same.Slot, same.Counter);
-            delta.EndGroup(path.Span, isBelow: false);
+            if (!stager.Context.HasOlderMembers) stager.Subtotals.FoldSettled();
+            using var value = stager.Cursor.Enter(ItemPath.Value);
+            if (By == 0 && stager.Cursor.Exists) return null;
+            var fits = stager.Context.HasOlderMembers ? TryAddWithoutChain(stager.Cursor, stager.Writer) : TryAddToChain(stager.Shares);
+            return fits ? null : new OperationError(
+                OperationProblem.CounterOverflow,
+                $"Adding {By} would exceed the counter's 64 bits on this node. Nothing was added. Use smaller steps or another counter.",
+                DataType.Counter);
         }
 
-        return isTaken;
-    }
-
-    /// <summary>Null unless this replica made the item with the least dot. The amounts differ only if a client used an id twice.</summary>
-    private long? OwnAmount(ReadOnlySpan<byte> path)
-    {
-        var least = default(Dot);
-        long? amount = null;
-        foreach (ref readonly var item in cursor.Tree.At(path))
+        private bool TryAddToChain(ShareStaging shares)
         {
-            var dot = new Dot(cursor.WriterOf(item), item.Counter);
-            if (item.Payload.IsEmpty || (least != default && least < dot)) continue;
-            (least, amount) = (dot, cursor.IsOwnShare(item) ? new WireReader(item.Payload).ReadSigned() : null);
+            var share = shares.Continue(Merge);
+            if (!TryAdd(share.Total.High, By, out var total)) return false;
+            shares.Add(share with { Total = share.Total with { High = total } });
+            return true;
         }
 
-        return amount;
+        /// <summary>The form that older versions read. These shares stay as they are once all members know chains.</summary>
+        private bool TryAddWithoutChain(KeyCursor cursor, ItemWriter writer)
+        {
+            var total = By;
+            foreach (ref readonly var item in cursor.Items)
+            {
+                if (!cursor.IsOwnShare(item) || Share.Is(item.Payload) || Subtotal.Is(item.Payload)) continue;
+                if (!cursor.IsRemoved(item) && !TryAdd(total, new WireReader(item.Payload).ReadSigned(), out total)) return false;
+                writer.Supersede(item);
+            }
+
+            writer.Payload.WriteSigned(total);
+            writer.Add();
+            return true;
+        }
+
+        private static Share? Merge(List<Share> shares)
+        {
+            var first = shares[0];
+            var total = CounterBuilder.SumOf(shares) + first.Base.High;
+            return total == (long)total ? first with { Total = first.Total with { High = (long)total } } : null;
+        }
     }
 }
 
 public abstract partial record DataValue
 {
-    /// <summary>The value of a counter: the sum of all shares.</summary>
-    public sealed record Counter(Int128 Sum) : DataValue(DataType.Counter);
+    /// <summary>The value of a counter: the sum of all increments that were not reset.</summary>
+    public sealed record Counter(Int128 Sum) : DataValue(DataType.Counter)
+    {
+        /// <summary>For <see cref="SeenShares"/>; null if the counter has no share with a chain.</summary>
+        internal SharesAt? Shares { get; init; }
+
+        /// <summary>True if the sums are equal.</summary>
+        public bool Equals(Counter? other) => Sum == other?.Sum;
+
+        /// <inheritdoc/>
+        public override int GetHashCode() => Sum.GetHashCode();
+    }
 }
 
+/// <summary>Adds up shares, the subtotal and increments with ids.</summary>
 internal sealed class CounterBuilder : ValueBuilder
 {
-    private Int128 _sum;
-    private ReadOnlyMemory<byte> _last;
-    private Dot _lastDot;
-    private long _lastAmount;
+    private Int128 _others;
+    private ChainedShares _shares;
+    private ReadOnlyMemory<byte> _pathOfShares;
+    private FoldedIncrements? _folded;
+    private SingleIncrements _singles;
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
+    public static Int128 SumOf(List<Share> shares)
     {
-        var amount = new WireReader(item.Payload).ReadSigned();
-        if (path[0] == ItemPath.Write)
-        {
-            // Items with the same path follow each other: the same increment, applied on several nodes. The least dot counts, if a client has used an id twice.
-            var dot = new Dot(table[item.Slot], item.Counter);
-            if (path.SequenceEqual(_last.Span))
-            {
-                if (_lastDot < dot) return;
-                _sum -= _lastAmount;
-            }
-
-            (_last, _lastDot, _lastAmount) = (item.PathMemory[^path.Length..], dot, amount);
-        }
-
-        _sum += amount;
+        var sum = Int128.Zero;
+        foreach (var share in shares) sum += (Int128)share.Total.High - share.Base.High;
+        return sum;
     }
 
-    public override void Take(ReadOnlySpan<byte> path, IdRun run) => _sum += run.Sum.Total;
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
+    {
+        if (path[0] == ItemPath.Write)
+        {
+            if (_folded?.Includes(item, table) != true) _singles.Add(item, table);
+        }
+        else if (Share.Is(item.Payload))
+        {
+            _shares.Add(item, notes);
+            _pathOfShares = item.PathMemory;
+        }
+        else if (Subtotal.Is(item.Payload))
+        {
+            _folded ??= new FoldedIncrements();
+            _folded.Add(item);
+        }
+        else
+        {
+            _others += new WireReader(item.Payload).ReadSigned();
+        }
+    }
 
-    public override DataValue ToValue() => new DataValue.Counter(_sum);
+    public override bool TryTake(ReadOnlySpan<byte> path, IdRun run)
+    {
+        if (WriteId.NumberOf(path[1..]) <= _folded?.Newest?.UpTo) return false;
+        _others += run.Sum.Total;
+        return true;
+    }
+
+    public override DataValue ToValue()
+    {
+        var sum = _others + _singles.Sum + (_folded?.Newest?.Sum ?? 0);
+        return _shares.Counting is { } shares
+            ? new DataValue.Counter(sum + SumOf(shares)) { Shares = new SharesAt(_pathOfShares, shares) }
+            : new DataValue.Counter(sum);
+    }
 }

@@ -23,10 +23,12 @@ internal abstract class ValueBuilder
     /// <param name="path">The part of the item's path that is below the key or field.</param>
     /// <param name="item">The item.</param>
     /// <param name="table">The replica ids of the slots.</param>
-    public abstract void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table);
+    /// <param name="notes">The notes of the key; null if it has none. They do not hide the item.</param>
+    public abstract void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes);
 
     /// <summary>Adds the remaining increments of a counter. The path is that of the first one, below the key or field.</summary>
-    public virtual void Take(ReadOnlySpan<byte> path, IdRun run) => throw new UnreachableException("Only counters have runs.");
+    /// <returns>False if they must be added one by one.</returns>
+    public virtual bool TryTake(ReadOnlySpan<byte> path, IdRun run) => throw new UnreachableException("Only counters have runs.");
 
     /// <summary>The value of all items that were added. Not called if there is none.</summary>
     public abstract DataValue ToValue();

@@ -38,7 +38,8 @@ internal sealed class FlagBuilder : ValueBuilder
 {
     private bool _enabled;
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table) => _enabled |= path[0] == ItemPath.Value;
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes) =>
+        _enabled |= path[0] == ItemPath.Value;
 
     public override DataValue ToValue() => new DataValue.Flag(_enabled);
 }

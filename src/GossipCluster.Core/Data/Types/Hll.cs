@@ -99,7 +99,8 @@ internal sealed class HllBuilder : ValueBuilder
 {
     private readonly HllRegisters _registers = new();
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table) => _registers.Join(item.Payload);
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes) =>
+        _registers.Join(item.Payload);
 
     public override DataValue ToValue() => new DataValue.Hll(_registers.Estimate()) { Registers = _registers };
 }

@@ -29,9 +29,12 @@ internal sealed class ItemWriter(KeyCursor cursor, DeltaBuilder delta)
     }
 
     /// <summary>Adds a note about this place, with the <see cref="Payload"/>.</summary>
-    public void AddNote(byte node)
+    public void AddNote(byte node) => AddAt([cursor.Root, node, .. cursor.Path.IsEmpty ? [] : cursor.Path[1..]]);
+
+    /// <summary>Adds an item at any path, with the <see cref="Payload"/>.</summary>
+    public void AddAt(ReadOnlySpan<byte> path)
     {
-        delta.Add([cursor.Root, node, .. cursor.Path.IsEmpty ? [] : cursor.Path[1..]], Payload.Written);
+        delta.Add(path, Payload.Written);
         Start(Life);
     }
 

@@ -61,7 +61,7 @@ internal sealed class LimitLedger(long? ring = null) : ValueBuilder
     /// <summary>The stock that is not taken, and that none of these accounts has asked for.</summary>
     public long RemainingWithout(Func<LimitAccount, bool> keepsRights) => StockLess(_accounts.Values.Select(account => keepsRights(account) ? account.Asked : account.Taken));
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table) => Take(item);
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes) => Take(item);
 
     /// <summary>Adds an item. Items must come in the order of their paths.</summary>
     public void Take(in ItemView item)

@@ -127,7 +127,7 @@ internal sealed class ListBuilder : ValueBuilder
 
     public static ReadOnlyMemory<byte> ValueOf(in ItemView item) => item.PayloadMemory[^(WriteId.Skip(item.Payload).Length - 1)..];
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] != ItemPath.Element) return;
 

@@ -133,7 +133,7 @@ internal sealed class MapBuilder : ValueBuilder
 
     public override bool HasValue => _hasPresence || _fields.Exists(entry => entry.Value.HasValue);
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] != ItemPath.Field)
         {
@@ -142,13 +142,13 @@ internal sealed class MapBuilder : ValueBuilder
         }
 
         var field = FieldAt(path, item, out var below);
-        field.Take(below, item, table);
+        field.Take(below, item, table, notes);
     }
 
-    public override void Take(ReadOnlySpan<byte> path, IdRun run)
+    public override bool TryTake(ReadOnlySpan<byte> path, IdRun run)
     {
         var field = FieldAt(path, run.First, out var below);
-        field.Take(below, run);
+        return field.TryTake(below, run);
     }
 
     public override DataValue ToValue() => ToValue(Slicer.Unlimited).GetResult();

@@ -17,6 +17,12 @@ public abstract partial record Operation
     /// <summary>The data type that the operation is for; null if it is for any type.</summary>
     public DataType? Type { get; }
 
+    /// <summary>What the client has read of counters and scores, from its context. Only removes use it.</summary>
+    public SeenShares? Seen { get; private init; }
+
+    /// <summary>The operation with what the client has read, if it removes anything.</summary>
+    public Operation After(SeenShares? seen) => seen == Seen || !Removes ? this : this with { Seen = seen };
+
     /// <summary>The operation without its conditions; null if it has nothing else.</summary>
     public virtual Operation? WithoutConditions() => this;
 
@@ -48,7 +54,7 @@ public abstract partial record Operation
     /// <summary>Removes the whole datum, whatever its type is.</summary>
     public sealed record Delete() : Operation(type: null)
     {
-        /// <summary>The only instance.</summary>
+        /// <summary>A delete without <see cref="Seen"/>.</summary>
         public static readonly Delete Instance = new();
 
         /// <inheritdoc/>

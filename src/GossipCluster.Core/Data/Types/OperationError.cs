@@ -52,6 +52,9 @@ public enum OperationProblem
 
     /// <summary>The key does not meet a condition of <see cref="Operation.Conditional"/>.</summary>
     ConditionFailed,
+
+    /// <summary>A number has changed since the context was made, and the context does not show how much of it the client saw.</summary>
+    ContextOutdated,
 }
 
 /// <summary>Says why an operation was refused.</summary>
@@ -67,6 +70,12 @@ public sealed record OperationError(OperationProblem Problem, string Sentence, D
 
     internal static OperationError IdReused(DataType type) =>
         new(OperationProblem.IdReused, "The idempotency key was used for another write. Nothing was changed. Use a new key.", type);
+
+    internal static OperationError ContextOutdated(DataType type) => new(
+        OperationProblem.ContextOutdated,
+        "Nothing was changed: a counter or score has changed since this context was made, and the context does not show how much of it "
+        + "you saw. Read the key again and use the context of that response.",
+        type);
 
     internal static OperationError NotPresent(string what, DataType type) =>
         new(OperationProblem.NotPresent, $"Precondition failed: not present: \"{what}\"", type);

@@ -14,20 +14,27 @@ internal sealed class OperationStager
     private readonly ReplicaTable _table;
     private readonly DeltaBuilder _delta;
     private readonly DotSet.Builder _stable;
+    private readonly DotSet.Builder _stagedClock;
+    private readonly ShareRules _rules;
     private readonly ExpiryStaging _expiry;
     private WriteContext _context;
     private DotSet _unseen = DotSet.Empty;
     private RemoveStaging? _removes;
+    private SeenShares? _seen;
     private bool _omitsPresence;
 
     /// <summary>Only reads the two clocks: the durable and staged dots, and those that every primary is known to have had.</summary>
-    public OperationStager(ReplicaTable table, DeltaBuilder delta, SettledItems settled, DotSet.Builder stagedClock, DotSet.Builder stable)
+    public OperationStager(
+        ReplicaTable table, DeltaBuilder delta, SettledItems settled, DotSet.Builder stagedClock, DotSet.Builder stable, ShareRules rules)
     {
+        _stagedClock = stagedClock;
+        _rules = rules;
         (_table, _delta, Settled, _stable) = (table, delta, settled, stable);
         Cursor = new KeyCursor(table);
         Writer = new ItemWriter(Cursor, delta);
         Ids = new IdStaging(Cursor, Writer, settled);
-        Increments = new SettledIncrements(Cursor, delta, settled);
+        Shares = new ShareStaging(Cursor, Writer, settled, table, rules);
+        Subtotals = new SubtotalStaging(Cursor, Writer, settled, table);
         _expiry = new ExpiryStaging(Cursor, Writer, Ids, delta, stagedClock);
     }
 
@@ -37,11 +44,14 @@ internal sealed class OperationStager
 
     public IdStaging Ids { get; }
 
-    public SettledIncrements Increments { get; }
+    public ShareStaging Shares { get; }
+
+    public SubtotalStaging Subtotals { get; }
 
     public SettledItems Settled { get; }
 
-    public RemoveStaging Removes => _removes ??= new(Cursor, Writer, Ids, _expiry, _delta, _context.Observed, _unseen, Slicer);
+    public RemoveStaging Removes =>
+        _removes ??= new(Cursor, Writer, Ids, _expiry, NewReset(_seen, _context.Observed), _delta, _context.Observed, _unseen, Slicer);
 
     /// <summary>The data type of the key.</summary>
     public DataType Type { get; private set; }
@@ -83,6 +93,12 @@ internal sealed class OperationStager
         var isNoted = operation is not (Operation.ChangeLimit or Operation.Increment) && Ids.IsNoted();
         return isNoted ? RefuseOtherThanNoted(operation) : Stage(operation);
     }
+
+    /// <summary>Begins the notes of a reset.</summary>
+    /// <param name="seen">What the client has read of shares.</param>
+    /// <param name="observed">The clock of the client's context; null if the reset sees what this replica has.</param>
+    public ResetStaging NewReset(SeenShares? seen, DotSet? observed) =>
+        new(Cursor, Writer, _table, _stagedClock, _rules, _context with { Observed = observed }, observed is null ? null : seen);
 
     /// <summary>Forgets the last key, which may be large and deleted.</summary>
     public void Release()
@@ -147,7 +163,8 @@ internal sealed class OperationStager
     /// <summary>Stages the change of a write that has begun, with the expiry of its key.</summary>
     public async Sliced<OperationError?> Stage(Operation operation)
     {
-        if (await operation.Stage(this) is { } refused) return refused;
+        _seen = operation.Seen;
+        if ((await operation.Stage(this) ?? _removes?.Refusal) is { } refused) return refused;
 
         // If a remove were repeated, it would find nothing to remove, or something that was added since.
         if (Ids.Id is not null && operation.Removes && _context.Observed is null) Ids.Add();

@@ -4,12 +4,14 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>The binary form of an <see cref="Operation"/>, for a node that forwards it to the coordinator: the data type, then what <see
-/// cref="Operation.Write"/> writes. The data type of a delete is 0, of conditions 253, of commands 254, and of a touch 255.</summary>
+/// cref="Operation.Write"/> writes. The data type of a delete is 0, of conditions 253, of commands 254, and of a touch 255.
+/// 252 and the <see cref="SeenShares"/> may come first.</summary>
 /// <remarks>
 /// Reading checks only the form, and that maps are nested no deeper than <see cref="OperationLimits.DepthMax"/>. <see cref="OperationValidator"/> checks the content.
 /// </remarks>
 public static class OperationWire
 {
+    private const byte SeenType = 252;
     private const byte ConditionalType = 253;
     private const byte CommandsType = 254;
     private const byte TouchType = 255;
@@ -17,6 +19,12 @@ public static class OperationWire
     /// <summary>Appends the bytes of an operation.</summary>
     public static void Write(WireWriter writer, Operation operation)
     {
+        if (operation.Seen is { } seen)
+        {
+            writer.WriteByte(SeenType);
+            writer.WritePrefixed(seen.Bytes.Span);
+        }
+
         writer.WriteByte(operation switch
         {
             Operation.RunCommands => CommandsType,
@@ -41,6 +49,7 @@ public static class OperationWire
     private static Operation? Read(byte type, ref WireReader reader, int depth)
     {
         if (reader.Failed) return null;
+        if (type == SeenType && depth == 0) return ReadWithSeen(ref reader);
         if (type == 0) return Operation.Delete.Instance;
         if (type == TouchType) return Operation.Touch.Instance;
         if (type == CommandsType) return Operation.RunCommands.Form.Read(ref reader);
@@ -52,5 +61,13 @@ public static class OperationWire
 
         var operation = DataTypes.ReadOperation((DataType)type, ref reader, depth);
         return reader.Failed ? null : operation;
+    }
+
+    private static Operation? ReadWithSeen(ref WireReader reader)
+    {
+        var seen = SeenShares.TryRead(reader.ReadPrefixed(SeenShares.BytesMax));
+        var type = reader.ReadByte();
+        if (seen is null || type == SeenType) reader.Fail("the shares that a client has read, and its operation");
+        return Read(type, ref reader, depth: 0)?.After(seen);
     }
 }

@@ -96,7 +96,7 @@ internal sealed class RegisterBuilder : ValueBuilder
         return payload[^reader.Remaining..];
     }
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] == ItemPath.Write)
         {

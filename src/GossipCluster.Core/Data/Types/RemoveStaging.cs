@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Data.Types;
 /// replica lacks. If that arrives later, it stays removed (docs/design.md#0035).
 /// </remarks>
 internal sealed class RemoveStaging(
-    KeyCursor cursor, ItemWriter writer, IdStaging ids, ExpiryStaging expiry, DeltaBuilder delta,
+    KeyCursor cursor, ItemWriter writer, IdStaging ids, ExpiryStaging expiry, ResetStaging resets, DeltaBuilder delta,
     DotSet? observed, DotSet unseen, Slicer slicer)
 {
     // The items with ids that the client has not observed, and the ids that it has.
@@ -19,6 +19,9 @@ internal sealed class RemoveStaging(
 
     // The key without the removed fields.
     private KeyEditor? _remaining;
+
+    /// <inheritdoc cref="ResetStaging.Refusal"/>
+    public OperationError? Refusal => resets.Refusal;
 
     /// <summary>Supersedes the observed items, and notes their writes, which may still be applied elsewhere.</summary>
     /// <param name="isBelow">True to include everything below this place.</param>
@@ -52,6 +55,7 @@ internal sealed class RemoveStaging(
         if (count > 0) await ids.NoteRemoved(isBelow, slicer);
         ids.ForgetKept();
         NoteUnseen(isBelow);
+        await resets.End(isBelow, fields, slicer);
         return count > 0 || observed is not null;
     }
 
@@ -66,7 +70,9 @@ internal sealed class RemoveStaging(
         // A client that has seen an expired item removes it, too: the key may have been renewed elsewhere.
         if (!ItemPath.IsOfValue(item.Path) || (cursor.IsRemoved(item) && !(observed is not null && cursor.HasExpired(item)))) return true;
         var id = WriteId.Of(item.Path, item.Payload);
-        if (observed is not null && !observed.Contains(cursor.WriterOf(item), item.Counter))
+        var isObserved = observed?.Contains(cursor.WriterOf(item), item.Counter) != false;
+        if (ResetStaging.Concerns(item)) isObserved = resets.Take(item, isObserved);
+        if (!isObserved)
         {
             if (!id.IsEmpty) _unobserved.Add(ItemEdit.Drop(item));
             return !id.IsEmpty;

@@ -18,7 +18,8 @@ internal static class ScoreSum
         return !double.IsFinite(high) ? (own.Sum() + by, 0) : (high, Of([.. others, high]) == after ? 0 : low);
     }
 
-    private static (double Sum, double Error) WithError(IEnumerable<double> terms)
+    /// <summary>The rounded sum, and what the rounding has lost.</summary>
+    public static (double Sum, double Error) WithError(IEnumerable<double> terms)
     {
         var (sum, errors) = (0.0, 0.0);
 

@@ -73,7 +73,7 @@ internal sealed class SetBuilder(DataType type) : ValueBuilder
 {
     private readonly List<ReadOnlyMemory<byte>> _elements = [];
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         // Items with the same path follow each other, so comparing with the last element is enough to find a duplicate.
         if (path[0] != ItemPath.Element || (_elements.Count > 0 && _elements[^1].Span.SequenceEqual(path[1..]))) return;

@@ -33,6 +33,23 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// </summary>
     public DotSet CompleteSince { get; set; } = DotSet.Empty;
 
+    /// <summary>
+    /// Dots that every member with data had when the writes up to <see cref="UpTo"/> were made. This replica has all that the members did
+    /// before they had these dots, also what they had only proposed then (docs/design.md#0052).
+    /// </summary>
+    public DotSet Agreed { get; set; } = DotSet.Empty;
+
+    /// <summary>True if a fold waits until more dots are <see cref="Agreed"/>.</summary>
+    public bool AwaitsAgreement { get; set; }
+
+    /// <summary>True if all members have an item. Otherwise they will be asked.</summary>
+    public bool AskIfAgreed(in ItemView item)
+    {
+        var isAgreed = IsAgreed(item);
+        AwaitsAgreement |= !isAgreed;
+        return isAgreed;
+    }
+
     /// <summary>True if no node accepts the write any more, and everything that it did is known here.</summary>
     public bool IsSettled(ReadOnlySpan<byte> id) => WriteId.MadeAtOf(id) <= UpTo;
 
@@ -44,13 +61,25 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     public async Sliced<bool> Delete(ItemTree tree, long now, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
-        var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, slicer);
+        var keepsNumbers = notes is not null && !AreUnseenAgreed(tree);
+        var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, keepsNumbers, slicer);
         var (isOpen, hasValue, isWhole, left) = (keepsDots, false, true, default(DotBitmap));
         SortedSet<UInt128>? repeatable = null;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
             {
+                if (ResetNote.Is(item.Path, item.Payload))
+                {
+                    // A note that a share needs waits for no round. But this pass may delete that share.
+                    var isNeeded = IsNeeded(item, tree, notes!);
+                    var isOver = !isNeeded && IsAgreed(item);
+                    isOpen |= isNeeded ? left is not null : !isOver;
+                    isWhole &= isOver;
+                    if (isOver) (left ??= new DotBitmap()).Add(item.Slot, item.Counter);
+                    continue;
+                }
+
                 hasValue |= ItemPath.IsOfValue(item.Path);
                 var isNote = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload);
                 var hasExpired = !isNote && notes?.HasExpired(item) == true;
@@ -61,7 +90,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 var isAlone = ItemPath.IsAboutExpiry(item.Path) && !hasValue;
 
                 // A removed item goes with its note even if it has expired, because the key may have been renewed elsewhere.
-                var isRemovedForGood = isRemoved && (id.IsEmpty || IsSettled(id));
+                var isRemovedForGood = isRemoved && (id.IsEmpty || IsSettled(id)) && !(keepsNumbers && MayBeFolded(item));
                 var isLeft = hasExpired ? IsOver(item, notes!) || (isRemovedForGood && ItemPath.IsOfValue(item.Path))
                     : isAlone ? CompleteSince.Contains(table[item.Slot], item.Counter)
                     : !isNote ? isRemovedForGood
@@ -100,6 +129,35 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         await Supersede(tree, dots, isWhole, slicer);
     }
 
+    private bool IsAgreed(in ItemView item) => Agreed.Contains(table[item.Slot], item.Counter);
+
+    private static bool MayBeFolded(in ItemView item) => ItemPath.IsOfValue(item.Path) && ResetStaging.Concerns(item);
+
+    /// <summary>Until all members have a note about unseen dots, one of them may fold the items that it hides.</summary>
+    private bool AreUnseenAgreed(ItemTree tree)
+    {
+        foreach (ref readonly var note in tree.Below([tree.RootByte, ItemPath.Unseen]))
+        {
+            if (!IsAgreed(note)) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>True if a share would count what a note has reset. Its writer has not replaced it since.</summary>
+    private static bool IsNeeded(in ItemView note, ItemTree tree, KeyNotes notes)
+    {
+        if (ResetNote.ChainOf(note.Payload) is not var (chain, seen)) return false;
+        foreach (ref readonly var item in tree.At(ResetNote.SharesOf(note.Path)))
+        {
+            if (!Share.Is(item.Payload) || notes.IsRemoved(item)) continue;
+            var share = Share.Of(item.Payload);
+            if (share.Chain == chain && share.Base.Position < seen.Position) return true;
+        }
+
+        return false;
+    }
+
     private bool MayBeRepeated(ReadOnlySpan<byte> id) => !id.IsEmpty && WriteId.MadeAtOf(id) > Math.Max(UpTo, ExpiredUpTo);
 
     /// <summary>Leaves the note that a delete of the key would leave, so that a retry of these writes has no effect.</summary>
@@ -130,13 +188,14 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     }
 
     /// <summary>True if an item was removed before it arrived, and its write may still be applied elsewhere. The item then shows which write that is.</summary>
-    private async Sliced<bool> HasUnsettledRemoved(ItemTree tree, KeyNotes notes, Slicer slicer)
+    private async Sliced<bool> HasUnsettledRemoved(ItemTree tree, KeyNotes notes, bool keepsNumbers, Slicer slicer)
     {
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
             {
                 if (WriteId.Of(item.Path, item.Payload) is { IsEmpty: false } id && !IsSettled(id) && notes.Has(item)) return true;
+                if (keepsNumbers && MayBeFolded(item) && notes.IsRemoved(item)) return true;
             }
 
             await slicer.Visit(slice.ByteCount);

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -22,7 +21,8 @@ public abstract partial record Operation
     /// A member is a register and a counter in one (docs/design.md#0042).
     /// <code>
     /// payload := [00 id] 01 score(8) timestamp(8)
-    ///          | 02 share(8)                        the sum of one replica's increments; two items if it has many digits
+    ///          | 02 share(8)                        the share of an older version; two items if it has many digits
+    ///          | 03 ...                             see Share
     /// </code>
     /// </remarks>
     public sealed record UpdateSortedSet(IReadOnlyList<ScoredMember> Add, IReadOnlyList<ReadOnlyMemory<byte>> Remove)
@@ -70,8 +70,9 @@ public abstract partial record Operation
             foreach (var (name, score) in Add.Count <= 1 ? Add : Add.Reverse().DistinctBy(member => member.Name, ElementList.ByContent))
             {
                 using var place = stager.Cursor.Enter(ItemPath.Element, name.Span);
-                if (IsIncrement) StageShare(stager, score);
-                else if (!stager.Ids.IsDone()) StageScore(stager, score);
+                if (IsIncrement && stager.Context.HasOlderMembers) StageShareWithoutChain(stager, score);
+                else if (IsIncrement) StageShare(stager, score);
+                else if (!stager.Ids.IsDone()) await StageScore(stager, score);
                 else if (RefuseOtherScore(stager, score) is { } reused) return reused;
                 await stager.Visit(name.Length);
             }
@@ -82,37 +83,75 @@ public abstract partial record Operation
         private static OperationError? RefuseOtherScore(OperationStager stager, double score) =>
             stager.Ids.RefuseOther(new ScorePart(score, 0).ToBytes().AsSpan(1..9), payload => WriteId.Skip(payload)[1..9]);
 
-        private static void StageScore(OperationStager stager, double score)
+        private static async Sliced StageScore(OperationStager stager, double score)
         {
             var timestamp = stager.Context.Now.UtcTicks;
+            ResetStaging? reset = null;
             foreach (ref readonly var item in stager.Cursor.Items)
             {
+                var isChained = Share.Is(item.Payload);
+                if (isChained && !stager.Cursor.IsRemoved(item))
+                {
+                    reset ??= stager.NewReset(seen: null, observed: null);
+                    reset.Take(item, isObserved: true);
+                }
+
                 // With an id, AddMember leaves older items. Older scores lose by their timestamps, but shares would still count.
-                if (ScorePart.Of(item).Timestamp is { } older) timestamp = Math.Max(timestamp, older + 1);
+                if (!isChained && ScorePart.Of(item).Timestamp is { } older) timestamp = Math.Max(timestamp, older + 1);
                 else if (stager.Ids.Id is not null) stager.Writer.Delete(item);
             }
 
             stager.AddMember(new ScorePart(score, timestamp).ToBytes());
+            if (reset is not null) await reset.End(isBelow: false, remaining: null, stager.Slicer);
         }
 
         private void StageShare(OperationStager stager, double by)
         {
-            var (own, others) = (new List<double>(), new List<ScorePart>());
+            var share = stager.Shares.Continue(Merge);
+            var position = share.Total.Position;
+            if (Score.IsSpent(share)) share = share with { Total = new Tally(position), Base = new Tally(position - 1) };
+
+            var score = new Score();
             foreach (ref readonly var item in stager.Cursor.Items)
             {
-                var (part, counts) = (ScorePart.Of(item), !stager.Cursor.IsRemoved(item));
-                var isOwn = part.Timestamp is null && stager.Cursor.IsOwnShare(item);
-                if (counts && isOwn) own.Add(part.Number);
-                else if (counts) others.Add(part);
+                if (!stager.Cursor.IsRemoved(item)) score.Add(item, stager.Cursor.Notes);
+            }
+
+            var total = Increase([.. score.Terms(without: share.Chain), .. Score.TermsOfBase(share)], Score.TermsOf(share.Total), by);
+            stager.Shares.Add(share with { Total = Score.TallyOf(position, total) });
+        }
+
+        /// <summary>The form that older versions read. These shares stay as they are once all members know chains.</summary>
+        private void StageShareWithoutChain(OperationStager stager, double by)
+        {
+            var (own, others) = (new List<double>(), new Score());
+            foreach (ref readonly var item in stager.Cursor.Items)
+            {
+                var counts = !stager.Cursor.IsRemoved(item);
+                var isOwn = stager.Cursor.IsOwnShare(item) && !Share.Is(item.Payload) && ScorePart.Of(item).Timestamp is null;
+                if (counts && isOwn) own.Add(ScorePart.Of(item).Number);
+                else if (counts) others.Add(item, stager.Cursor.Notes);
                 if (isOwn) stager.Writer.Supersede(item);
             }
 
-            var (high, low) = IsDecimal ? DecimalAmount.Increment(own, by) : ScoreSum.Increment(ScorePart.TermsOf(others), own, by);
+            var (high, low) = Increase(others.Terms(), own, by);
             foreach (var share in low == 0 ? [high] : (ReadOnlySpan<double>)[high, low])
             {
                 stager.Writer.Payload.WriteBytes(new ScorePart(share, null).ToBytes());
                 stager.Writer.Add();
             }
+        }
+
+        private (double High, double Low) Increase(List<double> others, List<double> own, double by) =>
+            IsDecimal ? DecimalAmount.Increment(own, by) : ScoreSum.Increment(others, own, by);
+
+        private Share? Merge(List<Share> shares)
+        {
+            var first = shares[0];
+            List<double> terms = [.. Score.TermsOf(first.Total), .. shares.Skip(1).SelectMany(Score.TermsOf)];
+            if (Score.IsSpent(first) || !double.IsFinite(ScoreSum.Of(terms))) return null;
+            var total = IsDecimal ? DecimalAmount.Increment(terms, 0) : ScoreSum.WithError(terms);
+            return first with { Total = Score.TallyOf(first.Total.Position, total) };
         }
     }
 }
@@ -124,60 +163,28 @@ public abstract partial record DataValue
     {
         /// <summary>The numbers whose sum is the score of the only member; null if there are more members or none.</summary>
         internal List<double>? Terms { get; init; }
-    }
-}
 
-/// <summary>An item of a member: a score with its timestamp, or a share without one.</summary>
-internal readonly record struct ScorePart(double Number, long? Timestamp, UInt128 Id = default)
-{
-    public static ScorePart Of(in ItemView item)
-    {
-        var content = WriteId.Skip(item.Payload);
-        return new ScorePart(
-            BinaryPrimitives.ReadDoubleLittleEndian(content[1..]),
-            content[0] == 1 ? BinaryPrimitives.ReadInt64LittleEndian(content[9..]) : null,
-            item.Payload[0] == 0 ? WriteId.NumberOf(item.Payload[1..]) : 0);
-    }
-
-    /// <summary>The last score plus all shares. Infinity minus infinity is 0.</summary>
-    public static double Sum(List<ScorePart> parts)
-    {
-        var sum = parts is [var only] ? only.Number : ScoreSum.Of(TermsOf(parts));
-        return sum is double.NaN or 0 ? 0 : sum;
-    }
-
-    /// <summary>The last score, which is 0 if there is none, and all shares.</summary>
-    public static List<double> TermsOf(List<ScorePart> parts)
-    {
-        var scores = parts.Where(part => part.Timestamp is not null && !IsRepetition(part));
-        var last = scores.DefaultIfEmpty().MaxBy(part => (part.Timestamp, part.Number));
-        return [last.Number, .. parts.Where(part => part.Timestamp is null).Select(part => part.Number)];
-
-        bool IsRepetition(ScorePart part) => part.Id != 0 && parts.Exists(first => first.Id == part.Id && first.Timestamp < part.Timestamp);
-    }
-
-    public byte[] ToBytes()
-    {
-        var writer = new WireWriter(17);
-        writer.WriteByte(Timestamp is null ? (byte)2 : (byte)1);
-        Forms.Real.Write(writer, Number);
-        if (Timestamp is { } timestamp) writer.WriteUInt64(unchecked((ulong)timestamp));
-        return writer.ToArray();
+        /// <summary>For <see cref="SeenShares"/>; null if no member has a share with a chain.</summary>
+        internal List<SharesAt>? Shares { get; init; }
     }
 }
 
 internal sealed class SortedSetBuilder : ValueBuilder
 {
     private readonly List<ScoredMember> _members = [];
-    private readonly List<ScorePart> _parts = [];
+    private readonly Score _score = new();
+    private List<SharesAt>? _shares;
 
-    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table)
+    public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] != ItemPath.Element) return;
         if (_members.Count > 0 && _members[^1].Name.Span.SequenceEqual(path[1..])) _members.RemoveAt(_members.Count - 1);
-        else _parts.Clear();
-        _parts.Add(ScorePart.Of(item));
-        _members.Add(new ScoredMember(item.PathMemory[^(path.Length - 1)..], ScorePart.Sum(_parts)));
+        else _score.Clear();
+
+        var hadShares = _score.Shares is not null;
+        _score.Add(item, notes);
+        _members.Add(new ScoredMember(item.PathMemory[^(path.Length - 1)..], _score.Sum));
+        if (!hadShares && _score.Shares is { } shares) (_shares ??= []).Add(new SharesAt(item.PathMemory, shares));
     }
 
     public override DataValue ToValue() => ToValue(Slicer.Unlimited).GetResult();
@@ -185,6 +192,6 @@ internal sealed class SortedSetBuilder : ValueBuilder
     public override async Sliced<DataValue> ToValue(Slicer slicer)
     {
         await slicer.Sort(_members, ScoredMember.Order);
-        return new DataValue.Scores(_members) { Terms = _members.Count == 1 ? ScorePart.TermsOf(_parts) : null };
+        return new DataValue.Scores(_members) { Terms = _members.Count == 1 ? _score.Terms() : null, Shares = _shares };
     }
 }

@@ -80,7 +80,7 @@ internal static class ValueReader
         if (notes is not null && notes.Has(item)) return;
         if (item.Payload.IsEmpty && ItemPath.IsNote(item.Path, item.Payload) && !IsOfRegister(item)) return;
         value ??= DataTypes.NewValue(ItemPath.TypeOf(item.Path[0]));
-        value.Take(item.Path[1..], item, table);
+        value.Take(item.Path[1..], item, table, notes);
     }
 
     private static bool IsOfRegister(in ItemView item)

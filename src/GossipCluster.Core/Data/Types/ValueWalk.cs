@@ -25,7 +25,7 @@ internal sealed class ValueWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
     {
         if (run.First.Path[0] != _root) return false;
         _value ??= DataTypes.NewValue(ItemPath.TypeOf(_root));
-        _value.Take(run.First.Path[1..], run);
+        if (!_value.TryTake(run.First.Path[1..], run)) return false;
         ValidUntil = Math.Min(ValidUntil, run.CountsUntil);
         return true;
     }

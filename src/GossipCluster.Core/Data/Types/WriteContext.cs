@@ -15,6 +15,12 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>For limits: the version of the ring in which this replica may use rights; null if it may not (docs/design.md#0037).</summary>
     public long? RightsRing { get; init; }
 
+    /// <summary>True while a member cannot read shares with chains. Shares then have the older form, and nothing is folded.</summary>
+    internal bool HasOlderMembers { get; init; }
+
+    /// <summary>This node refuses writes with ids up to this time, so other nodes may have settled them.</summary>
+    internal long RefusedUpTo { get; init; }
+
     /// <summary>True if the operation has passed <see cref="OperationValidator"/> on this node.</summary>
     internal bool IsValidated { get; init; }
 

@@ -13,6 +13,9 @@ internal sealed class Settling(
     private const int NotesPerStepMax = 200;
     private const int StepsPerRound = 30;
 
+    // Rounds can be 2 s apart, and a retry window can be hours long.
+    private const int CommonClocksMax = 32;
+
     // The current round: its number (0 if there is none), who has not answered, and what the others refuse and have.
     private readonly HashSet<NodeName> _open = [];
     private ulong _round;
@@ -20,6 +23,10 @@ internal sealed class Settling(
     private long _startedAt;
     private DotSet _theirClock = DotSet.Empty;
     private DotSet _clockAtStart = DotSet.Empty;
+    private DotSet _commonClock = DotSet.Empty;
+
+    // What all members had in earlier rounds, and when they had answered. It is agreed once the writes of that time are settled.
+    private readonly Queue<(long Time, DotSet Dots)> _common = new();
 
     private int _notesToCheck;
 
@@ -43,9 +50,11 @@ internal sealed class Settling(
         if (!role.IsPrimary || !role.HasSynced) return;
         Settle();
         DeleteNotes();
-        if (!replica.Cleanup.HasUnsettled && !replica.Cleanup.HasNotes && !replica.Cleanup.HasEnded) return;
+        var cleanup = replica.Cleanup;
+        if (!cleanup.HasUnsettled && !cleanup.HasNotes && !cleanup.HasEnded && !replica.Settled.AwaitsAgreement) return;
         _startedAt = replica.Now();
         (_round, _upTo, _theirClock, _clockAtStart) = (random(), FinishedUpTo, DotSet.Empty, replica.Clock);
+        _commonClock = _clockAtStart;
         _open.Clear();
         _open.UnionWith(role.OtherMembers);
         _open.UnionWith(host.FindDeparted());
@@ -69,6 +78,7 @@ internal sealed class Settling(
         if (reply.Number != _round || reply.Stamp.RingVersion != role.Watermarks.RingVersion || !_open.Remove(from)) return;
         _upTo = Math.Min(_upTo, reply.RefusedUpTo);
         _theirClock = _theirClock.Union(reply.Stamp.Clock);
+        if (reply.Stamp.IsPrimary || !reply.Stamp.Clock.IsEmpty) _commonClock = _commonClock.Intersect(reply.Stamp.Clock);
         Settle();
     }
 
@@ -100,5 +110,21 @@ internal sealed class Settling(
         if (role.WasAlone) return;
         replica.Settled.UpTo = Math.Max(replica.Settled.UpTo, _upTo);
         replica.Settled.CompleteSince = _clockAtStart;
+        Agree();
+    }
+
+    /// <summary>Waits a retry window, so that older proposals are written, and contexts that are in use have all these dots.</summary>
+    private void Agree()
+    {
+        var now = replica.Now();
+        var spacing = (long)host.RetryWindow.TotalMilliseconds / CommonClocksMax;
+        if (_common.Count == 0 || (_common.Count < 2 * CommonClocksMax && now - _common.Last().Time >= spacing))
+            _common.Enqueue((now, _commonClock));
+
+        while (_common.TryPeek(out var oldest) && oldest.Time <= replica.Settled.UpTo)
+        {
+            replica.Settled.Agreed = _common.Dequeue().Dots;
+            replica.Settled.AwaitsAgreement = false;
+        }
     }
 }

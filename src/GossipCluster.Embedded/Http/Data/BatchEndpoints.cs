@@ -114,7 +114,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         if (entry is not { Read: { } read, Type: { } type }) return [new Result(entry.Refusal)];
         var reply = await (entry.ReadDecides ? gateway.DecideAsync(read, type) : gateway.Store.ReadAsync(read));
         if (reply is not ReadReply.Found found) return [new Result(Refusal.Of(reply, type.DataType))];
-        var context = hasContext ? gateway.Encode(read.Key, read.Quorum.N, found.Clock) : null;
+        var context = hasContext ? gateway.Encode(read.Key, read.Quorum.N, found.Clock, found.Value) : null;
         FullView? view = isFull ? new FullView(type.IsRedis, found.ExpiresAt, gateway.Now) : null;
         return [new Result(null, found.Value, context) { View = view }];
     }
@@ -130,7 +130,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     private Result ResultOf(WriteCommand write, WriteReply reply, bool hasContext)
     {
         if (reply is not WriteReply.Written written) return new Result(Refusal.Of(reply, write));
-        var context = hasContext ? gateway.Encode(write.Key, write.Quorum.N, written.Clock) : null;
+        var context = hasContext ? gateway.Encode(write.Key, write.Quorum.N, written.Clock, written.Value) : null;
         return new Result(null, write.ReturnValue ? written.Value : null, context, written.Copies);
     }
 

@@ -100,8 +100,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             context = inner ?? context;
         }
 
-        if (gateway.Decode(key, context, out var clock) is { } badContext && (given.Op is null || StoreGateway.UsesContext(type.DataType)))
-            return new BatchEntry(badContext);
+        var badContext = gateway.Decode(key, context, out var clock, out var seen);
+        if (badContext is not null && (given.Op is null || StoreGateway.UsesContext(type.DataType))) return new BatchEntry(badContext);
         if (gateway.ReadId(given.IdempotencyKey, type, out var id) is { } badId) return new BatchEntry(badId);
         var ttl = given.Ttl is { } seconds ? RequestParameters.TimeToLiveOf(seconds) : null;
         if (given.Ttl is not null && ttl is null) return new BatchEntry(BadEntry);
@@ -113,7 +113,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             return new(null, type, read) { ReadDecides = decides };
         }
 
-        var write = new WriteCommand(key, type.DataType, operation, target.Writes)
+        var write = new WriteCommand(key, type.DataType, operation.After(seen), target.Writes)
         {
             Timeout = timeout,
             Observed = clock,

@@ -67,7 +67,8 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (StoreGateway.KeyOf(path, path.Key, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out ReadQuorum quorum) is { } badQuorum) return badQuorum;
         if (FullView.Parse(http.Request, out var isFull) is { } badView) return badView;
-        if (gateway.Decode(key, parameters.Context ?? StoreGateway.TokenHeader(http.Request), out var atLeast) is { } badToken) return badToken;
+        var context = parameters.Context ?? StoreGateway.TokenHeader(http.Request);
+        if (gateway.Decode(key, context, out var atLeast, out _) is { } badToken) return badToken;
         if (parameters.ResolveRead(place.Type, place.Properties, out var decides) is { } cannotDecide) return cannotDecide;
 
         var read = new ReadCommand(key, quorum) { Timeout = parameters.Timeout, AtLeast = atLeast, AwaitRepair = parameters.AwaitRepair };
@@ -76,8 +77,8 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             : await new OnLoop<ReadReply>(gateway.Store.ReadAsync(read), gateway.Options.AnswersOnLoop);
         var token = reply switch
         {
-            ReadReply.Found found => gateway.Encode(key, quorum.N, found.Clock),
-            ReadReply.NotFound missing => gateway.Encode(key, quorum.N, missing.Clock),
+            ReadReply.Found found => gateway.Encode(key, quorum.N, found.Clock, found.Value),
+            ReadReply.NotFound missing => gateway.Encode(key, quorum.N, missing.Clock, value: null),
             _ => null,
         };
         if (token is not null) http.Response.Headers[Answer.ContextHeader] = token;
@@ -117,11 +118,12 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
         if (StoreGateway.KeyOf(path, path.Key, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out WriteQuorum quorum) is { } badQuorum) return badQuorum;
-        if (gateway.Decode(key, StoreGateway.TokenHeader(http.Request, alsoVclock: true), out var observed) is { } badToken) return badToken;
+        var context = StoreGateway.TokenHeader(http.Request, alsoVclock: true);
+        if (gateway.Decode(key, context, out var observed, out var seen) is { } badToken) return badToken;
         if (gateway.ReadId(http.Request.Headers[Answer.IdempotencyHeader], place.Type, out var id) is { } badId) return badId;
         if (Conditions.Parse(http.Request, out var conditions) is { } badCondition) return badCondition;
 
-        var command = new WriteCommand(key, place.Type.DataType, Operation.Delete.Instance, quorum)
+        var command = new WriteCommand(key, place.Type.DataType, Operation.Delete.Instance.After(seen), quorum)
         {
             Timeout = parameters.Timeout,
             Observed = observed,
@@ -151,9 +153,10 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         Operation operation = Operation.Touch.Instance;
         string? context = null;
         if (!isTouch && OperationParser.Parse(type, body.Bytes, gateway.Options.Limits, out operation, out context, place.Type.IsRedis) is { } badOperation) return badOperation;
-        if (gateway.Decode(key, context ?? StoreGateway.TokenHeader(http.Request), out var observed) is { } badToken && StoreGateway.UsesContext(type)) return badToken;
+        context ??= StoreGateway.TokenHeader(http.Request);
+        if (gateway.Decode(key, context, out var observed, out var seen) is { } badToken && StoreGateway.UsesContext(type)) return badToken;
 
-        var command = new WriteCommand(key, type, operation, quorum)
+        var command = new WriteCommand(key, type, operation.After(seen), quorum)
         {
             Timeout = parameters.Timeout,
             Observed = observed,
@@ -170,7 +173,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         HttpContext http, WriteCommand command, WriteReply reply, in RequestParameters parameters, string? location)
     {
         if (reply is not WriteReply.Written written) return new(Refusal.Of(reply, command)!);
-        var (response, token) = (http.Response, gateway.Encode(command.Key, command.Quorum.N, written.Clock));
+        var (response, token) = (http.Response, gateway.Encode(command.Key, command.Quorum.N, written.Clock, written.Value));
         response.Headers[Answer.ContextHeader] = token;
         response.Headers[Answer.CopiesHeader] = written.Copies.ToString(CultureInfo.InvariantCulture);
         if (location is not null) response.Headers.Location = location;

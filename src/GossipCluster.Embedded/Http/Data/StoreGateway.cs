@@ -66,13 +66,15 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     public static Refusal? KeyOf(RequestPath path, string name, out Key key) =>
         Key.TryCreate(path.Type, path.Bucket, name, out key, out var error) ? null : Refusal.BadKey(error);
 
-    /// <summary>Decodes the clock of a context token; null if there is no token.</summary>
-    public Refusal? Decode(in Key key, string? token, out DotSet? clock)
+    /// <summary>Decodes a context token: its clock, and what the client saw of counters and scores. Null if there is no token.</summary>
+    public Refusal? Decode(in Key key, string? token, out DotSet? clock, out SeenShares? seen)
     {
         clock = null;
+        seen = null;
         if (string.IsNullOrEmpty(token)) return null;
-        if (!_tokens.TryDecode(key.Hash, token, out var decoded, out var error)) return Refusal.BadContext(error);
+        if (!_tokens.TryDecode(key.Hash, token, out var decoded, out var shares, out var error)) return Refusal.BadContext(error);
         clock = decoded;
+        seen = SeenShares.TryRead(shares);
         return null;
     }
 
@@ -84,7 +86,9 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     /// <param name="key">The key.</param>
     /// <param name="n">The n_val of its bucket type.</param>
     /// <param name="clock">The clock.</param>
-    public string Encode(in Key key, int n, DotSet clock) => _tokens.Encode(new TokenPlace(key.Hash, n), clock);
+    /// <param name="value">The value that the client gets with the token; null if it gets none.</param>
+    public string Encode(in Key key, int n, DotSet clock, DataValue? value) =>
+        _tokens.Encode(new TokenPlace(key.Hash, n), clock, SeenShares.Of(value) is { } seen ? seen.Bytes.Span : default);
 
     /// <summary>Reads the idempotency key of a write; null if it has none.</summary>
     /// <remarks>A key from the future would be kept for too long, and a key that is too old is forgotten already.</remarks>

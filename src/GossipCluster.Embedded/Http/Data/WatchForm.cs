@@ -42,7 +42,7 @@ internal static class WatchForm
             TypeJson.WriteValue(json, value, allVersions: false);
         }
 
-        json.Name("context"u8).String(gateway.Encode(change.Key, n, change.Clock)).Raw("}\n\n"u8);
+        json.Name("context"u8).String(gateway.Encode(change.Key, n, change.Clock, change.Value)).Raw("}\n\n"u8);
         return json.Written.ToArray();
     };
 }

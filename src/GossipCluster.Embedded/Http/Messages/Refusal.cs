@@ -130,6 +130,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     {
         OperationProblem.NotPresent => new Refusal(412, "not-present", error.Sentence),
         OperationProblem.ConditionFailed => new Refusal(412, "condition-failed", error.Sentence),
+        OperationProblem.ContextOutdated => new Refusal(409, "context-outdated", error.Sentence),
         OperationProblem.TooLarge => new Refusal(413, "operation-too-large", error.Sentence),
         OperationProblem.TooDeep => new Refusal(400, "too-deep", error.Sentence),
         OperationProblem.BadField => new Refusal(400, "bad-field", error.Sentence),

@@ -55,7 +55,7 @@ internal sealed class ReplicaEndpoints(StoreGateway gateway, ICluster cluster, I
     private async Task<Copy> OwnCopyAsync(NodeName self, Key key, int n, bool asRedis, CancellationToken cancel)
     {
         if (await repairs.CopyAsync(key, n, cancel) is not var (value, clock)) return new Copy(self.Text);
-        var copy = new Copy(self.Text, Answers: true, gateway.Encode(key, n, clock));
+        var copy = new Copy(self.Text, Answers: true, gateway.Encode(key, n, clock, value: null));
         if (value is null) return copy;
         using var json = new JsonBuffer();
         TypeJson.WriteValue(json, value, allVersions: false);

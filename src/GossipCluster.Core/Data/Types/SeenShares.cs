@@ -1,0 +1,129 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>How much of each chain a client has read. It is part of the client's context (docs/design.md#0051).</summary>
+/// <remarks>
+/// A clock says that the client saw a share, but not what its total was. That total is gone as soon as the share is replaced.
+/// <code>
+/// bytes := (place count (chain tally)*)*       a place is the path of the shares, without the type of the key
+/// </code>
+/// </remarks>
+public sealed class SeenShares
+{
+    /// <summary>The most bytes, which is enough for about 25 counters with three writers each. Contexts must fit into headers.</summary>
+    public const int BytesMax = 1536;
+
+    private const int EntryBytesMin = Chain.WireBytesMin + 3;
+
+    private SeenShares(ReadOnlyMemory<byte> bytes) => Bytes = bytes;
+
+    /// <summary>The binary form.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; }
+
+    /// <summary>Lists the shares in a value; null if it has none. If they do not all fit, those that changed last come first.</summary>
+    public static SeenShares? Of(DataValue? value)
+    {
+        if (value is not (DataValue.Counter { Shares: not null } or DataValue.Scores { Shares: not null } or DataValue.Map)) return null;
+        var places = new LatestPlaces();
+        Collect(value, places);
+        return places.ToBytes() is { } bytes ? new SeenShares(bytes) : null;
+    }
+
+    /// <summary>Reads the <see cref="Bytes"/>, which may be hostile; null if they are empty or malformed.</summary>
+    public static SeenShares? TryRead(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length is 0 or > BytesMax) return null;
+        var seen = new SeenShares(bytes.ToArray());
+        return seen.TryList(out _) ? seen : null;
+    }
+
+    internal List<SeenShare> ToList()
+    {
+        TryList(out var shares);
+        return shares;
+    }
+
+    private bool TryList(out List<SeenShare> shares)
+    {
+        shares = [];
+        var reader = new WireReader(Bytes.Span);
+        while (reader.Remaining > 0 && !reader.Failed)
+        {
+            var place = reader.ReadPrefixed().ToArray();
+            var count = reader.ReadCount(EntryBytesMin);
+            for (var i = 0; i < count; i++) shares.Add(new SeenShare(place, Chain.Read(ref reader), Tally.Read(ref reader)));
+        }
+
+        return reader.AtEnd;
+    }
+
+    private static void Collect(DataValue value, LatestPlaces places)
+    {
+        switch (value)
+        {
+            case DataValue.Counter { Shares: { } shares }:
+                places.Add(shares);
+                break;
+            case DataValue.Scores { Shares: { } members }:
+                members.ForEach(places.Add);
+                break;
+            case DataValue.Map map:
+                foreach (var field in map.Fields) Collect(field.Value, places);
+                break;
+        }
+    }
+
+    /// <summary>Keeps the places with the highest positions. Writers count their dots at a similar rate, so these changed last.</summary>
+    private sealed class LatestPlaces
+    {
+        private const int CountMax = BytesMax / EntryBytesMin;
+
+        private PriorityQueue<SharesAt, long>? _kept;
+
+        public void Add(SharesAt place)
+        {
+            var position = 0L;
+            foreach (var share in place.Shares) position = Math.Max(position, share.Total.Position);
+            _kept ??= new();
+            if (_kept.Count < CountMax) _kept.Enqueue(place, position);
+            else _kept.EnqueueDequeue(place, position);
+        }
+
+        public byte[]? ToBytes()
+        {
+            if (_kept is null) return null;
+            var latest = new SharesAt[_kept.Count];
+            for (var i = latest.Length - 1; i >= 0; i--) latest[i] = _kept.Dequeue();
+
+            var all = new WireWriter(64);
+            var one = new WireWriter(64);
+            foreach (var place in latest)
+            {
+                one.Clear();
+                Write(one, place);
+                if (all.Length + one.Length <= BytesMax) all.WriteBytes(one.Written);
+            }
+
+            return all.Length > 0 ? all.ToArray() : null;
+        }
+
+        private static void Write(WireWriter writer, SharesAt place)
+        {
+            writer.WritePrefixed(place.Path.Span[1..]);
+            writer.WriteCount(place.Shares.Count);
+            foreach (var share in place.Shares)
+            {
+                share.Chain.Write(writer);
+                share.Total.Write(writer);
+            }
+        }
+    }
+}
+
+/// <summary>The total of a chain that a client has read at a place.</summary>
+internal readonly record struct SeenShare(byte[] Place, Chain Chain, Tally Total);
+
+/// <summary>The shares that count at a path.</summary>
+internal readonly record struct SharesAt(ReadOnlyMemory<byte> Path, List<Share> Shares);
