@@ -239,4 +239,19 @@ public enum Mutant
 
     /// <summary>Regions: replicas of another region make a new primary up to date.</summary>
     RemoteVouches,
+
+    /// <summary>Counters: all shares count, also one that a later share includes.</summary>
+    AllSharesCount,
+
+    /// <summary>Counters: only the newest share of each replica id counts, although its replica was emptied in between.</summary>
+    OneChainForEachId,
+
+    /// <summary>Counters: a reset only supersedes the shares that it sees.</summary>
+    ResetWithoutNote,
+
+    /// <summary>Counters: the writer of a share begins a new chain when it learns of a reset.</summary>
+    NewChainAfterReset,
+
+    /// <summary>Counters: a reset does not hide a fold that is made at the same time.</summary>
+    ResetIgnoresFolds,
 }

@@ -51,6 +51,11 @@ public sealed class MutantTests(ITestOutputHelper output)
         [Mutant.NothingExpires] = 64,
         [Mutant.CoversOnlyItsWrite] = 199,
         [Mutant.CoversLaterWrites] = 199,
+        [Mutant.AllSharesCount] = 0,
+        [Mutant.OneChainForEachId] = 0,
+        [Mutant.ResetWithoutNote] = 0,
+        [Mutant.NewChainAfterReset] = 0,
+        [Mutant.ResetIgnoresFolds] = 0,
     };
 
     public static TheoryData<Mutant> Often => [.. KnownSeeds.Keys];

@@ -22,9 +22,6 @@ internal sealed class Oracle
 
     public IReadOnlyList<Write> Writes => _writes;
 
-    /// <summary>Everything that was ever durable on a fallback.</summary>
-    public DotSet OnFallbacks { get; set; } = DotSet.Empty;
-
     /// <summary>Registers a delta that is durable on the node that created it.</summary>
     public Write Register(Delta delta, ReplicaTable table, out bool isNew)
     {

@@ -17,14 +17,14 @@ internal sealed class RedisRun : ISeededRun
 {
     private const int Steps = 120;
 
-    /// <summary>For each key: how to add the member or the increment with a number, and how to read.</summary>
-    private static readonly (string Name, string Write, string Read)[] Kinds =
+    /// <summary>For each key: how to add the member or the increment with a number, how to read, and how to collect a number.</summary>
+    private static readonly (string Name, string Write, string Read, string[] Resets)[] Kinds =
     [
-        ("number", "INCR", "GET"),
-        ("hash", "HINCRBY a 1; HDEL c; HINCRBY b 1", "HMGET a b"),
-        ("score", "ZINCRBY 1 m", "ZSCORE m"),
-        ("list", "RPUSH #", "LRANGE 0 -1"),
-        ("set", "SADD #", "SMEMBERS"),
+        ("number", "INCRBY #", "GET", ["GETSET 0", "GETDEL", "GET; SET 0", "GET; DEL"]),
+        ("hash", "HINCRBY a #; HDEL c; HINCRBY b #", "HMGET a b", ["HMGET a b; HSET a 0 b 0", "HMGET a b; HDEL a b"]),
+        ("score", "ZINCRBY # m", "ZSCORE m", ["ZSCORE m; ZADD 0 m", "ZSCORE m; ZPOPMIN", "ZSCORE m; ZREM m"]),
+        ("list", "RPUSH #", "LRANGE 0 -1", []),
+        ("set", "SADD #", "SMEMBERS", []),
     ];
 
     private readonly Random _random;
@@ -33,6 +33,8 @@ internal sealed class RedisRun : ISeededRun
     private readonly List<(int Kind, int Number, ClientOp Op)> _writes = [];
     private readonly Dictionary<int, ClientOp> _removes = [];
     private readonly List<(int Kind, int[] Before, int[] Removed, ClientOp Op)> _reads = [];
+    private readonly CollectedNumber[] _numbers = [new(), new(), new()];
+    private readonly List<(CollectedNumber Number, HashSet<ClientOp> Before, ClientOp Op)> _numberReads = [];
 
     public RedisRun(int seed, Mutant mutant = Mutant.None, bool trace = false, bool inRegions = false)
     {
@@ -77,21 +79,41 @@ internal sealed class RedisRun : ISeededRun
             CheckRead(read.Kind, writes, [.. read.Removed.Where(number => IsOwed(_removes[number]))], read.Op);
         }
 
+        foreach (var (number, before, read) in _numberReads.Where(read => IsAnswered(read.Op)))
+            CheckNumber(number, read, write => before.Contains(write) && !_hasFaults && RegionOf(write) == RegionOf(read));
+
         for (var kind = 0; kind < Kinds.Length; kind++)
         {
             var last = Send(kind, Kinds[kind].Read, onlyReads: true);
             _world.AdvanceUntil(() => last.Reply is not null);
             Check.That(IsAnswered(last), $"there are no faults, but a read ends with {last.Reply}");
-            CheckRead(kind, Acknowledged(kind), Removed(), last);
+            if (kind < _numbers.Length) CheckNumber(_numbers[kind], last, IsAnswered);
+            else CheckRead(kind, Acknowledged(kind), Removed(), last);
         }
     }
 
     private void Request(int step)
     {
         var kind = _random.Next(Kinds.Length);
-        if (_random.Next(3) == 0) _reads.Add((kind, Acknowledged(kind), Removed(), Send(kind, Kinds[kind].Read, onlyReads: true)));
+        if (kind < _numbers.Length) RequestNumber(kind, _numbers[kind]);
+        else if (_random.Next(3) == 0) _reads.Add((kind, Acknowledged(kind), Removed(), Send(kind, Kinds[kind].Read, onlyReads: true)));
         else if (Kinds[kind].Name == "set" && _random.Next(2) == 0 && Acknowledged(kind) is [.., var last] && !_removes.ContainsKey(last)) _removes[last] = Send(kind, $"SREM {last}", onlyReads: false);
         else _writes.Add((kind, step, Send(kind, Kinds[kind].Write.Replace("#", $"{step}", StringComparison.Ordinal), onlyReads: false)));
+    }
+
+    private void RequestNumber(int kind, CollectedNumber number)
+    {
+        var choice = _random.Next(6);
+        if (choice > 2 && !number.IsFull)
+        {
+            number.Add(Send(kind, Kinds[kind].Write.Replace("#", $"{number.NextAmount}", StringComparison.Ordinal), onlyReads: false));
+            return;
+        }
+
+        var before = _world.Ops.Where(IsAnswered).ToHashSet();
+        var read = choice == 0 ? Send(kind, Pick(Kinds[kind].Resets), onlyReads: false) : Send(kind, Kinds[kind].Read, onlyReads: true);
+        if (choice == 0) number.Resets.Add(read);
+        _numberReads.Add((number, before, read));
     }
 
     private ClientOp Send(int kind, string commands, bool onlyReads) => _world.Write(
@@ -136,33 +158,39 @@ internal sealed class RedisRun : ISeededRun
     /// <summary>Checks that a read shows these writes and removes, and nothing that was refused or done twice.</summary>
     private void CheckRead(int kind, int[] writes, int[] removes, ClientOp read)
     {
-        var (values, text) = (NumbersOf(((WriteReply.Written)read.Reply!).Replies![0]).ToList(), $"op {read.Number} reads the {Kinds[kind].Name}");
+        var values = ValuesOf(read).ConvertAll(value => (int)value);
+        var text = $"op {read.Number} reads the {Kinds[kind].Name}";
         var possible = _writes.Where(write => write.Kind == kind && MayBeApplied(write.Op)).Select(write => write.Number).ToList();
-        if (!Kinds[kind].Write.Contains('#', StringComparison.Ordinal))
-        {
-            Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
-            _world.Checks.That(Promise.CommandsCount, values[0] >= writes.Length, $"{text} without an acknowledged write");
-
-            // Each gap can count the increments before it once more.
-            var gaps = read.Attempts.Max(GapsFromFallbacks);
-            if (!_world.Checks.Excuses(Promise.NoIncrementTwice, gaps > 0)) _world.Checks.Count(Promise.NoIncrementTwice, 1);
-            Check.That(values[0] <= possible.Count * (1 + gaps), $"{text} with too many increments");
-            return;
-        }
-
         var missed = writes.Except(_removes.Keys).Except(values);
         _world.Checks.That(Promise.CommandsCount, !missed.Any(), $"{text} without an acknowledged write");
         Check.That(!values.Intersect(removes).Any(), $"{text} with a removed member");
         Check.That(values.Count == values.Intersect(possible).Count(), $"{text} with a member that was refused or added twice");
     }
 
-    /// <summary>Counts the writes that a replica lacked although a fallback had their successors (docs/design.md#0032).</summary>
-    private int GapsFromFallbacks(WriteAttempt read)
+    /// <summary>Each increment counts at most once. Of the commands that the read must know, exactly the collected ones are gone.</summary>
+    private void CheckNumber(CollectedNumber number, ClientOp read, Func<ClientOp, bool> isOwed)
     {
-        var (oracle, clock) = (_world.Oracles[0], read.Before.Union(read.Found));
-        return oracle.WritesOf(read.Op.Key).Where(write => !write.IsIn(clock, oracle)).Count(missed =>
-            missed.Items.SelectMany(share => oracle.KillersOf(share.Dot, clock)).Any(next => next.IsIn(oracle.OnFallbacks, oracle)));
+        var values = ValuesOf(read);
+        var (value, text) = (values[0], $"op {read.Number} reads {values[0]:x}");
+        Check.That(values.Distinct().Count() == 1, $"{text} with half of a transaction");
+        _world.Checks.That(Promise.NoIncrementTwice, (value & ~number.SumOf(MayBeApplied)) == 0, $"{text} with too many increments");
+
+        var owed = number.SumOf(isOwed);
+        foreach (var reset in number.Resets.Where(reset => reset != read && MayBeApplied(reset)))
+        {
+            // The client of a reset without an answer does not know what it took.
+            var taken = IsAnswered(reset) ? ValuesOf(reset)[0] : number.SumOf(increment => MayHaveSeen(reset, increment));
+            owed &= ~taken;
+            if (isOwed(reset)) _world.Checks.That(Promise.ResetsHold, (value & taken) == 0, $"{text} after op {reset.Number} took {taken:x}");
+        }
+
+        _world.Checks.That(Promise.CommandsCount, (value & owed) == owed, $"{text} without an acknowledged write of {owed:x}");
     }
+
+    private static bool MayHaveSeen(ClientOp reset, ClientOp increment) =>
+        reset.Attempts.Exists(attempt => attempt.IsStaged && (attempt.WasDeferred || increment.SentAt <= attempt.StagedAt));
+
+    private static List<long> ValuesOf(ClientOp read) => [.. NumbersOf(((WriteReply.Written)read.Reply!).Replies![0])];
 
     /// <summary>The region that has served a command.</summary>
     private int RegionOf(ClientOp op) => op.Attempts[^1].Region;
@@ -180,11 +208,11 @@ internal sealed class RedisRun : ISeededRun
     /// <summary>The node sends a command again if no node has taken it.</summary>
     private static bool MayBeApplied(ClientOp op) => op.Reply is not (WriteReply.Unavailable or WriteReply.Refused or WriteReply.Written { Replies: [RedisReply.Failure, ..] });
 
-    private static IEnumerable<int> NumbersOf(RedisReply reply) => reply switch
+    private static IEnumerable<long> NumbersOf(RedisReply reply) => reply switch
     {
         RedisReply.Aggregate many => many.Items.SelectMany(NumbersOf),
-        RedisReply.Bulk text => [int.Parse(Encoding.ASCII.GetString(text.Bytes.Span), CultureInfo.InvariantCulture)],
-        RedisReply.Real score => [(int)score.Value],
+        RedisReply.Bulk text => [long.Parse(Encoding.ASCII.GetString(text.Bytes.Span), CultureInfo.InvariantCulture)],
+        RedisReply.Real score => [(long)score.Value],
         _ => [0],
     };
 

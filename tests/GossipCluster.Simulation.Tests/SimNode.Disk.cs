@@ -102,8 +102,6 @@ internal sealed partial class SimNode
             foreach (var record in batch.Records) Register(partition, record);
             disk.Log[partition].Add([.. batch.Records]);
             report();
-            var isFallback = !world.Rings[view].PreferenceList(partition).IsPrimary(Name, world.Plan.N);
-            if (isFallback) world.Oracles[partition].OnFallbacks = world.Oracles[partition].OnFallbacks.Union(ClockOf(partition));
             if (before is null) return;
             var dots = before.Except(ClockOf(partition));
             (Forgotten[partition], ForgetCount) = (Forgotten[partition].Union(dots), ForgetCount + 1);

@@ -71,7 +71,11 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The kind of fault that occurs most often.</summary>
     public Lean Lean { get; init; }
 
-    public ReplicaOptions Replica { get; init; } = ReplicaOptions.Default;
+    public ReplicaOptions Replica
+    {
+        get;
+        init => field = value with { ShareRules = new SimShareRules(this.Mutant) };
+    } = new() { ShareRules = new SimShareRules(Mutant) };
 
     public ReplicationOptions Replication { get; init; } = ReplicationOptions.Default;
 

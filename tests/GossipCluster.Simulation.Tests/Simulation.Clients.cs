@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -14,6 +15,8 @@ internal sealed partial class Simulation
 
     // The node that also gets the next write, in the same turn.
     private SimNode? _burstAt;
+
+    private Random Resets => field ??= new Random(~Plan.Seed);
 
     private void ClientWrites(SimNode node)
     {
@@ -50,8 +53,10 @@ internal sealed partial class Simulation
             };
         }
 
+        var removedPath = observed is null ? null : PathOf(type, element, IsTimed(key));
+        if (CounterHistory.AmountOf(operation) != 0 && Resets.Next(8) == 0) (operation, observed) = NextReset(key);
         var id = Plan.RetryWindow is not null && Chance(.7) ? NewWriteId() : (WriteId?)null;
-        var first = Write(node, key, type, operation, observed, observed is null ? null : PathOf(type, element, IsTimed(key)), RandomQuorum(), ClientTimeout(), id: id);
+        var first = Write(node, key, type, operation, observed, removedPath, RandomQuorum(), ClientTimeout(), id: id);
         if (id is not null && Chance(.6)) Repeat(first, Plan.RetryWindow!.Value);
     }
 
@@ -59,6 +64,16 @@ internal sealed partial class Simulation
 
     /// <summary>Each increment is another power of four, so that a sum shows which increments it contains, and how often.</summary>
     private Operation.Increment NextIncrement() => new(Pick([-1, -1, 0, 1, 1, 1]) * (1L << (2 * (_increments++ % 30))));
+
+    /// <summary>Deletes a counter or removes it from its map, usually with the context of an earlier read.</summary>
+    private (Operation Operation, DotSet? Observed) NextReset(Key key)
+    {
+        var operation = TypeOf(key) == DataType.Map ? Operation.RemoveField(DataType.Counter, "n") : (Operation)Operation.Delete.Instance;
+        var tokens = _tokens.FindAll(token => token.Key == key);
+        if (tokens.Count == 0 || Resets.Next(4) == 0) return (operation, null);
+        var token = tokens[Resets.Next(tokens.Count)];
+        return (operation.After(token.Seen), token.Clock);
+    }
 
     public WriteId NewWriteId() => new(ClientClock.ToUnixTimeMilliseconds(), Random64() >> 17);
 

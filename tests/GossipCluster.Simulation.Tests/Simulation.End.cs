@@ -148,7 +148,7 @@ internal sealed partial class Simulation
     {
         var type = TypeOf(key);
         if (type == DataType.Set) CheckSet(key, replica);
-        else if (type is DataType.Counter or DataType.Map) new ValueChecks(this, key, replica).CheckCounter();
+        else if (type is DataType.Counter or DataType.Map) new CounterChecks(this, key).Run(replica.Read(key), replica.Clock);
         else if (type == DataType.GSet) new ValueChecks(this, key, replica).CheckGrowOnlySet();
         else if (type == DataType.Hll) new ValueChecks(this, key, replica).CheckHyperLogLog();
     }
@@ -160,9 +160,10 @@ internal sealed partial class Simulation
         var before = Values();
 
         // No need to simulate the time. Afterwards, the key that can expire has expired.
-        _skipped = (2 * window) + (Plan.Expires ? 2 * LongLife : TimeSpan.Zero);
+        _skipped = Plan.Expires ? 2 * LongLife : TimeSpan.Zero;
         for (var round = 0; round < 10 && _nodes.Any(HasNotes); round++)
         {
+            _skipped += 2 * window;
             foreach (var node in _nodes)
             {
                 node.Do(shard => shard.Parts.Reclaiming.DeleteExpired());
@@ -199,7 +200,19 @@ internal sealed partial class Simulation
     {
         foreach (ref readonly var item in tree)
         {
+            if (ResetNote.Is(item.Path, item.Payload) && HasShare(tree, item)) continue;
             if (ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload)) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>A note about a chain stays until the writer of the chain takes it into its share.</summary>
+    private static bool HasShare(ItemTree tree, in ItemView note)
+    {
+        foreach (ref readonly var item in tree.At(ResetNote.SharesOf(note.Path)))
+        {
+            if (Share.Is(item.Payload) && Share.Of(item.Payload).Chain == ResetNote.ChainOf(note.Payload)?.Chain) return true;
         }
 
         return false;
@@ -265,7 +278,7 @@ internal sealed partial class Simulation
     /// <summary>Every context token that any reader received can still be used at any node. A key that expires would begin again.</summary>
     private void ServeTokens()
     {
-        foreach (var (key, type, clock) in _tokens.Where(token => token.Type == DataType.Set && !Expires(token.Key)).ToList())
+        foreach (var (key, type, clock, _) in _tokens.Where(token => token.Type == DataType.Set && !Expires(token.Key)).ToList())
         {
             var partition = PartitionOf(key);
             var node = Pick(_nodes.Where(n => n.Protocols[partition].IsPrimary).ToList());

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Simulation.Tests.Checks;
 
@@ -66,6 +68,7 @@ internal sealed partial class Simulation
         var expected = oracle.StateAt(clock, [read.Key]);
         var live = oracle.Present(joined.LiveDots);
         Check.That(live.Equals(DotSet.Of(expected.Keys)), $"a read of {read.Key} returns {live}, but its token names {DotSet.Of(expected.Keys)}");
+        if (read.Type is DataType.Counter or DataType.Map) new CounterChecks(this, read.Key).Run(joined.Value, clock);
         if (read.Outcome is ReadOutcome.NotFound && Expires(read.Key)) return;
         Check.That(read.Token is null || clock.Dominates(oracle.Present(read.Token)), $"a read of {read.Key} has not seen its token {read.Token}");
         CheckOwed(read, read.Outcome is ReadOutcome.Found { UpToDate: var upToDate } ? upToDate : ((ReadOutcome.NotFound)read.Outcome!).UpToDate, clock);
@@ -75,7 +78,7 @@ internal sealed partial class Simulation
             CheckSeen(read, found, clock);
         }
         else Check.That(read.UpToDate.Count == 0, $"{read.Key} is not found, but {string.Join(' ', read.UpToDate)} had it and were reachable all the time");
-        _tokens.Add((read.Key, read.Type, joined.Clock));
+        _tokens.Add((read.Key, read.Type, joined.Clock, SeenShares.Of(joined.Value)));
         if (_tokens.Count > 8) _tokens.RemoveAt(_random.Next(8));
     }
 

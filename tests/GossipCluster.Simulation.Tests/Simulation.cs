@@ -25,7 +25,7 @@ internal sealed partial class Simulation : ISeededRun
     private readonly Random _random;
     private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _events = new();
     private readonly StringBuilder? _trace;
-    private readonly List<(Key Key, DataType Type, DotSet Clock)> _tokens = [];
+    private readonly List<(Key Key, DataType Type, DotSet Clock, SeenShares? Seen)> _tokens = [];
     private readonly SimNode[] _nodes;
     private readonly Key[] _keys;
     private long _order;

@@ -54,7 +54,7 @@ internal sealed record ClientWrite(Operation Operation, Fate Fate, IReadOnlyList
 
         bool ReliesOnLostWrite(WriteAttempt attempt) => attempt.IsCommitted && lost.Exists(write => write.IsIn(attempt.Found, oracle));
 
-        // A counter's share and the registers of a HyperLogLog move on to the writes that supersede them.
+        // The registers of a HyperLogLog move on to the writes that supersede them.
         IEnumerable<Write> Successors(Write write) =>
             write.Items.Where(item => !item.IsNote).SelectMany(item => oracle.KillersOf(item.Dot)).Distinct();
 

@@ -16,6 +16,7 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     public static readonly Promise WritesSurvive = new("acknowledged writes exist at the end", Always);
     public static readonly Promise RemovesHold = new("removes remove what the client saw", IfItOccurs);
     public static readonly Promise CounterSums = new("counters count each increment once", Always);
+    public static readonly Promise ResetsHold = new("resets remove the increments that they saw", IfItOccurs);
     public static readonly Promise SetElements = new("sets lack what was removed or has expired", Always);
     public static readonly Promise LastAddsStay = new("sets have what was added last", IfItOccurs);
     public static readonly Promise GrowOnlyElements = new("grow-only sets have the right elements", Always);
@@ -39,7 +40,7 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     [
         CopiesAreOnDisk, PastIsOnTwoDisks, ReadsSeeAcknowledged, ReadsSeeMajority, FallbacksDeleteCopies, StopsHandOff, NoFalseAlarms,
         Converges, WritesSurvive, RemovesHold, CounterSums, SetElements, GrowOnlyElements, Estimates, WatcherIsCurrent,
-        LastAddsStay, IdsAreCompacted, AuditsRepair,
+        LastAddsStay, ResetsHold, IdsAreCompacted, AuditsRepair,
     ];
 
     /// <summary>The same in a cluster with regions.</summary>
@@ -50,7 +51,8 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
         [CopiesAreOnDisk, PastIsOnTwoDisks, Converges, NotOversold, StockIsKept, SoldOutIsTrue, DeletedNotOversold, ExpiringNotOversold];
 
     /// <summary>The promises of <see cref="RedisRun"/>.</summary>
-    public static readonly Promise[] OfRedis = [CopiesAreOnDisk, PastIsOnTwoDisks, Converges, CommandsCount, NoIncrementTwice];
+    public static readonly Promise[] OfRedis =
+        [CopiesAreOnDisk, PastIsOnTwoDisks, Converges, CommandsCount, NoIncrementTwice, ResetsHold];
 
     public override string ToString() => Name;
 

@@ -88,13 +88,13 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
         if (missing > pops.Count(pop => !pop.IsAnswered)) yield return "an element is lost";
     }
 
-    /// <summary>With a lost disk, plain increments can be lost or count twice (docs/design.md#0032).</summary>
+    /// <summary>With a lost disk, plain increments can be lost.</summary>
     private static IEnumerable<string> OfSum(Simulation world, List<Call> calls)
     {
         var increments = calls.FindAll(call => Has(call, "INCR"));
         var (sum, hasAllDisks) = (NumberOf(calls[^1].Text), world.Lost.DiskCount == 0);
         if (sum < increments.Count(call => call.IsAnswered && (call.Decides || hasAllDisks))) yield return "an increment is lost";
-        if (!world.Checks.Excuses(Kept, !hasAllDisks) && sum > increments.Count) yield return "an increment counts twice";
+        if (sum > increments.Count) yield return "an increment counts twice";
     }
 
     /// <summary>A lease lasts as long as was granted, less the difference of the clocks. Once over, it stays over.</summary>
