@@ -72,7 +72,9 @@ internal sealed class ClientOp(ulong number, int partition, DataType type, Key k
 
     public bool IsAcknowledged => Attempts.Exists(attempt => attempt.IsAcknowledged);
 
-    public bool IsRefused => Problem is not null and not OperationProblem.Expired || Outcome is WriteOutcome.NoCoordinator;
+    /// <summary>True if the answer says that no node has applied the write. Some refusals speak for one attempt only.</summary>
+    public bool IsRefused =>
+        Problem is not (null or OperationProblem.Expired or OperationProblem.ContextOutdated) || Outcome is WriteOutcome.NoCoordinator;
 
     public Delta? Delta => Attempts.Find(attempt => attempt.Delta is not null)?.Delta;
 

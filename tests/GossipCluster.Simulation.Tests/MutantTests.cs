@@ -55,7 +55,6 @@ public sealed class MutantTests(ITestOutputHelper output)
         [Mutant.OneChainForEachId] = 0,
         [Mutant.ResetWithoutNote] = 0,
         [Mutant.NewChainAfterReset] = 0,
-        [Mutant.ResetIgnoresFolds] = 0,
     };
 
     public static TheoryData<Mutant> Often => [.. KnownSeeds.Keys];
@@ -84,6 +83,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         Mutant[] tested =
         [
             Mutant.None, Mutant.NoBarrier, Mutant.OldBarrier, Mutant.ExpiredByOwnClock, Mutant.LoneSeedIsTheCluster,
+            Mutant.ResetIgnoresFolds,
             .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants, .. RegionTests.Mutants,
         ];
 

@@ -109,6 +109,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The data type that gets half of the writes; null if all keys get the same share.</summary>
     public DataType? BusyType { get; init; }
 
+    /// <summary>See <see cref="WithBusyCounters"/>.</summary>
+    public bool FoldsCounters { get; init; }
+
     /// <summary>False if a run that <see cref="IsAutomatic"/> has the schedule of real nodes, as all other runs do.</summary>
     public bool IsScheduleFast { get; init; } = true;
 
@@ -168,6 +171,18 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
         Regions = 2 + (Seed % 2),
         RegionDelay = Math.Min(DelayMax, 30),
         IsUpgrade = false,
+        EventsMax = 4 * EventsMax,
+    };
+
+    /// <summary>The same plan with one counter that gets most requests. Faults are rare and times short, so that ids settle.</summary>
+    public SimPlan WithBusyCounters() => this with
+    {
+        FoldsCounters = true,
+        BusyType = Seed % 3 == 0 ? DataType.Map : DataType.Counter,
+        RetryWindow = TimeSpan.FromMilliseconds(100),
+        DelayMax = 10,
+        Loss = Loss / 5,
+        Steps = 2 * Steps,
         EventsMax = 4 * EventsMax,
     };
 

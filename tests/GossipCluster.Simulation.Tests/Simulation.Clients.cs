@@ -26,13 +26,13 @@ internal sealed partial class Simulation
         var element = Pick(["p", "q", "r"]);
         DotSet? observed = null;
         Operation operation;
-        if (Chance(.06))
+        if (Chance(Plan.FoldsCounters ? .005 : .06))
         {
             operation = Operation.Delete.Instance;
         }
         else
         {
-            var remove = Chance(.35);
+            var remove = Chance(Plan.FoldsCounters ? .05 : .35);
             if (remove && type is DataType.Set or DataType.Map or DataType.Flag)
             {
                 var token = _tokens.Where(t => t.Key == key).Select(t => t.Clock).ToList();
@@ -54,13 +54,16 @@ internal sealed partial class Simulation
         }
 
         var removedPath = observed is null ? null : PathOf(type, element, IsTimed(key));
-        if (CounterHistory.AmountOf(operation) != 0 && Resets.Next(8) == 0) (operation, observed) = NextReset(key);
+        if (CounterHistory.AmountOf(operation) != 0 && Resets.Next(Plan.FoldsCounters ? 20 : 8) == 0) (operation, observed) = NextReset(key);
         var id = Plan.RetryWindow is not null && Chance(.7) ? NewWriteId() : (WriteId?)null;
         var first = Write(node, key, type, operation, observed, removedPath, RandomQuorum(), ClientTimeout(), id: id);
         if (id is not null && Chance(.6)) Repeat(first, Plan.RetryWindow!.Value);
     }
 
-    private Key PickKey() => Plan.BusyType is { } busy && Chance(.5) ? Pick([.. _keys.Where(key => TypeOf(key) == busy)]) : Pick(_keys);
+    private Key PickKey() =>
+        Plan.FoldsCounters && Chance(.9) ? KeyOf(Plan.BusyType!.Value)
+        : Plan.BusyType is { } busy && Chance(.5) ? Pick([.. _keys.Where(key => TypeOf(key) == busy)])
+        : Pick(_keys);
 
     /// <summary>Each increment is another power of four, so that a sum shows which increments it contains, and how often.</summary>
     private Operation.Increment NextIncrement() => new(Pick([-1, -1, 0, 1, 1, 1]) * (1L << (2 * (_increments++ % 30))));
@@ -126,7 +129,7 @@ internal sealed partial class Simulation
             Chance(.07) ? _random.Next(1, Plan.N + 1) : 0);
     }
 
-    private Operation MapUpdate(string element) => _random.Next(3) switch
+    private Operation MapUpdate(string element) => _random.Next(Plan.FoldsCounters ? 1 : 3) switch
     {
         0 => Operation.UpdateField(DataType.Counter, "n", NextIncrement()),
         1 => new Operation.UpdateMap([new FieldUpdate(FieldName.Of(DataType.Set, element), Operation.AddToSet("in"))], []),

@@ -78,7 +78,7 @@ internal sealed partial class Simulation
             CheckSeen(read, found, clock);
         }
         else Check.That(read.UpToDate.Count == 0, $"{read.Key} is not found, but {string.Join(' ', read.UpToDate)} had it and were reachable all the time");
-        _tokens.Add((read.Key, read.Type, joined.Clock, SeenShares.Of(joined.Value)));
+        _tokens.Add((read.Key, read.Type, joined.Clock, SeenShares.Of(joined.Value, Clock(read.At))));
         if (_tokens.Count > 8) _tokens.RemoveAt(_random.Next(8));
     }
 

@@ -218,7 +218,24 @@ internal sealed partial class Simulation : ISeededRun
         if (writer is not null) ClientWrites(writer);
         else if (x < .54) ClientReads();
         else if (x < .80) Housekeeping();
-        else if (x < .92) Nemesis();
+        else if (x < (Plan.FoldsCounters ? .82 : .92)) Nemesis();
+        else if (Plan.FoldsCounters) SettleEverywhere();
+    }
+
+    private void SettleEverywhere()
+    {
+        if (Chance(.2)) Pick(_nodes).Start();
+        var partition = PartitionOf(KeyOf(Plan.BusyType!.Value));
+        foreach (var node in _nodes.Where(node => node.IsAlive))
+        {
+            var peer = Pick(_nodes.Where(other => other != node).ToList()).Name;
+            node.Run(partition, protocol =>
+            {
+                if (protocol.IsPrimary) protocol.Sync.Start(peer);
+                else protocol.Fallback.OfferTo(peer);
+                protocol.Settling.StartRound();
+            });
+        }
     }
 
     /// <summary>The type of a key. Scenarios may also use other keys, whose type matters to no check.</summary>

@@ -17,6 +17,14 @@ public sealed class SimulationTests(ITestOutputHelper output)
         trace));
 
     [Fact]
+    public void Busy_counters_stay_exact_while_they_are_reset_and_folded() => Seeds.Run(
+        Seeds.AreLong ? 400 : 100, Promise.OfCounters, (seed, trace) => new Simulation(SimPlan.Of(seed).WithBusyCounters(), trace));
+
+    [Fact]
+    public void Busy_counters_show_a_reset_that_ignores_a_fold() => Seeds.AssertAny(
+        known: 0, seed => Simulation.BrokenBy(SimPlan.Of(seed, Mutant.ResetIgnoresFolds).WithBusyCounters()) is InvariantException);
+
+    [Fact]
     public void A_restarted_node_needs_no_full_transfer()
     {
         // Without delays, messages keep their order, as on a real link.

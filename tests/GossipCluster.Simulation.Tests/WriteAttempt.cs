@@ -148,6 +148,8 @@ internal sealed class WriteAttempt : IWriteTrace
         if (delta is null) return;
         Write = _world.Oracles[Op.Partition].Of(replica.Table[delta.WriterSlot], delta.First);
         Write.Attempt = this;
+        if (Write.Items.Any(item => !item.IsNote && ItemPath.IsPlaceOfShares(item.Path) && Subtotal.Is(item.Payload)))
+            _world.Checks.Count(Promise.Folds, 1);
         CoverChecks.Run(_world.Oracles[Op.Partition], this, Write);
         Check.That(
             Op.IsRepeatable || Op.Attempts.Count(other => other.Write is not null) == 1,

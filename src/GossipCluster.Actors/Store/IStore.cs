@@ -36,6 +36,9 @@ public interface IStore
 
     /// <summary>What this node knows about itself and the cluster.</summary>
     NodeStatus Status { get; }
+
+    /// <inheritdoc cref="ShardView.HasOlderCounters"/>
+    bool HasOlderCounters => false;
 }
 
 /// <summary>What a node knows about itself and the cluster.</summary>

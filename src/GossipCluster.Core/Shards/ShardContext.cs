@@ -61,14 +61,14 @@ internal sealed class ShardContext(
         {
             field = value;
             CanDecide = value.Lacking(Capability.Decisions).IsEmpty;
-            HasOlderCounters = value.Lacking(Capability.ExactCounts).Any(value.HasReported);
+            HasOlderCounters = value.HasOlderCounters();
         }
     } = new UnknownCluster(self);
 
     /// <summary>False while a member has a version that does not vote.</summary>
     public bool CanDecide { get; private set; }
 
-    /// <summary>True while a member cannot read shares with chains. A node that has not reported yet is taken for a new one.</summary>
+    /// <inheritdoc cref="ShardView.HasOlderCounters"/>
     public bool HasOlderCounters { get; private set; }
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>

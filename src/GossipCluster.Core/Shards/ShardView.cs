@@ -62,6 +62,17 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// </summary>
     public abstract bool Can(NodeName peer, Capability capability);
 
+    /// <summary>True while a member cannot read shares with chains. A node that has not reported yet is taken for a new one.</summary>
+    public bool HasOlderCounters()
+    {
+        foreach (var member in Ring.Members)
+        {
+            if (member.Name != Self && HasReported(member.Name) && !Can(member.Name, Capability.ExactCounts)) return true;
+        }
+
+        return false;
+    }
+
     /// <summary>False if nothing is known yet about the version of a peer.</summary>
     public virtual bool HasReported(NodeName peer) => true;
 

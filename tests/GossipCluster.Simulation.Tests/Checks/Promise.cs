@@ -17,6 +17,7 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     public static readonly Promise RemovesHold = new("removes remove what the client saw", IfItOccurs);
     public static readonly Promise CounterSums = new("counters count each increment once", Always);
     public static readonly Promise ResetsHold = new("resets remove the increments that they saw", IfItOccurs);
+    public static readonly Promise Folds = new("increments with ids are folded", IfItOccurs);
     public static readonly Promise SetElements = new("sets lack what was removed or has expired", Always);
     public static readonly Promise LastAddsStay = new("sets have what was added last", IfItOccurs);
     public static readonly Promise GrowOnlyElements = new("grow-only sets have the right elements", Always);
@@ -45,6 +46,9 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
 
     /// <summary>The same in a cluster with regions.</summary>
     public static readonly Promise[] OfRegions = [.. OfDataTypes, StaysLocal];
+
+    /// <summary>The promises of a run with <see cref="SimPlan.WithBusyCounters"/>.</summary>
+    public static readonly Promise[] OfCounters = [Converges, WritesSurvive, CounterSums, ResetsHold, Folds];
 
     /// <summary>The promises of <see cref="LimitRun"/>.</summary>
     public static readonly Promise[] OfLimits =

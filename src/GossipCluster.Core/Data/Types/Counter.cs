@@ -97,6 +97,9 @@ public abstract partial record DataValue
         /// <summary>For <see cref="SeenShares"/>; null if the counter has no share with a chain.</summary>
         internal SharesAt? Shares { get; init; }
 
+        /// <summary>For <see cref="SeenShares"/>: true if the sum includes increments with ids.</summary>
+        internal bool HasIds { get; init; }
+
         /// <summary>True if the sums are equal.</summary>
         public bool Equals(Counter? other) => Sum == other?.Sum;
 
@@ -153,8 +156,11 @@ internal sealed class CounterBuilder : ValueBuilder
     public override DataValue ToValue()
     {
         var sum = _others + _singles.Sum + (_folded?.Newest?.Sum ?? 0);
-        return _shares.Counting is { } shares
-            ? new DataValue.Counter(sum + SumOf(shares)) { Shares = new SharesAt(_pathOfShares, shares) }
-            : new DataValue.Counter(sum);
+        var shares = _shares.Counting;
+        return new DataValue.Counter(shares is null ? sum : sum + SumOf(shares))
+        {
+            Shares = shares is null ? null : new SharesAt(_pathOfShares, shares),
+            HasIds = _folded is not null || !_singles.IsEmpty,
+        };
     }
 }

@@ -73,8 +73,8 @@ public sealed record OperationError(OperationProblem Problem, string Sentence, D
 
     internal static OperationError ContextOutdated(DataType type) => new(
         OperationProblem.ContextOutdated,
-        "Nothing was changed: a counter or score has changed since this context was made, and the context does not show how much of it "
-        + "you saw. Read the key again and use the context of that response.",
+        "This attempt changed nothing: a counter or score may have changed since the context was made, and the context does not show "
+        + "how much of it you saw. Read the key again and use the context of that response.",
         type);
 
     internal static OperationError NotPresent(string what, DataType type) =>

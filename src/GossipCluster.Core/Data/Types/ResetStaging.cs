@@ -13,7 +13,7 @@ internal sealed class ResetStaging(
     KeyCursor cursor, ItemWriter writer, ReplicaTable table, DotSet.Builder stagedClock, ShareRules rules, WriteContext context,
     SeenShares? clientSaw)
 {
-    private readonly List<SeenShare> _read = clientSaw?.ToList() ?? [];
+    private readonly (List<SeenShare> Shares, long? IdsReadAt) _read = clientSaw?.Unpack() ?? ([], null);
     private readonly List<Number> _numbers = [];
 
     /// <summary>Set if the context does not show how much of a number the client has seen. The write must then be refused.</summary>
@@ -58,6 +58,7 @@ internal sealed class ResetStaging(
     /// <param name="slicer">Pauses between numbers.</param>
     public async Sliced End(bool isBelow, KeyEditor? remaining, Slicer slicer)
     {
+        if (isBelow && MayHaveMissedFold()) Refuse();
         AddWhatClientRead(isBelow);
         foreach (var number in _numbers)
         {
@@ -66,6 +67,16 @@ internal sealed class ResetStaging(
         }
 
         _numbers.Clear();
+    }
+
+    /// <summary>True if this replica may lack the key, and others may have folded what the client read with later increments.</summary>
+    /// <remarks>That takes a retry window from the read on. Half of it is left for differences between clocks.</remarks>
+    private bool MayHaveMissedFold()
+    {
+        if (context.MayRemove || !(_read.IdsReadAt <= (context.RefusedUpTo + context.Now.ToUnixTimeMilliseconds()) / 2)) return false;
+        if (cursor.Path.IsEmpty) return true;
+        ItemPath.LastNodeOf([.. cursor.Path, ItemPath.Presence], out var type);
+        return type is DataType.Counter or DataType.Map;
     }
 
     private void TakeIncrement(Number number, in ItemView item, bool isObserved)
@@ -101,7 +112,7 @@ internal sealed class ResetStaging(
 
     private bool HasRead(ReadOnlySpan<byte> path, Chain chain)
     {
-        foreach (var read in _read)
+        foreach (var read in _read.Shares)
         {
             if (read.Chain == chain && path[1..].SequenceEqual(read.Place)) return true;
         }
@@ -112,7 +123,7 @@ internal sealed class ResetStaging(
     private void AddWhatClientRead(bool isBelow)
     {
         var removed = cursor.Path.IsEmpty ? [] : cursor.Path[1..];
-        foreach (var (place, chain, total) in _read)
+        foreach (var (place, chain, total) in _read.Shares)
         {
             if (isBelow ? !place.AsSpan().StartsWith(removed) : !removed.SequenceEqual(place)) continue;
             byte[] path = [cursor.Root, .. place];

@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Data.Types;
 /// <remarks>
 /// A clock says that the client saw a share, but not what its total was. That total is gone as soon as the share is replaced.
 /// <code>
-/// bytes := (place count (chain tally)*)*       a place is the path of the shares, without the type of the key
+/// bytes := (place count (chain tally)*)* [00 time]      a place is the path of the shares, without the type of the key
 /// </code>
 /// </remarks>
 public sealed class SeenShares
@@ -15,6 +15,7 @@ public sealed class SeenShares
     /// <summary>The most bytes, which is enough for about 25 counters with three writers each. Contexts must fit into headers.</summary>
     public const int BytesMax = 1536;
 
+    private const int TimeBytesMax = 10;
     private const int EntryBytesMin = Chain.WireBytesMin + 3;
 
     private SeenShares(ReadOnlyMemory<byte> bytes) => Bytes = bytes;
@@ -22,13 +23,15 @@ public sealed class SeenShares
     /// <summary>The binary form.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>Lists the shares in a value; null if it has none. If they do not all fit, those that changed last come first.</summary>
-    public static SeenShares? Of(DataValue? value)
+    /// <summary>Lists the shares in a value; null if there is nothing to list. If not all fit, those that changed last do.</summary>
+    /// <param name="value">What the client has read.</param>
+    /// <param name="readAt">Listed if the value has increments with ids, which may be folded later. Null to leave it out.</param>
+    public static SeenShares? Of(DataValue? value, DateTimeOffset? readAt = null)
     {
-        if (value is not (DataValue.Counter { Shares: not null } or DataValue.Scores { Shares: not null } or DataValue.Map)) return null;
+        if (value is not (DataValue.Counter or DataValue.Scores or DataValue.Map)) return null;
         var places = new LatestPlaces();
         Collect(value, places);
-        return places.ToBytes() is { } bytes ? new SeenShares(bytes) : null;
+        return places.ToBytes(places.HasIds ? readAt : null) is { } bytes ? new SeenShares(bytes) : null;
     }
 
     /// <summary>Reads the <see cref="Bytes"/>, which may be hostile; null if they are empty or malformed.</summary>
@@ -36,22 +39,30 @@ public sealed class SeenShares
     {
         if (bytes.Length is 0 or > BytesMax) return null;
         var seen = new SeenShares(bytes.ToArray());
-        return seen.TryList(out _) ? seen : null;
+        return seen.TryList(out _, out _) ? seen : null;
     }
 
-    internal List<SeenShare> ToList()
+    /// <summary>The shares, and when increments with ids were read, in milliseconds since 1970 UTC.</summary>
+    internal (List<SeenShare> Shares, long? IdsReadAt) Unpack()
     {
-        TryList(out var shares);
-        return shares;
+        TryList(out var shares, out var idsReadAt);
+        return (shares, idsReadAt);
     }
 
-    private bool TryList(out List<SeenShare> shares)
+    private bool TryList(out List<SeenShare> shares, out long? idsReadAt)
     {
         shares = [];
+        idsReadAt = null;
         var reader = new WireReader(Bytes.Span);
         while (reader.Remaining > 0 && !reader.Failed)
         {
             var place = reader.ReadPrefixed().ToArray();
+            if (place.Length == 0)
+            {
+                idsReadAt = reader.ReadLong();
+                break;
+            }
+
             var count = reader.ReadCount(EntryBytesMin);
             for (var i = 0; i < count; i++) shares.Add(new SeenShare(place, Chain.Read(ref reader), Tally.Read(ref reader)));
         }
@@ -63,8 +74,9 @@ public sealed class SeenShares
     {
         switch (value)
         {
-            case DataValue.Counter { Shares: { } shares }:
-                places.Add(shares);
+            case DataValue.Counter counter:
+                places.HasIds |= counter.HasIds;
+                if (counter.Shares is { } shares) places.Add(shares);
                 break;
             case DataValue.Scores { Shares: { } members }:
                 members.ForEach(places.Add);
@@ -82,6 +94,8 @@ public sealed class SeenShares
 
         private PriorityQueue<SharesAt, long>? _kept;
 
+        public bool HasIds { get; set; }
+
         public void Add(SharesAt place)
         {
             var position = 0L;
@@ -91,11 +105,11 @@ public sealed class SeenShares
             else _kept.EnqueueDequeue(place, position);
         }
 
-        public byte[]? ToBytes()
+        public byte[]? ToBytes(DateTimeOffset? idsReadAt)
         {
-            if (_kept is null) return null;
-            var latest = new SharesAt[_kept.Count];
-            for (var i = latest.Length - 1; i >= 0; i--) latest[i] = _kept.Dequeue();
+            if (_kept is null && idsReadAt is null) return null;
+            var latest = new SharesAt[_kept?.Count ?? 0];
+            for (var i = latest.Length - 1; i >= 0; i--) latest[i] = _kept!.Dequeue();
 
             var all = new WireWriter(64);
             var one = new WireWriter(64);
@@ -103,7 +117,13 @@ public sealed class SeenShares
             {
                 one.Clear();
                 Write(one, place);
-                if (all.Length + one.Length <= BytesMax) all.WriteBytes(one.Written);
+                if (all.Length + one.Length <= BytesMax - TimeBytesMax) all.WriteBytes(one.Written);
+            }
+
+            if (idsReadAt is { } time)
+            {
+                all.WritePrefixed([]);
+                all.WriteVarint((ulong)time.ToUnixTimeMilliseconds());
             }
 
             return all.Length > 0 ? all.ToArray() : null;

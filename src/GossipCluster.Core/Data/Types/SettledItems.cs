@@ -61,8 +61,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     public async Sliced<bool> Delete(ItemTree tree, long now, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
-        var keepsNumbers = notes is not null && !AreUnseenAgreed(tree);
-        var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, keepsNumbers, slicer);
+        var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, slicer);
         var (isOpen, hasValue, isWhole, left) = (keepsDots, false, true, default(DotBitmap));
         SortedSet<UInt128>? repeatable = null;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
@@ -90,12 +89,12 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 var isAlone = ItemPath.IsAboutExpiry(item.Path) && !hasValue;
 
                 // A removed item goes with its note even if it has expired, because the key may have been renewed elsewhere.
-                var isRemovedForGood = isRemoved && (id.IsEmpty || IsSettled(id)) && !(keepsNumbers && MayBeFolded(item));
+                var isRemovedForGood = isRemoved && (id.IsEmpty || IsSettled(id));
                 var isLeft = hasExpired ? IsOver(item, notes!) || (isRemovedForGood && ItemPath.IsOfValue(item.Path))
                     : isAlone ? CompleteSince.Contains(table[item.Slot], item.Counter)
                     : !isNote ? isRemovedForGood
                     : item.Path[1] == ItemPath.Removed ? IsAllSettled(item.Payload[1..])
-                    : item.Path[1] == ItemPath.Unseen ? !keepsDots && CompleteSince.Contains(table[item.Slot], item.Counter)
+                    : item.Path[1] == ItemPath.Unseen ? !keepsDots && HasAllHidden(item)
                     : IsSettled(id) && (isRemoved || !HasSeveralVersions(tree, item.Path));
                 if (isLeft) (left ??= new DotBitmap()).Add(item.Slot, item.Counter);
                 else (isOpen, isWhole) = (isOpen || isNote || hasExpired || isAlone, false);
@@ -131,18 +130,9 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 
     private bool IsAgreed(in ItemView item) => Agreed.Contains(table[item.Slot], item.Counter);
 
-    private static bool MayBeFolded(in ItemView item) => ItemPath.IsOfValue(item.Path) && ResetStaging.Concerns(item);
-
-    /// <summary>Until all members have a note about unseen dots, one of them may fold the items that it hides.</summary>
-    private bool AreUnseenAgreed(ItemTree tree)
-    {
-        foreach (ref readonly var note in tree.Below([tree.RootByte, ItemPath.Unseen]))
-        {
-            if (!IsAgreed(note)) return false;
-        }
-
-        return true;
-    }
+    /// <summary>True if nothing that a note about unseen dots hides can arrive. A member without the note may still fold numbers.</summary>
+    private bool HasAllHidden(in ItemView note) => CompleteSince.Contains(table[note.Slot], note.Counter)
+        && (IsAgreed(note) || ItemPath.TypeOf(note.Path[0]) is not (DataType.Counter or DataType.SortedSet or DataType.Map));
 
     /// <summary>True if a share would count what a note has reset. Its writer has not replaced it since.</summary>
     private static bool IsNeeded(in ItemView note, ItemTree tree, KeyNotes notes)
@@ -188,14 +178,13 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     }
 
     /// <summary>True if an item was removed before it arrived, and its write may still be applied elsewhere. The item then shows which write that is.</summary>
-    private async Sliced<bool> HasUnsettledRemoved(ItemTree tree, KeyNotes notes, bool keepsNumbers, Slicer slicer)
+    private async Sliced<bool> HasUnsettledRemoved(ItemTree tree, KeyNotes notes, Slicer slicer)
     {
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
             {
                 if (WriteId.Of(item.Path, item.Payload) is { IsEmpty: false } id && !IsSettled(id) && notes.Has(item)) return true;
-                if (keepsNumbers && MayBeFolded(item) && notes.IsRemoved(item)) return true;
             }
 
             await slicer.Visit(slice.ByteCount);

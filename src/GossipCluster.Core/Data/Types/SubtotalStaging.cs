@@ -119,6 +119,8 @@ internal struct SingleIncrements
 
     public Int128 Sum { get; private set; }
 
+    public readonly bool IsEmpty => _last.IsEmpty;
+
     public void Add(in ItemView item, ReplicaTable table)
     {
         // The same path is the same increment, applied on several nodes. If a client has used an id twice, the least dot counts.

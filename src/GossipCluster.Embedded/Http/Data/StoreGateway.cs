@@ -87,8 +87,13 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     /// <param name="n">The n_val of its bucket type.</param>
     /// <param name="clock">The clock.</param>
     /// <param name="value">The value that the client gets with the token; null if it gets none.</param>
-    public string Encode(in Key key, int n, DotSet clock, DataValue? value) =>
-        _tokens.Encode(new TokenPlace(key.Hash, n), clock, SeenShares.Of(value) is { } seen ? seen.Bytes.Span : default);
+    public string Encode(in Key key, int n, DotSet clock, DataValue? value)
+    {
+        // Older members refuse a context that has more than a clock.
+        var hasNumbers = value is DataValue.Counter or DataValue.Scores or DataValue.Map;
+        var seen = hasNumbers && !store.HasOlderCounters ? SeenShares.Of(value, Now) : null;
+        return _tokens.Encode(new TokenPlace(key.Hash, n), clock, seen is null ? default : seen.Bytes.Span);
+    }
 
     /// <summary>Reads the idempotency key of a write; null if it has none.</summary>
     /// <remarks>A key from the future would be kept for too long, and a key that is too old is forgotten already.</remarks>
