@@ -16,9 +16,6 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <summary>The title if a key does not meet the condition of a write.</summary>
     public const string ConditionFailed = "condition-failed";
 
-    /// <summary>The title if a remove's context does not show how much of a counter the client saw. Read the key again.</summary>
-    public const string ContextOutdated = "context-outdated";
-
     /// <summary>The title if a limit has too little stock.</summary>
     public const string LimitReached = "limit-reached";
 
