@@ -325,7 +325,7 @@ internal static partial class DirectedChains
     /// </summary>
     private static void ShareSummedTwice(Mutant mutant)
     {
-        var world = new Scenario(mutant, nodes: 2, n: 2);
+        var world = new Scenario(mutant, nodes: 2, n: 2, hasOlderCounters: true);
         var a = world[0];
         world.Increment(a);
         world.CopyDisk(a);

@@ -260,6 +260,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     {
         public override bool Can(NodeName peer, Capability capability) =>
             capability == Capability.Decisions ? World.Plan.Deciding is not null
+            : capability == Capability.ExactCounts ? !World.Plan.HasOlderCounters
             : capability is not (Capability.JoinedDeltas or Capability.JoinedCopies) || !World.Plan.IsUpgrade || !World.Node(peer).IsOld;
     }
 }

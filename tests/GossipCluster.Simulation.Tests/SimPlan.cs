@@ -109,6 +109,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The data type that gets half of the writes; null if all keys get the same share.</summary>
     public DataType? BusyType { get; init; }
 
+    /// <summary>True if the nodes take each other for a version whose shares have no chains.</summary>
+    public bool HasOlderCounters { get; init; }
+
     /// <summary>See <see cref="WithBusyCounters"/>.</summary>
     public bool FoldsCounters { get; init; }
 

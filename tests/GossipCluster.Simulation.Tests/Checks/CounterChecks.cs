@@ -21,15 +21,20 @@ internal sealed class CounterChecks(Simulation world, Key key)
         var hasGap = _history.HasGap(clock);
         var certain = hasGap ? _history.LiveAt(clock) : _history.KnownAt(clock);
         var possible = _history.KnownAt(clock);
-        possible.UnionWith(_attempts.Where(attempt => !attempt.IsCommitted).Select(attempt => attempt.Op.Repeats ?? attempt.Op));
+
+        // Nobody knows which item an attempt has made if it ended before it was durable. Any reset may have seen that item.
+        var unknown = _attempts.Where(attempt => !attempt.IsCommitted).Select(attempt => attempt.Op.Repeats ?? attempt.Op).ToList();
+        possible.UnionWith(unknown);
         foreach (var reset in _attempts.Where(attempt => CounterHistory.IsReset(attempt.Op.Operation)))
         {
+            certain.ExceptWith(unknown);
             if (!reset.IsCommitted) certain.ExceptWith(_history.KnownAt(reset.Op.Observed ?? MayHaveHad(reset)));
             if (reset.Write is null) continue;
 
             var seen = _history.SeenBy(reset);
             certain.ExceptWith(seen);
             if (!reset.Write.IsIn(clock, _oracle) || world.Checks.Excuses(Promise.ResetsHold, hasGap)) continue;
+            if (world.Lost.DiskCount > 0) seen.RemoveWhere(op => world.Checks.Excuses(Promise.ResetsHold, IsFoldedPast(op, reset)));
             possible.ExceptWith(seen);
             world.Checks.Count(Promise.ResetsHold, 1);
         }
@@ -41,6 +46,10 @@ internal sealed class CounterChecks(Simulation world, Key key)
             IsSumOfSome(sum - least, optional),
             $"{key} is {sum} at {clock}, but the sum of the increments is {least} and some of {string.Join(' ', optional)}");
     }
+
+    /// <summary>True if only the older disk of a fallback can have shown an increment to the client: others had folded it before.</summary>
+    private bool IsFoldedPast(ClientOp increment, WriteAttempt reset) =>
+        reset.Op.Observed is { } context && !reset.Primaries.Contains(reset.At.Name) && _history.IsInFoldBeyond(increment, context);
 
     /// <summary>The change of an attempt that ended before it was durable is unknown. If it was deferred, so is what it found.</summary>
     private DotSet MayHaveHad(WriteAttempt reset) =>

@@ -54,18 +54,26 @@ internal sealed class CounterHistory
         ? LiveAt(context)
         : [.. SupersededBy(reset.Write!).SelectMany(ContentsOf)];
 
-    /// <summary>True if a clock has a write of the key without an earlier one that its coordinator may have known.</summary>
+    /// <summary>True if a subtotal has the increment, and also dots that a context lacks.</summary>
+    public bool IsInFoldBeyond(ClientOp increment, DotSet context) => _oracle.WritesOf(_key).SelectMany(write => write.Items)
+        .Where(item => IsAmount(item) && KindOf(item) == Kind.Subtotal && ContentsOf(item).Contains(increment))
+        .Any(item => !_oracle.Present(context).Dominates(_oracle.Present(Subtotal.ClockOf(item.Payload))));
+
+    /// <summary>True if a clock has a write of the key without an earlier one that its coordinator or client may have known.</summary>
     public bool HasGap(DotSet clock)
     {
         var missing = new List<Write>();
         foreach (var write in _oracle.WritesOf(_key))
         {
             if (!write.IsIn(clock, _oracle)) missing.Add(write);
-            else if (missing.Exists(earlier => write.Attempt is not { } attempt || earlier.IsIn(attempt.Found, _oracle))) return true;
+            else if (missing.Exists(earlier => MayKnow(write.Attempt, earlier))) return true;
         }
 
         return false;
     }
+
+    private bool MayKnow(WriteAttempt? attempt, Write earlier) =>
+        attempt is null || earlier.IsIn(attempt.Found.Union(attempt.Op.Observed ?? DotSet.Empty), _oracle);
 
     private static bool IsAmount(Oracle.LiveItem item)
     {
@@ -78,7 +86,7 @@ internal sealed class CounterHistory
     private static Kind KindOf(Oracle.LiveItem item) =>
         IsSingle(item) ? Kind.Single
         : Subtotal.Is(item.Payload) ? Kind.Subtotal
-        : Fold.MergedOf(item.Payload) is null ? Kind.Share
+        : !Share.Is(item.Payload) || Fold.MergedOf(item.Payload) is null ? Kind.Share
         : Kind.Merged;
 
     private HashSet<ClientOp> ContentsOf(Oracle.LiveItem item)
@@ -94,7 +102,7 @@ internal sealed class CounterHistory
     private static Kind FoldedInto(Oracle.LiveItem part, Write next) => KindOf(part) switch
     {
         Kind.Single or Kind.Subtotal => Kind.Subtotal,
-        Kind.Share when part.Dot.Replica == next.Writer => Kind.Share,
+        Kind.Share when part.Dot.Replica == next.Writer || !Share.Is(part.Payload) => Kind.Share,
         _ => Kind.Merged,
     };
 

@@ -39,8 +39,13 @@ public sealed class StoryTests
         Assert.True(All[mutant](new Story(change: Change)));
         Assert.False(All[mutant](new Story(mutant, Change)));
 
-        SimPlan Change(SimPlan plan) =>
-            mutant is DecidingMutant.NoRegionClock or DecidingMutant.AnswerOvertakesChange ? Story.TwoRegions(plan) : plan;
+        // The next increment adds up compacted shares only if they have no chains.
+        SimPlan Change(SimPlan plan) => mutant switch
+        {
+            DecidingMutant.NoRegionClock or DecidingMutant.AnswerOvertakesChange => Story.TwoRegions(plan),
+            DecidingMutant.CompactsOpenId => plan with { HasOlderCounters = true },
+            _ => plan,
+        };
     }
 
     /// <summary>Why limits do not follow the rule of voters: they keep their promise even on an old copy of a disk.</summary>

@@ -1,6 +1,6 @@
 namespace GossipCluster.Simulation.Tests.Shards;
 
-/// <summary>A share of a counter includes the earlier ones. A replica that misses one must not keep the shares around it.</summary>
+/// <summary>A share of a counter includes the earlier ones. A replica that misses one must not count the shares around it.</summary>
 public sealed class CounterGapTests
 {
     [Fact]
@@ -8,7 +8,7 @@ public sealed class CounterGapTests
     {
         var world = WithGap();
 
-        Assert.Equal("1", world.Value(world[1], world.Counter));
+        Assert.Equal("3", world.Value(world[1], world.Counter));
         world.End();
         Assert.Equal("3", world.Value(world[1], world.Counter));
     }
@@ -22,7 +22,7 @@ public sealed class CounterGapTests
 
         world.Increment(world[0]);
 
-        Assert.Equal("1", world.Value(world[1], world.Counter));
+        Assert.Equal("8", world.Value(world[1], world.Counter));
         world.End();
         Assert.Equal("8", world.Value(world[1], world.Counter));
     }
@@ -35,13 +35,23 @@ public sealed class CounterGapTests
         world.LoseDisk(world[0]);
         world.End();
 
+        Assert.Equal("3", world.Value(world[1], world.Counter));
+    }
+
+    [Fact]
+    public void A_share_without_a_chain_waits_for_the_one_before_it()
+    {
+        var world = WithGap(hasOlderCounters: true);
+
         Assert.Equal("1", world.Value(world[1], world.Counter));
+        world.End();
+        Assert.Equal("3", world.Value(world[1], world.Counter));
     }
 
     /// <summary>The second of three increments reaches no other node, and has left the log when the third one is sent.</summary>
-    private static Scenario WithGap()
+    private static Scenario WithGap(bool hasOlderCounters = false)
     {
-        var world = new Scenario(Mutant.None, nodes: 3, n: 3, logEntriesMax: 1);
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, logEntriesMax: 1, hasOlderCounters: hasOlderCounters);
         world.Increment(world[0]);
         world.Unheard(() => world.Increment(world[0]));
         world.Increment(world[0]);

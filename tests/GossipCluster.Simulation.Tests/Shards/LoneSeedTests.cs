@@ -74,7 +74,13 @@ public sealed class LoneSeedTests
         var first = world.WriteExpiring(world[1], key, new Operation.Increment(1), TimeToLive.Never, hasId: true);
         world.StartAlone(world[0]);
         world.WriteExpiring(world[0], key, first.Operation, TimeToLive.Never, again: first);
-        world.Pass(70);
+        for (var i = 0; i < Fold.IncrementsMin; i++)
+        {
+            world.WriteExpiring(world[0], key, new Operation.Increment(0), TimeToLive.Never, hasId: true);
+            world.Pass(35);
+        }
+
+        world.Pass(35);
         world.WriteExpiring(world[0], key, new Operation.Increment(0), TimeToLive.Never);
 
         world.Rejoin(world[0]);

@@ -37,7 +37,7 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
     /// needs two checks with the lifetime of a message between them.
     /// </summary>
     /// <remarks>
-    /// A compaction turns the counter shares of the retired ids into the current id's own, and the next increment adds them up. To count
+    /// A compaction turns the counter shares of the retired ids into the current id's own, and a later increment adds them up. To count
     /// no share twice, every ring member must have the same changes of all retired ids (or none, if it is a fallback), and no message with
     /// others may be in transit. Whatever was sent before the first check has been delivered or lost by the second, and a member answers
     /// only when everything that had reached it is durable.
