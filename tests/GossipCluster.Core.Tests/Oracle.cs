@@ -11,7 +11,7 @@ internal sealed class Fact(Deed deed, string node, char kind, string element, ob
     /// <summary>The path of fields, each after a slash; empty at the root.</summary>
     public string Node { get; } = node;
 
-    /// <summary>P for presence, V for a value, E for an element.</summary>
+    /// <summary>P for presence, V for a value, E for an element, N for the note of a reset.</summary>
     public char Kind { get; } = kind;
 
     public string Element { get; } = element;
@@ -32,12 +32,19 @@ internal sealed class Deed(int writer, int number, Key key)
     public List<Fact> Added { get; } = [];
 
     public HashSet<Fact> Superseded { get; } = [];
+
+    /// <summary>True if the context may have seen a part of a share that it did not read. A replica may refuse such a write.</summary>
+    public bool MayBeOutdated { get; set; }
 }
+
+/// <summary>What a client knew when it read a key: the deeds, and the facts that counted.</summary>
+internal sealed record Observation(IReadOnlySet<Deed> Deeds, List<Fact> Visible);
 
 /// <summary>A simple model of the data types: the state of a replica is the set of deeds that it knows.</summary>
 /// <remarks>
 /// The model has no clocks, dots, trees or deltas. A fact is live if a known deed added it and no known deed superseded it. The model is slow and simple
 /// on purpose. Replicas must agree with it after every step of every history.
+/// <para>A share lists its increments one by one. A reset notes the last increment that it saw of each writer.</para>
 /// </remarks>
 internal static class Oracle
 {
@@ -50,17 +57,28 @@ internal static class Oracle
         return [.. ofKey.SelectMany(deed => deed.Added).Where(fact => !dead.Contains(fact))];
     }
 
+    /// <summary>The live facts that make the value: no notes, and of each share only the increments that no reset saw.</summary>
+    public static List<Fact> Visible(List<Fact> live) =>
+    [
+        .. from fact in live
+           where fact.Kind != 'N' && !IsReset(fact, live)
+           select fact.Payload is Share share
+               ? new Fact(fact.Deed, fact.Node, fact.Kind, fact.Element, share with { ResetUpTo = ResetUpTo(fact, live) })
+               : fact,
+    ];
+
     /// <summary>Does an operation. Returns the reason if it is refused, otherwise null.</summary>
     /// <param name="deed">The deed that receives the facts.</param>
     /// <param name="live">The live facts before the operation.</param>
-    /// <param name="observed">The deeds that the context has seen; null without a context.</param>
-    public static OperationProblem? Do(Deed deed, List<Fact> live, Operation operation, IReadOnlySet<Deed>? observed, long timestamp)
+    /// <param name="observed">What the context has seen; null without a context.</param>
+    public static OperationProblem? Do(Deed deed, List<Fact> live, Operation operation, Observation? observed, long timestamp)
     {
         var doing = new Doing(deed, [.. live], observed, timestamp);
         return doing.Do("", operation);
     }
 
-    public static string Value(DataType type, List<Fact> live) => live.Count == 0 ? "nothing" : ValueAt(type, "", live);
+    public static string Value(DataType type, List<Fact> live) =>
+        Visible(live) is { Count: > 0 } visible ? ValueAt(type, "", visible) : "nothing";
 
     private static string ValueAt(DataType type, string node, List<Fact> live)
     {
@@ -69,7 +87,7 @@ internal static class Oracle
         switch (type)
         {
             case DataType.Counter:
-                return values.Aggregate(Int128.Zero, (sum, fact) => sum + (long)fact.Payload!).ToString(null, null);
+                return Counting(values).Aggregate(Int128.Zero, (sum, amount) => sum + (Int128)amount).ToString(null, null);
             case DataType.Set or DataType.GSet:
                 return "[" + string.Join(',', here.Where(fact => fact.Kind == 'E').Select(fact => fact.Element).Distinct().Order(StringComparer.Ordinal)) + "]";
             case DataType.Register:
@@ -80,7 +98,8 @@ internal static class Oracle
                 return "[" + string.Join(',', here.Where(fact => fact.Kind == 'E').GroupBy(fact => (Position)fact.Payload!, fact => fact.Element)
                     .OrderBy(same => (same.Key.Order, same.Key.Writer, same.Key.Index)).Select(same => same.Max(StringComparer.Ordinal))) + "]";
             case DataType.SortedSet:
-                return "[" + string.Join(',', here.Where(fact => fact.Kind == 'E').GroupBy(fact => fact.Element, fact => (Score)fact.Payload!, (name, parts) => (Name: name, Score: Sum(parts)))
+                return "[" + string.Join(',', here.Where(fact => fact.Kind == 'E')
+                    .GroupBy(fact => fact.Element, (name, parts) => (Name: name, Score: Sum(parts)))
                     .OrderBy(member => member.Score).ThenBy(member => member.Name, StringComparer.Ordinal).Select(member => $"{member.Name}={member.Score}")) + "]";
             case DataType.Flag:
                 return values.Count > 0 ? "true" : "false";
@@ -99,18 +118,48 @@ internal static class Oracle
     private static DataType TypeOf(string field) => Enum.Parse<DataType>(field[(field.LastIndexOf('_') + 1)..], ignoreCase: true);
 
     /// <summary>The last score plus all increments.</summary>
-    private static double Sum(IEnumerable<Score> parts) =>
-        (parts.Where(part => part.At is not null).MaxBy(part => (part.At, part.Number))?.Number ?? 0) + parts.Where(part => part.At is null).Sum(part => part.Number);
+    private static double Sum(IEnumerable<Fact> parts)
+    {
+        var last = parts.Select(part => part.Payload).OfType<Score>().MaxBy(score => (score.At, score.Number));
+        return (last?.Number ?? 0) + (double)Counting(parts).Sum();
+    }
+
+    /// <summary>The amounts that count in the visible facts of one number. Each counts once, however many shares list it.</summary>
+    private static IEnumerable<decimal> Counting(IEnumerable<Fact> facts) =>
+        from fact in facts
+        where fact.Payload is Share
+        group fact by fact.Deed.Writer into ofWriter
+        let newest = (Share)ofWriter.MaxBy(fact => fact.Deed.Number)!.Payload!
+        from increment in newest.Increments
+        where increment.Deed > newest.ResetUpTo
+        select increment.Amount;
+
+    private static bool IsReset(Fact fact, List<Fact> live) => fact.Payload is Share && ResetUpTo(fact, live) >= fact.Deed.Number;
+
+    private static int ResetUpTo(Fact share, List<Fact> live) => NotesAbout(share.Node, share.Element, share.Deed.Writer, live)
+        .Select(note => ((Note)note.Payload!).UpTo)
+        .Append(((Share)share.Payload!).ResetUpTo)
+        .Max();
+
+    private static List<Fact> NotesAbout(string node, string element, int writer, List<Fact> live) =>
+        live.FindAll(fact => fact.Node == node && fact.Element == element && fact.Payload is Note note && note.Writer == writer);
 
     private sealed record Written(long At, string Text);
 
     private sealed record Position(long Order, int Writer, int Index);
 
-    /// <summary>A score with its time, or one writer's increments without one.</summary>
-    private sealed record Score(double Number, long? At);
+    private sealed record Score(double Number, long At);
 
-    private sealed class Doing(Deed deed, List<Fact> live, IReadOnlySet<Deed>? observed, long timestamp)
+    /// <summary>One writer's increments, each with the number of its deed. Those up to <paramref name="ResetUpTo"/> were reset.</summary>
+    private sealed record Share(List<(int Deed, decimal Amount)> Increments, int ResetUpTo);
+
+    /// <summary>A reset saw the increments of a writer up to the deed with this number.</summary>
+    private sealed record Note(int Writer, int UpTo);
+
+    private sealed class Doing(Deed deed, List<Fact> live, Observation? observed, long timestamp)
     {
+        private readonly List<Fact> _before = [.. live];
+
         public OperationProblem? Do(string node, Operation operation) => operation switch
         {
             Operation.Increment increment => Increment(node, increment.By),
@@ -128,15 +177,54 @@ internal static class Oracle
 
         private OperationProblem? Increment(string node, long by)
         {
-            var shares = At(node, 'V');
-            var own = shares.Where(fact => fact.Deed.Writer == deed.Writer).ToList();
-            var sum = own.Aggregate((Int128)by, (total, fact) => total + (long)fact.Payload!);
-            if (sum > long.MaxValue || sum < long.MinValue) return OperationProblem.CounterOverflow;
-            if (by == 0 && shares.Count > 0) return null;
-            Supersede(own);
-            Add(node, 'V', "", (long)sum);
-            return null;
+            if (by == 0 && At(node, 'V').Count > 0) return null;
+            var total = AddToShare(node, 'V', "", by).Increments.Sum(increment => increment.Amount);
+            return total is > long.MaxValue or < long.MinValue ? OperationProblem.CounterOverflow : null;
         }
+
+        private Share AddToShare(string node, char kind, string element, decimal amount)
+        {
+            var own = Stored(node, kind, element).FindAll(fact => fact.Payload is Share && fact.Deed.Writer == deed.Writer);
+            var share = own.Find(Counts) is { } last
+                ? new Share([.. ((Share)last.Payload!).Increments, (deed.Number, amount)], ResetUpTo(last, _before))
+                : new Share([(deed.Number, amount)], deed.Number - 1);
+            Supersede(own);
+            Supersede(NotesAbout(node, element, deed.Writer, live));
+            Add(node, kind, element, share);
+            return share;
+        }
+
+        /// <summary>Supersedes the observed facts of a place, and notes the shares that the client saw there.</summary>
+        private void Remove(Func<Fact, bool> isInPlace)
+        {
+            var there = live.FindAll(fact => Counts(fact) && isInPlace(fact));
+            var seen = there.FindAll(IsObserved);
+            var read = observed?.Visible.Where(isInPlace).ToList() ?? [];
+            deed.MayBeOutdated |= there.Except(seen).Any(fact => fact.Payload is Share && MayHaveSeenPart(fact, read));
+            Supersede(seen);
+            live.RemoveAll(seen.Contains);
+            NoteShares([.. seen, .. read]);
+        }
+
+        private bool MayHaveSeenPart(Fact share, List<Fact> read) =>
+            !read.Exists(fact => fact.Payload is Share && ChainOf(fact) == ChainOf(share))
+            && observed!.Deeds.Any(known => known.Writer == share.Deed.Writer && known.Number > ResetUpTo(share, _before));
+
+        private void NoteShares(IEnumerable<Fact> seen)
+        {
+            foreach (var chain in seen.Where(fact => fact.Payload is Share).GroupBy(ChainOf))
+            {
+                var (node, element, writer) = chain.Key;
+                var upTo = chain.Max(fact => fact.Deed.Number);
+                var notes = NotesAbout(node, element, writer, live);
+                if (notes.Exists(note => ((Note)note.Payload!).UpTo >= upTo)) continue;
+                Supersede(notes);
+                live.RemoveAll(notes.Contains);
+                Add(node, 'N', element, new Note(writer, upTo));
+            }
+        }
+
+        private static (string Node, string Element, int Writer) ChainOf(Fact share) => (share.Node, share.Element, share.Deed.Writer);
 
         private OperationProblem? RemoveElements(string node, Operation.UpdateSet update)
         {
@@ -145,7 +233,7 @@ internal static class Oracle
             {
                 var there = At(node, 'E').Where(fact => fact.Element == element).ToList();
                 if (observed is null && there.Count == 0) return OperationProblem.NotPresent;
-                if (!added.Contains(element)) Supersede(there.Where(IsObserved));
+                if (!added.Contains(element)) Remove(fact => fact.Node == node && fact.Kind == 'E' && fact.Element == element);
             }
 
             return null;
@@ -183,13 +271,20 @@ internal static class Oracle
             MakePresent(node);
             foreach (var member in sorted.Add.GroupBy(member => Show.Hex(member.Name)))
             {
-                var replaced = At(node, 'E').FindAll(fact => fact.Element == member.Key && (!sorted.IsIncrement || (fact.Deed.Writer == deed.Writer && fact.Payload is Score { At: null })));
-                var (parts, number) = (replaced.ConvertAll(fact => (Score)fact.Payload!), member.Last().Score);
-                Supersede(replaced);
-                Add(node, 'E', member.Key, sorted.IsIncrement ? new Score(number + Sum(parts), null) : new Score(number, Math.Max(timestamp, parts.Max(part => part.At + 1) ?? 0)));
+                if (sorted.IsIncrement) AddToShare(node, 'E', member.Key, (decimal)member.Last().Score);
+                else SetScore(node, member.Key, member.Last().Score);
             }
 
             return null;
+        }
+
+        private void SetScore(string node, string member, double number)
+        {
+            var replaced = Stored(node, 'E', member);
+            var at = replaced.Select(fact => fact.Payload).OfType<Score>().Select(score => score.At + 1).Append(timestamp).Max();
+            Supersede(replaced);
+            Add(node, 'E', member, new Score(number, at));
+            NoteShares(replaced.Where(Counts));
         }
 
         private OperationProblem? Count(string node, IReadOnlyList<ReadOnlyMemory<byte>> elements)
@@ -231,11 +326,9 @@ internal static class Oracle
             foreach (var field in map.Remove.Distinct())
             {
                 var path = $"{node}/{field}";
-                var below = live.Where(fact => fact.Node == path || fact.Node.StartsWith(path + "/", StringComparison.Ordinal)).ToList();
-                if (observed is null && below.Count == 0) return OperationProblem.NotPresent;
-                var seen = below.Where(IsObserved).ToList();
-                Supersede(seen);
-                live.RemoveAll(seen.Contains);
+                bool IsBelow(Fact fact) => fact.Node == path || fact.Node.StartsWith(path + "/", StringComparison.Ordinal);
+                if (observed is null && !live.Where(Counts).Any(IsBelow)) return OperationProblem.NotPresent;
+                Remove(IsBelow);
             }
 
             foreach (var (field, operation) in map.Update)
@@ -248,14 +341,20 @@ internal static class Oracle
 
         private OperationProblem? Delete()
         {
-            if (observed is null && live.Count == 0) return OperationProblem.NotPresent;
-            Supersede(live.Where(IsObserved));
+            if (observed is null && !live.Exists(Counts)) return OperationProblem.NotPresent;
+            Remove(_ => true);
             return null;
         }
 
-        private bool IsObserved(Fact fact) => observed is null || observed.Contains(fact.Deed);
+        private bool IsObserved(Fact fact) => observed is null || observed.Deeds.Contains(fact.Deed);
 
-        private List<Fact> At(string node, char kind) => [.. live.Where(fact => fact.Node == node && fact.Kind == kind)];
+        private bool Counts(Fact fact) => fact.Kind != 'N' && !IsReset(fact, _before);
+
+        /// <summary>The live facts of an element, including shares that were reset.</summary>
+        private List<Fact> Stored(string node, char kind, string element) =>
+            live.FindAll(fact => fact.Node == node && fact.Kind == kind && fact.Element == element);
+
+        private List<Fact> At(string node, char kind) => live.FindAll(fact => fact.Node == node && fact.Kind == kind && Counts(fact));
 
         private void MakePresent(string node)
         {

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Tests;
 
@@ -19,6 +20,15 @@ internal static class TestReplicas
     public static Delta? Write(this Replica replica, DataType type, Key key, Operation operation, DotSet? observed = null)
     {
         var result = replica.Stage(type, key, operation, Now with { Observed = observed });
+        Assert.True(result.Error is null, result.Error?.Sentence);
+        replica.CommitAll();
+        return result.Delta;
+    }
+
+    /// <summary>Like <see cref="Write"/>, in a cluster with members that cannot read shares with chains.</summary>
+    public static Delta? WriteOldForm(this Replica replica, DataType type, Key key, Operation operation)
+    {
+        var result = replica.Stage(type, key, operation, Now with { HasOlderMembers = true });
         Assert.True(result.Error is null, result.Error?.Sentence);
         replica.CommitAll();
         return result.Delta;
@@ -55,6 +65,7 @@ internal static class TestReplicas
             var records = answer.Need == SyncNeed.Records ? answer.Records : Everything(from, (ulong)transfers + 77, bytesMax);
             transfers += answer.Need == SyncNeed.FullTransfer ? 1 : 0;
             Assert.NotEmpty(records);
+            var before = to.Clock;
             foreach (var record in records)
             {
                 deltas += record.Kind is RecordKind.Delta or RecordKind.JoinedDelta ? 1 : 0;
@@ -62,8 +73,49 @@ internal static class TestReplicas
                 Feed(to, [record]);
                 onCommit?.Invoke([record]);
             }
+
+            if (before.Equals(to.Clock)) Assert.Fail($"The sync of {before} from {from.Clock} makes no progress.");
         }
     }
+
+    /// <summary>Gives every replica everything that the others have.</summary>
+    public static void SyncAll(params Replica[] replicas)
+    {
+        foreach (var other in replicas[1..]) Sync(replicas[0], other);
+        foreach (var other in replicas[1..]) Sync(other, replicas[0]);
+    }
+
+    /// <summary>Syncs the replicas, and lets each know that all have everything.</summary>
+    public static void Agree(params Replica[] replicas)
+    {
+        SyncAll(replicas);
+        foreach (var replica in replicas)
+        {
+            replica.Settled.Agreed = replica.Clock;
+            replica.Settled.CompleteSince = replica.Clock;
+        }
+    }
+
+    /// <summary>After <see cref="Agree"/>, the first replica deletes the notes that nobody needs, and the others receive that.</summary>
+    public static void AgreeAndCleanUp(params Replica[] replicas)
+    {
+        Agree(replicas);
+        replicas[0].Cleanup.StageSettled(1000, deletes: true, Slicer.Unlimited).GetResult();
+        replicas[0].CommitAll();
+        SyncAll(replicas);
+    }
+
+    /// <summary>Gives the replica its next id, and compacts the last one. The other replicas must have all its dots.</summary>
+    public static Record RestartAndCompact(this Replica replica)
+    {
+        replica.OwnRecords.StageIdentity(new ReplicaId(replica.Self.Node, replica.Self.Generation + 0x100));
+        replica.CommitAll();
+        Assert.True(replica.TryStageCompaction());
+        return replica.CommitAll().Records[0];
+    }
+
+    /// <summary>The number of items that a key has, including notes.</summary>
+    public static int ItemCount(this Replica replica, Key key) => replica.Durable.TreeOf(key).Count();
 
     /// <summary>Returns the records of a full transfer.</summary>
     public static List<Record> Everything(Replica from, ulong transfer, int bytesMax = 10_000)

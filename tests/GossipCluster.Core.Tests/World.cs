@@ -14,7 +14,7 @@ internal sealed class World
     private readonly DataType _type;
     private readonly Key[] _keys;
     private readonly Member[] _members;
-    private readonly List<(string Token, Key Key, HashSet<Deed> Known)> _contexts = [];
+    private readonly List<(string Token, Key Key, Observation Known)> _contexts = [];
     private readonly List<(Record Record, Deed Deed)> _delivered = [];
     private readonly Dictionary<string, Deed> _deedOfDelta = [];
     private readonly Dictionary<Deed, DotSet> _dotsOfDeed = [];
@@ -62,8 +62,7 @@ internal sealed class World
                 member.Abort();
                 break;
             case StepKind.Remember:
-                var key = _keys[step.Key];
-                _contexts.Add((Tokens.Encode(new TokenPlace(key.Hash, 3), member.Kernel.Clock), key, [.. member.Durable]));
+                Remember(member, _keys[step.Key]);
                 break;
             case StepKind.Sync:
                 Sync(member, other, bytesMax: 1 + step.Number);
@@ -99,10 +98,18 @@ internal sealed class World
         Check(member);
     }
 
+    private void Remember(Member member, Key key)
+    {
+        var shares = SeenShares.Of(member.Kernel.Read(key))?.Bytes ?? default;
+        var token = Tokens.Encode(new TokenPlace(key.Hash, 3), member.Kernel.Clock, shares.Span);
+        var visible = Oracle.Visible(Oracle.Live(member.Durable, key));
+        _contexts.Add((token, key, new Observation(member.Durable.ToHashSet(), visible)));
+    }
+
     private void Write(Member member, Step step)
     {
         var key = _keys[step.Key];
-        var (token, observed) = ContextFor(key, step.Number);
+        var (token, shares, observed) = ContextFor(key, step.Number);
         var context = new WriteContext(new DateTimeOffset(100 + (step.Number % 4), TimeSpan.Zero), token);
         var staged = member.Staged();
         var deed = new Deed(member.Index, _deeds++, key);
@@ -110,17 +117,18 @@ internal sealed class World
         // An operation that only adds ignores its context.
         if (!step.Operation.Removes) observed = null;
 
-        var result = member.Kernel.Stage(_type, key, step.Operation, context);
+        var result = member.Kernel.Stage(_type, key, step.Operation.After(shares), context);
 
         if (result.Error?.Problem == OperationProblem.ContextNotSeen)
         {
-            Assert.Contains(observed!, known => !staged.Contains(known));
+            Assert.Contains(observed!.Deeds, known => !staged.Contains(known));
             Assert.Equal(token!.Except(member.StagedClock()), result.Missing);
             return;
         }
 
-        Assert.All(observed ?? new HashSet<Deed>(), known => Assert.True(staged.Contains(known) || IsOutlived(known, staged)));
+        Assert.All(observed?.Deeds ?? new HashSet<Deed>(), known => Assert.True(staged.Contains(known) || IsOutlived(known, staged)));
         var problem = Oracle.Do(deed, Oracle.Live(staged, key), step.Operation, observed, context.Now.UtcTicks);
+        if (deed.MayBeOutdated && result.Error?.Problem == OperationProblem.ContextOutdated) problem ??= OperationProblem.ContextOutdated;
         Assert.Equal(problem, result.Error?.Problem);
         Assert.Null(result.Missing);
         if (problem is not null) return;
@@ -139,13 +147,13 @@ internal sealed class World
         return deed.Superseded.Count == 0 && deed.Added.All(dead.Contains);
     }
 
-    private (DotSet? Token, IReadOnlySet<Deed>? Known) ContextFor(Key key, int number)
+    private (DotSet? Token, SeenShares? Shares, Observation? Known) ContextFor(Key key, int number)
     {
         var ofKey = _contexts.Where(context => context.Key == key).ToList();
-        if (number % 3 == 0 || ofKey.Count == 0) return (null, null);
+        if (number % 3 == 0 || ofKey.Count == 0) return (null, null, null);
         var (text, _, known) = ofKey[number % ofKey.Count];
-        Assert.True(Tokens.TryDecode(key.Hash, text, out var clock, out var error), error);
-        return (clock, known);
+        Assert.True(Tokens.TryDecode(key.Hash, text, out var clock, out var shares, out var error), error);
+        return (clock, SeenShares.TryRead(shares), known);
     }
 
     private void Receive(Member to, Member from, Record record)
@@ -260,7 +268,7 @@ internal sealed class World
         }
     }
 
-    /// <summary>Deletes everything. Then only the clock is left.</summary>
+    /// <summary>Deletes everything, and cleans up when all replicas have the deletes. Then only the clock is left.</summary>
     private void Bury()
     {
         foreach (var key in _keys.Append(Closing).Where(_members[0].Kernel.Has))
@@ -271,6 +279,7 @@ internal sealed class World
         _members[0].Commit();
         foreach (var member in _members) member.Durable.Clear();
         SyncAll();
+        TestReplicas.AgreeAndCleanUp([.. _members.Select(member => member.Kernel)]);
         foreach (var member in _members)
         {
             Assert.Equal(0, member.Kernel.KeyCount);

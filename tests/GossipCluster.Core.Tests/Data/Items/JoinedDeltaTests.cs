@@ -115,7 +115,7 @@ public sealed class JoinedDeltaTests
         var answer = source.Missing(DotSet.Empty, 64 << 10);
 
         Assert.Equal(2, answer.Records.Count);
-        Assert.InRange(answer.Records.Sum(record => record.WireBytes), 1, 2 * (60 + 200));
+        Assert.InRange(answer.Records.Sum(record => record.WireBytes), 1, 2 * (60 + Chain.WireBytesMin + 200));
         TestReplicas.Feed(target, answer.Records);
         TestReplicas.AssertSame(source, target);
     }

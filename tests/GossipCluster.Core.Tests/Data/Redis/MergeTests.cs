@@ -20,6 +20,16 @@ public sealed class MergeTests
     [InlineData("ZADD 1 m", "ZADD 5 m", "ZADD 3 m", "ZSCORE m", "3")]
     [InlineData("ZADD 1 m", "ZINCRBY 5 m", "ZINCRBY 3 m", "ZSCORE m", "9")]
     [InlineData("ZADD 1 m", "ZADD 5 m", "ZREM m", "ZSCORE m", "5")]
+    [InlineData("ZINCRBY 10 m", "ZINCRBY 1 m", "ZADD 5 m", "ZSCORE m", "6")]
+    [InlineData("ZINCRBY 10 m", "ZINCRBY 1 m", "ZREM m", "ZSCORE m", "1")]
+    [InlineData("ZINCRBY 10 m", "ZINCRBY 1 m", "ZPOPMIN", "ZSCORE m", "1")]
+    [InlineData("HINCRBY f 10", "HINCRBY f 1", "HSET f 5", "HGETALL", "[f 6]")]
+    [InlineData("HINCRBY f 10", "HINCRBY f 1", "HDEL f", "HGETALL", "[f 1]")]
+    [InlineData("HINCRBYFLOAT f 0.1", "HINCRBYFLOAT f 0.2", "HDEL f", "HGETALL", "[f 0.2]")]
+    [InlineData("INCRBY 10", "INCR", "GETSET 0", "GET", "1")]
+    [InlineData("INCRBY 10", "INCR", "GETDEL", "GET", "1")]
+    [InlineData("INCRBYFLOAT 0.1; INCRBYFLOAT 0.2", "INCRBYFLOAT 0.5", "SET 0", "GET", "0.5")]
+    [InlineData("ZINCRBY 0.1 m; ZINCRBY 0.2 m", "ZINCRBY 0.5 m", "ZREM m", "ZSCORE m", "0.5")]
     [InlineData("RPUSH x", "RPUSH a b; LPUSH 1", "RPUSH c d; LPUSH 2", "LRANGE 0 -1", "[2 1 x a b c d]")]
     [InlineData("RPUSH x y", "LPOP", "LPOP", "LRANGE 0 -1", "[y]")]
     [InlineData("SET v", "EXPIRE 100", "EXPIRE 10", "TTL", "100")]
@@ -41,10 +51,10 @@ public sealed class MergeTests
         Assert.Equal(expected, b.Run(read, at: 3));
     }
 
-    [Theory(DisplayName = "A reset of a number removes the increments of a node only if that node does not increment at the same time")]
+    [Theory(DisplayName = "A reset of a number removes exactly the increments that it saw, also if their node increments at the same time")]
     [InlineData("DEL")]
     [InlineData("SET 0")]
-    public void A_concurrent_increment_keeps_the_share_of_its_node(string reset)
+    public void Only_a_concurrent_increment_outlasts_a_reset(string reset)
     {
         var (a, b) = (New(0), New(1));
         a.Run("INCRBY 10");
@@ -56,6 +66,6 @@ public sealed class MergeTests
         b.Run(reset, at: 2);
         Sync(b, a);
 
-        Assert.Equal("11", b.Run("GET", at: 3));
+        Assert.Equal("1", b.Run("GET", at: 3));
     }
 }

@@ -198,7 +198,7 @@ public sealed class IdCompactionCounterExamples
     {
         var visits = Key.Of("counters", "b", "visits");
         var node = new Replica(Incarnation(1));
-        node.Write(DataType.Counter, visits, new Operation.Increment(1));
+        node.WriteOldForm(DataType.Counter, visits, new Operation.Increment(1));
         var peer = TestReplicas.New(1);
         TestReplicas.Sync(peer, node);
         NewIncarnation(node, Incarnation(2));
@@ -206,7 +206,8 @@ public sealed class IdCompactionCounterExamples
         var again = TestReplicas.New(2);
         TestReplicas.Feed(again, node.Snapshot(1000));
 
-        var delta = again.Write(DataType.Counter, visits, new Operation.Increment(1))!;
+        // A share without a chain supersedes the share of the retired id.
+        var delta = again.WriteOldForm(DataType.Counter, visits, new Operation.Increment(1))!;
         List<Record> records = [];
         again.TryPast(delta, known: again.Clock, records);
         TestReplicas.Feed(peer, [.. records, Rec(delta)]);
@@ -216,7 +217,7 @@ public sealed class IdCompactionCounterExamples
 
         // The next write uses no new names, so it is sent alone.
         records.Clear();
-        again.TryPast(again.Write(DataType.Counter, visits, new Operation.Increment(1))!, known: again.Clock, records);
+        again.TryPast(again.WriteOldForm(DataType.Counter, visits, new Operation.Increment(1))!, known: again.Clock, records);
         Assert.Empty(records);
     }
 

@@ -35,19 +35,40 @@ public sealed class IdCompactionTests
         Assert.Equal(1, node.Clock.RangeCount);
     }
 
-    [Fact(DisplayName = "The next increment sums the shares of earlier incarnations into one")]
+    [Fact(DisplayName = "An increment merges the shares of earlier incarnations into one, once there are four and all members have them")]
     public void Shares_become_one()
     {
-        var node = InSecondIncarnation(out _);
-        node.Write(DataType.Counter, Visits, new Operation.Increment(1));
-        Assert.Equal(2, node.Durable.TreeOf(Visits).Count());
-        node.TryStageCompaction();
-        node.CommitAll();
+        var node = TestReplicas.New(0);
+        for (var i = 0; i < Fold.SharesMin; i++)
+        {
+            TestReplicas.Agree(node);
+            node.Write(DataType.Counter, Visits, new Operation.Increment(5));
+            node.RestartAndCompact();
+        }
 
         node.Write(DataType.Counter, Visits, new Operation.Increment(1));
+        Assert.Equal(Fold.SharesMin + 1, node.ItemCount(Visits));
+        Assert.True(node.Settled.AwaitsAgreement);
 
-        Assert.Equal("7", node.Value(Visits));
-        Assert.Equal(1, node.Durable.TreeOf(Visits).Count());
+        TestReplicas.Agree(node);
+        node.Write(DataType.Counter, Visits, new Operation.Increment(1));
+
+        // The merged share, and the share of this incarnation.
+        Assert.Equal(2, node.ItemCount(Visits));
+        Assert.Equal("22", node.Value(Visits));
+    }
+
+    [Fact(DisplayName = "While there are older members, the next increment sums the shares of earlier incarnations into one")]
+    public void Shares_without_chains_become_one()
+    {
+        var node = TestReplicas.New(0);
+        node.WriteOldForm(DataType.Counter, Visits, new Operation.Increment(5));
+        node.RestartAndCompact();
+
+        node.WriteOldForm(DataType.Counter, Visits, new Operation.Increment(1));
+
+        Assert.Equal("6", node.Value(Visits));
+        Assert.Equal(1, node.ItemCount(Visits));
     }
 
     [Fact(DisplayName = "A delta with old names that arrives after the compaction is understood, and a repeated one changes nothing")]

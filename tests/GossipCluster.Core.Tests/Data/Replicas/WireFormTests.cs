@@ -170,7 +170,7 @@ public sealed class WireFormTests
         var deltas = new List<Record>();
         for (var known = DotSet.Empty; sample.Missing(known, 1) is { Need: SyncNeed.Records } part; known = known.Union(part.Covered)) deltas.AddRange(part.Records);
         var counter = TestReplicas.New(0);
-        for (var i = 0; i < 10; i++) counter.Write(DataType.Counter, Counter, new Operation.Increment(1));
+        for (var i = 0; i < 10; i++) counter.WriteOldForm(DataType.Counter, Counter, new Operation.Increment(1));
         var repair = sample.Repairs.Of(Set, [sample.StateOf(Set)], Slicer.Unlimited).GetResult()!.Value;
         Assert.True(sample.OwnRecords.TryStageHintsDropped([Set]));
         var batch = sample.Seal();
@@ -198,7 +198,7 @@ public sealed class WireFormTests
         };
     }
 
-    /// <summary>A replica with a set that two replicas wrote, and a map with one field of each type.</summary>
+    /// <summary>A replica with a set that two replicas wrote, and a map with one field of each type. Its share has no chain.</summary>
     private static Replica Sample()
     {
         var (sample, other) = (TestReplicas.New(0), TestReplicas.New(1));
@@ -206,7 +206,7 @@ public sealed class WireFormTests
         other.Write(DataType.Set, Set, Operation.AddToSet("b", "c"));
         TestReplicas.Sync(sample, other);
         sample.Write(DataType.Set, Set, new Operation.UpdateSet(Operation.Utf8("d"), Operation.Utf8("b")));
-        sample.Write(DataType.Map, Map, new Operation.UpdateMap(
+        sample.WriteOldForm(DataType.Map, Map, new Operation.UpdateMap(
             [
                 new(FieldName.Of(DataType.Counter, "f"), new Operation.Increment(-5)),
                 new(FieldName.Of(DataType.Set, "f"), Operation.AddToSet("e")),

@@ -9,15 +9,15 @@ public sealed class ConcurrencyTests
 {
     private static readonly Key Key = Key.Of("type", "b", "k");
 
-    [Fact(DisplayName = "A delete concurrent with an increment keeps the whole share of the node that incremented")]
-    public void A_delete_keeps_a_share_that_moved()
+    [Fact(DisplayName = "A delete concurrent with an increment keeps only that increment")]
+    public void A_delete_keeps_only_a_concurrent_increment()
     {
         var (a, b) = Pair(DataType.Counter, new Operation.Increment(5), new Operation.Increment(7));
 
         a.Write(DataType.Counter, Key, Operation.Delete.Instance);
         b.Write(DataType.Counter, Key, new Operation.Increment(1));
 
-        AssertBoth("8", a, b);
+        AssertBoth("1", a, b);
     }
 
     [Fact(DisplayName = "An add wins over a concurrent remove, and a remove that has seen the add wins over it for good")]
@@ -118,7 +118,7 @@ public sealed class ConcurrencyTests
         b.Write(DataType.Map, Key, Operation.UpdateField(DataType.Counter, "c", new Operation.Increment(1)));
         b.Write(DataType.Map, Key, Operation.UpdateField(DataType.Map, "m", Operation.UpdateField(DataType.Set, "t", Operation.AddToSet("new"))));
 
-        AssertBoth($"{{c_counter=11 m_map={{t_set=[{Show.Hex(Show.Utf8("new"))}]}} s_set=[{Show.Hex(Show.Utf8("Sam"))}]}}", a, b);
+        AssertBoth($"{{c_counter=1 m_map={{t_set=[{Show.Hex(Show.Utf8("new"))}]}} s_set=[{Show.Hex(Show.Utf8("Sam"))}]}}", a, b);
     }
 
     [Fact(DisplayName = "A field that is removed and updated in one request contains only the update")]
@@ -190,6 +190,7 @@ public sealed class ConcurrencyTests
         b.Write(type, Key, Operation.Delete.Instance);
 
         AssertBoth("nothing", a, b);
+        if (type == DataType.Counter) TestReplicas.AgreeAndCleanUp(a, b);
         Assert.Equal((0, new MerkleTree().Root), (a.KeyCount, a.HashTree.Root));
         Assert.Empty(a.Keys);
     }

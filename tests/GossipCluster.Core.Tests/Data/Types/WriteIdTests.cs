@@ -320,7 +320,7 @@ public sealed class WriteIdTests
     }
 
     [Fact]
-    public void Settled_increments_become_one_share()
+    public void Settled_increments_become_one_subtotal()
     {
         for (var i = 0; i < 100; i++) Write(i % 2 == 0 ? _a : _b, DataType.Counter, new Operation.Increment(1), NewId());
         SyncBoth();
@@ -335,7 +335,15 @@ public sealed class WriteIdTests
         SyncBoth();
 
         Assert.Equal("108", Text(_a));
-        Assert.Equal(2, _a.LiveDots(Datum).Dots().Count());
+
+        // Both replicas have folded at the same time, so each has a share and a subtotal.
+        Assert.Equal(4, _a.LiveDots(Datum).Dots().Count());
+        for (var i = 0; i < Fold.IncrementsMin; i++) Write(_a, DataType.Counter, new Operation.Increment(1), NewId());
+        SyncBoth();
+        Settle();
+        Write(_a, DataType.Counter, new Operation.Increment(1));
+        Assert.Equal("117", Text(_a));
+        Assert.Equal(3, _a.LiveDots(Datum).Dots().Count());
     }
 
     [Fact]
@@ -423,6 +431,7 @@ public sealed class WriteIdTests
         foreach (var replica in (Replica[])[_a, _b])
         {
             replica.Settled.UpTo = 1_700_000_000_000 + _lastId;
+            replica.Settled.Agreed = _a.Clock.Intersect(_b.Clock);
             replica.Trim(replica.Clock);
         }
 
