@@ -181,7 +181,8 @@ internal sealed class RedisRun : ISeededRun
             // The client of a reset without an answer does not know what it took.
             var taken = IsAnswered(reset) ? ValuesOf(reset)[0] : number.SumOf(increment => MayHaveSeen(reset, increment));
             owed &= ~taken;
-            if (isOwed(reset)) _world.Checks.That(Promise.ResetsHold, (value & taken) == 0, $"{text} after op {reset.Number} took {taken:x}");
+            if (!isOwed(reset)) continue;
+            _world.Checks.That(Promise.ResetsHold, (value & taken) == 0, $"{text} after op {reset.Number} took {taken:x}");
         }
 
         _world.Checks.That(Promise.CommandsCount, (value & owed) == owed, $"{text} without an acknowledged write of {owed:x}");

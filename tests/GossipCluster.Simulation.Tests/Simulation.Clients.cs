@@ -54,7 +54,8 @@ internal sealed partial class Simulation
         }
 
         var removedPath = observed is null ? null : PathOf(type, element, IsTimed(key));
-        if (CounterHistory.AmountOf(operation) != 0 && Resets.Next(Plan.FoldsCounters ? 20 : 8) == 0) (operation, observed) = NextReset(key);
+        var resets = CounterHistory.AmountOf(operation) != 0 && Resets.Next(Plan.FoldsCounters ? 20 : 8) == 0;
+        if (resets) (operation, observed) = NextReset(key);
         var id = Plan.RetryWindow is not null && Chance(.7) ? NewWriteId() : (WriteId?)null;
         var first = Write(node, key, type, operation, observed, removedPath, RandomQuorum(), ClientTimeout(), id: id);
         if (id is not null && Chance(.6)) Repeat(first, Plan.RetryWindow!.Value);

@@ -1,6 +1,6 @@
 namespace GossipCluster.Simulation.Tests.Checks;
 
-/// <summary>A number that clients increment and collect. Each increment is another power of four, so a value shows which ones count.</summary>
+/// <summary>A number that clients increment and collect. Increments are powers of four, so a value shows which ones count.</summary>
 internal sealed class CollectedNumber
 {
     // A double holds such sums exactly.

@@ -203,7 +203,7 @@ internal sealed class KeyNotes
         if (!HasRemoves && _unseen is null) return false;
         var isShare = Share.Is(item.Payload);
         if (!(isShare || Subtotal.Is(item.Payload)) || !ItemPath.IsPlaceOfShares(item.Path)) return false;
-        if (isShare && AfterResets(item.Path, Share.Of(item.Payload)) is var share && share.Base.Position >= share.Total.Position) return true;
+        if (isShare && AfterResets(item.Path, Share.Of(item.Payload)).IsReset) return true;
         return Fold.ClockOf(item.Payload) is { } clock && HidesFold(item.Path, clock);
     }
 

@@ -48,6 +48,9 @@ internal readonly record struct Share(Chain Chain, Tally Total, Tally Base)
 {
     private const byte Kind = 3;
 
+    /// <summary>True if a reset has seen this share or a later one.</summary>
+    public bool IsReset => Base.Position >= Total.Position;
+
     /// <summary>True if the payload of a counter's value or of a score is a share with a chain.</summary>
     public static bool Is(ReadOnlySpan<byte> payload) => payload is [Kind, _, ..];
 

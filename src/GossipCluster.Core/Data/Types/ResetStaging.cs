@@ -20,12 +20,12 @@ internal sealed class ResetStaging(
     public OperationError? Refusal { get; private set; }
 
     /// <summary>True for an item of a counter, and for a share of a score.</summary>
-    public static bool Concerns(in ItemView item) => ItemPath.LastNodeOf(item.Path, out var type) is var node && type switch
+    public static bool Concerns(in ItemView item)
     {
-        DataType.Counter => !item.Payload.IsEmpty,
-        DataType.SortedSet => item.Path[node] == ItemPath.Element && Share.Is(item.Payload),
-        _ => false,
-    };
+        var node = ItemPath.LastNodeOf(item.Path, out var type);
+        if (type == DataType.Counter) return !item.Payload.IsEmpty;
+        return type == DataType.SortedSet && item.Path[node] == ItemPath.Element && Share.Is(item.Payload);
+    }
 
     /// <summary>Returns true if the remove has seen the item. It may have seen all parts of a fold, without the fold itself.</summary>
     /// <param name="item">An item that <see cref="Concerns"/> resets.</param>

@@ -65,7 +65,8 @@ internal sealed class ShareStaging(KeyCursor cursor, ItemWriter writer, SettledI
     /// <param name="isNameTaken">True if an own share has expired. It would count again if its key was renewed elsewhere.</param>
     private Share Begin(long position, bool isNameTaken)
     {
-        var chain = isNameTaken ? new Chain(cursor.SelfId.Generation, (2 * position) + 1) : rules.ChainOf(cursor.SelfId, cursor.Self.OwnSince);
+        var self = cursor.SelfId;
+        var chain = isNameTaken ? new Chain(self.Generation, (2 * position) + 1) : rules.ChainOf(self, cursor.Self.OwnSince);
         return new Share(chain, new Tally(position), new Tally(position - 1));
     }
 

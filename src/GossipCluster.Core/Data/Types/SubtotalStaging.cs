@@ -4,8 +4,8 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Folds the oldest increments with ids of the counter at the cursor into its <see cref="Subtotal"/> (docs/design.md#0052).</summary>
-/// <remarks>Any replica may do it. Each folds all increments up to some id, so of two subtotals, the newer one includes the other.</remarks>
+/// <summary>Folds the oldest increments with ids of a counter into its <see cref="Subtotal"/> (docs/design.md#0052).</summary>
+/// <remarks>Any replica may do it. Each folds all increments up to some id, so the newer of two subtotals includes the other.</remarks>
 internal sealed class SubtotalStaging(KeyCursor cursor, ItemWriter writer, SettledItems settled, ReplicaTable table)
 {
     // Bounds the work of one write.
