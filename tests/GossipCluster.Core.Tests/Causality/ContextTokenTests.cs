@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using CsCheck;
 using GossipCluster.Core.Causality;
 
@@ -14,6 +15,7 @@ public sealed class ContextTokenTests
     private static readonly TokenPlace Place = new(0x0123456789abcdef, 3);
     private const ulong Key = 0x0123456789abcdef;
     private static readonly DotSet Clock = DotSet.Of(TestReplicas.Id(0), 1, 300).Union(DotSet.Of(TestReplicas.Id(1), 7, 9));
+    private static readonly byte[] Shares = Convert.FromHexString("010101001000000000000000010a00");
 
     // Clients store tokens, so a change of this form needs a new version byte.
     [Fact(DisplayName = "The text form of a token does not change")]
@@ -22,6 +24,45 @@ public sealed class ContextTokenTests
         var token = Tokens.Encode(Place, Clock);
 
         Assert.Equal("Aql0rVQGskGIA-_Nq4lnRSMBAgFhABAAAAAAAAABAKsCAWIBEAAAAAAAAAEGAg", token);
+    }
+
+    [Fact(DisplayName = "The text form of a token with shares does not change")]
+    public void Golden_text_with_shares()
+    {
+        var token = Tokens.Encode(Place, Clock, Shares);
+
+        Assert.Equal("A6gq7Z1CXJTVA-_Nq4lnRSMBAgFhABAAAAAAAAABAKsCAWIBEAAAAAAAAAEGAgEBAQAQAAAAAAAAAAEKAA", token);
+        Assert.True(Tokens.TryDecode(Key, token, out var clock, out var shares, out var error), error);
+        Assert.Equal(Clock, clock);
+        Assert.Equal(Shares, shares.ToArray());
+    }
+
+    [Fact(DisplayName = "A token with shares is refused if a byte is changed, if it is cut short, or if it is for another key")]
+    public void Damaged_tokens_with_shares_are_refused()
+    {
+        var token = Tokens.Encode(Place, Clock, Shares);
+        var bytes = Base64Url.DecodeFromChars(token);
+
+        for (var i = 0; i < bytes.Length; i++)
+        {
+            AssertRefused(Key, Base64Url.EncodeToString([.. bytes[..i], (byte)(bytes[i] ^ 0x10), .. bytes[(i + 1)..]]), null);
+            AssertRefused(Key, Base64Url.EncodeToString(bytes.AsSpan(0, i)), null);
+        }
+
+        Assert.False(Tokens.TryDecode(Key + 1, token, out _, out var shares, out _));
+        Assert.True(shares.IsEmpty);
+    }
+
+    [Theory(DisplayName = "A token is refused if its version does not fit its content")]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void The_version_must_fit_the_content(byte version, bool hasShares)
+    {
+        var bytes = Base64Url.DecodeFromChars(Tokens.Encode(Place, Clock, hasShares ? Shares : []));
+
+        bytes[0] = version;
+
+        AssertRefused(Key, Base64Url.EncodeToString(bytes), "cannot be read");
     }
 
     [Fact(DisplayName = "Decoding a token returns the clock that it was made from")]

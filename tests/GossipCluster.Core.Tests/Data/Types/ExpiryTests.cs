@@ -47,6 +47,26 @@ public abstract partial class ExpiryTests
             "(m_counter=4)", "(m_counter=4 n_counter=3)"),
     };
 
+    [Fact]
+    public void An_expired_share_counts_once_beside_the_next_one_if_the_key_was_renewed_elsewhere()
+    {
+        Write(_a, DataType.Counter, new Operation.Increment(1), Minute);
+        SyncBoth();
+        Write(_b, DataType.Counter, Operation.Touch.Instance, 10 * Minute);
+        _now += 2 * Minute;
+        Write(_a, DataType.Counter, new Operation.Increment(4), Minute);
+        Write(_a, DataType.Counter, new Operation.Increment(16));
+        Assert.Equal("20", Text(_a));
+
+        SyncBoth();
+        Assert.Equal("21", Text(_a));
+
+        Write(_b, DataType.Counter, Operation.Delete.Instance);
+        Write(_a, DataType.Counter, new Operation.Increment(64));
+        SyncBoth();
+        Assert.Equal("64", Text(_a));
+    }
+
     [Theory]
     [MemberData(nameof(Names))]
     public void A_write_after_the_end_starts_from_nothing(string name)

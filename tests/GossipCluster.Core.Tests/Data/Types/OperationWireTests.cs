@@ -9,6 +9,8 @@ public sealed class OperationWireTests
 {
     private static readonly Form<Operation> Form = new((ref reader) => OperationWire.Read(ref reader)!, OperationWire.Write);
 
+    private static readonly SeenShares Seen = SeenShares.TryRead(Convert.FromHexString("010101001000000000000000010A00"))!;
+
     private static readonly Operation[] Operations =
     [
         new Operation.Increment(long.MinValue),
@@ -30,6 +32,8 @@ public sealed class OperationWireTests
         new Operation.UpdateSortedSet([new ScoredMember("m"u8.ToArray(), double.NegativeInfinity)], Operation.Utf8("n")) { IsIncrement = true },
         new Operation.RunCommands([Operation.Utf8("INCRBY", "2"), Operation.Utf8("GET")], OnlyReads: false, R: 2, Seed: 7),
         Operation.Delete.Instance,
+        Operation.Delete.Instance.After(Seen),
+        Operation.RemoveField(DataType.Counter, "n").After(Seen),
         Operation.Touch.Instance,
         new Operation.Conditional(Operation.AssignText("value")) { IfMatch = [7, ulong.MaxValue], IfNoneMatch = [] },
         new Operation.Conditional(Inner: null),
@@ -78,6 +82,22 @@ public sealed class OperationWireTests
     public void The_binary_form_does_not_change() =>
         Assert.Equal("070107027765010A01040166", Convert.ToHexString(Bytes(new Operation.UpdateMap(
             [new FieldUpdate(FieldName.Of(DataType.Map, "we"), new Operation.Increment(5))], [FieldName.Of(DataType.Register, "f")]))));
+
+    [Fact]
+    public void The_binary_form_with_seen_shares_does_not_change() =>
+        Assert.Equal("FC0F010101001000000000000000010A0000", Convert.ToHexString(Bytes(Operation.Delete.Instance.After(Seen))));
+
+    [Fact]
+    public void Only_a_remove_carries_seen_shares() =>
+        Assert.Equal(Bytes(new Operation.Increment(1)), Bytes(new Operation.Increment(1).After(Seen)));
+
+    [Theory]
+    [InlineData("FC0000")] // No shares.
+    [InlineData("FC0301010100")] // A share is announced but missing.
+    [InlineData("FC0F010101001000000000000000010A00")] // No operation.
+    [InlineData("FC0F010101001000000000000000010A00FC0F010101001000000000000000010A0000")] // Shares twice.
+    [InlineData("07010100FC0F010101001000000000000000010A000000")] // Shares inside a map.
+    public void Malformed_seen_shares_are_refused(string hex) => Assert.False(Form.TryRead(Convert.FromHexString(hex), out _, out _));
 
     private static byte[] Bytes(Operation operation)
     {
