@@ -38,7 +38,7 @@ public sealed class SeenSharesTests
 
         var seen = Read();
 
-        var names = seen.ToList().ConvertAll(share => Encoding.ASCII.GetString(share.Place[^5..^1]));
+        var names = seen.Unpack().Shares.ConvertAll(share => Encoding.ASCII.GetString(share.Place[^5..^1]));
         var latest = Enumerable.Range(1, names.Count - 1).Select(i => NameOf(Fields - i)).Prepend(NameOf(0));
         Assert.InRange(seen.Bytes.Length, SeenShares.BytesMax - 32, SeenShares.BytesMax);
         Assert.Equal(latest, names);
