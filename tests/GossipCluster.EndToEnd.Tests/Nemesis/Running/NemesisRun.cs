@@ -30,12 +30,17 @@ internal sealed class NemesisRun(ProcessCluster cluster, NemesisPlan plan) : IDi
         await using var watchers = new Watchers(cluster.Client, cancel);
         var buyers = new Buyers(() => faults.Nodes);
         var redis = new RedisClients(gate, () => faults.Nodes);
+        var collectors = new Collectors(plan.Seed, gate, () => faults.Nodes);
         using (var clients = new MixedLoad(plan.Seed, history, gate, () => faults.Nodes, cancel))
         {
             if (plan.Faults.Count > 0)
             {
                 var running = faults.RunAsync(plan, cancel);
-                await Task.WhenAll(running, buyers.RunAsync(running, plan.Duration, cancel), redis.RunAsync(running, cancel));
+                await Task.WhenAll(
+                    running,
+                    buyers.RunAsync(running, plan.Duration, cancel),
+                    redis.RunAsync(running, cancel),
+                    collectors.RunAsync(running, cancel));
             }
 
             await Task.Delay(plan.Faults.Count > 0 ? After : load, cancel);
@@ -54,6 +59,8 @@ internal sealed class NemesisRun(ProcessCluster cluster, NemesisPlan plan) : IDi
             TestContext.Current.TestOutputHelper?.WriteLine(sales);
             var commands = await redis.CheckAsync(faults.Members, FinalReadsWithin, cancel);
             TestContext.Current.TestOutputHelper?.WriteLine(commands);
+            var collections = await collectors.CheckAsync(faults.Members, FinalReadsWithin, cancel);
+            TestContext.Current.TestOutputHelper?.WriteLine(collections);
         }
 
         return Verdict.Of(History);
