@@ -5,7 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.EndToEnd.Tests.Nemesis.Running;
 
 /// <summary>Increments a number through random nodes during the faults, while one client collects it again and again.</summary>
-/// <remarks>All clients use the same key, so that resets meet increments. When it is full, they move on to a key of the next kind.</remarks>
+/// <remarks>All clients use the same key, so that resets meet increments. When it is full, they take a key of the next kind.</remarks>
 internal sealed class Collectors(int seed, LoadGate gate, Func<IReadOnlyList<ClusterNode>> nodes)
 {
     private const int IncrementerCount = 3;
