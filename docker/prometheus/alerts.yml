@@ -95,6 +95,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot keep more writes for nodes that are away. Start these nodes, or remove them from the ring."
 
+      - alert: IdempotencyKeysDropped
+        expr: sum by (instance) (increase(gossipcluster_idempotency_dropped_total[5m])) > 0
+        annotations:
+          summary: "A counter on {{ $labels.instance }} has no room for idempotency keys, so retries count twice. Run gossip doctor."
+
       - alert: HintsAreOld
         expr: max by (instance) (gossipcluster_hints_age_seconds) > 3600
         annotations:

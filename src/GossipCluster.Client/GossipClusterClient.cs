@@ -30,6 +30,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     private const string ContextHeader = "GossipCluster-Context";
     private const string ReadyPath = "/health/ready";
     private const string CopiesHeader = "GossipCluster-Copies";
+    private const string IdempotencyStateHeader = "GossipCluster-Idempotency";
     private const string TimeToLiveHeader = "GossipCluster-TTL";
     private const string IdempotencyHeader = "Idempotency-Key";
     private static readonly MediaTypeHeaderValue Json = new("application/json");
@@ -203,12 +204,18 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
         var name = key.Key ?? Uri.UnescapeDataString(response.Headers.Location!.OriginalString.Split('/')[^1]);
         _ = int.TryParse(Header(response, CopiesHeader), CultureInfo.InvariantCulture, out var copies);
-        if (!options.ReturnBody)
-            return new Written<JsonElement>(name, default, Header(response, ContextHeader), copies) { ETag = string.Empty };
+        var written = new Written<JsonElement>(name, default, Header(response, ContextHeader), copies)
+        {
+            ETag = string.Empty,
+            IdempotencyKeyDropped = Header(response, IdempotencyStateHeader) == "dropped",
+        };
+        if (!options.ReturnBody) return written;
 
         using var document = await ParseAsync(response, cancel);
-        return new Written<JsonElement>(name, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document), copies)
+        return written with
         {
+            Value = document.RootElement.GetProperty("value").Clone(),
+            Context = ContextOf(response, document),
             ETag = ETagOf(response),
         };
     }

@@ -25,6 +25,9 @@ public sealed record Written<T>(string Key, T? Value, string? Context, int Copie
     /// <summary>True if a remove without a context found nothing to remove, so that nothing was written.</summary>
     public bool WasAbsent { get; init; }
 
+    /// <summary>True if the counter or limit had no room for the idempotency key. If the write was repeated, it may count twice.</summary>
+    public bool IdempotencyKeyDropped { get; init; }
+
     /// <summary>With <see cref="WriteOptions.ReturnBody"/>, identifies the value for <see cref="WriteOptions.IfMatch"/>.</summary>
     /// <value>Otherwise it matches no value.</value>
     public string? ETag { get; init; }
@@ -58,6 +61,10 @@ public sealed record BatchResult(int Status, JsonElement Body)
 {
     /// <summary>Whether the entry succeeded: a status from 200 to 299.</summary>
     public bool IsDone => Status is >= 200 and <= 299;
+
+    /// <inheritdoc cref="Written{T}.IdempotencyKeyDropped"/>
+    public bool IdempotencyKeyDropped =>
+        Body.ValueKind == JsonValueKind.Object && Body.TryGetProperty("idempotency", out var state) && state.ValueEquals("dropped");
 
     internal bool IsTooOld => !IsDone && Body.TryGetProperty("title", out var title) && title.ValueEquals(Problem.IdExpired);
 }

@@ -25,6 +25,17 @@ public sealed class GossipClusterClientTests
         Assert.Equal((key, 2, "abc"), (written.Key, written.Copies, written.Context));
     }
 
+    [Fact]
+    public async Task A_write_says_that_its_idempotency_key_was_dropped()
+    {
+        await using var server = new ScriptedServer("HTTP/1.1 204 No Content\r\nGossipCluster-Idempotency: dropped\r\n\r\n");
+        using var client = new GossipClusterClient(server.Url);
+
+        var written = await client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
+
+        Assert.True(written.IdempotencyKeyDropped);
+    }
+
     /// <summary>As when a node is killed at that moment.</summary>
     [Fact]
     public async Task A_connection_that_is_reset_while_it_opens_is_an_error_of_the_client()

@@ -21,6 +21,9 @@ internal sealed class ShardMetrics : IDisposable
         Gauge("replicas.held", "By", counts => counts.HeldBytes, "Approximate memory that items and delta logs use.");
         Gauge("replicas.keys", "{key}", counts => counts.Keys, "Keys in all replicas.");
         Count("replicas.evicted", "{key}", counts => counts.Evicted, "Keys that this node deleted because memory was short.");
+        Count(
+            "idempotency.dropped", "{write}", counts => counts.IdsDropped,
+            "Writes whose idempotency key was not kept because a counter or limit had no room. A retry counts twice.");
         Gauge("replicas.log.entries", "{entry}", counts => counts.LogEntries, "Entries in all delta logs: changes that some primary may still lack.");
         Count("replicas.log.shed", "{entry}", counts => counts.LogShed, "Log entries that were dropped or shortened because of a limit. Peers that need them receive the whole key or the whole partition.");
         Gauge("replicas.requests", "{request}", counts => counts.Requests, "Client requests in progress.");

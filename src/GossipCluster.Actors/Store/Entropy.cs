@@ -19,4 +19,7 @@ public sealed record NodeEntropy(string Node, ImmutableArray<ReplicaEntropy> Rep
 
     /// <summary>What this node sends to each other region.</summary>
     public IReadOnlyList<RegionBytes> Sent { get; init; } = [];
+
+    /// <summary>Null if every write that this node has coordinated has kept its id.</summary>
+    public DroppedIdsReport? DroppedIds { get; init; }
 }

@@ -24,7 +24,11 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
     {
         var written = await client.WriteJsonAsync(new DataKey(name, bucket, key), operation, options, cancel);
         var value = written.Value.ValueKind == JsonValueKind.Undefined ? default : parse(written.Value);
-        return new Written<T>(written.Key, value, written.Context, written.Copies) { ETag = written.ETag };
+        return new Written<T>(written.Key, value, written.Context, written.Copies)
+        {
+            ETag = written.ETag,
+            IdempotencyKeyDropped = written.IdempotencyKeyDropped,
+        };
     }
 
     private protected async Task<Datum<TValue>> ReadAsAsync<TValue>(string bucket, string key, Func<JsonElement, TValue> convert, TValue none, ReadOptions? options, CancellationToken cancel)

@@ -104,6 +104,9 @@ internal sealed record ReplicasSnapshot
 
     public HintStatus Hints { get; init; } = new();
 
+    /// <summary>Null if the node has kept the idempotency key of every write.</summary>
+    public DroppedIdempotencyKeys? Dropped { get; init; }
+
     /// <summary>How far the other regions are behind, in the partitions that this node counts.</summary>
     public ImmutableArray<RegionPair> Regions { get; init; } = [];
 }

@@ -8,6 +8,7 @@ internal static class DataChecks
 {
     private const int HintPercentMax = 50;
     private static readonly TimeSpan EntropyAgeMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DroppedKeysShownFor = TimeSpan.FromHours(1);
 
     public static ImmutableArray<Check> All { get; } =
     [
@@ -15,6 +16,7 @@ internal static class DataChecks
         new("entropy-stuck", "A reachable replica receives missing changes within seconds.", Entropy),
         new("never-synced", "Every replica has received all data of its partition.", Unsynced),
         new("hints-full", "There is room for hints: writes that a node keeps for nodes that are away.", HintsFull),
+        new("idempotency-full", "Counters and limits have room for the idempotency keys of their writes.", IdempotencyFull),
         new("handoff-paused", "The delivery of hints is not paused.", Paused),
         new("too-few-nodes", "The ring has at least as many members as keys have copies.", TooFewNodes),
     ];
@@ -83,6 +85,23 @@ internal static class DataChecks
                 "At the limit, the node drops hints for writes that are already on a write quorum of nodes. It refuses writes of which it may hold the only copy. Those fail if no other node can accept them.",
                 "Start the nodes that are down, or remove them from the ring. To list them: gossip cluster show",
                 "Until then, you can raise the limit: gossip-cluster.repair.hint-bytes-max");
+        }
+    }
+
+    private static IEnumerable<Finding> IdempotencyFull(ClusterSnapshot snapshot)
+    {
+        foreach (var node in snapshot.Answering)
+        {
+            if (node.Replicas?.Dropped is not { } dropped) continue;
+            var age = TimeSpan.FromSeconds(dropped.SecondsAgo);
+            if (age > DroppedKeysShownFor) continue;
+            yield return new Finding(
+                "idempotency-full", Gravity.Data, [node.Name],
+                $"Since its start, {node.Name} has applied {dropped.Count} writes without their idempotency keys, because a counter or "
+                + $"limit had no room for more. The last one went to {dropped.LastKey}, {Units.Duration(age)} ago.",
+                "These writes count. If a client has repeated one of them, it counts twice.",
+                "Idempotency keys are kept while a member is away. Start or remove the nodes that are down: gossip cluster show",
+                "If no node is down, shorten retry_window of the bucket type, or spread the writes over several keys.");
         }
     }
 

@@ -129,6 +129,7 @@ internal static class SnapshotReader
             TransferKeys = (keys, keys),
             LogBytes = entropy.Replicas.Sum(replica => replica.LogBytes),
             Hints = entropy.Hints,
+            Dropped = entropy.DroppedIdempotencyKeys,
             Regions = [.. entropy.Regions],
         };
     }

@@ -56,7 +56,12 @@ internal sealed record HandoffAmount(long Replicas, long Keys);
 internal sealed record EntropyAnswer(long Dots, bool Synced, RepairStatus Repair, HintStatus Hints, Replica[] Replicas)
 {
     public RegionPair[] Regions { get; init; } = [];
+
+    public DroppedIdempotencyKeys? DroppedIdempotencyKeys { get; init; }
 }
+
+/// <summary>Writes that a node has applied without their idempotency keys since its start, and the last of them.</summary>
+internal sealed record DroppedIdempotencyKeys(long Count, string LastKey, long SecondsAgo);
 
 /// <summary>The synchronizations of a node.</summary>
 internal sealed record RepairStatus(long Running, long Due, long BytesPerSecond);

@@ -8,6 +8,9 @@ public sealed record ShardEntropy(ImmutableArray<ReplicaEntropy> Replicas, Repai
 {
     /// <summary>How far each other region is behind.</summary>
     public ImmutableArray<RegionLag> Regions { get; init; } = [];
+
+    /// <summary>Null if every write has kept its id.</summary>
+    public DroppedIdsReport? DroppedIds { get; init; }
 }
 
 /// <summary>
@@ -27,6 +30,7 @@ internal sealed class Divergence(
             hints.Dropped, room.Refused))
     {
         Regions = _regions.Measure(),
+        DroppedIds = shard.DroppedIds.Report(shard.Now),
     };
 
     /// <summary>Returns sums for metrics. Cheap if replicas are equal.</summary>

@@ -222,6 +222,12 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         else Reply(new CoordinationMessage.RelayedReplies(Origin.Call, outcome, hosted.Replica.Clock, Replies));
     }
 
+    /// <summary>Adds to the outcome that the key had no room for the id, unless an older node waits for the outcome.</summary>
+    protected WriteOutcome WithDroppedId(WriteOutcome outcome) =>
+        outcome is WriteOutcome.Written written && (Origin is null || Shard.View.Can(Origin.Node, Capability.ExactCounts))
+            ? written with { IsIdDropped = true }
+            : outcome;
+
     protected void End(object outcome)
     {
         Phase = RequestPhase.Ended;

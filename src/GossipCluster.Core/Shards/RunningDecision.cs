@@ -222,7 +222,14 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
     private void Succeed(int copies, bool isShort)
     {
         Replies = _result.Staged.Replies;
-        Succeed(new(Origin?.Call ?? Number, new WriteOutcome.Written(copies, copies, copies, isShort), _result.Clock, _result.State));
+        WriteOutcome outcome = new WriteOutcome.Written(copies, copies, copies, isShort);
+        if (_result.Staged.IsIdDropped)
+        {
+            Shard.DroppedIds.Add(Key, Shard.Now);
+            outcome = WithDroppedId(outcome);
+        }
+
+        Succeed(new(Origin?.Call ?? Number, outcome, _result.Clock, _result.State));
     }
 
     private void Succeed(CoordinationMessage.Relayed result)

@@ -13,6 +13,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     // Null if the requested state already existed. Then _found is the replica's clock when that state was durable.
     private Delta? _delta;
     private DotSet? _found;
+    private bool _isIdDropped;
 
     // Peers whose acknowledgement did not count, and that were sent the write a second time.
     private HashSet<NodeName>? _askedAgain;
@@ -62,6 +63,8 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     {
         (Phase, _delta, Replies) = (RequestPhase.Completing, committed.Delta, committed.Replies);
         if (_delta is null) _found = Hosted.Replica.Clock;
+        _isIdDropped = committed.IsIdDropped;
+        if (_isIdDropped) Shard.DroppedIds.Add(Key, Shard.Now);
         var protocol = Hosted.Protocol;
         var isContested = Shard.Rules.IsContested(protocol.Role.IsRingConfirmed, protocol.Watermarks.RingVersion, RingVersion);
         Trace?.Committed(_delta, isContested);
@@ -153,6 +156,8 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     private void Finish(WriteOutcome outcome)
     {
+        if (_isIdDropped) outcome = WithDroppedId(outcome);
+
         // The write may have been waiting for the disk, so it is unknown whether it was stored.
         if (outcome is WriteOutcome.TimedOut late && !Shard.DiskTakesWrites)
             Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, late.Copies, Command.Quorum.W));

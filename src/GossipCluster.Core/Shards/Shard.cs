@@ -236,6 +236,7 @@ internal sealed class Shard
     {
         Requests = RequestCount,
         Malformed = Messages.Malformed + Parts.Reads.Malformed,
+        IdsDropped = _shard.DroppedIds.Count,
         Evicted = Parts.Reclaiming.Evicted,
         NonVoters = Parts.Replicas.All.Count(hosted => hosted.Protocol.IsPrimary && !Parts.Voters.IsVoter(hosted)),
     };

@@ -87,6 +87,8 @@ internal sealed class ShardContext(
 
     public string DiskTrouble { get; set; } = string.Empty;
 
+    public DroppedIds DroppedIds { get; } = new();
+
     public void Enqueue(ReplicaAddress replica, ShardEffect effect) => Queue.Enqueue((replica, effect));
 
     /// <summary>Sends a message to another node, or to this one.</summary>

@@ -24,6 +24,9 @@ public sealed record ShardCounts
     /// <summary>Keys that were deleted because memory was short, since the start.</summary>
     public long Evicted { get; init; }
 
+    /// <summary>Writes that were applied without their ids because a counter or limit had no room, since the start.</summary>
+    public long IdsDropped { get; init; }
+
     /// <summary>Entries of all delta logs.</summary>
     public long LogEntries { get; init; }
 

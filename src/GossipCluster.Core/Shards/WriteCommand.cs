@@ -65,6 +65,9 @@ public abstract record WriteReply
         /// <summary>There are fewer copies than the quorum asked for, because no more nodes were reachable.</summary>
         public bool IsShort { get; init; }
 
+        /// <summary>A counter or limit had no room for the id of the write. If the write is repeated, it counts again.</summary>
+        public bool IsIdDropped { get; init; }
+
         /// <summary>For a decision with a value: when the key expires; null if it does not.</summary>
         public DateTimeOffset? ExpiresAt { get; init; }
 

@@ -17,7 +17,12 @@ internal static class WriteReplies
     /// <summary>The reply, without the value of the key.</summary>
     public static WriteReply For(KeyRequest write, WriteOutcome outcome, ShardContext shard) => outcome switch
     {
-        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), null) { IsShort = written.Short, Replies = write.Replies },
+        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), null)
+        {
+            IsShort = written.Short,
+            IsIdDropped = written.IsIdDropped,
+            Replies = write.Replies,
+        },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),

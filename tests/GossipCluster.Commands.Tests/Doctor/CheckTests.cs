@@ -58,6 +58,7 @@ public sealed class CheckTests
         ("audit-differs", snapshot => Change(snapshot, "n2", node => node with { Audits = (1, 0) })),
         ("entropy-stuck", snapshot => Replicas(snapshot, "n2", replicas => replicas with { Lacking = Lacking("n3", 7, 7) })),
         ("never-synced", snapshot => Replicas(snapshot, "n2", replicas => replicas with { Unsynced = 3 })),
+        ("idempotency-full", snapshot => Replicas(snapshot, "n2", replicas => replicas with { Dropped = new(7, "counters/b/k", 30) })),
         ("hints-full", snapshot => Replicas(snapshot, "n2", replicas => replicas with { Hints = new(Bytes: 600) })),
         ("handoff-paused", snapshot => Replicas(snapshot, "n2", replicas => replicas with { Hints = new(Paused: true) })),
         ("too-few-nodes", snapshot => snapshot with { Types = [.. snapshot.Types, new TypeAnswer("five", NVal: 5)] }),

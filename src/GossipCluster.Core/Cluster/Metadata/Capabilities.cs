@@ -58,7 +58,7 @@ public enum Capability : byte
     /// <summary>Votes on decisions, runs conditional writes and scripts, and reads the properties that concern them.</summary>
     Decisions = 16,
 
-    /// <summary>Reads shares with chains, notes about resets, folds, and contexts that say how much of a counter a client saw.</summary>
+    /// <summary>Reads shares with chains, notes about resets, folds, contexts that list shares, and outcomes with a dropped id.</summary>
     ExactCounts = 17,
 }
 

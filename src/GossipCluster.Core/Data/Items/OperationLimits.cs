@@ -36,4 +36,8 @@ public sealed record OperationLimits
     /// <summary>The most bytes that the live items of a key may take in packed form. An operation that adds to a larger key is refused; removes are allowed.</summary>
     /// <value>Bytes. Default: 64 MiB. The repair of a key sends its whole state in one piece.</value>
     public int KeyBytesMax { get; init; } = 64 << 20;
+
+    /// <summary>The most unsettled ids of increments that one counter keeps. Further increments count, but without their ids.</summary>
+    /// <value>Default: 250,000, about 6 MB: seven hours of ten increments a second.</value>
+    public int IncrementIdsMax { get; init; } = 250_000;
 }

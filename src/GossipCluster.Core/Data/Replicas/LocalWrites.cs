@@ -23,6 +23,7 @@ internal sealed class LocalWrites
     {
         (_durable, _pending, _join, _delta) = (durable, pending, join, delta);
         _stager = new OperationStager(durable.Table, delta, settled, pending.Clock, durable.Log.Stable, durable.Options.ShareRules);
+        _stager.Ids.Limits = durable.Options.Limits;
         Commands = new CommandRunner(durable.Table, delta, _stager, durable.Options.Limits, durable.Options.Scripts);
     }
 
@@ -106,7 +107,8 @@ internal sealed class LocalWrites
         if (error is not null || _delta.IsEmpty) return new StageResult(null, error, null) { Replies = replies };
         _delta.SupersedeVoid(_pending.Own.Void);
         _pending.Own.Void = DotSet.Empty;
-        return new StageResult(await End(key, tree, slicer), null, null) { Replies = replies };
+        var isIdDropped = _stager.Ids.IsDropped;
+        return new StageResult(await End(key, tree, slicer), null, null) { Replies = replies, IsIdDropped = isIdDropped };
     }
 
     private OperationError? Contradiction(ItemTree tree, DataType type, Operation operation)

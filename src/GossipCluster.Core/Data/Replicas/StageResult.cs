@@ -13,4 +13,7 @@ public readonly record struct StageResult(Delta? Delta, OperationError? Error, D
 {
     /// <summary>The replies to <see cref="Operation.RunCommands"/>; null for other operations.</summary>
     public IReadOnlyList<RedisReply>? Replies { get; init; }
+
+    /// <summary>True if a counter or limit had no room for the id of the write. If the write is repeated, it counts again.</summary>
+    public bool IsIdDropped { get; init; }
 }

@@ -26,7 +26,7 @@ public abstract partial record Operation
                 return ids.RefuseOther(amount.Written, payload => payload);
             }
 
-            if (ids.Id is null || ids.HasMany) return StageWithoutId(stager);
+            if (ids.Id is null || ids.DropIfFull()) return StageWithoutId(stager);
             using (ids.Enter())
             {
                 if (ids.IsDone()) return null;

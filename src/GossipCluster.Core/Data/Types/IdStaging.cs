@@ -11,8 +11,14 @@ namespace GossipCluster.Core.Data.Types;
 /// </remarks>
 internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItems settled)
 {
-    // About 30,000 increments.
-    private const int UnsettledBytesMax = 1 << 20;
+    // About 23,000 receipts. A limit adds up all of them when a node gets rights.
+    private const int LimitBytesMax = 1 << 20;
+
+    // No increment with an id is shorter, so the increments of a small key need not be counted.
+    private const int IncrementBytesMin = 19;
+
+    // A counter keeps so many ids even in a key that is nearly full.
+    private const int IncrementIdsMin = 1_000;
 
     private readonly byte[] _id = new byte[WriteId.ByteCount];
 
@@ -25,8 +31,10 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     /// <summary>When the client made the id, as a timestamp; null if the write has none.</summary>
     public long? Ticks => DateTimeOffset.UnixEpoch.Ticks + (Id?.MadeAt * TimeSpan.TicksPerMillisecond);
 
-    /// <summary>True if a counter has so many unsettled increments that further ones get no id. If repeated, they count again.</summary>
-    public bool HasMany => ItemPath.TypeOf(cursor.Root) is DataType.Counter or DataType.Limit && cursor.Tree.ByteCount > UnsettledBytesMax;
+    public OperationLimits Limits { get; set; } = OperationLimits.Default;
+
+    /// <summary>True if a counter or limit had no room for the client's id. If the write is repeated, it counts again.</summary>
+    public bool IsDropped { get; private set; }
 
     /// <summary>True once the id was found in the key, or added to it. A retry can then tell that the write was done.</summary>
     public bool IsShown { get; private set; }
@@ -34,8 +42,17 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     public void Start(WriteId? id)
     {
         (Id, IsShown) = (id, false);
+        IsDropped = false;
         id?.CopyTo(_id);
         _kept.Clear();
+    }
+
+    /// <summary>Returns true if the counter or limit at the cursor has too many ids. The write must then go on without its id.</summary>
+    public bool DropIfFull()
+    {
+        var isFull = ItemPath.TypeOf(cursor.Root) == DataType.Limit ? cursor.Tree.ByteCount > LimitBytesMax : IsCounterFull();
+        IsDropped |= isFull && Id is { IsOfNode: false };
+        return isFull;
     }
 
     /// <summary>Goes to the place of what this write adds to a counter, or of the note that it was done.</summary>
@@ -161,6 +178,21 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
             WriteId.CopyTo(payload.GetSpan(WriteId.ByteCount), id);
             payload.Advance(WriteId.ByteCount);
         }
+    }
+
+    /// <summary>Ids must not fill a key. It would refuse all increments, and so never move settled ones into shares.</summary>
+    private bool IsCounterFull()
+    {
+        var bytes = cursor.Tree.ByteCount;
+        var isNearlyFull = bytes > Limits.KeyBytesMax / 4 * 3;
+        var countMax = isNearlyFull ? Math.Min(IncrementIdsMin, Limits.IncrementIdsMax) : Limits.IncrementIdsMax;
+        if (bytes < (long)countMax * IncrementBytesMin) return false;
+
+        Span<byte> firstUnsettled = stackalloc byte[WriteId.ByteCount];
+        new WriteId(settled.UpTo + 1, 0).CopyTo(firstUnsettled);
+        byte[] from = [.. cursor.Path, ItemPath.Write, .. firstUnsettled];
+        byte[] to = [.. cursor.Path, ItemPath.Write + 1];
+        return cursor.Tree.SumOfIds(from, to, cursor.Table).Count >= countMax;
     }
 
     private bool Shows(bool isFound)

@@ -21,6 +21,8 @@ internal sealed class KeyCursor(ReplicaTable table)
     /// <summary>The first byte of all paths.</summary>
     public byte Root { get; private set; }
 
+    public ReplicaTable Table => table;
+
     public DotSource Self { get; private set; }
 
     /// <summary>The current id of this replica.</summary>

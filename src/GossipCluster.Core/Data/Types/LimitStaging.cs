@@ -39,7 +39,7 @@ internal readonly struct LimitStaging(OperationStager stager)
         }
 
         if (initial > ledger.Initial || (by == 0 && !stager.Cursor.HasValue)) PutStock(time: 0, initial);
-        if (by > 0 || (by < 0 && Id is not null && !stager.Ids.HasMany)) AddReceipt(by);
+        if (by > 0 || (by < 0 && Id is not null && !stager.Ids.DropIfFull())) AddReceipt(by);
         if (Ring is not null) MoveCheckpoint(ledger);
         return null;
     }

@@ -44,11 +44,16 @@ public static class CoordinationWire
         .Where(quorum => quorum.N <= QuorumProperties.NMax, $"n_val from 1 to {QuorumProperties.NMax}")
         .Where(quorum => quorum.W >= 1 && Math.Max(Math.Max(quorum.W, quorum.Dw), Math.Max(quorum.Pw, quorum.NodeConfirms)) <= quorum.N, "a quorum of at most n_val");
 
+    private static readonly Form<(bool IsShort, bool IsIdDropped)> WrittenFlags = Number(0, 3, "the flags of an acknowledged write").As(
+        bits => (IsShort: (bits & 1) != 0, IsIdDropped: (bits & 2) != 0), flags => (flags.IsShort ? 1 : 0) | (flags.IsIdDropped ? 2 : 0));
+
     private static readonly Form<WriteOutcome> Outcome = Union<WriteOutcome>(
         "the outcome of a write",
         (1, Fields(
-            Copies, Copies, Copies, Flag,
-            (copies, primaries, durable, isShort) => new WriteOutcome.Written(copies, primaries, durable, isShort), o => (o.Copies, o.Primaries, o.Durable, o.Short))),
+            Copies, Copies, Copies, WrittenFlags,
+            (copies, primaries, durable, flags) =>
+                new WriteOutcome.Written(copies, primaries, durable, flags.IsShort) { IsIdDropped = flags.IsIdDropped },
+            o => (o.Copies, o.Primaries, o.Durable, (o.Short, o.IsIdDropped)))),
         (2, Fields(
             Number(0, (int)UnmetQuorum.Region, "a part of a quorum"), Copies, Copies,
             (kind, got, wanted) => new WriteOutcome.Unsatisfied((UnmetQuorum)kind, got, wanted), o => ((int)o.Kind, o.Got, o.Wanted))),

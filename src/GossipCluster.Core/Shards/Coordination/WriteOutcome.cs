@@ -12,7 +12,11 @@ public abstract record WriteOutcome
     /// <param name="Primaries">How many of them are primaries.</param>
     /// <param name="Durable">How many of them have it on disk.</param>
     /// <param name="Short">There are fewer copies than the quorum asked for, because no more nodes were reachable.</param>
-    public sealed record Written(int Copies, int Primaries, int Durable, bool Short) : WriteOutcome;
+    public sealed record Written(int Copies, int Primaries, int Durable, bool Short) : WriteOutcome
+    {
+        /// <summary>The key had no room for the id of the write. Older nodes cannot read such an outcome.</summary>
+        public bool IsIdDropped { get; init; }
+    }
 
     /// <summary>The quorum cannot be met. The nodes that answered may have applied the write; a later read shows it.</summary>
     /// <param name="Kind">The part of the quorum that is not met.</param>

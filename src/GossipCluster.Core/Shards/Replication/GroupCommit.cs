@@ -114,8 +114,8 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     }
 
     /// <summary>Reports a local write once everything that is staged is durable.</summary>
-    public void ReportWhenDurable(ulong op, Delta? delta, IReadOnlyList<RedisReply>? replies) =>
-        Hold(new Answer { Op = op, Delta = delta, Replies = replies });
+    public void ReportWhenDurable(ulong op, Delta? delta, IReadOnlyList<RedisReply>? replies, bool isIdDropped = false) =>
+        Hold(new Answer { Op = op, Delta = delta, Replies = replies, IsIdDropped = isIdDropped });
 
     /// <summary>Answers a peer's writes once everything that is staged is durable.</summary>
     public void AcknowledgeWhenDurable(NodeName peer, PeerMessage.Copies copies, bool counts) => Hold(copies is PeerMessage.Replicate one
@@ -234,7 +234,8 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     private void Release(in Answer answer)
     {
         if (answer.Then is { } then) then();
-        else if (answer.Peer is not { } peer) host.Report(new ReplicaEffect.Committed(answer.Op, answer.Delta, answer.Replies));
+        else if (answer.Peer is not { } peer)
+            host.Report(new ReplicaEffect.Committed(answer.Op, answer.Delta, answer.Replies, answer.IsIdDropped));
         else if (answer.Ops is null) host.Send(peer, new PeerMessage.Replicated(answer.Op, answer.Counts, Stamp));
         else if (answer.Counts) host.Send(peer, new PeerMessage.ReplicatedAll(answer.Ops, Stamp));
         else foreach (var op in answer.Ops) host.Send(peer, new PeerMessage.Replicated(op, Counts: false, Stamp));
@@ -243,5 +244,5 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     /// <summary>What waits for a batch: a local write, writes of a peer, or <paramref name="Then"/>. Writes need no closure.</summary>
     private readonly record struct Answer(
         long Batch, ulong Op, Delta? Delta, IReadOnlyList<RedisReply>? Replies, NodeName? Peer, IReadOnlyList<ulong>? Ops, bool Counts,
-        Action? Then);
+        bool IsIdDropped, Action? Then);
 }

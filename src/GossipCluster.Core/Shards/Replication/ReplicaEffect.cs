@@ -29,7 +29,8 @@ internal abstract record ReplicaEffect : ShardEffect
     /// <param name="Op">The write.</param>
     /// <param name="Delta">The delta to replicate; null if the requested state already existed. That state is replicated then.</param>
     /// <param name="Replies">See <see cref="StageResult.Replies"/>.</param>
-    public sealed record Committed(ulong Op, Delta? Delta, IReadOnlyList<RedisReply>? Replies) : ReplicaEffect;
+    /// <param name="IsIdDropped">See <see cref="StageResult.IsIdDropped"/>.</param>
+    public sealed record Committed(ulong Op, Delta? Delta, IReadOnlyList<RedisReply>? Replies, bool IsIdDropped = false) : ReplicaEffect;
 
     /// <summary>Writes are durable on a peer. For <paramref name="Counts"/>, see <see cref="PeerMessage.Replicated"/>.</summary>
     public sealed record Acknowledged(IReadOnlyList<ulong> Ops, NodeName Peer, bool Counts, Stamp Stamp) : ReplicaEffect;

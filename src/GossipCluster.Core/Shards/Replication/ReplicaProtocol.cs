@@ -272,7 +272,7 @@ internal sealed class ReplicaProtocol
     private static void Report((ReplicaProtocol Protocol, ulong Op) write, StageResult result)
     {
         if (result.Error is { } error) write.Protocol._host.Report(new ReplicaEffect.Refused(write.Op, error));
-        else write.Protocol.Commit.ReportWhenDurable(write.Op, result.Delta, result.Replies);
+        else write.Protocol.Commit.ReportWhenDurable(write.Op, result.Delta, result.Replies, result.IsIdDropped);
     }
 
     private static void Acknowledge((GroupCommit Commit, NodeName From, PeerMessage.Copies Message) copy, (bool, bool IsAccepted) staged) =>

@@ -44,6 +44,9 @@ internal static class RepairEndpoints
             Synced = entropy.Replicas.All(replica => !replica.IsPrimary || replica.HasSynced),
             entropy.Repair,
             Hints = HintsOf(entropy.Hints),
+            DroppedIdempotencyKeys = entropy.DroppedIds is { } dropped
+                ? new { dropped.Count, LastKey = dropped.LastKey.ToString(), SecondsAgo = (long)dropped.Age.TotalSeconds }
+                : null,
             Regions = RegionReport.Of(entropy),
             Replicas = entropy.Replicas.Select(ReplicaOf),
         });

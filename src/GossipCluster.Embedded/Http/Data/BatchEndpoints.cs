@@ -131,12 +131,14 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     {
         if (reply is not WriteReply.Written written) return new Result(Refusal.Of(reply, write));
         var context = hasContext ? gateway.Encode(write.Key, write.Quorum.N, written.Clock, written.Value) : null;
-        return new Result(null, write.ReturnValue ? written.Value : null, context, written.Copies);
+        return new Result(null, write.ReturnValue ? written.Value : null, context, written.Copies) { IsIdDropped = written.IsIdDropped };
     }
 
     private readonly record struct Result(Refusal? Refusal, DataValue? Value = null, string? Context = null, int? Copies = null)
     {
         public FullView? View { get; init; }
+
+        public bool IsIdDropped { get; init; }
 
         public void Write(JsonBuffer json, in RequestParameters parameters)
         {
@@ -147,6 +149,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
             else if (Value is not null) TypeJson.WriteValue(json.Name("value"u8), Value, parameters.AllVersions);
             if (Context is not null) json.Name("context"u8).String(Context);
             if (Copies is { } copies) json.Name("copies"u8).Number(copies);
+            if (IsIdDropped) json.Name("idempotency"u8).String("dropped");
             json.Raw((byte)'}');
         }
     }

@@ -176,6 +176,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         var (response, token) = (http.Response, gateway.Encode(command.Key, command.Quorum.N, written.Clock, written.Value));
         response.Headers[Answer.ContextHeader] = token;
         response.Headers[Answer.CopiesHeader] = written.Copies.ToString(CultureInfo.InvariantCulture);
+        if (written.IsIdDropped) response.Headers[Answer.IdempotencyStateHeader] = "dropped";
         if (location is not null) response.Headers.Location = location;
         var status = location is null ? StatusCodes.Status200OK : StatusCodes.Status201Created;
         if (command.ReturnValue && written.Value is { } value) return ShowAsync(http, value, parameters, token, status, mayRefuse: false);

@@ -16,6 +16,9 @@ internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte
     public const string IdempotencyHeader = "Idempotency-Key";
     public const string CopiesHeader = "GossipCluster-Copies";
 
+    /// <summary>Has the value <c>dropped</c> if a counter or limit had no room for the idempotency key of a write.</summary>
+    public const string IdempotencyStateHeader = "GossipCluster-Idempotency";
+
     /// <summary>In how many seconds the key expires.</summary>
     public const string TimeToLiveHeader = "GossipCluster-TTL";
 

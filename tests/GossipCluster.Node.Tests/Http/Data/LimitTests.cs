@@ -22,6 +22,28 @@ public sealed class LimitTests(RealCluster node)
     }
 
     [Fact]
+    public async Task A_limit_without_room_for_idempotency_keys_says_so()
+    {
+        var key = node.NewKey();
+        for (var i = 0; i < 33; i++) await node.PostAsync("/batch", BatchOf("""{"increment":1}""", count: 1_000));
+
+        var id = ("Idempotency-Key", Guid.CreateVersion7().ToString());
+        var single = await node.PostAsync(node.PathOf("limits", key), """{"decrement":1}""", id);
+        var batch = await node.PostAsync("/batch", BatchOf("""{"decrement":1}""", count: 1));
+
+        Assert.Equal((204, "dropped"), (single.Status, single.Header("GossipCluster-Idempotency")));
+        Assert.Contains("\"idempotency\":\"dropped\"", batch.Body, StringComparison.Ordinal);
+
+        string BatchOf(string operation, int count)
+        {
+            var place = $$"""{"type":"limits","bucket":"b","key":"{{key}}",""";
+            var entries = Enumerable.Range(0, count)
+                .Select(_ => $$"""{{place}}"op":{{operation}},"idempotency_key":"{{Guid.CreateVersion7()}}"}""");
+            return $$"""{"operations":[{{string.Join(',', entries)}}]}""";
+        }
+    }
+
+    [Fact]
     public async Task A_refusal_says_that_the_stock_is_sold_out()
     {
         var (path, take) = (node.PathOf("limits"), """{"decrement":1}""");
