@@ -37,6 +37,9 @@ internal sealed class ClientRead(Simulation world, SimNode at, int partition, Ke
     /// <summary>From this time on, fallbacks may replace primaries that are reachable but silent.</summary>
     public TimeSpan PatientUntil { get; set; }
 
+    /// <summary>True if a node has sent the sum of many increments in place of their items.</summary>
+    public bool IsCondensed { get; set; }
+
     public ReadOutcome? Outcome { get; private set; }
 
     /// <summary>The joined states of the answer; null before the answer.</summary>

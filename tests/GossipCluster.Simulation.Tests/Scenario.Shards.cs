@@ -18,7 +18,7 @@ internal sealed partial class Scenario
     /// <summary>Creates a cluster with the settings of real nodes, three replicas, and encoded messages.</summary>
     public Scenario(
         int nodes = 3, int partitions = 1, ShardOptions? options = null, ImmutableDictionary<string, int>? priorities = null,
-        bool hasLimits = false, Mutant mutant = Mutant.None, bool hasRealTimes = false)
+        bool hasLimits = false, Mutant mutant = Mutant.None, bool hasRealTimes = false, TimeSpan? hedgeDelay = null)
     {
         _world = new Simulation(PlanOf(nodes, n: 3) with
         {
@@ -31,6 +31,8 @@ internal sealed partial class Scenario
             Mutant = mutant,
             EventsMax = 2_000_000,
             Shard = options ?? new ShardOptions(),
+            Replica = options?.Replica ?? ReplicaOptions.Default,
+            HedgeDelay = hedgeDelay ?? PlanOf(nodes, n: 3).HedgeDelay,
             Priorities = priorities ?? ImmutableDictionary<string, int>.Empty,
         });
         Begin();
@@ -121,10 +123,13 @@ internal sealed partial class Scenario
     /// <summary>A client reads through a node and waits for the reply.</summary>
     public ReadReply ReadBy(SimNode client, Key key, int r = 2, bool awaitsRepair = false, int pr = 0)
     {
-        var read = _world.Read(client, key, new ReadQuorum(3, r, pr), timeout: Timeout, awaitsRepair: awaitsRepair);
+        var read = BeginRead(client, key, r, awaitsRepair, pr);
         SettleUntil(() => read.Reply is not null);
         return read.Reply!;
     }
+
+    public ClientRead BeginRead(SimNode client, Key key, int r = 2, bool awaitsRepair = false, int pr = 0) =>
+        _world.Read(client, key, new ReadQuorum(3, r, pr), timeout: Timeout, awaitsRepair: awaitsRepair);
 
     /// <summary>Passes a request to a node's shard and waits for the reply.</summary>
     public T Ask<T>(SimNode node, Action<Shard, SimRequest> ask)

@@ -3,6 +3,7 @@ using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 
@@ -101,6 +102,13 @@ internal sealed partial class Scenario
         var op = _world.Write(at, Set, DataType.Set, Operation.AddToSet(element), id: again?.Id ?? _world.NewWriteId(), repeats: again);
         Settle();
         return op;
+    }
+
+    public WriteReply IncrementOnce(SimNode client, Key key)
+    {
+        var op = _world.Write(client, key, DataType.Counter, new Operation.Increment(1), id: _world.NewWriteId());
+        SettleUntil(() => op.Reply is not null);
+        return op.Reply!;
     }
 
     /// <summary>Waits until no node accepts retries of earlier writes.</summary>

@@ -42,7 +42,8 @@ internal sealed partial class SimNode : IShardEffects
     public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
     {
         if (Dies) return;
-        if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState) PretendLateIsGone(to, Mutant.SlowIsGone);
+        if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState or CoordinationMessage.ReadValue)
+            PretendLateIsGone(to, Mutant.SlowIsGone);
         var origin = message is CoordinationMessage.Forward ? world.Attempts.GetValueOrDefault(message.Call) : null;
         var asked = origin is null ? 0 : ++origin.TimesAsked;
         var (incarnation, isDelivered) = (world.Node(to).Incarnation, false);
@@ -105,6 +106,7 @@ internal sealed partial class SimNode : IShardEffects
     private void Receive(int partition, NodeName from, CoordinationMessage message, WriteAttempt? origin, int asked)
     {
         if (Mutant == Mutant.FeedResumesAtPresent && message is CoordinationMessage.FeedRequest { Known: not null } resume) message = resume with { Known = ClockOf(partition) };
+        if (message is CoordinationMessage.CondensedRead && _reads.TryGetValue(message.Call, out var read)) read.IsCondensed = true;
         var attempt = origin is null ? null : new WriteAttempt(world, origin.Op, this, origin, isChosen: false) { Asked = asked };
         Do(shard => shard.Messages.Receive(from, AddressOf(partition), message, TimeSpan.Zero, attempt));
         if (Mutant == Mutant.FallbackIsEvidence) PretendEvidence(partition, from, message);

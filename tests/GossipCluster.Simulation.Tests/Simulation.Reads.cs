@@ -67,7 +67,10 @@ internal sealed partial class Simulation
         var clock = oracle.Present(joined.Clock);
         var expected = oracle.StateAt(clock, [read.Key]);
         var live = oracle.Present(joined.LiveDots);
-        Check.That(live.Equals(DotSet.Of(expected.Keys)), $"a read of {read.Key} returns {live}, but its token names {DotSet.Of(expected.Keys)}");
+        var named = DotSet.Of(expected.Keys);
+        Check.That(
+            read.IsCondensed ? named.Dominates(live) : named.Equals(live),
+            $"a read of {read.Key} returns {live}, but its token names {named}");
         if (read.Type is DataType.Counter or DataType.Map) new CounterChecks(this, read.Key).Run(joined.Value, clock);
         if (read.Outcome is ReadOutcome.NotFound && Expires(read.Key)) return;
         Check.That(read.Token is null || clock.Dominates(oracle.Present(read.Token)), $"a read of {read.Key} has not seen its token {read.Token}");

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -9,14 +10,14 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards;
 
-/// <summary>
-/// Coordinates reads: carries out the effects of <see cref="ReadCoordination"/>. Also answers the coordinators of other nodes.
-/// </summary>
+/// <summary>Coordinates reads: carries out the effects of <see cref="ReadCoordination"/>.</summary>
 /// <remarks>
 /// <code>
 ///   Read -> own state, digests of peers -> equal: Reply
 ///                                      `-> different: states of peers -> join -> Reply -> repair peers that lack something
 /// </code>
+/// A counter with very many ids travels <see cref="CondensedKey">condensed</see>, and cannot be joined. The peer therefore waits until it
+/// has what the other answers had, and its state is the result. If that fails, the read begins again with whole states.
 /// </remarks>
 internal sealed class Reads(ShardContext shard, HostedReplicas replicas, ConvergenceWaits waits, RepairPacing pacing, SlicedWork work)
 {
@@ -44,22 +45,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             return;
         }
 
-        // A large key is slow on every replica. If this node counted as late, a peer would have to send the whole key.
-        var hedgeDelay = isLarge ? command.Timeout / 2 : _latency.HedgeDelay;
-
-        // If another region is asked too, only a state from this one shows what was deleted here.
-        var hasToken = command.AtLeast is not null || command.Quorum.Pr > 0 || hosted.Regions.Length > 1;
-        var options =
-            shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = hedgeDelay, RequestTimeout = command.Timeout, HasToken = hasToken });
-        var machine = new ReadCoordination(hosted.Candidates, command.Quorum, options);
-        var read = new RunningRead(shard.NextNumber(), client, hosted, machine, command)
-        {
-            StartedAt = shard.Now,
-            RingVersion = shard.View.Ring.Version,
-            Trace = trace,
-        };
-        _running.Add(read.Request, read);
-        Feed(read, ReadInput.Start);
+        Feed(Add(client, command, hosted, trace, isLarge), ReadInput.Start);
     }
 
     /// <summary>A peer sent its digest of a key.</summary>
@@ -78,6 +64,13 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         Feed(read, ReadInput.StateRead(from, answer.Digest, answer.HasDatum, answer.Behind, answer));
     }
 
+    /// <summary>A peer sent a state that shows only the value.</summary>
+    public void Received(NodeName from, CoordinationMessage.CondensedRead answer)
+    {
+        if (_running.TryGetValue(answer.Call, out var read)) read.HasCondensed = true;
+        Received(from, answer.Answer);
+    }
+
     public void NotTaken(NodeName from, CoordinationMessage.NotTaken refusal)
     {
         if (_running.TryGetValue(refusal.Call, out var read)) Feed(read, ReadInput.Refused(from, refusal.Reason));
@@ -93,35 +86,6 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         foreach (var read in _running.Values.Where(read => read.Machine.NextDeadline <= shard.Now).ToArray()) Feed(read, ReadInput.Tick);
     }
 
-    /// <summary>Another coordinator requests this replica's digest of a key, and perhaps its state.</summary>
-    public void Answer(NodeName from, HostedReplica hosted, ulong call, Key key, long ringVersion, bool withState)
-    {
-        var snapshot = hosted.Replica.SnapshotOf(key);
-        var isLarge = work.IsLarge(snapshot.ByteCount);
-        var answer = new CoordinationMessage.DigestRead(
-            call, isLarge ? 0 : shard.Rules.DigestOf(snapshot), snapshot.Exists, shard.Rules.IsBehind(hosted.Protocol, ringVersion),
-            snapshot.Clock, hosted.Replica.Compactions.All());
-        if (!isLarge) shard.Effects.Send(from, hosted.Address, withState ? With(snapshot.State, answer) : answer);
-        else if (work.IsFull) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.NotTaken(call, RefusalReason.Busy));
-        else AnswerAfterScan(from, hosted.Address, snapshot, answer, withState);
-    }
-
-    private void AnswerAfterScan(NodeName to, ReplicaAddress at, in KeySnapshot key, CoordinationMessage.DigestRead answer, bool withState)
-    {
-        var scan = key.PrepareScan(withValue: false);
-        work.AddRead(Run, key.ByteCount, TimeSpan.MaxValue);
-
-        async Sliced Run(Slicer slicer)
-        {
-            var scanned = await scan(slicer);
-            answer = answer with { Digest = shard.Rules.DigestOf(scanned) };
-            shard.Effects.Send(to, at, withState ? With(await scanned.Encode(slicer), answer) : answer);
-        }
-    }
-
-    private static CoordinationMessage.StateRead With(Record state, CoordinationMessage.DigestRead answer) =>
-        new(answer.Call, answer.Digest, answer.HasDatum, answer.Behind, state, answer.Clock, answer.IdCompactions);
-
     public void Feed(RunningRead read, in ReadInput input)
     {
         read.Machine.Handle(input, shard.Now, _steps);
@@ -133,7 +97,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                     AnswerOwn(read);
                     break;
                 case ReadEffectKind.AskState:
-                    shard.Effects.Send(effect.Node, read.Hosted.Address, new CoordinationMessage.ReadState(read.Request, read.Key, read.RingVersion));
+                    shard.Effects.Send(effect.Node, read.Hosted.Address, StateRequestFor(read, effect.Node));
                     break;
                 case ReadEffectKind.AskDigest:
                     shard.Effects.Send(effect.Node, read.Hosted.Address, new CoordinationMessage.ReadDigest(read.Request, read.Key, read.RingVersion));
@@ -142,7 +106,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                     CheckCover(read, RegionReads.WithEarlier(read, effect.States));
                     break;
                 case ReadEffectKind.Answer:
-                    if (_regions.Conclude(read, effect.Outcome!) is { } outcome) Answer(read, outcome);
+                    if (_regions.Conclude(read, effect.Outcome!) is { } outcome) Conclude(read, outcome);
                     else FeedSoon(read, ReadInput.Start);
                     break;
                 default:
@@ -151,6 +115,46 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         }
 
         _steps.Clear();
+    }
+
+    private RunningRead Add(IReply<ReadReply> client, ReadCommand command, HostedReplica hosted, IReadTrace? trace, bool isLarge)
+    {
+        // A large key is slow on every replica. If this node counted as late, a peer would have to send the whole key.
+        var hedgeDelay = isLarge ? command.Timeout / 2 : _latency.HedgeDelay;
+
+        // If another region is asked too, only a state from this one shows what was deleted here.
+        var hasToken = command.AtLeast is not null || command.Quorum.Pr > 0 || hosted.Regions.Length > 1;
+        var options =
+            shard.Rules.OptionsFor(new ReadOptions { HedgeDelay = hedgeDelay, RequestTimeout = command.Timeout, HasToken = hasToken });
+        var machine = new ReadCoordination(hosted.Candidates, command.Quorum, options);
+        var read = new RunningRead(shard.NextNumber(), client, hosted, machine, command)
+        {
+            StartedAt = shard.Now,
+            RingVersion = shard.View.Ring.Version,
+            Trace = trace,
+            NeedsStates = command.AwaitRepair || command.Quorum.Pr > 0,
+        };
+        _running.Add(read.Request, read);
+        return read;
+    }
+
+    private CoordinationMessage StateRequestFor(RunningRead read, NodeName peer) =>
+        read.NeedsStates || !shard.View.Can(peer, Capability.ExactCounts)
+            ? new CoordinationMessage.ReadState(read.Request, read.Key, read.RingVersion)
+            : new CoordinationMessage.ReadValue(read.Request, read.Key, read.RingVersion, AwaitedBy(read));
+
+    /// <summary>What a condensed state must include. It is nothing if the key has none, or if a state that is here includes all.</summary>
+    private DotSet AwaitedBy(RunningRead read)
+    {
+        if (!read.HasCondensed && !read.Hosted.Replica.IsLarge(read.Key)) return DotSet.Empty;
+        return StateWithAll(read, read.Machine.SoFar.States) is null ? read.FirstClocks : DotSet.Empty;
+    }
+
+    /// <summary>A state that has all that the nodes had when they first answered, and the client's context; null if there is none.</summary>
+    private object? StateWithAll(RunningRead read, ImmutableArray<object> states)
+    {
+        var all = read.FirstClocks.Union(read.Command.AtLeast ?? DotSet.Empty);
+        return states.FirstOrDefault(state => Covers(read, read.ClockOf([state]), all));
     }
 
     private void FeedSoon(RunningRead read, in ReadInput input) => shard.Enqueue(read.Hosted.Address, new OwnReadInput(read, input));
@@ -201,6 +205,23 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         var local = new LocalState(snapshot, shard.Rules.DigestOf(snapshot));
         read.Add(shard.Self, local.Digest, snapshot.Clock, []);
         FeedSoon(read, ReadInput.StateRead(shard.Self, local.Digest, snapshot.Exists, isBehind, local));
+    }
+
+    /// <summary>Answers with one state if some are condensed.</summary>
+    private void Conclude(RunningRead read, ReadOutcome outcome)
+    {
+        if (!read.HasCondensed || outcome is not ReadOutcome.Found found) Answer(read, outcome);
+        else if (StateWithAll(read, found.States) is { } state) Answer(read, found with { States = [state] });
+        else if (shard.Now >= read.EndsAt) Answer(read, new ReadOutcome.TimedOut(found.Copies));
+        else BeginAgainWithStates(read);
+    }
+
+    private void BeginAgainWithStates(RunningRead read)
+    {
+        _running.Remove(read.Request);
+        var again = Add(read.Client, read.Command with { Timeout = read.EndsAt - shard.Now }, read.Hosted, read.Trace, isLarge: true);
+        again.NeedsStates = true;
+        FeedSoon(again, ReadInput.Start);
     }
 
     private void Answer(RunningRead read, ReadOutcome outcome)

@@ -48,6 +48,16 @@ internal sealed class RunningRead(
     /// <summary>Digest and clock of each node that has answered, including this one.</summary>
     public List<(NodeName Node, UInt128 Digest, DotSet Clock)> Answers { get; } = new(command.Quorum.R);
 
+    /// <summary>True if peers must not condense their states.</summary>
+    public bool NeedsStates { get; set; }
+
+    /// <summary>True if a peer has sent a state that cannot be joined.</summary>
+    public bool HasCondensed { get; set; }
+
+    /// <summary>What the nodes had when they first answered. A result with all of it misses no write that the read owes.</summary>
+    public DotSet FirstClocks =>
+        Answers.DistinctBy(answer => answer.Node).Aggregate(DotSet.Empty, (all, answer) => all.Union(answer.Clock));
+
     /// <summary>Explain the names in the clocks of all answers, also of those without a state.</summary>
     public List<Record> IdCompactions => field ??= [];
 

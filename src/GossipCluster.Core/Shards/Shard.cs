@@ -64,7 +64,7 @@ internal sealed class Shard
     /// <summary>True while readers on any node follow changes. Then <see cref="TickFeeds"/> must be called periodically.</summary>
     public bool HasFeeds => Parts.FeedSources.HasAny || Parts.Subscriptions.Count > 0;
 
-    private int RequestCount => Parts.Running.Count + Parts.Reads.Count + Parts.Work.RequestCount;
+    private int RequestCount => Parts.Running.Count + Parts.Reads.Count + Parts.ReadAnswers.Count + Parts.Work.RequestCount;
 
     /// <summary>Passes on the effects that parts have queued, and those that follow from them.</summary>
     public void RunEffects()
@@ -125,6 +125,7 @@ internal sealed class Shard
         Parts.Snapshots.Position = Math.Max(Parts.Snapshots.Position, position);
         hosted.Protocol.Durable(batch);
         Parts.Decisions.Durable(hosted);
+        Parts.ReadAnswers.Continue();
         SyncedFacts.Forget(_shard, hosted);
         Parts.Handoff.Continue();
     }
@@ -196,6 +197,7 @@ internal sealed class Shard
         foreach (var admission in Parts.Admissions) admission.Tick();
         Parts.Work.Step();
         Parts.Reads.Tick();
+        Parts.ReadAnswers.Continue();
         Parts.Listing.Tick();
         Parts.Waits.Tick();
         Parts.Exports.Tick();

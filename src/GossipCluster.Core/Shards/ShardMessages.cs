@@ -55,8 +55,10 @@ internal sealed class ShardMessages(ShardContext shard, ShardParts parts)
             case BarrierRequest question: parts.Barriers.Answer(from, parts.Replicas[replica], question); break;
             case BarrierReply answer when parts.Running[answer.Call] is RunningDecision decision: decision.Received(from, answer); break;
             case BarrierReply answer: parts.Barriers.Received(from, answer); break;
-            case ReadDigest m: parts.Reads.Answer(from, parts.Replicas[replica], m.Call, m.Key, m.RingVersion, withState: false); break;
-            case ReadState m: parts.Reads.Answer(from, parts.Replicas[replica], m.Call, m.Key, m.RingVersion, withState: true); break;
+            case ReadDigest m: parts.ReadAnswers.Answer(from, replica, m); break;
+            case ReadState m: parts.ReadAnswers.Answer(from, replica, m); break;
+            case ReadValue m: parts.ReadAnswers.Answer(from, replica, m); break;
+            case CondensedRead answer: parts.Reads.Received(from, answer); break;
             case DigestRead answer: parts.Reads.Received(from, answer); break;
             case StateRead answer: parts.Reads.Received(from, answer); break;
             case Forward forward: parts.Requests.Begin(from, replica, forward, clockAhead, trace); break;

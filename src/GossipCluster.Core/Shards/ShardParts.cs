@@ -27,6 +27,7 @@ internal sealed class ShardParts
             shard, Replicas, Decisions, new(shard, Running, Admissions, Copies, relay, latency, HintRoom, Pacing.Pace, Work));
         Waits = new ConvergenceWaits(shard, Replicas);
         Reads = new Reads(shard, Replicas, Waits, Pacing, Work);
+        ReadAnswers = new ReadAnswers(shard, Replicas, Work);
         Listing = new Listing(shard, Replicas, Work);
 
         Syncs = new SyncSchedule(shard, Replicas, Pacing, new RegionSync(shard), Voters);
@@ -63,6 +64,8 @@ internal sealed class ShardParts
     public KeyRequests Requests { get; }
     public ConvergenceWaits Waits { get; }
     public Reads Reads { get; }
+
+    public ReadAnswers ReadAnswers { get; }
     public Listing Listing { get; }
     public SyncSchedule Syncs { get; }
     public Hints Hints { get; }

@@ -63,7 +63,7 @@ internal sealed class IdTally
             if (item.Payload.IsEmpty || (!from.IsEmpty && item.Path.SequenceCompareTo(from) < 0)) continue;
 
             var id = item.Path[^WriteId.ByteCount..];
-            var sum = IdSum.Of(id, new WireReader(item.Payload).ReadSigned());
+            var sum = IdSum.Of(new WireReader(item.Payload).ReadSigned());
             var increment = new Increment(WriteId.NumberOf(id), item.Slot, item.Counter, sum);
             Add(increment, increment, sum, table);
             if (!item.HasLifespan) continue;

@@ -58,7 +58,7 @@ internal sealed class Drafts
 
     /// <inheritdoc cref="ReplicaFeed.ValueStateOf"/>
     public async Sliced<Record> ValueStateOf(Key key, long now, Slicer slicer) => await KeyStates.ForReader(
-        key, await KeyScan.VisibleOf(_changes.TreeOf(key), _replica.Table, now, slicer), Clock, _replica.Table, slicer);
+        key, await CondensedKey.VisibleOf(_changes.TreeOf(key), _replica.Table, now, slicer), Clock, _replica.Table, slicer);
 
     /// <summary>Ends a batch. Returns its deltas, and the proposal that has them.</summary>
     public (Proposal Proposal, List<Delta> Deltas) End(Term term, long sequence, long refusedUpTo)

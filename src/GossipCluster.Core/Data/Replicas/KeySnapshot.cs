@@ -58,6 +58,12 @@ public readonly struct KeySnapshot
         };
     }
 
+    /// <summary>Encodes the state as a <see cref="CondensedKey"/>; null if that would be no shorter.</summary>
+    internal async Sliced<Record?> TryCondense(Slicer slicer) =>
+        await CondensedKey.TryVisibleOf(_tree, _replica.Table, _replica.Now(), slicer) is { } tree
+            ? await KeyStates.ForReader(Key, tree, Clock, _replica.Table, slicer)
+            : null;
+
     /// <summary>Encodes the <see cref="State"/> in slices.</summary>
     internal Sliced<Record> Encode(Slicer slicer) => KeyStates.ForReader(Key, _tree, Clock, _replica.Table, slicer);
 }

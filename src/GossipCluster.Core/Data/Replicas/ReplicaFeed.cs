@@ -61,7 +61,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     public async Sliced<ItemTree> ReportedTreeOf(Key key, Slicer slicer)
     {
         var hasExpired = _expired.Contains(key);
-        var tree = await KeyScan.VisibleOf(durable.TreeOf(key), durable.Table, now(), slicer);
+        var tree = await CondensedKey.VisibleOf(durable.TreeOf(key), durable.Table, now(), slicer);
         return hasExpired || ValueReader.Exists(tree, durable.Table, now: 0) ? tree : ItemTree.Empty;
     }
 

@@ -116,6 +116,7 @@ internal sealed class CounterBuilder : ValueBuilder
     private ReadOnlyMemory<byte> _pathOfShares;
     private FoldedIncrements? _folded;
     private SingleIncrements _singles;
+    private bool _hasRun;
 
     public static Int128 SumOf(List<Share> shares)
     {
@@ -148,8 +149,8 @@ internal sealed class CounterBuilder : ValueBuilder
 
     public override bool TryTake(ReadOnlySpan<byte> path, IdRun run)
     {
-        if (WriteId.NumberOf(path[1..]) <= _folded?.Newest?.UpTo) return false;
         _others += run.Sum.Total;
+        _hasRun = true;
         return true;
     }
 
@@ -160,7 +161,7 @@ internal sealed class CounterBuilder : ValueBuilder
         return new DataValue.Counter(shares is null ? sum : sum + SumOf(shares))
         {
             Shares = shares is null ? null : new SharesAt(_pathOfShares, shares),
-            HasIds = _folded is not null || !_singles.IsEmpty,
+            HasIds = _folded is not null || !_singles.IsEmpty || _hasRun,
         };
     }
 }

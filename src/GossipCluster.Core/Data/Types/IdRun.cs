@@ -2,7 +2,8 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>The increments with ids of one counter, from one item to the last. No note hides any of them, and none has expired.</summary>
+/// <summary>The increments with ids of one counter, from one item to the last. All of them count.</summary>
+/// <remarks>None has expired, no note hides one, and no subtotal includes one.</remarks>
 /// <param name="First">The first item.</param>
 /// <param name="End">The least path behind the increments.</param>
 /// <param name="Sum">What they add up to.</param>
@@ -14,7 +15,7 @@ internal sealed record IdRun(ItemView First, byte[] End, IdSum Sum, long CountsU
     {
         var node = ItemPath.LastNodeOf(first.Path, out var type);
         if (type != DataType.Counter || first.Path[node] != ItemPath.Write || first.Payload.IsEmpty) return null;
-        if (notes is not null && MayBeRemoved(first, tree)) return null;
+        if (MayBeFolded(first, first.Path[..node], tree) || (notes is not null && MayBeRemoved(first, tree))) return null;
 
         byte[] end = [.. first.Path[..node], ItemPath.Write + 1];
         var tally = IdTally.Of(tree, first.Path, end, table);
@@ -22,6 +23,18 @@ internal sealed record IdRun(ItemView First, byte[] End, IdSum Sum, long CountsU
 
         var countsUntil = first.HasLifespan ? FirstEndOf(tally.Earliest, tree, notes) : FirstEndOf(notes.Covers);
         return countsUntil > notes.Now ? new IdRun(first, end, tally.Sum, countsUntil) : null;
+    }
+
+    /// <summary>True if a subtotal may include this increment or a later one.</summary>
+    private static bool MayBeFolded(in ItemView first, ReadOnlySpan<byte> counter, ItemTree tree)
+    {
+        var id = WriteId.NumberOf(first.Path[^WriteId.ByteCount..]);
+        foreach (ref readonly var item in tree.At([.. counter, ItemPath.Value]))
+        {
+            if (Subtotal.Is(item.Payload) && id <= Subtotal.Of(item.Payload).UpTo) return true;
+        }
+
+        return false;
     }
 
     /// <summary>True if a note may name this increment or a later one.</summary>

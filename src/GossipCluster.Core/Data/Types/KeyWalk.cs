@@ -12,7 +12,7 @@ internal abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
     /// <summary>A counter with fewer increments with ids has no run.</summary>
     public const int SingleIdsMin = 64;
 
-    // What finding a run costs, in bytes of items.
+    // Finding a run takes about as long as visiting this many bytes of items.
     private const int RunBytes = 16 << 10;
 
     private ReadOnlyMemory<byte> _next;

@@ -99,6 +99,16 @@ public abstract record CoordinationMessage(ulong Call)
     public sealed record StateRead(
         ulong Call, UInt128 Digest, bool HasDatum, bool Behind, Record State, DotSet Clock, IReadOnlyList<Record> IdCompactions) : CoordinationMessage(Call);
 
+    /// <summary>Like <see cref="ReadState"/>, but a counter with very many ids is answered by <see cref="CondensedRead"/>.</summary>
+    /// <param name="Call">The number of the read.</param>
+    /// <param name="Key">The key.</param>
+    /// <param name="RingVersion">See <see cref="ReadState"/>.</param>
+    /// <param name="Including">Before it sends a condensed state, the replica waits a moment for these dots.</param>
+    public sealed record ReadValue(ulong Call, Key Key, long RingVersion, DotSet Including) : CoordinationMessage(Call);
+
+    /// <summary>A state with the sum of a counter's increments in place of their items. It has the value, but cannot be joined.</summary>
+    public sealed record CondensedRead(StateRead Answer) : CoordinationMessage(Answer.Call);
+
     /// <summary>A replica's digest of a key. For the parameters see <see cref="StateRead"/>.</summary>
     public sealed record DigestRead(ulong Call, UInt128 Digest, bool HasDatum, bool Behind, DotSet Clock, IReadOnlyList<Record> IdCompactions) : CoordinationMessage(Call);
 

@@ -68,6 +68,11 @@ public static class CoordinationWire
     private static readonly Form<TimeSpan> Interval = Milliseconds(0, int.MaxValue);
     private static readonly Form<int> PartNumber = Number(0, int.MaxValue, "the number of a part");
 
+    private static readonly Form<StateRead> StateAnswer = Fields(
+        Varint, Fixed128, Flag, Flag, Record.Form, DotSet.Form, Records,
+        (call, digest, hasDatum, behind, state, clock, ids) => new StateRead(call, digest, hasDatum, behind, state, clock, ids),
+        m => (m.Call, m.Digest, m.HasDatum, m.Behind, m.State, m.Clock, m.IdCompactions));
+
     private static readonly Form<(WriteId? Id, TimeToLive? TimeToLive)> IdAndTime =
         Fields(OptionalValue(WriteId.Form), OptionalValue(TimeToLive.Form), (id, timeToLive) => (id, timeToLive), more => more);
 
@@ -92,10 +97,7 @@ public static class CoordinationWire
         (4, Fields(Varint, Refusal, (call, reason) => new NotTaken(call, reason), m => (m.Call, m.Reason))),
         (5, Fields(Varint, Key.Form, Long, (call, key, ring) => new ReadState(call, key, ring), m => (m.Call, m.Key, m.RingVersion))),
         (6, Fields(Varint, Key.Form, Long, (call, key, ring) => new ReadDigest(call, key, ring), m => (m.Call, m.Key, m.RingVersion))),
-        (7, Fields(
-            Varint, Fixed128, Flag, Flag, Record.Form, DotSet.Form, Records,
-            (call, digest, hasDatum, behind, state, clock, idCompactions) => new StateRead(call, digest, hasDatum, behind, state, clock, idCompactions),
-            m => (m.Call, m.Digest, m.HasDatum, m.Behind, m.State, m.Clock, m.IdCompactions))),
+        (7, StateAnswer),
         (8, Fields(
             Varint, Fixed128, Flag, Flag, DotSet.Form, Records,
             (call, digest, hasDatum, behind, clock, idCompactions) => new DigestRead(call, digest, hasDatum, behind, clock, idCompactions),
@@ -127,7 +129,11 @@ public static class CoordinationWire
         (23, VoteRequest.Form),
         (24, Vote.Form),
         (25, BallotsRequest.Form),
-        (26, BallotsReply.Form)));
+        (26, BallotsReply.Form),
+        (27, Fields(
+            Varint, Key.Form, Long, DotSet.Form,
+            (call, key, ring, including) => new ReadValue(call, key, ring, including), m => (m.Call, m.Key, m.RingVersion, m.Including))),
+        (28, StateAnswer.As(answer => new CondensedRead(answer), m => m.Answer))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

@@ -25,7 +25,7 @@ internal sealed class Settling(
     private DotSet _clockAtStart = DotSet.Empty;
     private DotSet _commonClock = DotSet.Empty;
 
-    // What all members had in earlier rounds, and when they had answered. It is agreed once the writes of that time are settled.
+    // For each earlier round: when it ended, and the dots that every member had. They are agreed once the writes of that time are settled.
     private readonly Queue<(long Time, DotSet Dots)> _common = new();
 
     private int _notesToCheck;

@@ -61,7 +61,7 @@ public sealed class IdSumTests
     private IdSum Expected(int from, int to) => _items
         .Where(item => item.Amount is not null && item.Id >= from && item.Id < to)
         .GroupBy(item => item.Id, (_, same) => same.MinBy(item => new Dot(_table[item.Slot], item.Counter))!)
-        .Aggregate(default(IdSum), (sum, item) => sum + IdSum.Of(PathOf(item.Id).AsSpan(2), item.Amount!.Value));
+        .Aggregate(default(IdSum), (sum, item) => sum + IdSum.Of(item.Amount!.Value));
 
     private static ItemEdit EditOf(Item item, bool isAdd)
     {

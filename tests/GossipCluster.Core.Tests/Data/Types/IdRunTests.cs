@@ -35,7 +35,7 @@ public sealed class IdRunTests
 
     [Theory]
     [MemberData(nameof(Keys))]
-    public void A_read_after_a_write_takes_a_few_slices(DataType type, Expiry expiry)
+    public void A_read_after_a_write_takes_a_few_slices_and_its_report_is_short(DataType type, Expiry expiry)
     {
         Write(_a, type, IncrementOf(type, 1), expiry, NewId());
         Write(_a, type, Operation.Delete.Instance, expiry, NewId());
@@ -48,6 +48,8 @@ public sealed class IdRunTests
         Assert.Equal(type == DataType.Counter ? "10001" : "(n_counter=10001)", Shown(value));
         Assert.InRange(slices, 0, 10);
         Assert.InRange(firstSlices, 20, int.MaxValue);
+        Assert.Equal(Shown(value), Shown(ReportedValue(_a, out var bytes)));
+        Assert.InRange(bytes, 0, 4_000);
     }
 
     [Theory]
@@ -87,6 +89,17 @@ public sealed class IdRunTests
         var expected = Shown(ValueReader.ValueOf(single));
         Assert.Equal(expected, Shown(replica.Read(Datum)));
         Assert.Equal(expected, Shown(Scan(replica, out _)));
+        Assert.Equal(expected, Shown(ReportedValue(replica, out _)));
+    }
+
+    /// <summary>What a watcher gets, and a node that has forwarded a write.</summary>
+    private static DataValue? ReportedValue(Replica replica, out int bytes)
+    {
+        var state = replica.Feed.ValueStateOf(Datum, Slicer.Unlimited).GetResult();
+        bytes = state.Bytes.Length;
+        var reader = new KeyReader();
+        Assert.True(reader.TryJoin(state, out _));
+        return reader.Value;
     }
 
     private static DataValue? Scan(Replica replica, out int slices)

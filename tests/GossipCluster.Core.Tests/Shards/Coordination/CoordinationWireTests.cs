@@ -46,6 +46,8 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.ReadState(5, Key, 17),
         new CoordinationMessage.ReadDigest(6, Key, long.MaxValue),
         new CoordinationMessage.StateRead(7, UInt128.MaxValue, true, false, State, Clock, [State]),
+        new CoordinationMessage.ReadValue(5, Key, 17, Clock),
+        new CoordinationMessage.CondensedRead(new CoordinationMessage.StateRead(7, 1, true, false, State, Clock, [])),
         new CoordinationMessage.DigestRead(8, 1, false, true, Clock, [new Record(RecordKind.IdCompaction, new byte[] { 1, 2 })]),
         new CoordinationMessage.RepairRequest(8, Key, TestReplicas.Id(1).Node, Clock),
         new CoordinationMessage.RightsRequest(10, Key, Recalls: true),
