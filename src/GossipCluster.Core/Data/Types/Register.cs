@@ -115,10 +115,15 @@ internal sealed class RegisterBuilder : ValueBuilder
 
     /// <summary>A version whose write was also applied elsewhere, and replaced there, comes after the others.</summary>
     /// <remarks>Between versions of one node the value decides, because a compaction of ids changes the order of their dots.</remarks>
-    public override DataValue ToValue() => new DataValue.Register(_versions is [var only] ? [only.Version] :
-    [
-        .. _versions.OrderBy(v => _replaced?.Contains(v.Id) == true)
+    public override DataValue ToValue() => new DataValue.Register(_versions is [var only] ? [only.Version] : OncePerWrite(
+        _versions.OrderBy(v => _replaced?.Contains(v.Id) == true)
             .ThenByDescending(v => v.Version.Timestamp).ThenByDescending(v => v.Version.Dot.Replica.Node)
-            .ThenByDescending(v => v.Version.Value, ByBytes).Select(v => v.Version),
-    ]);
+            .ThenByDescending(v => v.Version.Value, ByBytes)));
+
+    /// <summary>A write that was repeated on another node has a version there too.</summary>
+    private static List<RegisterVersion> OncePerWrite(IEnumerable<(RegisterVersion Version, ReadOnlyMemory<byte> Id)> versions)
+    {
+        var ids = new HashSet<ReadOnlyMemory<byte>>(ElementList.ByContent);
+        return [.. versions.Where(one => one.Id.IsEmpty || ids.Add(one.Id)).Select(one => one.Version)];
+    }
 }

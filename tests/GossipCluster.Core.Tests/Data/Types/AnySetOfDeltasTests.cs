@@ -1,10 +1,15 @@
+using GossipCluster.Core.Data.Items;
+
 namespace GossipCluster.Core.Tests.Data.Types;
 
-/// <summary>Rule 9 (any set of deltas), for counters and scores.</summary>
+/// <summary>Rule 9 (any set of deltas), for every data type.</summary>
 public sealed class AnySetOfDeltasTests
 {
     private const int Seeds = 60;
     private const int OrdersPerHistory = 3;
+
+    /// <summary>A new data type is in this list by itself.</summary>
+    public static TheoryData<DataType> TypesWithElements => [.. Enum.GetValues<DataType>().Except([DataType.Counter, DataType.Limit])];
 
     [Theory(DisplayName = "No increment counts twice in any set of deltas, and all deltas give exactly the increments that no reset saw")]
     [InlineData(NumberKind.Counter)]
@@ -18,6 +23,44 @@ public sealed class AnySetOfDeltasTests
         Assert.Contains(histories, history => history.HasResetWithContext);
         Assert.Contains(histories, history => history.HasMergedShare);
         Assert.Equal(kind is NumberKind.Counter or NumberKind.CounterInMap, histories.Exists(history => history.HasSubtotal));
+    }
+
+    [Theory]
+    [MemberData(nameof(TypesWithElements))]
+    public void Any_set_of_deltas_shows_each_of_its_elements_once_unless_it_has_a_remove_that_saw_it(DataType type)
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var history = new ElementHistory(type, seed);
+            var changes = history.Changes.ToArray();
+            new Random(seed).Shuffle(changes);
+            var replica = TestReplicas.New(5);
+            for (var count = 1; count <= changes.Length; count++)
+            {
+                TestReplicas.Feed(replica, [changes[count - 1].Delta]);
+                history.AssertExplained(replica, changes[..count]);
+            }
+        }
+    }
+
+    [Fact]
+    public void No_amount_of_a_limit_counts_twice_in_any_set_of_deltas()
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var history = new LimitHistory(seed);
+            var changes = history.Changes.ToArray();
+            new Random(seed).Shuffle(changes);
+            var replica = TestReplicas.New(5);
+            TestReplicas.Feed(replica, history.Beginning);
+            foreach (var change in changes)
+            {
+                TestReplicas.Feed(replica, [change]);
+                history.ValueOf(replica);
+            }
+
+            Assert.Equal(history.Expected, history.ValueOf(replica));
+        }
     }
 
     private static NumberHistory Check(NumberKind kind, int seed)

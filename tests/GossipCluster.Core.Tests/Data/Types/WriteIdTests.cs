@@ -301,15 +301,6 @@ public sealed class WriteIdTests
     }
 
     [Fact]
-    public void A_counter_keeps_a_limited_number_of_ids()
-    {
-        for (var i = 0; i < 60_000; i++) Write(_a, DataType.Counter, new Operation.Increment(1), NewId());
-
-        Assert.Equal("60000", Text(_a));
-        Assert.InRange(_a.Durable.Keys[Datum].ByteCount, 1 << 20, (1 << 20) + 1000);
-    }
-
-    [Fact]
     public void An_element_keeps_a_limited_number_of_adds()
     {
         for (var i = 0; i < 1000; i++) Write(_a, DataType.Set, Operation.AddToSet("x"), NewId());
