@@ -79,6 +79,9 @@ internal sealed class OutgoingCopies(ShardContext shard)
     {
         var ofKey = _group.FindAll(copy => copy.Delta.Key == key);
         _group.RemoveAll(copy => copy.Delta.Key == key);
+
+        // The search for the past has explained only the names in the newest write, and in those that the log still has.
+        ofKey[0].Hosted.Replica.Compactions.AddUsedBy(ofKey.SkipLast(1).Select(copy => copy.Delta), _records);
         _records.AddRange(ofKey.Select(copy => copy.Delta.ToRecord()));
         Send(ofKey, start, isWhole: false);
     }

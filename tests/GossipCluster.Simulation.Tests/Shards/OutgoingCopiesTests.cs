@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Replication;
 
@@ -39,6 +40,26 @@ public sealed class OutgoingCopiesTests
         world.Settle();
 
         Assert.Equal("{p q}", world.Value(world[0]));
+    }
+
+    [Fact]
+    public void Writes_that_travel_without_their_past_each_bring_the_new_names_of_what_they_supersede()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, logEntriesMax: 1, turnTime: TimeSpan.Zero);
+        var (a, b) = (world[0], world[1]);
+        world.Add(a, "x");
+        world.Crash(a);
+        world.Start(a);
+        world.IdCompaction(a);
+
+        // The log has room for one entry, so the remove is not in the past of the last add.
+        world.BeginWrite(a, world.Set, Operation.RemoveFromSet("x"));
+        world.AddBy(a, "p");
+        world.AddBy(a, "q");
+        world.Settle();
+
+        Assert.Equal("{p q}", world.Value(b));
+        world.End();
     }
 
     [Fact]

@@ -67,10 +67,17 @@ internal sealed class Compactions(DurableState durable, PendingChanges pending, 
     public void AddUsedBy(List<LogEntry> run, Delta? delta, List<Record> records)
     {
         if (!Table.HasRenamings) return;
-        _usedNames.Clear();
         foreach (var entry in run) NoteNames(entry.Delta!);
         if (delta is not null) NoteNames(delta);
-        if (_usedNames.Count > 0) records.AddRange(Where(ids => _usedNames.Contains(ids.Key)));
+        AddNoted(records);
+    }
+
+    /// <inheritdoc cref="AddUsedBy(List{LogEntry}, Delta?, List{Record})"/>
+    public void AddUsedBy(IEnumerable<Delta> deltas, List<Record> records)
+    {
+        if (!Table.HasRenamings) return;
+        foreach (var delta in deltas) NoteNames(delta);
+        AddNoted(records);
     }
 
     /// <summary>Renames dots everywhere in the durable state, except in the items.</summary>
@@ -116,6 +123,12 @@ internal sealed class Compactions(DurableState durable, PendingChanges pending, 
            let happened = Math.Max(EventOf(compacted.Key), compacted.Max(id => id.FirstNew + id.Count))
            select new IdCompaction(Table[compacted.Key], happened, [.. compacted]).ToRecord(),
     ];
+
+    private void AddNoted(List<Record> records)
+    {
+        if (_usedNames.Count > 0) records.AddRange(Where(ids => _usedNames.Contains(ids.Key)));
+        _usedNames.Clear();
+    }
 
     private void NoteNames(LoggedDelta logged)
     {
