@@ -12,7 +12,7 @@ internal static class RollingUpgrade
     private const int IncrementsBetweenSteps = 100;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    /// <summary>Upgrades all nodes, and asserts that no acknowledged write and no earlier data is lost, and that totals are exact.</summary>
+    /// <summary>Upgrades all nodes. No acknowledged write and no earlier data may be lost, and totals must be exact.</summary>
     /// <param name="cluster">Running nodes of the old version.</param>
     /// <param name="recording">What the old version has answered.</param>
     /// <param name="upgrade">Installs the new version on a stopped node.</param>
