@@ -150,7 +150,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         return StateWithAll(read, read.Machine.SoFar.States) is null ? read.FirstClocks : DotSet.Empty;
     }
 
-    /// <summary>A state that has all that the nodes had when they first answered, and the client's context; null if there is none.</summary>
+    /// <summary>A state with all that the nodes had when they first answered, and the client's context; null if none has.</summary>
     private object? StateWithAll(RunningRead read, ImmutableArray<object> states)
     {
         var all = read.FirstClocks.Union(read.Command.AtLeast ?? DotSet.Empty);

@@ -20,10 +20,19 @@ internal readonly record struct Chain(ulong Generation, long Run)
 
 /// <summary>The sum of a chain's increments up to a position.</summary>
 /// <param name="Position">The counter of the first dot of a write. It orders the sums of a chain.</param>
-/// <param name="High">The sum. For a score, the bits of a double.</param>
-/// <param name="Low">For a score, the bits of a second double with the digits that the first cannot hold.</param>
+/// <param name="High">The sum, as far as it fits. For a score, the bits of a double.</param>
+/// <param name="Low">The rest of the sum, in units of 2^64. For a score, a second double with the digits that the first lacks.</param>
 internal readonly record struct Tally(long Position, long High = 0, long Low = 0)
 {
+    /// <summary>The sum of a counter. It includes what was reset, so it can outgrow 64 bits.</summary>
+    public Int128 Whole => High + ((Int128)Low << 64);
+
+    public Tally WithWhole(Int128 sum)
+    {
+        var high = unchecked((long)sum);
+        return new Tally(Position, high, (long)((sum - high) >> 64));
+    }
+
     public static Tally Read(ref WireReader reader) => new(reader.ReadLong(), reader.ReadSigned(), reader.ReadSigned());
 
     public void Write(WireWriter writer)

@@ -59,8 +59,9 @@ public abstract partial record Operation
         private bool TryAddToChain(ShareStaging shares)
         {
             var share = shares.Continue(Merge);
-            if (!TryAdd(share.Total.High, By, out var total)) return false;
-            shares.Add(share with { Total = share.Total with { High = total } });
+            var total = share.Total.Whole + By;
+            if (!Fits(total - share.Base.Whole)) return false;
+            shares.Add(share with { Total = share.Total.WithWhole(total) });
             return true;
         }
 
@@ -83,9 +84,11 @@ public abstract partial record Operation
         private static Share? Merge(List<Share> shares)
         {
             var first = shares[0];
-            var total = CounterBuilder.SumOf(shares) + first.Base.High;
-            return total == (long)total ? first with { Total = first.Total with { High = (long)total } } : null;
+            var sum = CounterBuilder.SumOf(shares);
+            return Fits(sum) ? first with { Total = first.Total.WithWhole(sum + first.Base.Whole) } : null;
         }
+
+        private static bool Fits(Int128 number) => number >= long.MinValue && number <= long.MaxValue;
     }
 }
 
@@ -121,7 +124,7 @@ internal sealed class CounterBuilder : ValueBuilder
     public static Int128 SumOf(List<Share> shares)
     {
         var sum = Int128.Zero;
-        foreach (var share in shares) sum += (Int128)share.Total.High - share.Base.High;
+        foreach (var share in shares) sum += share.Total.Whole - share.Base.Whole;
         return sum;
     }
 

@@ -180,7 +180,7 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
         }
     }
 
-    /// <summary>Ids must not fill a key. It would refuse all increments, and so never move settled ones into shares.</summary>
+    /// <summary>Ids must not fill a key. It would refuse all increments, and so never fold the settled ones.</summary>
     private bool IsCounterFull()
     {
         var bytes = cursor.Tree.ByteCount;

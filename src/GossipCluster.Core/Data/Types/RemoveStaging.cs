@@ -23,6 +23,9 @@ internal sealed class RemoveStaging(
     /// <inheritdoc cref="ResetStaging.Refusal"/>
     public OperationError? Refusal => resets.Refusal;
 
+    /// <inheritdoc cref="ResetStaging.HasReset"/>
+    public bool HasReset => resets.HasReset;
+
     /// <summary>Supersedes the observed items, and notes their writes, which may still be applied elsewhere.</summary>
     /// <param name="isBelow">True to include everything below this place.</param>
     /// <returns>False if the client sent no context and there is nothing to remove.</returns>

@@ -19,6 +19,9 @@ internal sealed class ResetStaging(
     /// <summary>Set if the context does not show how much of a number the client has seen. The write must then be refused.</summary>
     public OperationError? Refusal { get; private set; }
 
+    /// <summary>True once the write has reset a counter or score.</summary>
+    public bool HasReset { get; private set; }
+
     /// <summary>True for an item of a counter, and for a share of a score.</summary>
     public static bool Concerns(in ItemView item)
     {
@@ -135,6 +138,7 @@ internal sealed class ResetStaging(
 
     private void Note(Number number, KeyEditor? remaining)
     {
+        HasReset = true;
         var notes = ResetNote.PathFor(number.Path);
         foreach (var (chain, seen) in rules.NotesChains ? number.Chains : []) NoteChain(notes, chain, seen, remaining);
 

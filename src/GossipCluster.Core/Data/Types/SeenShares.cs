@@ -23,7 +23,7 @@ public sealed class SeenShares
     /// <summary>The binary form.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>Lists the shares in a value; null if there is nothing to list. If not all fit, those that changed last do.</summary>
+    /// <summary>Lists the shares in a value; null if there is nothing to list. If not all fit, the last of each writer do.</summary>
     /// <param name="value">What the client has read.</param>
     /// <param name="readAt">Listed if the value has increments with ids, which may be folded later. Null to leave it out.</param>
     public static SeenShares? Of(DataValue? value, DateTimeOffset? readAt = null)
@@ -87,33 +87,23 @@ public sealed class SeenShares
         }
     }
 
-    /// <summary>Keeps the places with the highest positions. Writers count their dots at a similar rate, so these changed last.</summary>
+    /// <summary>Writes as many places as fit. Those that changed last are the most likely to change again.</summary>
     private sealed class LatestPlaces
     {
         private const int CountMax = BytesMax / EntryBytesMin;
 
-        private PriorityQueue<SharesAt, long>? _kept;
+        private List<SharesAt>? _all;
 
         public bool HasIds { get; set; }
 
-        public void Add(SharesAt place)
-        {
-            var position = 0L;
-            foreach (var share in place.Shares) position = Math.Max(position, share.Total.Position);
-            _kept ??= new();
-            if (_kept.Count < CountMax) _kept.Enqueue(place, position);
-            else _kept.EnqueueDequeue(place, position);
-        }
+        public void Add(SharesAt place) => (_all ??= new List<SharesAt>(1)).Add(place);
 
         public byte[]? ToBytes(DateTimeOffset? idsReadAt)
         {
-            if (_kept is null && idsReadAt is null) return null;
-            var latest = new SharesAt[_kept?.Count ?? 0];
-            for (var i = latest.Length - 1; i >= 0; i--) latest[i] = _kept!.Dequeue();
-
+            if (_all is null && idsReadAt is null) return null;
             var all = new WireWriter(64);
             var one = new WireWriter(64);
-            foreach (var place in latest)
+            foreach (var place in _all is { Count: > 1 } ? LatestFirst(_all) : _all ?? [])
             {
                 one.Clear();
                 Write(one, place);
@@ -127,6 +117,17 @@ public sealed class SeenShares
             }
 
             return all.Length > 0 ? all.ToArray() : null;
+        }
+
+        /// <summary>Each writer counts its own positions, so the age of a share is the distance to its writer's last.</summary>
+        private static List<SharesAt> LatestFirst(List<SharesAt> places)
+        {
+            var last = new Dictionary<ulong, long>();
+            foreach (var share in places.SelectMany(place => place.Shares))
+                last[share.Chain.Generation] = Math.Max(last.GetValueOrDefault(share.Chain.Generation), share.Total.Position);
+
+            long AgeOf(Share share) => last[share.Chain.Generation] - share.Total.Position;
+            return [.. places.OrderBy(place => place.Shares.Select(AgeOf).DefaultIfEmpty().Min()).Take(CountMax)];
         }
 
         private static void Write(WireWriter writer, SharesAt place)

@@ -223,6 +223,41 @@ public sealed class ResetTests
         Assert.Equal(2, _a.ItemCount(Hits));
     }
 
+    [Fact]
+    public void A_remove_that_is_repeated_with_its_id_is_not_refused_after_it_took_effect()
+    {
+        Add(_a, 1);
+        SyncAll(_a, _b);
+
+        // The context has a later dot of the writer and no totals, as if the key had too many counters.
+        _a.Write(DataType.Counter, Key.Of("t", "b", "other"), new Operation.Increment(1));
+        var context = Now with { Observed = _a.Clock, Id = new WriteId(Start, 1), AcceptsUnseen = true };
+        Assert.Null(Try(_b, Delete, context));
+        Add(_a, 10);
+        AssertBoth("10");
+
+        Assert.Null(Try(_a, Delete, context));
+
+        AssertBoth("10");
+    }
+
+    [Fact]
+    public void What_was_reset_does_not_count_towards_the_64_bits_of_a_share()
+    {
+        const long Large = 1L << 62;
+        for (var round = 1; round <= 5; round++)
+        {
+            Add(_a, Large);
+            SyncAll(_a, _b);
+            _b.Write(DataType.Counter, Hits, Delete);
+            Add(_a, 1);
+
+            AssertBoth("1");
+        }
+
+        Assert.Equal(OperationProblem.CounterOverflow, Try(_a, new Operation.Increment(long.MaxValue), Now));
+    }
+
     private static Operation.UpdateSortedSet IncreaseScore(double by) =>
         new([new ScoredMember("m"u8.ToArray(), by)], []) { IsIncrement = true };
 

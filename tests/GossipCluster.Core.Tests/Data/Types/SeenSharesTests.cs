@@ -45,6 +45,17 @@ public sealed class SeenSharesTests
         Assert.NotNull(SeenShares.TryRead(seen.Bytes.Span));
     }
 
+    [Fact]
+    public void The_last_change_of_a_writer_that_has_written_little_is_kept_too()
+    {
+        for (var i = 0; i < Fields; i++) Increment(i);
+        var other = TestReplicas.New(1);
+        other.Write(DataType.Map, Key, Operation.UpdateField(DataType.Counter, "busy", new Operation.Increment(1)));
+        TestReplicas.Sync(_replica, other);
+
+        Assert.Contains(Read().Unpack().Shares, share => Encoding.ASCII.GetString(share.Place[^5..^1]) == "busy");
+    }
+
     [Theory]
     [InlineData(Fields - 1, null)]
     [InlineData(0, OperationProblem.ContextOutdated)]
