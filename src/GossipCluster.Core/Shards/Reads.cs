@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;

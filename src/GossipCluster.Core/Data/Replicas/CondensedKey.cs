@@ -36,10 +36,12 @@ internal sealed class CondensedKey : KeyWalk
         await search.Run(slicer);
         if (!search._hasRun) return null;
 
-        var editor = new KeyEditor().Start(ItemTree.Empty, slicer, places: int.MaxValue);
+        var editor = new KeyEditor().Start(ItemTree.Empty, slicer);
         await new CondensedKey(tree, names, notes, editor).Run(slicer);
-        return await KeyScan.VisibleOf(await editor.ApplyInSlices(), names, now, slicer);
+        return await KeyScan.VisibleOf(editor.Apply(), names, now, slicer);
     }
+
+    protected override Slicer.Pause Visit(Slicer slicer, long bytes) => _editor?.Visit(bytes) ?? slicer.Visit(bytes);
 
     protected override void Take(in ItemView item) => _editor?.Add(ItemEdit.Add(item));
 

@@ -26,8 +26,10 @@ internal abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
 
     public async Sliced Run(Slicer slicer)
     {
-        while (!_hasEnded) await slicer.Visit(Step(Math.Max(slicer.SliceBytes, ItemTree.LeafBytesMax)));
+        while (!_hasEnded) await Visit(slicer, Step(Math.Max(slicer.SliceBytes, ItemTree.LeafBytesMax)));
     }
+
+    protected virtual Slicer.Pause Visit(Slicer slicer, long bytes) => slicer.Visit(bytes);
 
     protected abstract void Take(in ItemView item);
 
