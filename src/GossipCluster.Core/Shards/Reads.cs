@@ -146,14 +146,14 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private DotSet AwaitedBy(RunningRead read)
     {
         if (!read.HasCondensed && !read.Hosted.Replica.IsLarge(read.Key)) return DotSet.Empty;
-        return StateWithAll(read, read.Machine.SoFar.States) is null ? read.FirstClocks : DotSet.Empty;
+        return StateWithAll(read, read.Machine.SoFar.States) is null ? read.Needed : DotSet.Empty;
     }
 
-    /// <summary>A state with all that the nodes had when they first answered, and the client's context; null if none has.</summary>
+    /// <summary>A state that has all that is <see cref="RunningRead.Needed"/>; null if there is none.</summary>
     private object? StateWithAll(RunningRead read, ImmutableArray<object> states)
     {
-        var all = read.FirstClocks.Union(read.Command.AtLeast ?? DotSet.Empty);
-        return states.FirstOrDefault(state => Covers(read, read.ClockOf([state]), all));
+        var needed = read.Needed;
+        return states.FirstOrDefault(state => Covers(read, read.ClockOf([state]), needed));
     }
 
     private void FeedSoon(RunningRead read, in ReadInput input) => shard.Enqueue(read.Hosted.Address, new OwnReadInput(read, input));
@@ -215,10 +215,12 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         else BeginAgainWithStates(read);
     }
 
+    /// <summary>The second attempt has less time, and the ring may have changed. It must not return less than the first has seen.</summary>
     private void BeginAgainWithStates(RunningRead read)
     {
         _running.Remove(read.Request);
-        var again = Add(read.Client, read.Command with { Timeout = read.EndsAt - shard.Now }, read.Hosted, read.Trace, isLarge: true);
+        var command = read.Command with { Timeout = read.EndsAt - shard.Now, AtLeast = read.Needed };
+        var again = Add(read.Client, command, read.Hosted, read.Trace, isLarge: true);
         again.NeedsStates = true;
         FeedSoon(again, ReadInput.Start);
     }

@@ -54,9 +54,9 @@ internal sealed class RunningRead(
     /// <summary>True if a peer has sent a state that cannot be joined.</summary>
     public bool HasCondensed { get; set; }
 
-    /// <summary>What the nodes had when they first answered. A result with all of it misses no write that the read owes.</summary>
-    public DotSet FirstClocks =>
-        Answers.DistinctBy(answer => answer.Node).Aggregate(DotSet.Empty, (all, answer) => all.Union(answer.Clock));
+    /// <summary>The client's context, and what the nodes had when they first answered. A result with all of it misses nothing.</summary>
+    public DotSet Needed =>
+        Answers.DistinctBy(answer => answer.Node).Aggregate(Command.AtLeast ?? DotSet.Empty, (all, answer) => all.Union(answer.Clock));
 
     /// <summary>Explain the names in the clocks of all answers, also of those without a state.</summary>
     public List<Record> IdCompactions => field ??= [];

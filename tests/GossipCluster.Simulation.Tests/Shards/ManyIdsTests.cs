@@ -89,6 +89,21 @@ public sealed class ManyIdsTests
         Assert.Equal(IdsMax + 2, ValueReadBy(reader));
     }
 
+    [Fact]
+    public void That_second_attempt_does_not_return_less_than_the_first_has_seen()
+    {
+        Diverge();
+        var states = _world.Hold<CoordinationMessage.StateRead>(from: _world[1]);
+
+        var read = _world.BeginRead(_world[3], Counter);
+        _world.SettleUntil(() => states.Count > 0);
+        _world.Crash(_world[1]);
+        _world.Silence(_world[2]);
+        _world.SettleUntil(() => read.Reply is not null);
+
+        Assert.IsType<ReadReply.Unsatisfied>(read.Reply);
+    }
+
     private Int128 ValueReadBy(int reader) =>
         Assert.IsType<DataValue.Counter>(Assert.IsType<ReadReply.Found>(_world.ReadBy(_world[reader], Counter)).Value).Sum;
 
