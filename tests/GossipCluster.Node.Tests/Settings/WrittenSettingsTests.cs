@@ -167,6 +167,11 @@ public sealed class WrittenSettingsTests : IDisposable
         "Host=a,b;Database=n1;Target Session Attributes=read-write;Timeout=3")]
     [InlineData("postgresql:///n1?host=/run/postgresql&channel_binding=require",
         "Database=n1;Host=/run/postgresql;Channel Binding=Require")]
+    [InlineData("postgres://db?sslmode=require&sslrootcert=/ca.crt", "Host=db;SSL Mode=VerifyCA;Root Certificate=/ca.crt")]
+    [InlineData("postgres://db?ssl=true&sslrootcert=/ca.crt", "Host=db;SSL Mode=VerifyCA;Root Certificate=/ca.crt")]
+    [InlineData("Host=db;SSL Mode=Require;Root Certificate=/ca.crt", "Host=db;SSL Mode=VerifyCA;Root Certificate=/ca.crt")]
+    [InlineData("postgres://db?sslrootcert=system", "Host=db;SSL Mode=VerifyFull")]
+    [InlineData("postgres://db?require_auth=scram-sha-256", "Host=db;Require Auth=scramsha256")]
     [InlineData("Server=db;User Id=ann", "Host=db;Username=ann")]
     public void The_address_of_PostgreSQL_may_be_a_URL(string text, string meaning)
     {
@@ -179,6 +184,11 @@ public sealed class WrittenSettingsTests : IDisposable
 
     [Theory]
     [InlineData("postgres://ann:hunter2@db/n1?colour=red", "'colour'")]
+    [InlineData("postgres://ann:hunter2@db/n1?trust_server_certificate=true", "'trust_server_certificate'")]
+    [InlineData("postgres://ann:hunter2@db/n1?sslcrl=/revoked.crl", "'sslcrl'")]
+    [InlineData("postgres://ann:hunter2@db/n1?sslmode=3", "one of disable")]
+    [InlineData("postgres://ann:hunter2@db/n1?sslrootcert=system&sslmode=require", "needs sslmode=verify-full")]
+    [InlineData("postgres://db/n1?password=a&hunter2", "without '='")]
     [InlineData("postgres://ann:a/hunter2@db/n1", "%2F")]
     [InlineData("host=db password=hunter2", "names no host")]
     [InlineData("Host=db;Password=a;hunter2=b", "keyword")]
