@@ -62,8 +62,9 @@ internal sealed class ImportReport(CommandRun run)
     }
 
     /// <summary>Writes the result, and returns the exit code.</summary>
-    public int End(bool isDryRun)
+    public int End(ImportScope scope)
     {
+        var isDryRun = scope.IsDryRun;
         if (run.IsJson)
         {
             run.JsonLine(new
@@ -86,7 +87,9 @@ internal sealed class ImportReport(CommandRun run)
             foreach (var line in Summary(isDryRun)) run.Output.Line(line);
         }
 
-        return this[Outcome.Different] + this[Outcome.NotCopied] == 0 ? ExitCode.Done : ExitCode.WithFailures;
+        // The run with --delete is the last before a switch. If clients still write, their later changes would be lost.
+        var unsettled = scope.Deletes ? this[Outcome.Changed] : 0;
+        return this[Outcome.Different] + this[Outcome.NotCopied] + unsettled == 0 ? ExitCode.Done : ExitCode.WithFailures;
     }
 
     private static string Keys(long count) => count == 1 ? "1 key" : $"{count:N0} keys";

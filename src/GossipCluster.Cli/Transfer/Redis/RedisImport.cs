@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.RateLimiting;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -15,6 +16,7 @@ internal sealed record ImportScope(int? Database, string? Match, bool IsDryRun, 
 /// that only the cluster has. Nothing is kept between keys or between runs, so memory is constant and a second run needs no state.
 /// One page of names runs at a time: SCAN can repeat a name, and two writes of one list must not overlap. Short strings are handled in
 /// bulk, which takes far less CPU time. All other keys, and all that fail in bulk, are handled one by one.
+/// A key that the source lacks is deleted only if the source is found intact after it has said so.
 /// </remarks>
 internal sealed class RedisImport(RedisSource source, RedisTarget target, ImportScope scope, ImportReport report) : IDisposable
 {
@@ -39,6 +41,7 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
         var verb = scope.IsDryRun ? "Reading" : "Copying";
         await PassAsync(verb, sizes, (database, names, stop) => CopyAsync(database, names, used.Contains(database), stop), cancel);
         if (!scope.IsDryRun) await PassAsync("Comparing", sizes = await source.SizesAsync(cancel), CompareAsync, cancel);
+        await source.RequireIntactAsync(cancel);
 
         // A database that was empty has only what was just written. If the comparison has found all of that, no key is left.
         var hasFoundAll = scope.IsDryRun || (report[Outcome.Changed] == 0 && report[Outcome.Equal] == report[Outcome.Created]);
@@ -48,7 +51,7 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
         {
             await foreach (var names in target.ScanAsync(database, scope.Match, cancel))
             {
-                await EachAsync(names, (name, stop) => RemoveIfExtraAsync(database, name, sizes.ContainsKey(database), stop), cancel);
+                await RemoveExtrasAsync(database, names, sizes.ContainsKey(database), cancel);
                 report.Advance(names.Length);
             }
         }
@@ -172,13 +175,23 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
         return writes && await target.WriteAsync(entry, cancel) is { } refusal ? throw new KeyRefusedException(refusal) : state;
     }
 
-    private async Task RemoveIfExtraAsync(int database, byte[] name, bool hasSourceKeys, CancellationToken cancel)
+    private async Task RemoveExtrasAsync(int database, byte[][] names, bool hasSourceKeys, CancellationToken cancel)
     {
-        if (hasSourceKeys && await source.MayHaveAsync(database, name, cancel)) return;
+        var extras = new ConcurrentQueue<byte[]>();
+        await EachAsync(names, FindAsync, cancel);
+        if (extras.IsEmpty) return;
 
-        // The key may have expired on both sides since the scan.
-        if (!await target.ExistsAsync(database, name, cancel)) return;
-        if (scope is { Deletes: true, IsDryRun: false }) await target.DeleteAsync(database, name, cancel);
-        report.Add(scope.Deletes ? Outcome.Deleted : Outcome.OnlyInCluster);
+        await source.RequireIntactAsync(cancel);
+        if (scope is { Deletes: true, IsDryRun: false })
+            await EachAsync(extras, (name, stop) => target.DeleteAsync(database, name, stop), cancel);
+        report.Add(scope.Deletes ? Outcome.Deleted : Outcome.OnlyInCluster, extras.Count);
+
+        async Task FindAsync(byte[] name, CancellationToken stop)
+        {
+            if (hasSourceKeys && await source.MayHaveAsync(database, name, stop)) return;
+
+            // The key may have expired on both sides since the scan.
+            if (await target.ExistsAsync(database, name, stop)) extras.Enqueue(name);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
 using StackExchange.Redis;
 
@@ -9,7 +10,7 @@ internal static class RedisImportCommand
 {
     private const string Description = "Copies a running Redis, Valkey or Garnet into the cluster, and compares both sides. "
         + "It only reads the source, replaces keys that differ, and can be run again. "
-        + "Exit code 3: it has listed keys that were not copied or that differ.";
+        + "Exit code 3: it has listed keys that were not copied or that differ, or keys have changed during a run with --delete.";
 
     private static readonly CommandArgument Url = new(
         "URL", $"{SourceAddress.Form}, or rediss:// for TLS. Without a database, all are copied. "
@@ -46,6 +47,7 @@ internal static class RedisImportCommand
 
         await using var target = await RedisTarget.ConnectAsync(run.Node, run.TextOf(RedisTarget.Address), times, cancel);
         await using var source = await RedisSource.ConnectAsync(address, times, cancel);
+        if (!scope.IsDryRun && await LoadNotice.SendAsync(run.Node, cancel) is { } warning) run.Output.Progress(warning);
         var report = new ImportReport(run);
         using var import = new RedisImport(source, target, scope, report);
         try
@@ -57,6 +59,6 @@ internal static class RedisImportCommand
             throw new CommandException($"The import was refused: {refused.Message}");
         }
 
-        return report.End(scope.IsDryRun);
+        return report.End(scope);
     }
 }

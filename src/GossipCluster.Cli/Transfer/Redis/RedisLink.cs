@@ -18,9 +18,16 @@ internal sealed class RedisLink : IAsyncDisposable
     private readonly ConnectionMultiplexer _connection;
     private readonly string _name;
     private readonly RetryTimes _times;
+    private int _disconnects;
 
-    private RedisLink(ConnectionMultiplexer connection, string name, RetryTimes times) =>
+    private RedisLink(ConnectionMultiplexer connection, string name, RetryTimes times)
+    {
         (_connection, _name, _times) = (connection, name, times);
+        connection.ConnectionFailed += (_, _) => Interlocked.Increment(ref _disconnects);
+    }
+
+    /// <summary>How often a connection was lost. The library connects again by itself.</summary>
+    public int Disconnects => Volatile.Read(ref _disconnects);
 
     /// <summary>One server, or all nodes of a Redis Cluster.</summary>
     public IServer[] Servers => _connection.GetServers();

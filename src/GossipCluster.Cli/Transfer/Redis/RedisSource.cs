@@ -17,6 +17,9 @@ internal sealed class RedisSource : IAsyncDisposable
     private readonly RedisLink _link;
     private readonly SourceAddress _address;
     private IServer[] _servers;
+    private bool _isCluster;
+    private string _slotsAtStart = string.Empty;
+    private SourceState[] _statesAtStart = [];
 
     private RedisSource(RedisLink link, SourceAddress address) =>
         (_link, _address, _servers, Keys) = (link, address, [link.Servers[0]], new KeyReader(link));
@@ -30,6 +33,7 @@ internal sealed class RedisSource : IAsyncDisposable
         try
         {
             await source.FindServersAsync(cancel);
+            await source.NoteStartAsync(cancel);
             return source;
         }
         catch (Exception failed)
@@ -46,15 +50,7 @@ internal sealed class RedisSource : IAsyncDisposable
         var sizes = new SortedDictionary<int, long>();
         try
         {
-            foreach (var server in _servers)
-            {
-                foreach (var database in await DatabasesAsync(server, cancel))
-                {
-                    if (database != (_address.Database ?? database)) continue;
-                    var keys = (long)await _link.RepeatAsync(() => server.ExecuteAsync(database, "DBSIZE", []), cancel);
-                    if (keys > 0) sizes[database] = sizes.GetValueOrDefault(database) + keys;
-                }
-            }
+            foreach (var server in _servers) await AddSizesAsync(server, sizes, cancel);
         }
         catch (RedisServerException refused)
         {
@@ -62,6 +58,18 @@ internal sealed class RedisSource : IAsyncDisposable
         }
 
         return sizes;
+    }
+
+    /// <summary>Ends the import unless the source has been the same, complete and up to date since the connection was made.</summary>
+    /// <exception cref="CommandException">What was read of it cannot be trusted.</exception>
+    public async Task RequireIntactAsync(CancellationToken cancel)
+    {
+        var states = await StatesAsync(cancel);
+        var trouble = states.Zip(_statesAtStart, (now, start) => now.TroubleSince(start)).FirstOrDefault(one => one is not null)
+            ?? (await SlotsAsync(cancel) == _slotsAtStart ? null : "has moved slots between its nodes");
+        if (trouble is null) return;
+        throw new CommandException($"The import has stopped, because the source {_address} {trouble}. Do not switch to the cluster yet. "
+            + "Check that the source has all its data before you run the import again.");
     }
 
     /// <summary>The names of the keys, page by page. A name can appear on several pages.</summary>
@@ -114,12 +122,75 @@ internal sealed class RedisSource : IAsyncDisposable
                 + "--node selects the cluster to copy into. Between two clusters, use gossip backup.");
         }
 
-        // INFO is not among the commands that read, but every user may send HELLO.
         var mode = info is null
-            ? (string?)(await _servers[0].ExecuteAsync("HELLO", 2)).ToDictionary(StringComparer.Ordinal).GetValueOrDefault("mode")
+            ? await HelloAsync(_servers[0], "mode", cancel)
             : info.Select(line => line.Split(':')).FirstOrDefault(line => line[0] is "redis_mode" or "server_mode")?[1];
         if (mode == "sentinel") throw new CommandException($"The source {_address} is a Sentinel. Name the server that has the data.");
-        if (mode == "cluster") _servers = await PrimariesAsync();
+        _isCluster = mode == "cluster";
+        if (_isCluster) _servers = await PrimariesAsync();
+    }
+
+    private async Task NoteStartAsync(CancellationToken cancel)
+    {
+        _slotsAtStart = await SlotsAsync(cancel);
+        _statesAtStart = await StatesAsync(cancel);
+        if (_statesAtStart.Select(state => state.Trouble).FirstOrDefault(one => one is not null) is { } trouble)
+            throw new CommandException($"Nothing was imported, because the source {_address} {trouble}.");
+    }
+
+    private async Task<SourceState[]> StatesAsync(CancellationToken cancel)
+    {
+        var states = new List<SourceState>();
+        foreach (var server in _servers)
+        {
+            var sizes = new SortedDictionary<int, long>();
+            await AddSizesAsync(server, sizes, cancel);
+            var info = await FieldsAsync(server, cancel);
+            var role = info.GetValueOrDefault("role") ?? await HelloAsync(server, "role", cancel);
+
+            // Last, because a lost connection may show only in one of the commands above.
+            states.Add(new SourceState(info, IsReplica: role is "slave" or "replica", sizes.Values.Sum(), _link.Disconnects));
+        }
+
+        return [.. states];
+    }
+
+    private async Task<Dictionary<string, string>> FieldsAsync(IServer server, CancellationToken cancel)
+    {
+        var fields = new Dictionary<string, string>(StringComparer.Ordinal);
+        string[] lines = [.. await _link.InfoAsync(server, cancel) ?? [], .. await _link.InfoAsync(server, cancel, "commandstats") ?? []];
+        foreach (var line in lines)
+        {
+            if (line.Split(':', 2) is [var name, var value]) fields[name] = value;
+        }
+
+        return fields;
+    }
+
+    /// <summary>INFO is not among the commands that read, but every user may send HELLO.</summary>
+    private async Task<string?> HelloAsync(IServer server, string field, CancellationToken cancel)
+    {
+        var hello = await _link.RepeatAsync(() => server.ExecuteAsync("HELLO", 2), cancel);
+        return (string?)hello.ToDictionary(StringComparer.Ordinal).GetValueOrDefault(field);
+    }
+
+    /// <summary>Which node of a Redis Cluster has which slots. A scan misses the keys of a slot that moves.</summary>
+    private async Task<string> SlotsAsync(CancellationToken cancel)
+    {
+        if (!_isCluster) return string.Empty;
+        var nodes = (await _link.RepeatAsync(() => _servers[0].ClusterNodesAsync(), cancel))?.Nodes ?? [];
+        var owners = nodes.Where(node => node.Slots.Count > 0).Select(node => $"{node.NodeId} {string.Join(' ', node.Slots)}");
+        return string.Join('\n', owners.Order(StringComparer.Ordinal));
+    }
+
+    private async Task AddSizesAsync(IServer server, SortedDictionary<int, long> sizes, CancellationToken cancel)
+    {
+        foreach (var database in await DatabasesAsync(server, cancel))
+        {
+            if (database != (_address.Database ?? database)) continue;
+            var keys = (long)await _link.RepeatAsync(() => server.ExecuteAsync(database, "DBSIZE", []), cancel);
+            if (keys > 0) sizes[database] = sizes.GetValueOrDefault(database) + keys;
+        }
     }
 
     /// <summary>A missing node would silently leave out its keys.</summary>

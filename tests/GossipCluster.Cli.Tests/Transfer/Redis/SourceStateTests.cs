@@ -1,0 +1,118 @@
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Cli.Tests.Transfer.Redis;
+
+/// <summary>A source that loses its data during an import, or does not have all of it, deletes nothing in the cluster.</summary>
+[Collection(ImportNodeTests.Name)]
+public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
+{
+    private const string Keys = "MSET a 1 b 2 c 3 d 4";
+    private const string Reader = "ACL SETUSER reader on >pw ~* +@read +@connection";
+
+    [Theory]
+    [InlineData("SCAN", "FLUSHALL; SET new 1", "has run FLUSHALL")]
+    [InlineData("EXISTS", "FLUSHDB", "has run FLUSHDB")]
+    [InlineData("SCAN", "SWAPDB 0 1", "has run SWAPDB")]
+    [InlineData("SCAN", "CONFIG SET maxmemory-policy allkeys-random; CONFIG SET maxmemory 1; PING", "has evicted keys")]
+    public async Task A_source_that_loses_its_keys_stops_the_import(string before, string commands, string reason)
+    {
+        using var relay = await BeforeFirstAsync(before, () => Source.Client.RunAsync(commands));
+
+        await AssertStopsAsync($"redis://{relay.Address}", reason);
+    }
+
+    [Fact]
+    public async Task So_does_another_server_at_the_same_address()
+    {
+        using var other = await RedisServer.StartAsync();
+        await other.FillAsync("SET a 1");
+        var otherInfo = await other.Client.RunAsync("INFO server");
+        var runId = otherInfo.Split("\r\n").Single(line => line.StartsWith("run_id:", StringComparison.Ordinal));
+        var hasRestarted = false;
+        await FillBothAsync();
+        using var relay = new RedisRelay(Source.Port, async (command, forward) =>
+        {
+            if (!hasRestarted && command.StartsWith("SCAN", StringComparison.Ordinal)) await Source.Client.RunAsync("DEL b c d");
+            hasRestarted |= command.StartsWith("SCAN", StringComparison.Ordinal);
+            var reply = await forward();
+            var at = reply.IndexOf("run_id:", StringComparison.Ordinal);
+            return hasRestarted && at >= 0 ? string.Concat(reply.AsSpan(0, at), runId, reply.AsSpan(at + runId.Length)) : reply;
+        });
+
+        await AssertStopsAsync($"redis://{relay.Address}", "has restarted");
+    }
+
+    [Fact]
+    public async Task Without_INFO_a_flush_shows_in_the_number_of_keys()
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await BeforeFirstAsync("SCAN", () => Source.Client.RunAsync("FLUSHALL; SET new 1"));
+
+        await AssertStopsAsync($"redis://reader:pw@{relay.Address}", "has lost more than half of its keys");
+    }
+
+    [Fact]
+    public async Task Without_INFO_a_lost_connection_may_be_a_restart()
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await BeforeFirstAsync("SCAN", () => throw new IOException());
+
+        await AssertStopsAsync($"redis://reader:pw@{relay.Address}", "may have restarted");
+    }
+
+    [Theory]
+    [InlineData("", "not in sync with its primary")]
+    [InlineData("reader:pw@", "only INFO shows whether it is up to date")]
+    public async Task A_replica_that_may_be_behind_is_refused(string user, string reason)
+    {
+        await FillBothAsync();
+        await Source.FillAsync(Reader, "DEL c d");
+
+        // The relay has no server behind it that would answer.
+        using var silent = new RedisRelay(Source.Port, (_, _) => throw new IOException());
+        await Source.FillAsync($"REPLICAOF {silent.Address.Replace(':', ' ')}");
+
+        await AssertStopsAsync($"redis://{user}127.0.0.1:{Source.Port}", reason);
+    }
+
+    [Fact]
+    public async Task The_run_with_delete_does_not_exit_with_0_if_a_client_still_writes()
+    {
+        var scans = 0;
+        await FillBothAsync();
+        using var relay = new RedisRelay(Source.Port, async (command, forward) =>
+        {
+            if (command.StartsWith("SCAN", StringComparison.Ordinal) && ++scans == 2) await Source.Client.RunAsync("SET a 9");
+            return await forward();
+        });
+
+        Assert.Matches("1 key changed during the import(?s).*exit 3$", await ImportAsync($"redis://{relay.Address}", "--delete"));
+    }
+
+    private async Task FillBothAsync()
+    {
+        await Source.FillAsync(Keys);
+        await Ours.RunAsync($"{Keys}; SET extra 5");
+    }
+
+    /// <summary>Fills both sides, and returns a relay that does something before the first command with a name.</summary>
+    private async Task<RedisRelay> BeforeFirstAsync(string name, Func<Task> act)
+    {
+        await FillBothAsync();
+        var count = 0;
+        return new RedisRelay(Source.Port, async (command, forward) =>
+        {
+            if (command.StartsWith(name, StringComparison.Ordinal) && Interlocked.Increment(ref count) == 1) await act();
+            return await forward();
+        });
+    }
+
+    private async Task AssertStopsAsync(string url, string reason)
+    {
+        var output = await ImportAsync(url, "--delete");
+
+        Assert.Contains(reason, output, StringComparison.Ordinal);
+        Assert.EndsWith("exit 1", output, StringComparison.Ordinal);
+        Assert.Equal("*[1 2 3 4 5]", await Ours.RunAsync("MGET a b c d extra"));
+    }
+}
