@@ -15,7 +15,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
     private const int LengthMax = 4 << 20;
     private const int RoundsMax = 10;
 
-    // Ten years, the most that HTTP accepts. Redis clients can set more.
+    // Ten years, the most that ttl can be. Redis clients can set more. Older nodes know only ttl.
     private const int TimeToLiveSecondsMax = 315_360_000;
 
     // A node gives a write up after 5 s. After this time, the write was either applied or never will be.
@@ -40,7 +40,8 @@ internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
         foreach (var operation in Rebuild.OperationsOf(key, withCounters))
         {
             var entry = new JsonObject { ["type"] = key.Type, ["bucket"] = key.Bucket, ["key"] = key.Key, ["op"] = operation };
-            if (timeToLive is { } seconds) entry["ttl"] = (int)Math.Min(Math.Ceiling(seconds), TimeToLiveSecondsMax);
+            if (timeToLive > TimeToLiveSecondsMax) entry["expires"] = key.Expires;
+            else if (timeToLive is { } seconds) entry["ttl"] = (int)Math.Ceiling(seconds);
             var json = entry.ToJsonString(Relaxed);
 
             // A long list, or a count of more than 64 bits, takes several steps. Only if nothing else waits can the value tell which of them is missing.

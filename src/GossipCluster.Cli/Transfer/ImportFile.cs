@@ -21,9 +21,6 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     private const int ProblemsMax = 20;
     private const int TypesMax = 1_000;
 
-    // Ten years, the most that HTTP accepts, and a day for clocks that differ.
-    private static readonly TimeSpan TimeToLiveMax = TimeSpan.FromDays(3651);
-
     private readonly Dictionary<string, StoredType?> _types = new(StringComparer.Ordinal);
     private readonly Dictionary<string, StoredType> _newTypes = new(StringComparer.Ordinal);
     private readonly List<(long Line, string Cause)> _problems = [];
@@ -144,8 +141,6 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
             throw new InvalidDataException($"datatype is {FileKey.Quote(datatype)}, but the bucket type {name} has {type.Datatype}s.");
         key = key with { Datatype = datatype, Value = key.Cell?.ToJson(datatype) ?? key.Value, Cell = null, Expires = ExpiryOf(key, type) };
         if (isRedisValue) return new ImportKey(key with { Key = RedisJson.StoredName(key.Key) }, type, RedisJson.EntryOf(key), line);
-        if (key.Expires != FileKey.Never && key.Expires - DateTimeOffset.UtcNow > TimeToLiveMax)
-            throw new InvalidDataException("The key expires in more than 10 years. For a key that never expires, leave expires empty.");
         ValueCheck.Check(key, type.IsRedis);
         return new ImportKey(key, type, Redis: null, line);
     }

@@ -25,6 +25,8 @@ internal struct BatchOperation
 
     public int? Ttl { get; private set; }
 
+    public DateTimeOffset? Expires { get; private set; }
+
     /// <summary>Reads the next value. Returns null if it is no operation, and may then stop inside it.</summary>
     /// <exception cref="JsonException">The bytes are not JSON.</exception>
     public static BatchOperation? Parse(ref Utf8JsonReader reader)
@@ -68,6 +70,7 @@ internal struct BatchOperation
         else if (name.SequenceEqual("context"u8)) Context = reader.GetString();
         else if (name.SequenceEqual("idempotency_key"u8)) IdempotencyKey = reader.GetString();
         else if (name.SequenceEqual("ttl"u8)) Ttl = isNull ? null : reader.GetInt32();
+        else if (name.SequenceEqual("expires"u8)) Expires = isNull ? null : reader.GetDateTimeOffset();
         else return false;
         return true;
     }

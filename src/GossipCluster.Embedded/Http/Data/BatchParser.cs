@@ -24,7 +24,9 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
     private static readonly Refusal NotABatch = new(
         400, "bad-batch", "A batch must be a JSON object of the form {\"operations\":[…]}, or application/x-ndjson with one operation on each line.");
     private static readonly Refusal BadEntry = Refusal.BadBatchEntry(
-        "Each operation of a batch must be an object with the strings type, bucket and key, exactly one of op, \"read\":true and \"delete\":true, and if you like a context, an idempotency_key and a ttl in seconds.");
+        "Each operation of a batch must be an object with the strings type, bucket and key, exactly one of op, \"read\":true and "
+        + "\"delete\":true, and if you like a context, an idempotency_key, and a ttl in seconds or a time in expires.");
+    private static readonly Refusal Expired = Refusal.BadBatchEntry("The time in expires has passed.");
 
     private readonly Dictionary<(string Type, string Bucket), Target> _targets = [];
 
@@ -104,7 +106,9 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         if (badContext is not null && (given.Op is null || StoreGateway.UsesContext(type.DataType))) return new BatchEntry(badContext);
         if (gateway.ReadId(given.IdempotencyKey, type, out var id) is { } badId) return new BatchEntry(badId);
         var ttl = given.Ttl is { } seconds ? RequestParameters.TimeToLiveOf(seconds) : null;
-        if (given.Ttl is not null && ttl is null) return new BatchEntry(BadEntry);
+        if (given.Ttl is not null && (ttl is null || given.Expires is not null)) return new BatchEntry(BadEntry);
+        ttl ??= gateway.TimeUntil(given.Expires);
+        if (ttl <= TimeSpan.Zero) return new BatchEntry(Expired);
         var timeout = parameters.Timeout;
         if (given.Read)
         {

@@ -113,6 +113,9 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
         return null;
     }
 
+    /// <summary>The time from now until a moment; null for none.</summary>
+    public TimeSpan? TimeUntil(DateTimeOffset? moment) => moment - clock.GetUtcNow();
+
     /// <summary>How long the key of a write exists; null if neither the write nor its bucket type says.</summary>
     /// <param name="type">The bucket type.</param>
     /// <param name="renewed">What the client asks for; null for nothing.</param>

@@ -43,7 +43,6 @@ public sealed class JsonLinesReaderTests : IDisposable
     [InlineData("limits", "-1", "from 0")]
     [InlineData("flags", "\"true\"", "true or false")]
     [InlineData("registers", """{"name":"Ann"}""", "a string or")]
-    [InlineData("caches", "\"a\",\"expires\":\"2999-01-01T00:00:00Z\"", "10 years")]
     [InlineData("sets", """["a",1]""", "must be a string")]
     [InlineData("ranks", """[["a","NaN"]]""", "a name and a score")]
     [InlineData("ranks", """[["a",1],["a",2]]""", "only once")]
