@@ -60,8 +60,8 @@ internal static class NodeComposition
             Health = services.GetRequiredService<PartHealth>(),
         };
         cluster.Attach(system);
-        services.GetService<Redis.Channels>()?.Attach(system);
-        Redis.ScriptCache.Attach(system, services.GetService<Redis.RedisListener>()?.Scripts);
+        services.GetService<Redis.Channels>()?.Attach(system, parts);
+        Redis.ScriptCache.Attach(system, parts, services.GetService<Redis.RedisListener>()?.Scripts);
         services.GetRequiredService<Actors.Runtime.NodeRuntimeView>().Attach(system);
         system.ActorOf(Props.Create<UndeliveredActor>(), "gossip-undelivered");
         var root = system.ActorOf(NodeActor.CreateProps(parts), "gossip");

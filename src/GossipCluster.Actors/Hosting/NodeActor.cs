@@ -144,8 +144,12 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _log.Info("Recovered {Replicas} replicas and {Facts} facts from disk", recovered.Replicas.Count, recovered.Facts.Count);
         _readiness.Progress = string.Empty;
         var incarnation = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        _links = StartPart(LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames, _parts.Store.Traffic), "links", loop: 0);
+        var lineage = MetadataActor.LineageOf(recovered.Facts);
+        var links = LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames, _parts.Store.Traffic, lineage);
+        _links = StartPart(links, "links", loop: 0);
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.None, Self));
+        var directory = _parts.Directory;
+        StartPart(BroadcastActor.CreateProps(_links, _parts.Broadcasts, () => directory.View), "broadcasts");
         BeginMetadata(recovered, incarnation);
         BeginShards(recovered);
     }

@@ -43,6 +43,9 @@ public sealed record NodeParts(LocalNode Node, ClusterDirectory Directory, NodeS
     /// <summary>Receives the last load report of each node: <see cref="NodeCluster.Loads"/>.</summary>
     public ConcurrentDictionary<NodeName, ReceivedLoad> Loads { get; init; } = [];
 
+    /// <summary>Sends to all other nodes for the process.</summary>
+    public Broadcasts Broadcasts { get; init; } = new();
+
     /// <summary>Checks whether the parts of the node answer.</summary>
     public PartHealth Health { get; init; } = new();
 

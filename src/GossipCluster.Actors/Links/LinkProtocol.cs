@@ -28,6 +28,12 @@ public enum MessageKind : byte
 
     /// <summary>The trace to which the next message to the same replica belongs.</summary>
     Trace = 7,
+
+    /// <summary>See <see cref="Broadcasts"/>.</summary>
+    Broadcast = 8,
+
+    /// <summary>The origin of the sender's cluster: the only message of frames to a node that is not reachable yet.</summary>
+    Origin = 9,
 }
 
 /// <summary>The priority of a message.</summary>

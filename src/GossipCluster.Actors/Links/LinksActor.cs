@@ -85,10 +85,13 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     /// <param name="options">Limits and timeouts.</param>
     /// <param name="transport">Null to send all frames through Akka.Remote.</param>
     /// <param name="traffic">Receives the number of bytes sent; null if nobody reads it.</param>
+    /// <param name="lineage">What the disk says, until the first view arrives.</param>
     public static Props CreateProps(
-        NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport = null, RegionTraffic? traffic = null)
+        NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport = null, RegionTraffic? traffic = null,
+        Lineage? lineage = null)
     {
-        var (served, sent) = (new Served(), traffic ?? new RegionTraffic());
+        var served = new Served { Lineage = lineage ?? Lineage.None };
+        var sent = traffic ?? new RegionTraffic();
         return Props.Create(() => new LinksActor(self, incarnation, options, transport, sent, served));
     }
 
@@ -173,6 +176,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         }
 
         var link = LinkTo(head.From);
+        if (head.Incarnation != link.PeerIncarnation && !_served.Lineage.Admits(OriginIn(frame.Memory[reader.Position..]))) return;
         if (!link.Receive(head, Now)) return;
         link.UsesRemote = usesRemote;
         Judge(link);
@@ -194,6 +198,11 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
             messageRun.Clear();
         }
     }
+
+    private static ClusterOrigin? OriginIn(ReadOnlyMemory<byte> messages) =>
+        MessageRun.TryNext(ref messages, out var kind, out var body) && kind == (byte)MessageKind.Origin
+            ? ClusterOrigin.FromBytes(body.Span)
+            : null;
 
     private void Deliver(NodeName from, MessageKind kind, ReadOnlyMemory<byte> body)
     {
@@ -243,6 +252,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         var isDistant = IsInOtherRegion(link.Peer);
         while (link.TryNextFrame(isDistant && link.IsReachable ? string.Empty : _ownAddress, Now, _frame))
         {
+            if (!link.IsReachable && _served.Lineage.Own is { } origin) MessageRun.Write(_frame, MessageKind.Origin, origin.ToBytes());
             var frame = isDistant ? FrameCompression.Compress(_frame.Written, _compressed) : _frame.Written;
             _traffic.Add(link.Peer, frame.Length);
             if (connection is not null) connection.Send(frame);
@@ -342,6 +352,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private void Locate(ClusterView view)
     {
         _served.View = view;
+        if (view.Lineage.Own is not null) _served.Lineage = view.Lineage;
         foreach (var (name, facts) in view.Peers)
         {
             if (name != _self) LinkTo(name).Locate(facts.Incarnation, facts.Remote.ToString());
@@ -384,6 +395,9 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         public ImmutableArray<IActorRef> Shards { get; set; } = [];
 
         public ClusterView? View { get; set; }
+
+        /// <summary>Decides whose frames are read at all.</summary>
+        public Lineage Lineage { get; set; } = Lineage.None;
 
         /// <summary>Peers that subscribers know as reachable.</summary>
         public HashSet<NodeName> Reachable { get; } = [];

@@ -13,11 +13,18 @@ namespace GossipCluster.Actors.Membership;
 /// <param name="Peers">What other members reported about themselves; not all may be there.</param>
 public sealed record ClusterView(NodeName Self, Ring Ring, ImmutableDictionary<NodeName, PeerFacts> Peers) : ShardView(Self, Ring), INoSerializationVerificationNeeded
 {
+    /// <summary>Which other clusters of this name may exchange anything with this one.</summary>
+    public Lineage Lineage { get; init; } = Lineage.None;
+
     /// <inheritdoc/>
     public override bool Can(NodeName peer, Capability capability) => Peers.TryGetValue(peer, out var facts) && facts.Capabilities.Has(capability);
 
     /// <inheritdoc/>
     public override bool HasReported(NodeName peer) => Peers.ContainsKey(peer);
+
+    /// <summary>The addresses of the other members that have reported that they lack a capability.</summary>
+    public IEnumerable<Address> AddressesWithout(Capability capability) =>
+        Peers.Values.Where(peer => !peer.Capabilities.Has(capability)).Select(peer => peer.Remote);
 }
 
 /// <summary>The facts that a node last published about itself. Only that node writes them; the greatest incarnation wins.</summary>

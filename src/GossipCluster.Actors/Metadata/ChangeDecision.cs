@@ -44,9 +44,18 @@ internal static class ChangeDecision
             case MetadataProtocol.PutToken put:
                 error = RefuseToken(table, put);
                 return error is null ? Replace(table, put.EntryName, put.Token.ToValue(), view.Self) : (null, error);
+            case MetadataProtocol.NoteLoad load:
+                error = RefuseForOlderNodes(Capability.Origins, view);
+                return error is null ? (EntryOf(load, table, view.Self), null) : (null, error);
             default:
                 throw new UnreachableException($"No decision for command {command.GetType().Name}.");
         }
+    }
+
+    private static MetadataEntry EntryOf(MetadataProtocol.NoteLoad load, MetadataTable table, NodeName author)
+    {
+        var own = Lineage.Of(table).Own!.Value;
+        return Lineage.EntryOf(table, own with { LoadedAt = Math.Max(own.LoadedAt, load.Now.ToUnixTimeMilliseconds()) }, author);
     }
 
     /// <summary>The entry of a revoked or expired token can be used again, because entries are never deleted. That of another one cannot.</summary>

@@ -17,6 +17,9 @@ public sealed class ClusterDirectory : ISchema
     // A disk may hang for longer. The caller then gets "undecided", and the change may still happen.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
 
+    private static readonly string[] PrefixesOfView =
+        [MetadataName.RingPrefix, MetadataName.NodePrefix, MetadataName.TypePrefix, MetadataName.OriginPrefix, MetadataName.Cluster];
+
     private readonly int _partitionCount;
     private volatile State _state;
     private volatile IActorRef _metadata = ActorRefs.Nobody;
@@ -50,6 +53,9 @@ public sealed class ClusterDirectory : ISchema
 
     /// <summary>True once this process was the node of its name, even if another process has the name now (decision 0029).</summary>
     internal bool HadName { get; set; }
+
+    /// <summary>See <see cref="NodeStart.IsNew"/>; null until the disk has been read.</summary>
+    internal bool? IsNew { get; set; }
 
     /// <inheritdoc cref="Core.Shards.ShardView.HasOtherSeeds"/>
     internal bool HasOtherSeeds { get; set; }
@@ -114,7 +120,7 @@ public sealed class ClusterDirectory : ISchema
     internal bool Publish(MetadataTable table, MetadataEntry changed, bool hasName)
     {
         var schema = _state.Schema.With(changed);
-        var changesView = hasName && new[] { MetadataName.RingPrefix, MetadataName.NodePrefix, MetadataName.TypePrefix }.Any(prefix => changed.Name.StartsWith(prefix, StringComparison.Ordinal));
+        var changesView = hasName && Array.Exists(PrefixesOfView, prefix => changed.Name.StartsWith(prefix, StringComparison.Ordinal));
         _state = new State(table, schema, changesView ? ViewOf(table, schema, hasName) : View);
         return changesView;
     }
@@ -142,6 +148,7 @@ public sealed class ClusterDirectory : ISchema
         var mayEvict = peers.Count + 1 >= ring.Members.Length && peers.Values.All(peer => peer.Capabilities.Has(Capability.Eviction));
         return new ClusterView(View.Self, ring, peers.ToImmutable())
         {
+            Lineage = Lineage.Of(table),
             Departed = [.. table.Departed()],
             Homes = table.Homes(),
             FirstRegion = table.DefaultHome(),

@@ -26,6 +26,8 @@ namespace GossipCluster.Actors.Metadata;
 /// </remarks>
 public sealed class MetadataActor : ReceiveActor, IWithTimers
 {
+    private const int ComplaintsMax = 100;
+
     // Longer than the storage's own timeout. Writing twice does no harm.
     private static readonly TimeSpan WriteRetry = TimeSpan.FromSeconds(30);
 
@@ -33,12 +35,13 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private static readonly string ConnectionRefused = new SocketException((int)SocketError.ConnectionRefused).Message;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly HashSet<string> _complaints = [];
     private readonly LocalNode _node;
     private readonly MetadataOptions _options;
     private readonly IActorRef _storage;
     private readonly IActorRef _links;
     private readonly IActorRef _disseminator;
-    private readonly IActorRef _bridge;
+    private readonly IActorRef _bridge = ActorRefs.Nobody;
     private readonly ClusterDirectory _directory;
     private readonly TimeProvider _clock;
     private readonly long _startedAt;
@@ -63,9 +66,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     {
         (_node, _options, _storage, _links, _directory, _clock, _disseminator) = (node, options, storage, links, directory, clock, disseminator);
         _startedAt = clock.GetTimestamp();
-        _bridge = replicator is null || !options.DistributedData
-            ? ActorRefs.Nobody
-            : Context.Watch(Context.ActorOf(ReplicatorBridgeActor.CreateProps(node.Cluster, replicator), "replicator-bridge"));
+        if (replicator is not null && options.DistributedData)
+            _bridge = Context.Watch(Context.ActorOf(ReplicatorBridgeActor.CreateProps(node.Cluster, replicator), "replicator-bridge"));
 
         directory.HasOtherSeeds = node.OtherSeeds.Any();
 
@@ -75,15 +77,18 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         _peers = new PeerExchange(node);
         _admission = new EntryAdmission(node.Cluster, _table, _log);
         _subscribers = new ViewSubscribers(directory, _peers, _log);
-        _start = new NodeStart(node, options, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), directory.HadName);
+        directory.IsNew ??= facts.ContainsKey(NodeStart.NewFact) || _table.Durable.Find(MetadataName.Cluster) is null;
+        var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        var origin = new ClusterOrigin(clusterId, clock.GetUtcNow().ToUnixTimeMilliseconds());
+        _start = new NodeStart(node, options, origin, directory.HadName, directory.IsNew.Value);
 
         Receive<MetadataProtocol.ICommand>(Change);
         Receive<StorageProtocol.FactPut>(put => Saved(put.Name));
         Receive<WriteAgain>(_ => WriteAgainAll());
         Receive<ChangesDue>(_ => Reply(_changes.Expire(Now)));
 
-        Receive<LinkProtocol.Delivered>(delivered => Receive(delivered.Body, answer => SendTo(delivered.From, answer), contact: null));
-        Receive<DisseminationProtocol.Received>(update => Receive(update.Body, answer => SendTo(update.Origin, answer), contact: null));
+        Receive<LinkProtocol.Delivered>(ReceiveOverLink);
+        Receive<DisseminationProtocol.Received>(ReceiveUpdate);
         Receive<MetadataContact>(contact => ReceiveContact(contact, Sender));
         Receive<MetadataProtocol.Learned>(learned => Learn(learned.Entries));
         Receive<LinkProtocol.ReachabilityChanged>(changed => SetReachable(changed.Node, changed.IsReachable));
@@ -103,6 +108,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private IEnumerable<NodeName> ReachableMembers => _peers.Reachable.Where(_directory.View.Ring.Contains);
 
     private TimeSpan Now => _clock.GetElapsedTime(_startedAt);
 
@@ -140,12 +147,16 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
                 : null;
     }
 
+    /// <summary>The lineage that these facts show. Call it inside an actor.</summary>
+    internal static Lineage LineageOf(ImmutableDictionary<string, ReadOnlyMemory<byte>> facts) => Lineage.Of(Recovered(facts));
+
     /// <inheritdoc/>
     protected override void PreStart()
     {
         _directory.Attach(Self);
+        if (_start.IsNew) _storage.Tell(new StorageProtocol.PutFact(NodeStart.NewFact, new byte[] { 1 }));
         _directory.Publish(_table.Durable);
-        _bridge.Tell(new ReplicatorBridgeActor.Publish([.. _table.Durable.Entries]));
+        _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [.. _table.Durable.Entries]));
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.Metadata, Self));
         _disseminator.Tell(new DisseminationProtocol.Listen(UpdateKind.Metadata, Self));
         foreach (var subscription in _directory.Subscriptions.Values) Subscribe(subscription);
@@ -197,7 +208,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void Confirm(MetadataEntry entry)
     {
         foreach (var peer in _peers.Reachable) SendTo(peer, new MetadataMessage.Entries([entry]));
-        Reply(_changes.Saved(entry, _peers.Reachable, Now));
+        Reply(_changes.Saved(entry, ReachableMembers, Now));
     }
 
     private void Reply(IReadOnlyList<PendingChanges.Answer> answers)
@@ -229,14 +240,14 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         if (next is not null) Write(next);
         if (_table.Writing.Count == 0) Timers.Cancel(WriteAgain.Instance);
         if (!ReferenceEquals(before, _table.Durable)) Publish(entry);
-        Reply(_changes.Saved(_table.Durable.Find(entry.Name) ?? entry, _peers.Reachable, Now));
+        Reply(_changes.Saved(_table.Durable.Find(entry.Name) ?? entry, ReachableMembers, Now));
     }
 
     private void Publish(MetadataEntry entry)
     {
         var before = _directory.View;
         if (_directory.Publish(_table.Durable, entry, _start.HasName)) _subscribers.ShowView(before);
-        _bridge.Tell(new ReplicatorBridgeActor.Publish([entry]));
+        _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [entry]));
 
         if (entry.Author == _node.Name) Disseminate(new MetadataMessage.Entries([entry]));
         else if (_peers.Reachable.Contains(entry.Author)) SendTo(entry.Author, new MetadataMessage.Has([entry.Version]));
@@ -256,28 +267,79 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
     // ---- Exchange with peers ----
 
-    private void ReceiveContact(MetadataContact contact, IActorRef sender) => Receive(
-        contact.Bytes,
-        answer => sender.Tell(new MetadataContact(_peers.Write(_table.Durable, answer)), Self),
-        sender.Path.Address.HasGlobalScope ? sender.Path.Address : null);
+    /// <summary>The links admit only nodes that the lineage admits.</summary>
+    private void ReceiveOverLink(LinkProtocol.Delivered delivered)
+    {
+        if (Read(delivered.Body) is { } envelope) Receive(envelope, answer => SendTo(delivered.From, answer), contact: null);
+    }
 
-    /// <param name="bytes">A <see cref="MetadataEnvelope"/>, or what a peer sent in its place.</param>
+    /// <summary>DistributedPubSub may bring updates of another cluster. If one of a member is ignored, the digests bring it.</summary>
+    private void ReceiveUpdate(DisseminationProtocol.Received update)
+    {
+        var lineage = Lineage.Of(_table.Staged);
+        if (Read(update.Body) is not { } envelope || !lineage.Admits(envelope.Origin)) return;
+        if (envelope.Origin is { } origin && lineage.MayBeRefusedBy(origin)) return;
+        Receive(envelope, answer => SendTo(update.Origin, answer), contact: null);
+    }
+
+    private void ReceiveContact(MetadataContact contact, IActorRef sender)
+    {
+        var address = sender.Path.Address.HasGlobalScope ? sender.Path.Address : null;
+        if (address is not null && !_start.IsRefused) _links.Tell(new LinkProtocol.Answered(address));
+        if (Read(contact.Bytes) is not { } envelope) return;
+
+        var isOfOtherName = envelope.Cluster != _node.Cluster;
+        if (isOfOtherName || !envelope.KnowsCluster || Lineage.Of(_table.Staged).Admits(envelope.Origin)) Receive(envelope, Answer, address);
+        else if (envelope.Origin is not null) KeepApart(envelope, Answer);
+        else Answer(new MetadataMessage.Digest(_table.Durable.Digest, WantsAnswer: true));
+
+        // The answer of a loaded cluster has its origin, and the answer to that has the origin of the other node.
+        void Answer(MetadataMessage answer) =>
+            sender.Tell(new MetadataContact(_peers.Write(_table.Durable, answer, withOrigin: envelope.Origin is not null)), Self);
+    }
+
+    private void KeepApart(MetadataEnvelope envelope, Action<MetadataMessage> answer)
+    {
+        const string Reason = "A restore or an import has filled one of them. If they merged, data that both have would count twice.";
+        Complain($"Node '{envelope.From}' belongs to another cluster with the same name, and is kept out. {Reason} Stop that node.");
+        if (envelope.Message is MetadataMessage.Refused) return;
+        answer(new MetadataMessage.Refused(
+            $"Node '{_node.Name}' belongs to another cluster with the same name, and refuses this node. {Reason} "
+            + "To join that cluster, start on an empty data directory. Otherwise, use other seeds."));
+    }
+
+    /// <summary>Nodes ask their seeds every few seconds, so a sentence is not repeated.</summary>
+    private void Complain(string sentence)
+    {
+        if (_complaints.Count < ComplaintsMax && _complaints.Add(sentence)) _log.Error("{Sentence}", sentence);
+    }
+
+    /// <summary>Null if this node takes no part in the cluster, or the bytes are no message that it knows.</summary>
+    private MetadataEnvelope? Read(ReadOnlyMemory<byte> bytes)
+    {
+        if (_start.IsRefused) return null;
+        if (MetadataEnvelope.TryRead(bytes.Span, out var envelope, out var error)) return envelope;
+        _log.Warning(
+            "Refused a metadata message that this node cannot read ({Error}). The sender may run another version: "
+            + "GET /cluster/members lists the versions", error);
+        return null;
+    }
+
+    /// <param name="envelope">The message.</param>
     /// <param name="answer">Sends to where the message came from.</param>
     /// <param name="contact">The sender's address, if the message came without a link.</param>
-    private void Receive(ReadOnlyMemory<byte> bytes, Action<MetadataMessage> answer, Address? contact)
+    private void Receive(MetadataEnvelope envelope, Action<MetadataMessage> answer, Address? contact)
     {
-        if (_start.IsRefused) return;
-        if (contact is not null) _links.Tell(new LinkProtocol.Answered(contact));
-        if (!MetadataEnvelope.TryRead(bytes.Span, out var envelope, out var error))
-        {
-            _log.Warning("Refused a metadata message that this node cannot read ({Error}). The sender may run another version: GET /cluster/members lists the versions", error);
-            return;
-        }
-
         if (_node.Cluster.Refuse(envelope.Cluster, $"Node '{envelope.From}'") is { } refusal)
         {
             ReceiveFromOtherCluster(refusal, envelope, contact);
             if (envelope.Message is not MetadataMessage.Refused) answer(new MetadataMessage.Refused(envelope.Cluster.Refuse(_node.Cluster, $"Node '{_node.Name}'")!));
+            return;
+        }
+
+        if (envelope.Message is MetadataMessage.Refused refused)
+        {
+            Complain(refused.Sentence);
             return;
         }
 
@@ -371,6 +433,10 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
                 var before = _directory.View;
                 _directory.ShowRing(_start.HasName);
                 _subscribers.ShowView(before);
+                break;
+            case StartEffect.NoteEntered:
+                _directory.IsNew = false;
+                _storage.Tell(new StorageProtocol.PutFact(NodeStart.NewFact, ReadOnlyMemory<byte>.Empty));
                 break;
             case StartEffect.Refuse refuse:
                 _directory.WaitingFor = refuse.Sentence;

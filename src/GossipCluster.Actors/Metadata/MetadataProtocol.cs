@@ -66,6 +66,13 @@ public static class MetadataProtocol
         public string EntryName => MetadataName.Token(Id);
     }
 
+    /// <summary>Notes that a restore or an import begins.</summary>
+    public sealed record NoteLoad(DateTimeOffset Now) : ICommand
+    {
+        /// <summary>Not used: the change always makes an entry.</summary>
+        public string EntryName => MetadataName.OriginPrefix;
+    }
+
     /// <summary>From the bridge to Akka.DistributedData: entries that may be new to this node. No reply.</summary>
     public sealed record Learned(ImmutableArray<MetadataEntry> Entries) : INoSerializationVerificationNeeded;
 

@@ -16,10 +16,14 @@ namespace GossipCluster.Actors.Metadata;
 /// </remarks>
 /// <param name="node">This node.</param>
 /// <param name="options">Timeouts.</param>
-/// <param name="clusterId">A random id, for the cluster that this node may form.</param>
+/// <param name="origin">A random id and the time, for the cluster that this node may form.</param>
 /// <param name="hadName">This process has had the name before.</param>
-internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong clusterId, bool hadName)
+/// <param name="isNew">The node has not been in the ring since its disk was empty.</param>
+internal sealed class NodeStart(LocalNode node, MetadataOptions options, ClusterOrigin origin, bool hadName, bool isNew)
 {
+    /// <summary>The name of a fact that exists while <see cref="IsNew"/> is true.</summary>
+    public const string NewFact = "new-node";
+
     // A process that hangs may write its facts a few more times before it learns that another process took its name. Those writes must not win.
     private const int TakeoverEpochs = 1_000;
 
@@ -29,6 +33,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
     private readonly HashSet<Address> _levelNodes = [];
     private TimeSpan _seedInterval = options.ContactInterval;
     private bool _isLevelWithSeed;
+    private bool _hasEntered;
     private EnterStep _lastStep = EnterStep.AskSeeds;
     private PeerFacts? _ownFacts;
     private bool _hadName = hadName;
@@ -42,6 +47,9 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
 
     /// <summary>True while this process is the node of its name.</summary>
     public bool HasName => _ownFacts is not null;
+
+    /// <summary>True until the node has been in the ring. Until then, a removal of its name was meant for an earlier node.</summary>
+    public bool IsNew => isNew && !_hasEntered;
 
     /// <summary>True if this node cannot take part in the cluster. It does nothing more.</summary>
     public bool IsRefused { get; private set; }
@@ -60,19 +68,22 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         var staged = table.Staged;
         var step = EnterDecision.Next(
             staged.Find(MetadataName.Cluster) is not null,
-            staged.StandingOf(node.Name),
+            StandingIn(staged),
             node.IsFirstSeed,
             node.OtherSeeds.All(_seedsWithoutCluster.Contains),
             now,
             options.SeedTimeout);
         if (RegionStart.Refuse(staged, node, step) is { } wrongRegion) return [Refuse(wrongRegion.Sentence)];
         if (step != EnterStep.AskSeeds && !TakesName(staged, now, effects)) return effects;
+        if (!isNew && Lineage.OfOlderCluster(staged, node.Name) is { } older) effects.Add(new StartEffect.Stage(older));
         switch (step)
         {
             case EnterStep.Form:
                 effects.Add(new StartEffect.Log("Forming the cluster {Cluster} with {Partitions} partitions", node.Cluster.Name, node.Cluster.PartitionCount));
                 if (node.OtherSeeds.Any()) effects.Add(new StartEffect.Log("Limits and backups wait until a second node has joined"));
-                effects.Add(new StartEffect.Stage(staged.Next(MetadataName.Cluster, node.Name, new ClusterFacts(node.Cluster, clusterId).ToValue())));
+                var facts = new ClusterFacts(node.Cluster, origin.Id);
+                effects.Add(new StartEffect.Stage(Lineage.EntryOf(staged, origin, node.Name)));
+                effects.Add(new StartEffect.Stage(staged.Next(MetadataName.Cluster, node.Name, facts.ToValue())));
                 if (RegionStart.FormedIn(staged, node) is { } region) effects.Add(new StartEffect.Stage(region));
                 EnterRing(staged, effects);
                 break;
@@ -98,7 +109,13 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         }
 
         _lastStep = step;
-        var isInRing = HasName && table.Durable.StandingOf(node.Name) != RingStanding.Unknown;
+        if (IsNew && step == EnterStep.Entered && table.Durable.StandingOf(node.Name) == RingStanding.Member)
+        {
+            _hasEntered = true;
+            effects.Add(new StartEffect.NoteEntered());
+        }
+
+        var isInRing = HasName && StandingIn(table.Durable) != RingStanding.Unknown;
         if (!isInRing || (isAlone && !_isLevelWithSeed)) AskSeeds(now, effects);
         return effects;
     }
@@ -153,6 +170,9 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
         return new StartEffect.Refuse(sentence);
     }
 
+    private RingStanding StandingIn(MetadataTable table) =>
+        table.StandingOf(node.Name) is var standing && standing == RingStanding.Left && IsNew ? RingStanding.Unknown : standing;
+
     private void EnterRing(MetadataTable staged, List<StartEffect> effects)
     {
         if (RegionStart.WhyWait(staged, node) is { Sentence: var reason })
@@ -160,7 +180,7 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, ulong c
             if (reason != WaitingFor) effects.Add(new StartEffect.Log("This node waits to join. {Reason}", reason) { IsWarning = true });
             WaitingFor = reason;
         }
-        else if (!staged.TryAdd(node.Member, mayReturn: false, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
+        else if (!staged.TryAdd(node.Member, mayReturn: IsNew, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
         else if (entry is not null) effects.Add(new StartEffect.Stage(entry));
     }
 
@@ -258,6 +278,9 @@ internal abstract record StartEffect
 
     /// <summary>The node has its name now, or lost it: show its parts the ring, or none.</summary>
     public sealed record ShowRing : StartEffect;
+
+    /// <summary>Delete <see cref="NodeStart.NewFact"/>.</summary>
+    public sealed record NoteEntered : StartEffect;
 
     /// <summary>Inform the host that this node cannot take part in the cluster.</summary>
     public sealed record Refuse(string Sentence) : StartEffect;

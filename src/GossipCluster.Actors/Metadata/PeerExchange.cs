@@ -42,6 +42,13 @@ internal sealed class PeerExchange(LocalNode node)
     }
 
     /// <summary>The binary form of a message, with the facts about its sender that every message carries.</summary>
-    public byte[] Write(MetadataTable table, MetadataMessage message) =>
-        new MetadataEnvelope(node.Name, node.Cluster, table.Find(MetadataName.Cluster) is not null, OwnSide, message).ToBytes();
+    /// <param name="table">What is on this node's disk.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="withOrigin">True if the receiver is known to read an origin. A cluster that has loaded data always sends it.</param>
+    public byte[] Write(MetadataTable table, MetadataMessage message, bool withOrigin = false)
+    {
+        var lineage = Lineage.Of(table);
+        var envelope = new MetadataEnvelope(node.Name, node.Cluster, table.Find(MetadataName.Cluster) is not null, OwnSide, message);
+        return (withOrigin || lineage.IsLoaded ? envelope with { Origin = lineage.Own } : envelope).ToBytes();
+    }
 }

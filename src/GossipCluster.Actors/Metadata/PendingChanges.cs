@@ -61,11 +61,14 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
     }
 
     private static bool NeedsOtherNodes(MetadataEntry entry) =>
+        IsOfClients(entry) || entry.Name.StartsWith(MetadataName.OriginPrefix, StringComparison.Ordinal);
+
+    private static bool IsOfClients(MetadataEntry entry) =>
         new[] { MetadataName.TypePrefix, MetadataName.BucketPrefix, MetadataName.TokenPrefix }.Any(prefix => entry.Name.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>True if another node changed the same type, bucket or token at the same time, and its change wins.</summary>
     private bool IsOvertaken(MetadataEntry own, MetadataEntry known) =>
-        NeedsOtherNodes(known) && known.Author != self && known.Beats(own) && !known.Value.Span.SequenceEqual(own.Value.Span);
+        IsOfClients(known) && known.Author != self && known.Beats(own) && !known.Value.Span.SequenceEqual(own.Value.Span);
 
     private List<Answer> Settle(Func<Change, ChangeReply?>? refuse = null)
     {

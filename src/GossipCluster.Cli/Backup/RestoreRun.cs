@@ -25,6 +25,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     {
         if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
         await RequireEmptyAsync(cancel);
+        if (await LoadNotice.SendAsync(node, cancel) is { } warning) progress(warning);
         await ClaimAsync(cancel);
 
         // The quorums of a type may need more nodes than this cluster has, and retired types refuse writes. So all properties are set at the end.

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Client;
@@ -43,6 +44,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
         await using var redis = file.HasRedisKeys ? await RedisTarget.ConnectAsync(node, RedisAddress, cancel) : null;
         if (IsDryRun) return (checkedKeys.Count - expired, expired);
 
+        if (await LoadNotice.SendAsync(node, cancel) is { } warning) progress(warning);
         foreach (var type in file.NewTypes.Where(NeedsCreation)) await type.CreateAsync(node, cancel);
         var (written, replacer) = (new KeyProgress("imported", progress), new KeyReplacer(node, RetryPause));
         try

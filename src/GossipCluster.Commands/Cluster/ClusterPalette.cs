@@ -14,7 +14,8 @@ public static class ClusterPalette
     public static CommandPalette Create() => new("cluster", "Shows the members of the cluster, and removes nodes from the ring or adds them back. The ring decides which nodes hold which data.",
     [
         new("show", "Shows one line for each member: address, roles, status in Akka.Cluster, reachability and version.", ShowAsync, Akka),
-        new("status", "Shows every node and whether all data is on the nodes where it belongs. Exit code 3: data is still moving, or a member is unreachable.", StatusAsync),
+        new("status", "Shows every node and whether all data is on the nodes where it belongs. Exit code 3: data is still moving, "
+            + "a member is unreachable, or the ring has fewer members than copies while removed nodes run.", StatusAsync),
         new(
             "leave", "Removes a member from the ring and moves its data to the other members. Use it before you stop a node for good, or for a dead node.",
             LeaveAsync, [Leaver, LeavingRegion, .. RingChange.WaitArguments]),
@@ -54,7 +55,8 @@ public static class ClusterPalette
         var cluster = json.As<ClusterAnswer>();
         var progress = await HandoffProgress.AskAsync(run, cluster.All.Where(node => node.Reachable), cancel);
         var reachable = cluster.Members.Count(member => member.Reachable);
-        var isWhole = reachable == cluster.Members.Length && progress.IsDone;
+        var shortage = await ShortageAsync(run, cluster, cancel);
+        var isWhole = reachable == cluster.Members.Length && progress.IsDone && shortage is null;
         if (run.IsJson)
         {
             var handoff = progress.Replies.ToDictionary(node => node.Node, node => node.Error is null ? (object)node.Answer : new { error = node.Error }, StringComparer.Ordinal);
@@ -67,9 +69,22 @@ public static class ClusterPalette
                 ["node", "ring", "weight", .. region, "zone", "reachable", "akka", "to hand off", "keys", "to receive"],
                 [.. cluster.All.Select(node => RowOf(node, progress.Answers.GetValueOrDefault(node.Name), hasRegions: region.Length > 0))]);
             run.Output.Line($"{reachable} of {cluster.Members.Length} members are reachable. {progress.Sentence}");
+            if (shortage is not null) run.Output.Line(shortage);
         }
 
         return isWhole ? ExitCode.Done : ExitCode.WithFailures;
+    }
+
+    /// <summary>A sentence if removed nodes are running while the ring has fewer members than copies; otherwise null.</summary>
+    private static async Task<string?> ShortageAsync(CommandRun run, ClusterAnswer cluster, CancellationToken cancel)
+    {
+        if (Array.FindAll(cluster.Left, node => node.Reachable) is not [var first, ..] removed) return null;
+        var types = (await run.Node.GetAsync("/types", cancel)).GetProperty("types").EnumerateArray();
+        var copies = types.Select(type => type.GetProperty("n_val").GetInt32()).DefaultIfEmpty().Max();
+        var regions = cluster.Members.CountBy(member => member.Region ?? string.Empty, StringComparer.Ordinal);
+        if (regions.All(region => region.Value >= copies)) return null;
+        return $"Keys should have {copies} copies, but there are too few members. Running outside the ring: "
+            + $"{string.Join(", ", removed.Select(node => node.Name))}. To add one again: gossip cluster join {first.Name}";
     }
 
     private static IReadOnlyList<string> RowOf(Member node, HandoffAnswer? handoff, bool hasRegions) =>

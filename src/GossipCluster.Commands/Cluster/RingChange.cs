@@ -84,7 +84,7 @@ internal static class RingChange
 
             // The nodes themselves may not know the change yet.
             var isKnown = names.All(name => !progress.Answers.TryGetValue(name, out var own) || own.Standing == standing);
-            return (progress.IsDone && isKnown, progress.Sentence);
+            return (progress.IsDone && isKnown, isKnown ? progress.Sentence : "The node itself does not know the change yet.");
         }
         catch (GossipClusterException failed)
         {

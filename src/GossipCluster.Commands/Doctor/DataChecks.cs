@@ -127,6 +127,12 @@ internal static class DataChecks
             "too-few-nodes", Gravity.Data, [], $"{List(types.Select(type => type.Name))} ask for {types.Max(type => type.NVal)} copies of each key, but the ring has only {members} {(members == 1 ? "member" : "members")}.",
             members == 1 ? "There is only one copy of all data. If its disk is lost, everything is lost." : $"There are at most {members} copies, so fewer nodes may fail than these types promise.",
             "Start more nodes; each one joins by itself. To see how much data would move: gossip ring plan --join NAME");
+        if (snapshot.Answering.Where(node => !node.IsMember).Select(node => node.Name).ToArray() is [var first, ..] removed)
+        {
+            var join = $"Running outside the ring: {List(removed)}. To add one again: gossip cluster join {first}";
+            finding = finding with { Remedy = finding.Remedy.Insert(0, join) };
+        }
+
         const string Alone = "If this node has other seeds, start them or check the network. Until it has reached one, it sells no stock.";
         yield return members == 1 ? finding with { Remedy = finding.Remedy.Add(Alone) } : finding;
     }

@@ -35,7 +35,8 @@ internal static class DoctorCommand
         }
 
         foreach (var node in snapshot.Answering.Where(node => node.Rules is null && !isQuick)) output.Line($"{node.Name} did not check its own data, because it is starting or too busy. Try again later.");
-        var (asked, answering) = (snapshot.Nodes.Length, snapshot.Answering.Count());
+        var asked = snapshot.Members.Count();
+        var answering = snapshot.Answering.Count(node => node.IsMember);
         output.Line(string.Create(CultureInfo.InvariantCulture, $"{answering} of {asked} nodes answered, {snapshot.Answering.Sum(node => node.Rules?.Items ?? 0):N0} items checked, {Check.All.Length} checks: {(findings.IsEmpty ? "no problems found." : findings.Length == 1 ? "1 problem found." : $"{findings.Length} problems found, the most serious first.")}"));
     }
 

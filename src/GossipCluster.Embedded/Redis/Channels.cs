@@ -1,7 +1,9 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
+using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Links;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Wire;
 
@@ -25,15 +27,19 @@ internal sealed class Subscriber(ReplyBuffer output)
     public void Confirm(string verb, bool isPattern, RedisReply name) => output.Add(RedisReply.Many([RedisReply.Of(isPattern ? "p" + verb : verb), name, RedisReply.Of(Count)], ReplyShape.Push));
 }
 
-/// <summary>Delivers published messages to the subscribers of this node, and to other nodes through Akka's DistributedPubSub. Thread-safe.</summary>
-/// <remarks>All channels share one topic of Akka, so a new subscription works at once and does not wait for gossip.</remarks>
+/// <summary>Delivers published messages to the subscribers of this node, and to all other nodes. Thread-safe.</summary>
+/// <remarks>Every message goes to every node, so a new subscription works at once. Older nodes use one topic of DistributedPubSub.</remarks>
 internal sealed class Channels
 {
     private const string AkkaTopic = "redis";
+    private const string ActorName = "gossip-channels";
 
-    // Beyond this, publishers wait for the mediator, whose mailbox has no limit. Each message counts with 1 KiB more.
+    // Beyond this, publishers wait for the other nodes, because mailboxes have no limit. Each message counts with 1 KiB more.
     private const int UnconfirmedBytesMax = 1 << 20;
     private const int MessageOverhead = 1024;
+
+    // Short, so that a slow node does not stop the channels of the others.
+    private static readonly TimeSpan PeerPatience = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MediatorPatience = TimeSpan.FromSeconds(2);
 
     private static readonly Form<(ReadOnlyMemory<byte> Channel, ReadOnlyMemory<byte> Message)> Form =
@@ -43,15 +49,17 @@ internal sealed class Channels
     private readonly Lock _gate = new();
     private readonly Dictionary<Topic, HashSet<Subscriber>> _subscribers = [];
     private readonly Dictionary<Topic, Glob> _patterns = [];
-    private volatile IActorRef? _mediator;
+    private volatile Routes? _routes;
     private long _unconfirmed;
 
     /// <summary>Call it for each new ActorSystem of the node.</summary>
-    public void Attach(ActorSystem system)
+    public void Attach(ActorSystem system, NodeParts parts)
     {
-        var receiver = system.ActorOf(Props.Create(() => new Receiver(this)), "gossip-channels");
-        _mediator = DistributedPubSub.Get(system).Mediator;
-        _mediator.Tell(new Subscribe(AkkaTopic, receiver), receiver);
+        var receiver = system.ActorOf(Props.Create(() => new Receiver(this)), ActorName);
+        var mediator = DistributedPubSub.Get(system).Mediator;
+        mediator.Tell(new Subscribe(AkkaTopic, receiver), receiver);
+        parts.Broadcasts.Listen(BroadcastTopic.Channels, Receive);
+        _routes = new Routes(parts, mediator, receiver);
     }
 
     public void Subscribe(Subscriber subscriber, Topic[] topics)
@@ -89,17 +97,22 @@ internal sealed class Channels
     /// <summary>Returns the number of subscribers on this node.</summary>
     public async ValueTask<int> PublishAsync(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
     {
-        if (_mediator is not { } mediator) return Deliver(channel, message);
+        if (_routes is not { } routes) return Deliver(channel, message);
         var writer = new WireWriter();
         Form.Write(writer, (channel, message));
-        mediator.Tell(new Publish(AkkaTopic, new ChannelBroadcast(writer.ToArray(), IsOwn: true)), ActorRefs.NoSender);
+        routes.Send(writer);
         if (Interlocked.Add(ref _unconfirmed, writer.Length + MessageOverhead) > UnconfirmedBytesMax)
         {
-            await ((Task)mediator.Ask(GetTopics.Instance, MediatorPatience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await routes.WaitAsync();
             Volatile.Write(ref _unconfirmed, 0);
         }
 
         return Deliver(channel, message);
+    }
+
+    private void Receive(ReadOnlyMemory<byte> bytes)
+    {
+        if (Form.TryRead(bytes.Span, out var published, out _)) Deliver(published.Channel, published.Message);
     }
 
     private void Remove(Subscriber subscriber, Topic topic)
@@ -148,6 +161,25 @@ internal sealed class Channels
         }
     }
 
+    /// <summary>The ways to other nodes. Through the mediator, the receiver is the sender, so that newer nodes skip that copy.</summary>
+    private sealed record Routes(NodeParts Parts, IActorRef Mediator, IActorRef Receiver)
+    {
+        private bool HasOlderMembers => Parts.Directory.View.AddressesWithout(Capability.Broadcasts).Any();
+
+        public void Send(WireWriter published)
+        {
+            Parts.Broadcasts.Send(BroadcastTopic.Channels, published.Written);
+            if (HasOlderMembers) Mediator.Tell(new Publish(AkkaTopic, new ChannelBroadcast(published.ToArray(), IsOwn: true)), Receiver);
+        }
+
+        public async Task WaitAsync()
+        {
+            await Parts.Broadcasts.WaitForPeersAsync(PeerPatience);
+            if (!HasOlderMembers) return;
+            await ((Task)Mediator.Ask(GetTopics.Instance, MediatorPatience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     private sealed class Receiver : ReceiveActor
     {
         public Receiver(Channels channels)
@@ -155,7 +187,7 @@ internal sealed class Channels
             Receive<SubscribeAck>(_ => { });
             Receive<ChannelBroadcast>(broadcast =>
             {
-                if (!broadcast.IsOwn && Form.TryRead(broadcast.Bytes, out var published, out _)) channels.Deliver(published.Channel, published.Message);
+                if (!broadcast.IsOwn && Sender.Path.Name != ActorName) channels.Receive(broadcast.Bytes);
             });
         }
     }

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Scripts;
+using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Node.Redis;
 
@@ -23,16 +25,18 @@ internal sealed class ScriptCache
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.OrdinalIgnoreCase);
     private readonly Queue<Entry> _oldestFirst = [];
-    private volatile ActorSystem? _system;
+    private volatile Peers? _peers;
     private int _bytes;
 
     public int Count => _entries.Count;
 
     /// <summary>Call it for each new ActorSystem. A node without Redis clients has no cache, but answers so that nobody waits.</summary>
-    public static void Attach(ActorSystem system, ScriptCache? cache)
+    public static void Attach(ActorSystem system, NodeParts parts, ScriptCache? cache)
     {
         system.ActorOf(Props.Create(() => new Receiver(cache)), ActorName);
-        cache?._system = system;
+        if (cache is null) return;
+        parts.Broadcasts.Listen(BroadcastTopic.Scripts, change => cache.Apply(change.Span));
+        cache._peers = new Peers(system, parts);
     }
 
     public byte[]? Find(string sha1)
@@ -71,10 +75,11 @@ internal sealed class ScriptCache
     private async Task ApplyEverywhereAsync(byte[] change)
     {
         Apply(change);
-        if (_system is not { } system) return;
-        var cluster = Akka.Cluster.Cluster.Get(system);
-        var peers = cluster.State.Members.Except(cluster.State.Unreachable).Where(member => member.Address != cluster.SelfAddress);
-        await Task.WhenAll(peers.Select(peer => SendAsync(peer.Address))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_peers is not var (system, parts)) return;
+        parts.Broadcasts.Send(BroadcastTopic.Scripts, change);
+        var older = parts.Directory.View.AddressesWithout(Capability.Broadcasts).Select(SendAsync);
+        await Task.WhenAll([parts.Broadcasts.WaitForPeersAsync(PeerPatience), .. older])
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         async Task SendAsync(Address peer) =>
             await system.ActorSelection(new RootActorPath(peer) / "user" / ActorName).Ask(new ChannelBroadcast(change), PeerPatience);
@@ -97,6 +102,9 @@ internal sealed class ScriptCache
         public bool WasUsed { get; set; }
     }
 
+    private sealed record Peers(ActorSystem System, NodeParts Parts);
+
+    /// <summary>Receives the changes of older nodes.</summary>
     private sealed class Receiver : ReceiveActor
     {
         public Receiver(ScriptCache? cache) => Receive<ChannelBroadcast>(change =>

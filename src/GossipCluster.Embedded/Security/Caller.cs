@@ -24,6 +24,9 @@ internal sealed class Caller(string id, string name, ImmutableArray<Permission> 
     /// <summary>The name of the token.</summary>
     public string Name => name;
 
+    /// <summary>Whether the caller may write to at least one bucket.</summary>
+    public bool MayWriteSome => permissions.Any(one => one.Allows(Access.Write, one.Type, one.Bucket ?? string.Empty));
+
     /// <summary>Whether the caller may do this. See <see cref="Permission.Allows"/>.</summary>
     public bool May(Access needed, string type = "", string bucket = "")
     {

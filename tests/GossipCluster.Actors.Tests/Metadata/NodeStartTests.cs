@@ -199,7 +199,7 @@ public sealed class NodeStartTests
 
     private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "") => new(
         new LocalNode(N1, new ClusterIdentity("gossip", 64), Address(1), 11, "http://n1", "1.0.0") { Seeds = seeds, Region = region },
-        Options, clusterId: 7, hadName: false);
+        Options, new ClusterOrigin(7, 0), hadName: false, isNew: false);
 
     /// <summary>Takes the next steps, and writes to disk at once.</summary>
     private IReadOnlyList<StartEffect> Run(NodeStart start, TimeSpan now)

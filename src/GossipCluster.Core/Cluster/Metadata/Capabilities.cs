@@ -60,6 +60,12 @@ public enum Capability : byte
 
     /// <summary>Reads shares with chains, notes about resets, folds, contexts that list shares, and outcomes with a dropped id.</summary>
     ExactCounts = 17,
+
+    /// <summary>Receives published messages and scripts of Redis clients over the links.</summary>
+    Broadcasts = 18,
+
+    /// <summary>Tells other nodes the origin of its cluster, so that they can keep a copy of data apart from its original.</summary>
+    Origins = 19,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -70,7 +76,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
-        "decisions", "exact-counts",
+        "decisions", "exact-counts", "broadcasts", "origins",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -60,6 +60,9 @@ public sealed record MetadataEnvelope(NodeName From, ClusterIdentity Cluster, bo
     /// <summary>The size at which a message is ended, in bytes. The last entry may go beyond it. Far below the frame limits of the links and of Akka.Remote.</summary>
     public const int BytesMax = 128 * 1024;
 
+    // The first byte of a message with an origin, which follows. Then comes the message of version 1.
+    private const byte WithOrigin = 2;
+
     private static readonly Form<string> Name = new(MetadataEntry.ReadName, MetadataEntry.WriteText);
     private static readonly Form<long> Epoch = new(MetadataEntry.ReadEpoch, (writer, epoch) => writer.WriteVarint((ulong)epoch));
 
@@ -86,14 +89,21 @@ public sealed record MetadataEnvelope(NodeName From, ClusterIdentity Cluster, bo
         (from, cluster, knowsCluster, side, message) => new MetadataEnvelope(from, cluster, knowsCluster, side, message),
         envelope => (envelope.From, envelope.Cluster, envelope.KnowsCluster, envelope.ClusterSide, envelope.Message)));
 
+    private static readonly Form<MetadataEnvelope> FormWithOrigin = Versioned("a metadata message", WithOrigin, Fields(
+        ClusterOrigin.Form, Form, (origin, envelope) => envelope with { Origin = origin }, envelope => (envelope.Origin!.Value, envelope)));
+
+    /// <summary>The origin of the sender's cluster. Older nodes cannot read a message that has one.</summary>
+    public ClusterOrigin? Origin { get; init; }
+
     /// <summary>Encodes the message.</summary>
     public byte[] ToBytes()
     {
         var writer = new WireWriter();
-        Form.Write(writer, this);
+        (Origin is null ? Form : FormWithOrigin).Write(writer, this);
         return writer.ToArray();
     }
 
     /// <summary>Reads a message from bytes that may be hostile; on failure returns false and the position of the error.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out MetadataEnvelope? envelope, out WireError error) => Form.TryRead(bytes, out envelope, out error);
+    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out MetadataEnvelope? envelope, out WireError error) =>
+        (bytes is [WithOrigin, ..] ? FormWithOrigin : Form).TryRead(bytes, out envelope, out error);
 }

@@ -11,6 +11,9 @@ public static class MetadataName
     /// <summary>The identity of the cluster: <see cref="ClusterFacts"/>.</summary>
     public const string Cluster = "cluster";
 
+    /// <summary>The prefix of each <see cref="ClusterOrigin"/>.</summary>
+    public const string OriginPrefix = "origin/";
+
     /// <summary>The prefix of ring entries.</summary>
     public const string RingPrefix = "ring/";
 

@@ -29,7 +29,7 @@ internal static class MemberEndpoints
     /// <summary>Remove a member from the ring</summary>
     /// <remarks>
     /// The member can be this node, another node, or a dead node. Its data moves to the other members; `Location` is the address that shows the progress. Until it is stopped, the
-    /// node passes requests on to the members. It returns only through `join`.
+    /// node passes requests on to the members. With its disk, it returns only through `join`.
     /// </remarks>
     internal static Task<IResult> LeaveAsync(string name, HttpContext http, ICluster cluster, AuditLog log) =>
         ChangeAsync(name, "leave", node => new MetadataProtocol.RemoveMember(node), RingStanding.Left, http, cluster, log);

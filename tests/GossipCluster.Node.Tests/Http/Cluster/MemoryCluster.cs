@@ -82,6 +82,7 @@ internal sealed class MemoryCluster : ICluster
             if (command is MetadataProtocol.PutToken put) (entry, error) = (_table.Next(put.EntryName, Self, put.Token.ToValue()), null);
             else if (command is MetadataProtocol.MoveHome move)
                 (entry, error) = (_table.Next(move.EntryName, Self, Encoding.UTF8.GetBytes(move.Region)), null);
+            else if (command is MetadataProtocol.NoteLoad) (entry, error) = (null, null);
             else if (command is MetadataProtocol.RemoveMember remove) _table.TryRemove(remove.Node, Self, out entry, out error);
             else if (command is MetadataProtocol.ReturnMember back) _table.TryReturn(back.Node, Self, out entry, out error);
             else _table.TrySetWeight(((MetadataProtocol.SetWeight)command).Node, ((MetadataProtocol.SetWeight)command).Weight, Self, out entry, out error);

@@ -16,7 +16,8 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
             [
                 "/ GET", "/actors GET", "/actors/system GET", "/batch POST", "/cluster/akka GET", "/cluster/akka/down POST", "/cluster/akka/events GET", "/cluster/audit GET", "/cluster/audit POST", "/cluster/backup GET", "/cluster/backup/{n}/{partition} POST", "/cluster/convergence/{token} GET", "/cluster/entropy GET",
                 "/cluster/hints GET", "/cluster/hints/drop POST", "/cluster/hints/pause POST", "/cluster/hints/resume POST",
-                "/cluster/homes GET", "/cluster/homes/{name} PUT", "/cluster/invariants POST", "/cluster/members GET",
+                "/cluster/homes GET", "/cluster/homes/{name} PUT", "/cluster/invariants POST",
+                "/cluster/loads POST", "/cluster/members GET",
                 "/cluster/members/{name}/handoff GET", "/cluster/members/{name}/join POST", "/cluster/members/{name}/leave POST", "/cluster/members/{name}/weight PUT",
                 "/cluster/overview GET", "/cluster/redis GET", "/cluster/regions/{name}/leave POST",
                 "/cluster/report GET", "/cluster/ring GET", "/cluster/ring/partitions/{partition} GET", "/cluster/ring/plan GET",

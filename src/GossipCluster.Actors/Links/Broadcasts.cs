@@ -1,0 +1,42 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+
+namespace GossipCluster.Actors.Links;
+
+/// <summary>What a broadcast is about. The numbers are on the wire and never change.</summary>
+public enum BroadcastTopic : byte
+{
+    /// <summary>A message that a Redis client has published.</summary>
+    Channels = 2,
+
+    /// <summary>A change of the scripts that Redis clients can call.</summary>
+    Scripts = 3,
+}
+
+/// <summary>Sends bytes to every node that the links reach, at most once and in order. Thread-safe.</summary>
+/// <remarks>It does not depend on Akka.Cluster, which admits no restarted node while another member is dead.</remarks>
+public sealed class Broadcasts
+{
+    private readonly ConcurrentDictionary<BroadcastTopic, Action<ReadOnlyMemory<byte>>> _listeners = [];
+    private volatile IActorRef? _actor;
+
+    /// <summary>Sets who gets the broadcasts of other nodes. The listener must not block.</summary>
+    public void Listen(BroadcastTopic topic, Action<ReadOnlyMemory<byte>> listener) => _listeners[topic] = listener;
+
+    /// <summary>Nodes without <see cref="Core.Cluster.Metadata.Capability.Broadcasts"/> ignore it.</summary>
+    public void Send(BroadcastTopic topic, ReadOnlySpan<byte> body) => _actor?.Tell(new BroadcastActor.Send([(byte)topic, .. body]));
+
+    /// <summary>Ends when the reachable members have handled all that was sent before, or after a time.</summary>
+    public async Task WaitForPeersAsync(TimeSpan patience)
+    {
+        if (_actor is not { } actor) return;
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        actor.Tell(new BroadcastActor.Confirm(done));
+        await done.Task.WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        done.TrySetResult();
+    }
+
+    internal void Attach(IActorRef actor) => _actor = actor;
+
+    internal void Deliver(BroadcastTopic topic, ReadOnlyMemory<byte> body) => _listeners.GetValueOrDefault(topic)?.Invoke(body);
+}
