@@ -57,6 +57,7 @@ internal static class NodeComposition
             Membership = HoconOptions.Read<MembershipOptions>(settings.Config, []),
             History = history,
             Loads = cluster.Loads,
+            Clock = services.GetRequiredService<Actors.Links.ClusterClock>(),
             Health = services.GetRequiredService<PartHealth>(),
         };
         cluster.Attach(system);

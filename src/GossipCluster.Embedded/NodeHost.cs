@@ -41,6 +41,8 @@ internal static partial class NodeHost
         var options = settings.Options;
         var http = WithPort(new Uri(options.Http));
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, EnvironmentName = Environments.Production });
+        var clock = new Actors.Links.ClusterClock(TimeProvider.System);
+        builder.Services.AddSingleton(clock).AddSingleton<TimeProvider>(clock);
         ConfigureLogging(builder.Logging, options.LogFormat);
         if (embedder is null) Http.Server.INodeExtras.Installed.AddExport(builder.Services, options.Name);
         else embedder.Configure(builder);
@@ -70,7 +72,7 @@ internal static partial class NodeHost
                 options.HttpCertificate, options.HttpKey, TimeProvider.System, services.GetRequiredService<ILoggerFactory>().CreateLogger("gossip/http")));
         }
 
-        builder.Services.AddSingleton(new AccessTokens(() => directory.Table, settings.NeedsTokens ? settings.Secret : null, TimeProvider.System));
+        builder.Services.AddSingleton(new AccessTokens(() => directory.Table, settings.NeedsTokens ? settings.Secret : null, clock));
         builder.Services.AddGossipClusterHttp(settings.Http with { AnswersOnLoop = embedder is null });
         if (options.Redis.Length > 0) Redis.RedisListener.AddTo(builder.Services);
         if (settings.Testing.LinkFaults) builder.Services.AddSingleton<LinkFaults>();
@@ -85,6 +87,7 @@ internal static partial class NodeHost
         var app = builder.Build();
         if (options.Open) SayOpen(app.Services.GetRequiredService<ILogger<NodeRuntime>>());
         if (embedder is not null) app.Use(embedder.Receive);
+        app.Use(next => request => SetDate(request, clock, next));
         app.MapGossipClusterHttp();
         if (settings.Testing.LinkFaults) app.MapLinkFaults();
         if (settings.Damage.Enabled) app.MapDamage();
@@ -118,10 +121,16 @@ internal static partial class NodeHost
     private static Actors.Store.IStore StoreFor(Actors.Store.NodeStore store, Actors.Testing.Mutant mutant) =>
         mutant == Actors.Testing.Mutant.None ? store : new Actors.Testing.MutantStore(store, mutant, TimeProvider.System);
 
+    /// <summary>Clients date their idempotency keys by this header, which Kestrel takes from the machine's clock.</summary>
+    private static Task SetDate(HttpContext http, Actors.Links.ClusterClock clock, RequestDelegate next)
+    {
+        if (clock.MachineAhead is not null) http.Response.GetTypedHeaders().Date = clock.GetUtcNow();
+        return next(http);
+    }
+
     private static void ConfigureLogging(ILoggingBuilder logging, string format)
     {
         logging.ClearProviders();
-        logging.Services.AddSingleton(TimeProvider.System);
         logging.AddConsole(console => console.FormatterName = LogLine.FormatterOf(format));
         logging.AddConsoleFormatter<LineFormatter, ConsoleFormatterOptions>();
         logging.AddConsoleFormatter<JsonFormatter, ConsoleFormatterOptions>();

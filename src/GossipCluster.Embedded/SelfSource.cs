@@ -1,3 +1,4 @@
+using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage.Service;
@@ -12,12 +13,14 @@ namespace GossipCluster.Node;
 internal sealed class SelfSource : ISelfSource
 {
     private readonly ClusterDirectory _directory;
+    private readonly ClusterClock _clock;
     private readonly DriveInfo _drive;
     private readonly SelfFacts _facts;
     private readonly HttpCertificate? _certificate;
 
-    public SelfSource(NodeSettings settings, ClusterDirectory directory, HttpCertificate? certificate = null)
+    public SelfSource(NodeSettings settings, ClusterDirectory directory, ClusterClock clock, HttpCertificate? certificate = null)
     {
+        _clock = clock;
         var options = settings.Options;
         var data = Path.GetFullPath(options.Data);
         (_directory, _drive, _certificate) = (directory, new DriveInfo(data), certificate);
@@ -34,6 +37,8 @@ internal sealed class SelfSource : ISelfSource
     {
         ClusterId = _directory.Table.Find(MetadataName.Cluster) is { } entry ? ClusterFacts.FromValue(entry.Value.Span)?.Id : null,
         CertificateEnd = _certificate?.End,
+        MachineTime = DateTimeOffset.UtcNow,
+        UsesClusterTime = _clock.MachineAhead is not null,
         Disk = Disk(),
         MemoryPercent = HeapUse.OfProcess.Percent,
         LogShortenedAt = DataDirectory.LogShortenedAt(_facts.DataFolder),

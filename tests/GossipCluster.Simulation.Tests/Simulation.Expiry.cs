@@ -52,9 +52,9 @@ internal sealed partial class Simulation
     private bool MayExist(Key key, Oracle.LiveItem item, Core.Data.Replicas.Replica replica, long now)
     {
         if (!Expires(key)) return true;
-        if (IsTimed(key)) return MayExist(key, item, now);
         var oracle = Oracles[PartitionOf(key)];
         var covers = CoversOf(key, item, replica);
+        if (IsTimed(key)) return MayExist(key, item, now) || covers.Exists(cover => MayExist(key, cover, now));
         return covers.Count == 0 || covers.Exists(cover => MayExist(key, cover, now)
             || oracle.KillersOf(cover.Dot, replica.Clock).Any(killer => !killer.Items.Any(next => next.Covers(item, oracle))));
     }
@@ -84,7 +84,7 @@ internal sealed partial class Simulation
         var lives = Oracles[PartitionOf(key)].StateAt(replica.Clock, [key]).Values.Where(life => life.Path[1] == ItemPath.Life).ToList();
         bool IsInLife(Oracle.LiveItem timed) => lives.Exists(
             life => life.Lifespan.Until > now && life.Lifespan.From <= timed.Lifespan.From && timed.Lifespan.From < life.Lifespan.Until);
-        return IsTimed(key) ? IsInLife(item) : CoversOf(key, item, replica).TrueForAll(IsInLife);
+        return (!IsTimed(key) || IsInLife(item)) && CoversOf(key, item, replica).TrueForAll(IsInLife);
     }
 
     private IEnumerable<Lifespan> LifespansOf(Key key) => Oracles[PartitionOf(key)].WritesOf(key).SelectMany(write => write.Items)

@@ -145,7 +145,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _readiness.Progress = string.Empty;
         var incarnation = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         var lineage = MetadataActor.LineageOf(recovered.Facts);
-        var links = LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames, _parts.Store.Traffic, lineage);
+        var links = LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames, _parts.Store.Traffic, lineage, _parts.Clock);
         _links = StartPart(links, "links", loop: 0);
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.None, Self));
         var directory = _parts.Directory;
@@ -159,7 +159,10 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         var mediator = _parts.Dissemination.Route == DisseminationRoute.PubSub ? DistributedPubSub.Get(Context.System).Mediator : ActorRefs.Nobody;
         var disseminator = StartPart(DisseminationActor.CreateProps(_self, incarnation, _parts.Dissemination, _links, mediator), "dissemination");
         _metadata = StartPart(
-            MetadataActor.CreateProps(_parts.Node with { Start = incarnation }, _parts.Metadata, _storage, _links, recovered.Facts, _parts.Directory, _parts.Replicator, TimeProvider.System, disseminator), "metadata");
+            MetadataActor.CreateProps(
+                _parts.Node with { Start = incarnation }, _parts.Metadata, _storage, _links, recovered.Facts, _parts.Directory,
+                _parts.Replicator, _parts.Clock, disseminator),
+            "metadata");
         _metadata.Tell(new MembershipProtocol.Subscribe(Self));
         _metadata.Tell(new MembershipProtocol.Subscribe(_links));
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
@@ -177,7 +180,8 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         [
             .. Enumerable.Range(0, count).Select(index =>
             {
-                var shard = StartPart(ShardActor.CreateProps(_self, index, count, _parts.Shards, _storage, _links), $"shard-{index}", loop: index);
+                var props = ShardActor.CreateProps(_self, index, count, _parts.Shards, _storage, _links, _parts.Clock);
+                var shard = StartPart(props, $"shard-{index}", loop: index);
                 shard.Tell(adopt);
                 return shard;
             }),

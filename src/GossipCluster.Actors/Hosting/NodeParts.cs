@@ -46,6 +46,9 @@ public sealed record NodeParts(LocalNode Node, ClusterDirectory Directory, NodeS
     /// <summary>Sends to all other nodes for the process.</summary>
     public Broadcasts Broadcasts { get; init; } = new();
 
+    /// <summary>The time of day for data.</summary>
+    public ClusterClock Clock { get; init; } = new(TimeProvider.System);
+
     /// <summary>Checks whether the parts of the node answer.</summary>
     public PartHealth Health { get; init; } = new();
 

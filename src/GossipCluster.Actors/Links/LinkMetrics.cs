@@ -14,6 +14,7 @@ internal sealed class LinkMetrics : IDisposable
 
     private volatile IReadOnlyList<LinkCounts> _peers = [];
     private volatile IReadOnlyList<RegionBytes> _regions = [];
+    private double _clockAhead;
 
     static LinkMetrics()
     {
@@ -26,11 +27,19 @@ internal sealed class LinkMetrics : IDisposable
             "gossipcluster.links.dropped", () => Each(peer => peer.BytesDropped), "By", "Bytes that were dropped, because the peer was unreachable or its queue was full. Repaired later.");
         Meter.CreateObservableCounter("gossipcluster.links.frames.lost", () => Each(peer => peer.FramesLost), "{frame}", "Frames that the peer did not acknowledge in time.");
         Meter.CreateObservableCounter("gossipcluster.regions.sent", SentToRegions, "By", "Bytes that the links sent to another region.");
+        Meter.CreateObservableGauge(
+            "gossipcluster.clock.error", () => Links.Many<double>(links => [new(Volatile.Read(ref links._clockAhead))]), "s",
+            "How far the machine's clock is ahead, while the node uses the time of the cluster instead; otherwise 0.");
     }
 
     public LinkMetrics() => Links.Add(this);
 
-    public void Publish(IReadOnlyList<LinkCounts> peers, IReadOnlyList<RegionBytes> regions) => (_peers, _regions) = (peers, regions);
+    public void Publish(IReadOnlyList<LinkCounts> peers, IReadOnlyList<RegionBytes> regions, TimeSpan? clockAhead)
+    {
+        _peers = peers;
+        _regions = regions;
+        Volatile.Write(ref _clockAhead, clockAhead?.TotalSeconds ?? 0);
+    }
 
     public void Dispose() => Links.Remove(this);
 

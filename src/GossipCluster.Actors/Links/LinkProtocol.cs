@@ -32,8 +32,11 @@ public enum MessageKind : byte
     /// <summary>See <see cref="Broadcasts"/>.</summary>
     Broadcast = 8,
 
-    /// <summary>The origin of the sender's cluster: the only message of frames to a node that is not reachable yet.</summary>
+    /// <summary>The origin of the sender's cluster: the first message of frames to a node that is not reachable yet.</summary>
     Origin = 9,
+
+    /// <summary>See <see cref="ClusterClock"/>. It ends a frame, once in each heartbeat interval.</summary>
+    Clock = 10,
 }
 
 /// <summary>The priority of a message.</summary>

@@ -86,11 +86,12 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     /// <param name="transport">Null to send all frames through Akka.Remote.</param>
     /// <param name="traffic">Receives the number of bytes sent; null if nobody reads it.</param>
     /// <param name="lineage">What the disk says, until the first view arrives.</param>
+    /// <param name="clock">The time of day, which the links compare with that of the peers.</param>
     public static Props CreateProps(
         NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport = null, RegionTraffic? traffic = null,
-        Lineage? lineage = null)
+        Lineage? lineage = null, ClusterClock? clock = null)
     {
-        var served = new Served { Lineage = lineage ?? Lineage.None };
+        var served = new Served { Lineage = lineage ?? Lineage.None, Clock = clock ?? new ClusterClock(TimeProvider.System) };
         var sent = traffic ?? new RegionTraffic();
         return Props.Create(() => new LinksActor(self, incarnation, options, transport, sent, served));
     }
@@ -110,6 +111,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Timers.StartPeriodicTimer(Beat.Instance, Beat.Instance, _options.HeartbeatInterval / 2);
         _transport?.Links = Self;
+        JudgeClock();
     }
 
     protected override void PostStop()
@@ -179,15 +181,18 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         if (head.Incarnation != link.PeerIncarnation && !_served.Lineage.Admits(OriginIn(frame.Memory[reader.Position..]))) return;
         if (!link.Receive(head, Now)) return;
         link.UsesRemote = usesRemote;
+        var rest = frame.Memory[reader.Position..];
+        if (!link.IsReachable && head.AckedIncarnation == _incarnation) ReadClock(head, rest);
         Judge(link);
         FlushSoon();
 
         // Messages for an earlier incarnation of this node must not be carried out by this one: some may be carried out only once.
         if (head.AckedIncarnation != _incarnation) return;
-        var rest = frame.Memory[reader.Position..];
         while (!rest.IsEmpty && MessageRun.TryNext(ref rest, out var kind, out var body))
         {
-            if (kind != MessageRun.Fragment || link.TakeFragment(body.Span, out kind, out body)) Deliver(head.From, (MessageKind)kind, body);
+            if (kind == (byte)MessageKind.Clock) _served.Clock.Receive(head, body.Span, Now);
+            else if (kind != MessageRun.Fragment || link.TakeFragment(body.Span, out kind, out body))
+                Deliver(head.From, (MessageKind)kind, body);
         }
 
         for (var shard = 0; shard < _arrived.Length; shard++)
@@ -197,6 +202,25 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
             _served.Shards[shard].Tell(new LinkProtocol.Arrived(head.From, [.. messageRun], clockAhead, frame.Share()));
             messageRun.Clear();
         }
+    }
+
+    /// <summary>A node is ready once it reaches its peers. By then it must know whether its clock is wrong.</summary>
+    private void ReadClock(in FrameHead head, ReadOnlyMemory<byte> messages)
+    {
+        while (!messages.IsEmpty && MessageRun.TryNext(ref messages, out var kind, out var body))
+        {
+            if (kind == (byte)MessageKind.Clock) _served.Clock.Receive(head, body.Span, Now);
+        }
+
+        JudgeClock();
+    }
+
+    private void JudgeClock()
+    {
+        var members = _served.View?.Ring.Members.Select(member => member.Name).ToHashSet() ?? [];
+        if (!_served.Clock.Judge(_self, members)) return;
+        if (_served.Clock.MachineAhead is not { } ahead) _log.Info("The clock of this machine is right again, and the node uses it");
+        else _log.Warning("The clock of this machine is off by {Ahead}. The node uses the time of the cluster instead", ahead);
     }
 
     private static ClusterOrigin? OriginIn(ReadOnlyMemory<byte> messages) =>
@@ -253,6 +277,8 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         while (link.TryNextFrame(isDistant && link.IsReachable ? string.Empty : _ownAddress, Now, _frame))
         {
             if (!link.IsReachable && _served.Lineage.Own is { } origin) MessageRun.Write(_frame, MessageKind.Origin, origin.ToBytes());
+            var hasRoom = _frame.Length + ClusterClock.MessageBytesMax <= _options.FrameBytesMax;
+            if (hasRoom && link.TakeClockTurn(Now)) _served.Clock.WriteTo(_frame, Now);
             var frame = isDistant ? FrameCompression.Compress(_frame.Written, _compressed) : _frame.Written;
             _traffic.Add(link.Peer, frame.Length);
             if (connection is not null) connection.Send(frame);
@@ -301,12 +327,13 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
             SendFrames(link);
         }
 
+        JudgeClock();
         foreach (var address in _connections.Unanswered(Now)) Reset(address);
         var reachable = _links.Values.Where(link => link.IsReachable).Select(link => link.Address).ToHashSet(StringComparer.Ordinal);
         foreach (var address in _direct.CloseSilent(reachable, Now)) ReportReset(address);
 
         _traffic.Sum(_served.View?.Ring, _self, Now);
-        _metrics.Publish([.. _links.Values.Select(link => link.Counts)], _traffic.Regions);
+        _metrics.Publish([.. _links.Values.Select(link => link.Counts)], _traffic.Regions, _served.Clock.MachineAhead);
     }
 
     private void Judge(PeerLink link)
@@ -341,6 +368,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         _log.Info("{Node} is {Reachability}", link.Peer, link.IsReachable ? "reachable" : "unreachable");
         if (link.IsReachable) _served.Reachable.Add(link.Peer);
         else _served.Reachable.Remove(link.Peer);
+        if (!link.IsReachable) _served.Clock.Forget(link.Peer);
         TellAll(new LinkProtocol.ReachabilityChanged(link.Peer, link.IsReachable));
     }
 
@@ -357,6 +385,8 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         {
             if (name != _self) LinkTo(name).Locate(facts.Incarnation, facts.Remote.ToString());
         }
+
+        JudgeClock();
     }
 
     private void RouteTo(ImmutableArray<IActorRef> shards)
@@ -398,6 +428,8 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
         /// <summary>Decides whose frames are read at all.</summary>
         public Lineage Lineage { get; set; } = Lineage.None;
+
+        public required ClusterClock Clock { get; init; }
 
         /// <summary>Peers that subscribers know as reachable.</summary>
         public HashSet<NodeName> Reachable { get; } = [];

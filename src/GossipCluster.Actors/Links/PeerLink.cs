@@ -22,6 +22,7 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
     private long _ackSeen;
     private TimeSpan _ackedAt;
     private TimeSpan _sentAt = TimeSpan.MinValue;
+    private TimeSpan _clockDueAt = TimeSpan.MinValue;
     private TimeSpan _receivedAt = TimeSpan.MinValue;
     private long _received;
     private long _receivedAcked;
@@ -132,7 +133,19 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
     }
 
     /// <summary>Makes the next heartbeat due at once.</summary>
-    public void Greet() => _sentAt = TimeSpan.MinValue;
+    public void Greet()
+    {
+        _sentAt = TimeSpan.MinValue;
+        _clockDueAt = TimeSpan.MinValue;
+    }
+
+    /// <summary>True if the frame that is sent now shall carry the time of day.</summary>
+    public bool TakeClockTurn(TimeSpan now)
+    {
+        if (now < _clockDueAt) return false;
+        _clockDueAt = now + options.HeartbeatInterval;
+        return true;
+    }
 
     /// <summary>Writes the next frame. False if there is nothing to send, or too much is unacknowledged.</summary>
     public bool TryNextFrame(string ownAddress, TimeSpan now, WireWriter frame)

@@ -48,11 +48,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private IActorRef? _drainer;
     private ReplicaId? _ownIdentity;
 
-    public ShardActor(NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links)
+    public ShardActor(NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links, TimeProvider clock)
     {
         (_self, _index, _count, _options, _storage, _links) = (self, index, count, options, storage, links);
         _metrics = new ShardMetrics(index);
-        _shard = CreateShard(self, index, count, options, _outbox, TimeProvider.System, _log);
+        _shard = CreateShard(self, index, count, options, _outbox, clock, _log);
         _inbox = new ShardInbox(_shard, _outbox);
         Become(Recovering);
     }
@@ -61,8 +61,12 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     public IStash Stash { get; set; } = null!;
 
-    public static Props CreateProps(NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links) =>
-        Props.Create(() => new ShardActor(self, index, count, options, storage, links));
+    public static Props CreateProps(
+        NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links, TimeProvider? clock = null)
+    {
+        var timeOfDay = clock ?? TimeProvider.System;
+        return Props.Create(() => new ShardActor(self, index, count, options, storage, links, timeOfDay));
+    }
 
     public static Shard CreateShard(
         NodeName self, int index, int count, ShardOptions options, Outbox outbox, TimeProvider clock, ILoggingAdapter log) =>

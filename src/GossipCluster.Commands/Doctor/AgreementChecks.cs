@@ -7,8 +7,6 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Checks what must be the same on all nodes.</summary>
 internal static class AgreementChecks
 {
-    private static readonly TimeSpan ClockMax = TimeSpan.FromSeconds(1);
-
     public static ImmutableArray<Check> All { get; } =
     [
         new("ring-differs", "All nodes use the same ring.", Ring),
@@ -16,7 +14,7 @@ internal static class AgreementChecks
         new("secret-differs", "All nodes have the same cluster secret.", Secret),
         new("types-differ", "All nodes have the same bucket types.", Types),
         new("version-differs", "All nodes run the same version and support the same features.", Version),
-        new("clock-skew", "The clocks of all nodes differ by less than a second.", Clocks),
+        new("clock-skew", "The clocks of all nodes differ by less than a second.", ClockCheck.Run),
     ];
 
     private static IEnumerable<Finding> Ring(ClusterSnapshot snapshot) => Differing(
@@ -61,25 +59,6 @@ internal static class AgreementChecks
                 "types-differ", Gravity.Service, Names(lacking), $"{List(lacking)} {(lacking.Length == 1 ? "does" : "do")} not have the bucket type {type}, or it is defined differently there.",
                 "These nodes refuse requests that other nodes accept.", "A new type reaches all reachable nodes within milliseconds, and the others when they are back. Check again: gossip doctor");
         }
-    }
-
-    /// <summary>Compares the clocks of the nodes with each other, not with the operator's. The round-trip time of the requests is subtracted as a possible error.</summary>
-    private static IEnumerable<Finding> Clocks(ClusterSnapshot snapshot)
-    {
-        var clocks = snapshot.Answering.Select(node => (node.Name, node.Clock.Offset, node.Clock.Error)).OrderBy(clock => clock.Offset).ToArray();
-        if (clocks.Length < 2) yield break;
-        var (slow, fast) = (clocks[0], clocks[^1]);
-        var apart = fast.Offset - slow.Offset - fast.Error - slow.Error;
-        if (apart <= ClockMax) yield break;
-
-        // Most clocks are assumed to be right, so only nodes far from the median are named.
-        var middle = clocks[(clocks.Length - 1) / 2];
-        var off = clocks.Where(clock => (clock.Offset - middle.Offset).Duration() >= ClockMax / 2).ToArray();
-        yield return new Finding(
-            "clock-skew", Gravity.Service, Names(off.Select(clock => clock.Name)),
-            $"The clocks of the nodes differ. Compared with {middle.Name}: {string.Join(", ", off.Select(clock => $"{clock.Name} is {Units.Duration((clock.Offset - middle.Offset).Duration())} {(clock.Offset > middle.Offset ? "ahead" : "behind")}"))}.",
-            "If two clients write to the same register at the same time, the write with the later timestamp wins. With a fast clock that may be the older write. Nothing else in the data depends on clocks.",
-            "Make sure that the clocks of these machines are synchronized: timedatectl");
     }
 
     private static IEnumerable<Finding> Differing(ClusterSnapshot snapshot, string id, Gravity gravity, Func<SelfAnswer, string?> of, string what, string means, params ImmutableArray<string> remedy)

@@ -135,6 +135,9 @@ internal sealed record SelfAnswer
 
     public DateTimeOffset Now { get; init; }
 
+    /// <summary>True while the node does not use the clock of its machine.</summary>
+    public bool UsesClusterTime { get; init; }
+
     /// <summary>The times of its last starts, which it keeps on disk.</summary>
     public DateTimeOffset[] Starts { get; init; } = [];
 

@@ -187,6 +187,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
             RightsRing = RightsRing,
             IsValidated = Origin is null,
             HasOlderMembers = Shard.HasOlderCounters,
+            LacksTimedCovers = Shard.LacksTimedCovers,
             RefusedUpTo = Shard.RefusedUpTo,
         };
 

@@ -62,6 +62,7 @@ internal sealed class ShardContext(
             field = value;
             CanDecide = value.Lacking(Capability.Decisions).IsEmpty;
             HasOlderCounters = value.HasOlderCounters();
+            LacksTimedCovers = value.HasMemberWithout(Capability.TimedCovers);
         }
     } = new UnknownCluster(self);
 
@@ -70,6 +71,9 @@ internal sealed class ShardContext(
 
     /// <inheritdoc cref="ShardView.HasOlderCounters"/>
     public bool HasOlderCounters { get; private set; }
+
+    /// <summary>True while a member lacks <see cref="Capability.TimedCovers"/>.</summary>
+    public bool LacksTimedCovers { get; private set; }
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
     public ReplicaId? Identity { get; set; }

@@ -62,12 +62,15 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// </summary>
     public abstract bool Can(NodeName peer, Capability capability);
 
-    /// <summary>True while a member cannot read shares with chains. A node that has not reported yet is taken for a new one.</summary>
-    public bool HasOlderCounters()
+    /// <summary>True while a member cannot read shares with chains.</summary>
+    public bool HasOlderCounters() => HasMemberWithout(Capability.ExactCounts);
+
+    /// <summary>True if a member has reported that it lacks a capability. A node that has not reported is taken for a new one.</summary>
+    public bool HasMemberWithout(Capability capability)
     {
         foreach (var member in Ring.Members)
         {
-            if (member.Name != Self && HasReported(member.Name) && !Can(member.Name, Capability.ExactCounts)) return true;
+            if (member.Name != Self && HasReported(member.Name) && !Can(member.Name, capability)) return true;
         }
 
         return false;

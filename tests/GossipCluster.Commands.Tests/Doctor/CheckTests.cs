@@ -217,6 +217,29 @@ public sealed class CheckTests
     }
 
     [Fact]
+    public void Nodes_that_distrust_their_clocks_are_named_even_if_they_are_the_most()
+    {
+        var ahead = Names.Skip(1).Aggregate(Healthy, (all, name) => Change(all, name, node => node with
+        {
+            Clock = (TimeSpan.FromSeconds(4), TimeSpan.Zero),
+            Self = node.Self! with { UsesClusterTime = true },
+        }));
+
+        var finding = Assert.Single(Check.CheckInvariants(ahead));
+
+        Assert.Equal(Names.Skip(1), finding.Nodes);
+        Assert.Contains("use the time of the cluster", finding.Means, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_jump_that_no_majority_confirms_is_reported_although_the_clocks_are_equal()
+    {
+        var jumped = Names.Aggregate(Healthy, (all, name) => Self(all, name, self => self with { UsesClusterTime = true }));
+
+        Assert.Contains("no majority", Assert.Single(Check.CheckInvariants(jumped)).What, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_worst_finding_comes_first_and_hints_for_a_node_that_is_down_are_not_a_finding()
     {
         var snapshot = Replicas(Away(Change(Healthy, "n1", node => node with { Member = new("n1") { Version = "2" } }), "n3", isHanging: false), "n2", replicas => replicas with { Hints = new(Bytes: 10) });

@@ -1,12 +1,13 @@
+using System.Globalization;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Specs;
 
-/// <summary>Wrong system clocks affect only which of two concurrent writes to a register wins.</summary>
+/// <summary>A node whose machine has a wrong clock uses the time of the cluster.</summary>
 public sealed class ClockSpec : MultiNodeSpec
 {
-    [Fact(DisplayName = "Clocks that are hours apart, and a clock that jumps back, change only which of two concurrent register writes wins")]
+    [Fact(DisplayName = "Clocks that are hours apart, and a clock that jumps back, change no result")]
     public async Task Clocks_hours_apart()
     {
         OwnClock.Require();
@@ -61,8 +62,8 @@ public sealed class ClockSpec : MultiNodeSpec
         }
     }
 
-    [Fact(DisplayName = "Of two register writes on both sides of a split, the one with the later timestamp wins on all nodes, even if it was made first")]
-    public async Task The_later_clock_wins()
+    [Fact(DisplayName = "Of two register writes on both sides of a split, the later one wins, although the other side's clock is ahead")]
+    public async Task The_later_write_wins()
     {
         OwnClock.Require();
         TakesLong();
@@ -70,17 +71,106 @@ public sealed class ClockSpec : MultiNodeSpec
         var cluster = await StartCompleteAsync(2, new ClusterPlan
         {
             LinkFaults = true,
+            Redis = true,
             EnvironmentOf = name => name == "n2" ? ahead.Environment : new Dictionary<string, string>(StringComparer.Ordinal),
         });
         await cluster.Links.CutAsync(cluster[0], cluster[1]);
         await cluster[1].Client.Registers.AssignAsync("b", "k", "first, by a clock that is ahead", cancel: Cancel);
+        var firstAt = await TimeOfAsync(cluster[1]);
+        await Eventually.TrueAsync(async _ => await TimeOfAsync(cluster[0]) > firstAt ? null : "n1 is behind", Patience, Cancel);
         await cluster[0].Client.Registers.AssignAsync("b", "k", "second", cancel: Cancel);
         await cluster.Links.HealAllAsync();
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
         foreach (var node in cluster)
         {
-            Assert.Equal("first, by a clock that is ahead", (await node.Client.Registers.ReadAsync("b", "k", new ReadOptions { R = Quorum.One }, Cancel)).Value);
+            var read = await node.Client.Registers.ReadAsync("b", "k", new ReadOptions { R = Quorum.One }, Cancel);
+            Assert.Equal("second", read.Value);
         }
+    }
+
+    [Theory(DisplayName = "A node whose clock jumps by a day, or starts so, does not write, delete or decide by that time")]
+    [InlineData(24)]
+    [InlineData(-24)]
+    public async Task A_jump_does_no_damage(int hours)
+    {
+        OwnClock.Require();
+        TakesLong();
+        using var clock = new OwnClock(TimeSpan.Zero);
+        var cluster = await StartCompleteAsync(3, new ClusterPlan
+        {
+            Redis = true,
+            IsPatient = true,
+            Extra = ["--partitions", "8"],
+            EnvironmentOf = name => name == "n3" ? clock.Environment : new Dictionary<string, string>(StringComparer.Ordinal),
+        });
+        using var healthy = await RedisClient.ConnectAsync(cluster[0].RedisPort);
+        foreach (var key in Keys) await healthy.RunAsync($"RPUSH jobs{key} a b c; EXPIRE jobs{key} 3600");
+
+        clock.Set(TimeSpan.FromHours(hours));
+        await AssertUnharmedAsync(cluster, round: "a");
+        await Doctor.FindsAsync(cluster[0], ["clock-skew n3"], Cancel);
+
+        await cluster[2].KillAsync();
+        await cluster[2].RestartAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+        await AssertUnharmedAsync(cluster, round: "b");
+
+        clock.Set(TimeSpan.Zero);
+        await Doctor.FindsAsync(cluster[0], [], Cancel);
+        foreach (var key in Keys) Assert.Equal(":1", await healthy.RunAsync($"PEXPIRE a{key} 1"));
+        foreach (var key in Keys) await Eventually.EqualAsync(":0", _ => healthy.RunAsync($"EXISTS a{key}"), Patience, Cancel);
+    }
+
+    [Fact(DisplayName = "A single node follows its clock, and keys that it wrote before the clock was set back can expire")]
+    public async Task A_single_node()
+    {
+        OwnClock.Require();
+        TakesLong();
+        using var clock = new OwnClock(TimeSpan.FromDays(1));
+        var cluster = await StartCompleteAsync(1, new ClusterPlan { Redis = true, EnvironmentOf = _ => clock.Environment });
+        using var redis = await RedisClient.ConnectAsync(cluster[0].RedisPort);
+        await redis.RunAsync("SET k v");
+
+        clock.Set(TimeSpan.Zero);
+        await Eventually.TrueAsync(async _ => IsNear(await TimeOfAsync(cluster[0])) ? null : "the node is ahead", Patience, Cancel);
+
+        Assert.Equal(":1", await redis.RunAsync("PEXPIRE k 1"));
+        await Eventually.EqualAsync(":0", _ => redis.RunAsync("EXISTS k"), Patience, Cancel);
+        await cluster.Client.Counters.IncrementAsync("b", "k", 1, cancel: Cancel);
+        Assert.Equal(1, (await cluster.Client.Counters.ReadAsync("b", "k", cancel: Cancel)).Value);
+    }
+
+    /// <summary>Enough keys that n3 decides for some of them.</summary>
+    private static IEnumerable<int> Keys => Enumerable.Range(0, 20);
+
+    private static async Task AssertUnharmedAsync(ProcessCluster cluster, string round)
+    {
+        using var healthy = await RedisClient.ConnectAsync(cluster[0].RedisPort);
+        using var wrong = await RedisClient.ConnectAsync(cluster[2].RedisPort);
+        foreach (var key in Keys)
+        {
+            Assert.Equal("+OK", await wrong.RunAsync($"SET {round}{key} v"));
+            Assert.Equal("+OK", await healthy.RunAsync($"SET lock-{round}{key} me NX EX 600"));
+            var left = await healthy.RunAsync($"TTL lock-{round}{key}");
+            Assert.InRange(int.Parse(left[1..], CultureInfo.InvariantCulture), 1, 602);
+            Assert.Equal(round, await healthy.RunAsync($"LPOP jobs{key}"));
+        }
+
+        // The client dates its idempotency keys by the answers of the node.
+        await cluster[2].Client.Counters.IncrementAsync("b", round, 1, cancel: Cancel);
+        using var http = new HttpClient();
+        using var answer = await http.GetAsync(new Uri(cluster[2].Url, "/ping"), Cancel);
+        Assert.True(IsNear(answer.Headers.Date!.Value), $"Date: {answer.Headers.Date}");
+    }
+
+    private static bool IsNear(DateTimeOffset time) => (time - DateTimeOffset.UtcNow).Duration() < TimeSpan.FromHours(1);
+
+    private static async Task<DateTimeOffset> TimeOfAsync(ClusterNode node)
+    {
+        using var redis = await RedisClient.ConnectAsync(node.RedisPort);
+        var parts = (await redis.RunAsync("TIME")).Trim('*', '[', ']').Split(' ');
+        var numbers = Array.ConvertAll(parts, part => long.Parse(part, CultureInfo.InvariantCulture));
+        return DateTimeOffset.FromUnixTimeSeconds(numbers[0]).AddMicroseconds(numbers[1]);
     }
 }

@@ -66,6 +66,9 @@ public enum Capability : byte
 
     /// <summary>Tells other nodes the origin of its cluster, so that they can keep a copy of data apart from its original.</summary>
     Origins = 19,
+
+    /// <summary>Reads covers in bucket types with a time to live.</summary>
+    TimedCovers = 20,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -76,7 +79,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
-        "decisions", "exact-counts", "broadcasts", "origins",
+        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers",
     ];
 
     /// <summary>All capabilities of this version.</summary>

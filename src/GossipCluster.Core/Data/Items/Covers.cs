@@ -3,12 +3,12 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Gives times to the items of a key whose bucket type has no time to live (docs/design.md#0045).</summary>
+/// <summary>Gives times to items that have none, or that a fast clock has dated after the end of their key (docs/design.md#0045).</summary>
 /// <remarks>
 /// <code>
 /// payload of 08 := lifespan dots      the items with these dots count as written with this lifespan
 /// </code>
-/// An item belongs to the cover that names it and ends last. An item that no cover names does not expire.
+/// An item belongs to the cover that names it and ends last. An item that no cover names keeps its own time, or does not expire.
 /// </remarks>
 internal sealed class Covers
 {

@@ -49,7 +49,6 @@ internal static class ItemPath
             payload = payload[Lifespan.ByteCount..];
         }
 
-        if (IsTimed(path[0]) && path is [_, Cover, ..]) return false;
         var reader = new WireReader(path);
         var type = TypeOf(reader.ReadByte());
         for (var depth = 0; depth <= OperationLimits.DepthMax; depth++)

@@ -53,7 +53,7 @@ internal sealed class KeyNotes
     /// <summary>True if the key has a note with ids, or a <see cref="ResetNote"/>.</summary>
     public bool HasRemoves { get; }
 
-    /// <summary>The times of items that have none themselves; null if the key has no cover.</summary>
+    /// <summary>The times of items that have none themselves, or a wrong one; null if the key has no cover.</summary>
     public Covers? Covers { get; }
 
     /// <summary>The time that decides what has expired. For a limit, it is never before the last delete or creation: a slow clock must not mix the old stock with the new.</summary>
@@ -90,8 +90,12 @@ internal sealed class KeyNotes
         return ItemPath.IsTimed(root) || tree.LastNodeBelow(root) >= ItemPath.Removed ? new KeyNotes(tree, root, table, now) : null;
     }
 
-    /// <summary>When an item exists, as its writer knew it; null if it has no time.</summary>
-    public Lifespan? LifespanOf(in ItemView item) => item.HasLifespan ? item.Lifespan : Covers?.Of(DotOf(item));
+    /// <summary>When an item exists, as its cover or else its writer says; null if it has no time.</summary>
+    public Lifespan? LifespanOf(in ItemView item)
+    {
+        if (!item.HasLifespan) return Covers?.Of(DotOf(item));
+        return Covers is null || !ItemPath.IsOfValue(item.Path) ? item.Lifespan : Covers.Of(DotOf(item)) ?? item.Lifespan;
+    }
 
     /// <summary>
     /// When an item expires: with the key that existed when it was written. If the key was deleted at the same time and there is no record of it, as its writer knew it.

@@ -18,6 +18,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     private DateTimeOffset _time;
     private bool _isWhole;
     private bool _hasOlderMembers;
+    private bool _lacksTimedCovers;
     private ulong _random;
 
     public Key Key => _key;
@@ -58,6 +59,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     {
         (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
         _hasOlderMembers = context.HasOlderMembers;
+        _lacksTimedCovers = context.LacksTimedCovers;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
         return Restart(tree, run);
     }
@@ -131,6 +133,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
         {
             OmitsPresence = true,
             HasOlderMembers = _hasOlderMembers,
+            LacksTimedCovers = _lacksTimedCovers,
         };
         if (await _steps!.Add(operation, step, _view?.Notes) is { } error)
             throw new RedisCommandException($"ERR {error.Sentence}");

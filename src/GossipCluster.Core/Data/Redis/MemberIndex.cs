@@ -88,7 +88,8 @@ internal sealed class MemberIndex(DataType type, KeyView view)
 
     private void NoteTimes(in ItemView item, KeyNotes notes, Lifespan? life)
     {
-        var (from, end) = (item.Lifespan.From, notes.EndOf(item));
+        var from = notes.LifespanOf(item).GetValueOrDefault().From;
+        var end = notes.EndOf(item);
         _lastWrittenAt = Math.Max(_lastWrittenAt, from);
         if (end != life?.Until || from < life?.From) _validUntil = Math.Min(_validUntil, end);
     }

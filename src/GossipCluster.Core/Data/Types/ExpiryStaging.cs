@@ -9,7 +9,11 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     // Up to this size, a cover lists the items of its key. A larger key is not read for that: its cover names the whole clock.
     private const int ListedBytesMax = 4 << 10;
 
+    // A key that begins later than this, in milliseconds from now, was dated by a wrong clock.
+    private const int SkewMax = 1_000;
+
     private bool _canExpire;
+    private bool _shortens;
     private bool _renews;
     private bool _deletesLimit;
 
@@ -31,6 +35,8 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         var before = cursor.Notes is { } notes && cursor.HasValue ? notes.Life ?? LifeOfItems(notes) : (Lifespan?)null;
         var life = before ?? new Lifespan(now, Lifespan.After(now, asked.Default ?? TimeToLive.Never));
         if (asked.Renewed is { } renewed) life = life with { Until = Lifespan.After(now, renewed) };
+        if (type != DataType.Limit && life.From > now) life = Corrected(life, now);
+        _shortens = type != DataType.Limit && life.Until < before?.Until;
         if (deletesLimit) life = life with { Until = Math.Max(now, LastWrittenAt() + 1) };
         _record = before is null || _renews || !IsRecorded(life) ? life : null;
 
@@ -39,11 +45,19 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     }
 
     /// <summary>Ends a write that does not delete its key. The cursor must be at the top.</summary>
-    public void End(Func<DotSet, DotSet>? breakCover)
+    public void End(in WriteContext context)
     {
         if (!_canExpire) return;
         var isRecorded = _record is { } life && AddRecord(life);
-        if (!ItemPath.IsTimed(cursor.Root) && (isRecorded || (delta.HasItems && writer.Life.Until != Lifespan.Never))) AddCover(breakCover);
+        if (ItemPath.IsTimed(cursor.Root))
+        {
+            if (isRecorded && _shortens && !context.LacksTimedCovers) CoverLateItems();
+        }
+        else if (isRecorded || (delta.HasItems && writer.Life.Until != Lifespan.Never))
+        {
+            var dots = DotsToCover();
+            AddCover(context.BreakCover?.Invoke(dots) ?? dots);
+        }
     }
 
     /// <summary>For a delete that leaves nothing of the value: supersedes the observed records and covers.</summary>
@@ -52,6 +66,10 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         SupersedeRecords(observed);
         SupersedeCovers(observed);
     }
+
+    /// <summary>Corrects a time that has not begun by this clock, so that it includes the items of this write.</summary>
+    private static Lifespan Corrected(Lifespan life, long now) =>
+        life.From > now + SkewMax ? life with { From = now } : life with { Until = Math.Max(life.Until, life.From + 1) };
 
     /// <summary>A write that adds nothing does not create a key, and one that was done before does not renew it.</summary>
     /// <returns>False if nothing is recorded.</returns>
@@ -72,8 +90,8 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         return true;
     }
 
-    /// <summary>Gives the time of this write to its items, and to all others that have not expired (docs/design.md#0045).</summary>
-    private void AddCover(Func<DotSet, DotSet>? breakCover)
+    /// <summary>The items of this write, and all others that have not expired (docs/design.md#0045).</summary>
+    private DotSet DotsToCover()
     {
         var (clock, covers) = (stagedClock.ToSet(), cursor.Notes?.Covers);
 
@@ -81,11 +99,33 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         var dots = (covers?.Running.Except(clock) ?? DotSet.Empty).ToBuilder();
         dots.Add(cursor.SelfId, cursor.Self.Next, cursor.Self.Next + delta.ItemCount - 1);
         dots.Add((cursor.Tree.ByteCount > ListedBytesMax ? clock : DotsOfValue()).Except(covers?.Expired ?? DotSet.Empty));
+        return dots.ToSet();
+    }
+
+    /// <summary>Items that are dated after the new end of their key would outlive it.</summary>
+    private void CoverLateItems()
+    {
+        var notes = cursor.Notes!;
+        DotSet.Builder? late = null;
+        foreach (ref readonly var item in cursor.Tree)
+        {
+            if (!ItemPath.IsOfValue(item.Path)) break;
+            if (notes.LifespanOf(item)?.From < writer.Life.Until || notes.HasExpired(item)) continue;
+            late ??= (notes.Covers?.Running ?? DotSet.Empty).ToBuilder();
+            late.Add(cursor.WriterOf(item), item.Counter, item.Counter);
+        }
+
+        if (late is not null) AddCover(late.ToSet());
+    }
+
+    /// <summary>Gives the time of this write to items.</summary>
+    private void AddCover(DotSet dots)
+    {
         using var place = cursor.Enter(ItemPath.Cover);
         SupersedeCovers(observed: null);
+        writer.Payload.Clear();
         writer.Life.Write(writer.Payload);
-        var named = breakCover?.Invoke(dots.ToSet()) ?? dots.ToSet();
-        named.Write(writer.Payload);
+        dots.Write(writer.Payload);
         writer.Add();
     }
 

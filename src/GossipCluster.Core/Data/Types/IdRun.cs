@@ -21,6 +21,7 @@ internal sealed record IdRun(ItemView First, byte[] End, IdSum Sum, long CountsU
         var tally = IdTally.Of(tree, first.Path, end, table);
         if (notes is null) return new IdRun(first, end, tally.Sum, Lifespan.Never);
 
+        if (first.HasLifespan && notes.Covers is not null) return null;
         var countsUntil = first.HasLifespan ? FirstEndOf(tally.Earliest, tree, notes) : FirstEndOf(notes.Covers);
         return countsUntil > notes.Now ? new IdRun(first, end, tally.Sum, countsUntil) : null;
     }

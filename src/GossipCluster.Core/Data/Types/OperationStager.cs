@@ -169,7 +169,7 @@ internal sealed class OperationStager
         // If a remove were repeated, it would find nothing to remove, or something that was added since.
         // With a context it would change nothing, but a reset might be refused although it has taken effect.
         if (Ids.Id is not null && operation.Removes && (_context.Observed is null || _removes?.HasReset == true)) Ids.Add();
-        if (operation is not Operation.Delete) _expiry.End(_context.BreakCover);
+        if (operation is not Operation.Delete) _expiry.End(_context);
         return null;
     }
 

@@ -18,6 +18,9 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>True while a member cannot read shares with chains. Shares then have the older form, and nothing is folded.</summary>
     internal bool HasOlderMembers { get; init; }
 
+    /// <summary>True while a member cannot read covers in bucket types with a time to live.</summary>
+    internal bool LacksTimedCovers { get; init; }
+
     /// <summary>This node refuses writes with ids up to this time, so other nodes may have settled them.</summary>
     internal long RefusedUpTo { get; init; }
 

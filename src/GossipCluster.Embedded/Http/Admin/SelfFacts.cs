@@ -12,6 +12,12 @@ internal sealed record SelfFacts(string ClusterName, ulong? ClusterId, string Se
     /// <summary>The data directory.</summary>
     public string DataFolder { get; init; } = string.Empty;
 
+    /// <summary>The clock of the machine; null if it is the clock that the node uses.</summary>
+    public DateTimeOffset? MachineTime { get; init; }
+
+    /// <summary>True while the node does not use the clock of its machine, because other clocks show that it is wrong.</summary>
+    public bool UsesClusterTime { get; init; }
+
     /// <summary>Free and total bytes of the file system with the data; null if unknown.</summary>
     public (long Free, long Total)? Disk { get; init; }
 
