@@ -15,7 +15,7 @@ namespace GossipCluster.Actors.Dissemination;
 /// <code>
 ///   Publish --> | Disseminator | -- Send --> links ... links -- Delivered --> | Disseminator | -- Deliver --> Received, to listeners
 /// </code>
-/// With the route "pub-sub" a broadcast goes through the mediator of DistributedPubSub instead of links.
+/// With the route "pub-sub" a broadcast goes through the mediator of DistributedPubSub, and over links only to nodes that it does not reach.
 /// The members are the nodes whose facts are known. A node is suspected as soon as its link is down. The state of <see cref="Disseminator"/> survives a restart of the actor,
 /// because its message ids must not start again.
 /// </remarks>
@@ -28,13 +28,17 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     private readonly Disseminator _disseminator;
     private readonly IActorRef _links;
     private readonly IActorRef _mediator;
+    private readonly Func<IEnumerable<NodeName>> _reachedByMediator;
     private readonly Dictionary<UpdateKind, List<IActorRef>> _listeners;
     private readonly DisseminationMetrics _metrics;
     private MemberList _members = MemberList.Empty;
     private TimeSpan _dueAt = TimeSpan.MaxValue;
 
-    public DisseminationActor(Disseminator disseminator, IActorRef links, IActorRef mediator, Dictionary<UpdateKind, List<IActorRef>> listeners)
+    public DisseminationActor(
+        Disseminator disseminator, IActorRef links, IActorRef mediator, Func<IEnumerable<NodeName>> reachedByMediator,
+        Dictionary<UpdateKind, List<IActorRef>> listeners)
     {
+        _reachedByMediator = reachedByMediator;
         (_disseminator, _links, _mediator, _listeners, _metrics) = (disseminator, links, mediator, listeners, new DisseminationMetrics(disseminator.Counters));
 
         Receive<DisseminationProtocol.Publish>(Publish);
@@ -55,11 +59,15 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     /// <param name="options">The route and the intervals.</param>
     /// <param name="links">Receives <see cref="LinkProtocol.Subscribe"/> and <see cref="LinkProtocol.Send"/>.</param>
     /// <param name="mediator">Of DistributedPubSub, for the route "pub-sub"; else nobody.</param>
-    public static Props CreateProps(NodeName self, long start, DisseminationSettings options, IActorRef links, IActorRef mediator)
+    /// <param name="reachedByMediator">Lists the nodes in the Akka.Cluster of this node; null if the mediator reaches none.</param>
+    public static Props CreateProps(
+        NodeName self, long start, DisseminationSettings options, IActorRef links, IActorRef mediator,
+        Func<IEnumerable<NodeName>>? reachedByMediator = null)
     {
+        var reached = reachedByMediator ?? (() => []);
         var disseminator = new Disseminator(options.Route, new PeerId(self, (ulong)start), options.ExchangeInterval, new Random());
         var listeners = new Dictionary<UpdateKind, List<IActorRef>>();
-        return Props.Create(() => new DisseminationActor(disseminator, links, mediator, listeners));
+        return Props.Create(() => new DisseminationActor(disseminator, links, mediator, reached, listeners));
     }
 
     protected override void PreStart()
@@ -128,10 +136,10 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
             switch (effect)
             {
                 case DisseminationEffect.Send send:
-                    _links.Tell(new LinkProtocol.Send(send.To.Node, MessageKind.Dissemination, Lane.Foreground, BytesOf(send.To, send.Message)));
+                    Send(send.To, send.Message);
                     break;
                 case DisseminationEffect.Broadcast broadcast:
-                    _mediator.Tell(new Publish(Topic, new UpdateBroadcast(BytesOf(_disseminator.Self, broadcast.Message))));
+                    Broadcast(broadcast.Message);
                     break;
                 case DisseminationEffect.Deliver deliver:
                     Deliver(deliver);
@@ -142,6 +150,17 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
         }
 
         WakeWhenDue();
+    }
+
+    private void Send(PeerId to, DisseminationMessage message) =>
+        _links.Tell(new LinkProtocol.Send(to.Node, MessageKind.Dissemination, Lane.Foreground, BytesOf(to, message)));
+
+    /// <summary>Akka.Cluster admits no restarted node while another member is dead.</summary>
+    private void Broadcast(DisseminationMessage message)
+    {
+        _mediator.Tell(new Publish(Topic, new UpdateBroadcast(BytesOf(_disseminator.Self, message))));
+        var reached = _reachedByMediator().Append(_disseminator.Self.Node).ToHashSet();
+        foreach (var peer in _members.Peers.Where(peer => !reached.Contains(peer.Node))) Send(peer, message);
     }
 
     private byte[] BytesOf(PeerId to, DisseminationMessage message)

@@ -157,7 +157,10 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private void BeginMetadata(StorageProtocol.Recovered recovered, long incarnation)
     {
         var mediator = _parts.Dissemination.Route == DisseminationRoute.PubSub ? DistributedPubSub.Get(Context.System).Mediator : ActorRefs.Nobody;
-        var disseminator = StartPart(DisseminationActor.CreateProps(_self, incarnation, _parts.Dissemination, _links, mediator), "dissemination");
+        var akka = Akka.Cluster.Cluster.Get(Context.System);
+        var disseminator = StartPart(
+            DisseminationActor.CreateProps(_self, incarnation, _parts.Dissemination, _links, mediator, () => MemberRoles.NodesUpIn(akka)),
+            "dissemination");
         _metadata = StartPart(
             MetadataActor.CreateProps(
                 _parts.Node with { Start = incarnation }, _parts.Metadata, _storage, _links, recovered.Facts, _parts.Directory,

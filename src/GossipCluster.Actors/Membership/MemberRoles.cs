@@ -11,6 +11,19 @@ public static class MemberRoles
     /// <summary>The role of a node.</summary>
     public static string Of(NodeName node) => Prefix + node.Text;
 
+    /// <summary>The nodes that are up in the Akka.Cluster of this node; none unless this node is up.</summary>
+    internal static IEnumerable<NodeName> NodesUpIn(Akka.Cluster.Cluster cluster)
+    {
+        if (!IsUp(cluster.SelfMember)) yield break;
+        var state = cluster.State;
+        foreach (var member in state.Members.Except(state.Unreachable))
+        {
+            if (IsUp(member) && TryNodeOf(member, out var node)) yield return node;
+        }
+
+        static bool IsUp(Member member) => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp;
+    }
+
     /// <summary>Finds the node of a member.</summary>
     public static bool TryNodeOf(Member member, out NodeName node)
     {

@@ -54,7 +54,7 @@ internal static class ChangeDecision
 
     private static MetadataEntry EntryOf(MetadataProtocol.NoteLoad load, MetadataTable table, NodeName author)
     {
-        var own = Lineage.Of(table).Own!.Value;
+        var own = table.Lineage.Own!.Value;
         return Lineage.EntryOf(table, own with { LoadedAt = Math.Max(own.LoadedAt, load.Now.ToUnixTimeMilliseconds()) }, author);
     }
 

@@ -148,7 +148,7 @@ public sealed class ClusterDirectory : ISchema
         var mayEvict = peers.Count + 1 >= ring.Members.Length && peers.Values.All(peer => peer.Capabilities.Has(Capability.Eviction));
         return new ClusterView(View.Self, ring, peers.ToImmutable())
         {
-            Lineage = Lineage.Of(table),
+            Lineage = table.Lineage,
             Departed = [.. table.Departed()],
             Homes = table.Homes(),
             FirstRegion = table.DefaultHome(),

@@ -26,8 +26,6 @@ namespace GossipCluster.Actors.Metadata;
 /// </remarks>
 public sealed class MetadataActor : ReceiveActor, IWithTimers
 {
-    private const int ComplaintsMax = 100;
-
     // Longer than the storage's own timeout. Writing twice does no harm.
     private static readonly TimeSpan WriteRetry = TimeSpan.FromSeconds(30);
 
@@ -35,7 +33,6 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private static readonly string ConnectionRefused = new SocketException((int)SocketError.ConnectionRefused).Message;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly HashSet<string> _complaints = [];
     private readonly LocalNode _node;
     private readonly MetadataOptions _options;
     private readonly IActorRef _storage;
@@ -50,6 +47,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private readonly PeerExchange _peers;
     private readonly NodeStart _start;
     private readonly EntryAdmission _admission;
+    private readonly OtherClusters _otherClusters;
     private readonly ViewSubscribers _subscribers;
 
     /// <summary>See <see cref="CreateProps"/>.</summary>
@@ -76,6 +74,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         _changes = new PendingChanges(node.Name, options.SpreadWait);
         _peers = new PeerExchange(node);
         _admission = new EntryAdmission(node.Cluster, _table, _log);
+        _otherClusters = new OtherClusters(node, _table, _log);
         _subscribers = new ViewSubscribers(directory, _peers, _log);
         directory.IsNew ??= facts.ContainsKey(NodeStart.NewFact) || _table.Durable.Find(MetadataName.Cluster) is null;
         var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
@@ -109,8 +108,6 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private IEnumerable<NodeName> ReachableMembers => _peers.Reachable.Where(_directory.View.Ring.Contains);
-
     private TimeSpan Now => _clock.GetElapsedTime(_startedAt);
 
     /// <summary>Create it when storage has recovered, at the same path on every node.</summary>
@@ -121,7 +118,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     /// <param name="facts">From <see cref="StorageProtocol.Recovered"/>; those of other areas are ignored.</param>
     /// <param name="directory">Written by this actor alone.</param>
     /// <param name="replicator">Of Akka.DistributedData; null to do without.</param>
-    /// <param name="clock">For timeouts.</param>
+    /// <param name="clock">For timeouts, and for the time at which a cluster is formed.</param>
     /// <param name="disseminator">Receives <see cref="DisseminationProtocol.Publish"/>.</param>
     public static Props CreateProps(
         LocalNode node,
@@ -148,7 +145,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>The lineage that these facts show. Call it inside an actor.</summary>
-    internal static Lineage LineageOf(ImmutableDictionary<string, ReadOnlyMemory<byte>> facts) => Lineage.Of(Recovered(facts));
+    internal static Lineage LineageOf(ImmutableDictionary<string, ReadOnlyMemory<byte>> facts) => Recovered(facts).Lineage;
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -208,7 +205,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void Confirm(MetadataEntry entry)
     {
         foreach (var peer in _peers.Reachable) SendTo(peer, new MetadataMessage.Entries([entry]));
-        Reply(_changes.Saved(entry, ReachableMembers, Now));
+        Reply(_changes.Saved(entry, _peers.Reachable, Now));
     }
 
     private void Reply(IReadOnlyList<PendingChanges.Answer> answers)
@@ -240,7 +237,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         if (next is not null) Write(next);
         if (_table.Writing.Count == 0) Timers.Cancel(WriteAgain.Instance);
         if (!ReferenceEquals(before, _table.Durable)) Publish(entry);
-        Reply(_changes.Saved(_table.Durable.Find(entry.Name) ?? entry, ReachableMembers, Now));
+        Reply(_changes.Saved(_table.Durable.Find(entry.Name) ?? entry, _peers.Reachable, Now));
     }
 
     private void Publish(MetadataEntry entry)
@@ -267,18 +264,14 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
     // ---- Exchange with peers ----
 
-    /// <summary>The links admit only nodes that the lineage admits.</summary>
     private void ReceiveOverLink(LinkProtocol.Delivered delivered)
     {
         if (Read(delivered.Body) is { } envelope) Receive(envelope, answer => SendTo(delivered.From, answer), contact: null);
     }
 
-    /// <summary>DistributedPubSub may bring updates of another cluster. If one of a member is ignored, the digests bring it.</summary>
     private void ReceiveUpdate(DisseminationProtocol.Received update)
     {
-        var lineage = Lineage.Of(_table.Staged);
-        if (Read(update.Body) is not { } envelope || !lineage.Admits(envelope.Origin)) return;
-        if (envelope.Origin is { } origin && lineage.MayBeRefusedBy(origin)) return;
+        if (Read(update.Body) is not { } envelope || !_otherClusters.AdmitsUpdate(envelope)) return;
         Receive(envelope, answer => SendTo(update.Origin, answer), contact: null);
     }
 
@@ -288,30 +281,11 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         if (address is not null && !_start.IsRefused) _links.Tell(new LinkProtocol.Answered(address));
         if (Read(contact.Bytes) is not { } envelope) return;
 
-        var isOfOtherName = envelope.Cluster != _node.Cluster;
-        if (isOfOtherName || !envelope.KnowsCluster || Lineage.Of(_table.Staged).Admits(envelope.Origin)) Receive(envelope, Answer, address);
-        else if (envelope.Origin is not null) KeepApart(envelope, Answer);
-        else Answer(new MetadataMessage.Digest(_table.Durable.Digest, WantsAnswer: true));
+        if (_otherClusters.AdmitsContact(envelope)) Receive(envelope, Answer, address);
+        else if (_otherClusters.TurnAway(envelope) is { } refusal) Answer(refusal);
 
-        // The answer of a loaded cluster has its origin, and the answer to that has the origin of the other node.
         void Answer(MetadataMessage answer) =>
             sender.Tell(new MetadataContact(_peers.Write(_table.Durable, answer, withOrigin: envelope.Origin is not null)), Self);
-    }
-
-    private void KeepApart(MetadataEnvelope envelope, Action<MetadataMessage> answer)
-    {
-        const string Reason = "A restore or an import has filled one of them. If they merged, data that both have would count twice.";
-        Complain($"Node '{envelope.From}' belongs to another cluster with the same name, and is kept out. {Reason} Stop that node.");
-        if (envelope.Message is MetadataMessage.Refused) return;
-        answer(new MetadataMessage.Refused(
-            $"Node '{_node.Name}' belongs to another cluster with the same name, and refuses this node. {Reason} "
-            + "To join that cluster, start on an empty data directory. Otherwise, use other seeds."));
-    }
-
-    /// <summary>Nodes ask their seeds every few seconds, so a sentence is not repeated.</summary>
-    private void Complain(string sentence)
-    {
-        if (_complaints.Count < ComplaintsMax && _complaints.Add(sentence)) _log.Error("{Sentence}", sentence);
     }
 
     /// <summary>Null if this node takes no part in the cluster, or the bytes are no message that it knows.</summary>
@@ -339,7 +313,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
         if (envelope.Message is MetadataMessage.Refused refused)
         {
-            Complain(refused.Sentence);
+            _otherClusters.Complain(refused.Sentence);
             return;
         }
 

@@ -47,7 +47,7 @@ internal sealed class PeerExchange(LocalNode node)
     /// <param name="withOrigin">True if the receiver is known to read an origin. A cluster that has loaded data always sends it.</param>
     public byte[] Write(MetadataTable table, MetadataMessage message, bool withOrigin = false)
     {
-        var lineage = Lineage.Of(table);
+        var lineage = table.Lineage;
         var envelope = new MetadataEnvelope(node.Name, node.Cluster, table.Find(MetadataName.Cluster) is not null, OwnSide, message);
         return (withOrigin || lineage.IsLoaded ? envelope with { Origin = lineage.Own } : envelope).ToBytes();
     }

@@ -50,6 +50,24 @@ public sealed class DisseminationActorTests : TestKit
     }
 
     [Fact]
+    public async Task With_pub_sub_a_node_outside_the_Akka_cluster_gets_updates_over_its_link()
+    {
+        var links = CreateTestProbe();
+        var settings = new DisseminationSettings { Route = DisseminationRoute.PubSub, ExchangeInterval = TimeSpan.FromHours(1) };
+        var node = Sys.ActorOf(DisseminationActor.CreateProps(Names[0], Start, settings, links, CreateTestProbe(), () => Names[..^1]));
+        await links.ExpectMsgAsync<LinkProtocol.Subscribe>(TimeSpan.FromSeconds(20));
+        node.Tell(new ViewChanged(ViewOf(Names[0])));
+
+        node.Tell(new DisseminationProtocol.Publish(UpdateKind.Load, new byte[] { 7 }));
+
+        var sent = await links.FishForMessageAsync<LinkProtocol.Send>(IsUpdate, TimeSpan.FromSeconds(20));
+        Assert.Equal(Names[^1], sent.To);
+
+        static bool IsUpdate(LinkProtocol.Send send) =>
+            DisseminationWire.TryRead(send.Body.Span, out var envelope, out _) && envelope.Message is DisseminationMessage.Gossip;
+    }
+
+    [Fact]
     public async Task After_a_failure_updates_still_count_as_new()
     {
         Begin(DisseminationRoute.Direct);
@@ -101,7 +119,9 @@ public sealed class DisseminationActorTests : TestKit
         foreach (var name in Names)
         {
             var links = Sys.ActorOf(Props.Create(() => new Hub(name, _disseminators)));
-            _disseminators[name] = Sys.ActorOf(DisseminationActor.CreateProps(name, Start, new DisseminationSettings { Route = route, ExchangeInterval = TimeSpan.FromMilliseconds(100) }, links, route == DisseminationRoute.PubSub ? mediator : ActorRefs.Nobody));
+            var settings = new DisseminationSettings { Route = route, ExchangeInterval = TimeSpan.FromMilliseconds(100) };
+            var pubSub = route == DisseminationRoute.PubSub ? mediator : ActorRefs.Nobody;
+            _disseminators[name] = Sys.ActorOf(DisseminationActor.CreateProps(name, Start, settings, links, pubSub, () => Names));
             _listeners[name] = CreateTestProbe();
             _disseminators[name].Tell(new DisseminationProtocol.Listen(UpdateKind.Load, _listeners[name]));
         }

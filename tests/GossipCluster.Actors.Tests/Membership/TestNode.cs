@@ -76,7 +76,10 @@ internal sealed class TestNode : IAsyncDisposable
         var replicator = hasDistributedData ? DistributedData.Get(System).Replicator : null;
         var start = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         var mediator = route == DisseminationRoute.PubSub ? DistributedPubSub.Get(System).Mediator : ActorRefs.Nobody;
-        var disseminator = System.ActorOf(DisseminationActor.CreateProps(Name, start, new DisseminationSettings { Route = route, ExchangeInterval = TimeSpan.FromMilliseconds(200) }, links, mediator), "dissemination");
+        var settings = new DisseminationSettings { Route = route, ExchangeInterval = TimeSpan.FromMilliseconds(200) };
+        var akka = Akka.Cluster.Cluster.Get(System);
+        var disseminator = System.ActorOf(
+            DisseminationActor.CreateProps(Name, start, settings, links, mediator, () => MemberRoles.NodesUpIn(akka)), "dissemination");
         Metadata = System.ActorOf(
             MetadataActor.CreateProps(node with { Start = start }, MetadataOptions, storage, links, disk.Facts, Directory, replicator, TimeProvider.System, disseminator), "metadata");
         Metadata.Tell(new MembershipProtocol.Subscribe(disseminator));

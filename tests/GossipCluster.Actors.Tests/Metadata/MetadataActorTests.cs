@@ -19,6 +19,9 @@ namespace GossipCluster.Actors.Tests.Metadata;
 
 public sealed class MetadataActorTests : TestKit
 {
+    // The facts of the node, the origin, the cluster and the first member.
+    private const int EntriesOfNewCluster = 4;
+
     private static readonly NodeName N1 = NodeName.Of("n1");
     private static readonly NodeName N2 = NodeName.Of("n2");
     private static readonly NodeName N3 = NodeName.Of("n3");
@@ -34,6 +37,7 @@ public sealed class MetadataActorTests : TestKit
         : base("akka { loglevel = ERROR, log-dead-letters = off }")
     {
         _storage = CreateTestProbe();
+        _storage.IgnoreMessages(message => message is StorageProtocol.PutFact { Name: NodeStart.NewFact });
         _links = CreateTestProbe();
     }
 
@@ -43,7 +47,7 @@ public sealed class MetadataActorTests : TestKit
         Start();
 
         Assert.False(_directory.View.IsRingKnown);
-        await SaveAllAsync(3);
+        await SaveAllAsync(EntriesOfNewCluster);
 
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.IsRingKnown));
         Assert.Equal([N1], _directory.View.Ring.Members.Select(member => member.Name));
@@ -181,7 +185,7 @@ public sealed class MetadataActorTests : TestKit
         await _storage.ExpectNoMsgAsync(TimeSpan.FromMilliseconds(100));
         Assert.Equal("Asking the other seeds for a cluster before forming one.", _directory.WaitingFor);
 
-        await SaveAllAsync(3);
+        await SaveAllAsync(EntriesOfNewCluster);
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.IsRingKnown));
     }
 
@@ -205,10 +209,11 @@ public sealed class MetadataActorTests : TestKit
     {
         var table = RingOf(N1, N2);
         Assert.True(table.TryRemove(N1, N2, out var gone, out _));
-        var metadata = Start(seeds: [Address(2)]);
+        var metadata = Start(seeds: [Address(2)], facts: table.Entries.ToImmutableDictionary(FactOf, BytesOf));
+        await SaveAllAsync(2);
 
-        metadata.Tell(Contact(N2, new MetadataMessage.Entries([.. table.Merge(gone!).Entries])), _links);
-        await SaveAllAsync(4);
+        metadata.Tell(Contact(N2, new MetadataMessage.Entries([gone!])), _links);
+        await SaveAllAsync(1);
 
         await AwaitConditionAsync(() => Task.FromResult(_directory.WaitingFor.StartsWith("'n1' was removed from the ring", StringComparison.Ordinal)));
         Assert.False(_directory.View.IsRingKnown);
@@ -411,6 +416,10 @@ public sealed class MetadataActorTests : TestKit
         await ExpectMsgAsync<ChangeReply.Done>();
     }
 
+    private static string FactOf(MetadataEntry entry) => MetadataName.FactOf(entry.Name);
+
+    private static ReadOnlyMemory<byte> BytesOf(MetadataEntry entry) => entry.ToFact();
+
     private static MetadataEntry FormerFacts() =>
         MetadataEntry.Of(MetadataName.Node(N1), 40, N1, PeerFactsValue.Of(new PeerFacts(long.MaxValue / 4, Address(9), "http://old", "0")));
 
@@ -460,7 +469,7 @@ public sealed class MetadataActorTests : TestKit
     private async Task<IActorRef> StartInRingAsync(MemoryDisk? disk = null, MetadataOptions? options = null)
     {
         var metadata = Start(options: options);
-        await SaveAllAsync(3, disk);
+        await SaveAllAsync(EntriesOfNewCluster, disk);
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.IsRingKnown));
         return metadata;
     }

@@ -57,6 +57,36 @@ public sealed class NodeStartTests
         Assert.Equal(RingStanding.Member, _table.Durable.StandingOf(N1));
     }
 
+    [Theory]
+    [InlineData(true, RingStanding.Member)]
+    [InlineData(false, RingStanding.Left)]
+    public void Under_a_removed_name_only_a_node_with_an_empty_disk_enters_the_ring(bool isNew, RingStanding expected)
+    {
+        LearnCluster();
+        Assert.True(_table.Staged.TryAdd(new RingMember(N1, Weight: 7, Zone: "old"), mayReturn: false, N1, out var former, out _));
+        Save(former!);
+        Remove();
+
+        Run(NodeOf(seeds: [Address(2)], isNew: isNew), Start);
+
+        Assert.Equal(expected, _table.Durable.StandingOf(N1));
+        Assert.Equal(isNew ? new RingMember(N1) : null, _table.Durable.Ring(64).Find(N1));
+    }
+
+    [Fact]
+    public void A_new_node_that_is_removed_after_it_has_entered_stays_out()
+    {
+        LearnCluster();
+        var start = NodeOf(seeds: [Address(2)], isNew: true);
+        Run(start, Start);
+        Assert.Contains(new StartEffect.NoteEntered(), Run(start, Start));
+
+        Remove();
+        Run(start, Start);
+
+        Assert.Equal(RingStanding.Left, _table.Durable.StandingOf(N1));
+    }
+
     [Fact]
     public void A_new_process_takes_the_name_of_one_that_does_not_answer()
     {
@@ -197,9 +227,9 @@ public sealed class NodeStartTests
 
     private static Address Address(int port) => new("akka.tcp", "test", "127.0.0.1", port);
 
-    private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "") => new(
+    private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "", bool isNew = false) => new(
         new LocalNode(N1, new ClusterIdentity("gossip", 64), Address(1), 11, "http://n1", "1.0.0") { Seeds = seeds, Region = region },
-        Options, new ClusterOrigin(7, 0), hadName: false, isNew: false);
+        Options, new ClusterOrigin(7, 0), hadName: false, isNew);
 
     /// <summary>Takes the next steps, and writes to disk at once.</summary>
     private IReadOnlyList<StartEffect> Run(NodeStart start, TimeSpan now)
@@ -219,6 +249,12 @@ public sealed class NodeStartTests
     {
         Save(MetadataEntry.Of(MetadataName.Cluster, 1, N2, new ClusterFacts(new ClusterIdentity("gossip", 64), 5).ToValue()));
         Assert.True(_table.Staged.TryAdd(new RingMember(N2, Region: region), mayReturn: false, N2, out var entry, out _));
+        Save(entry!);
+    }
+
+    private void Remove()
+    {
+        Assert.True(_table.Staged.TryRemove(N1, N2, out var entry, out _));
         Save(entry!);
     }
 

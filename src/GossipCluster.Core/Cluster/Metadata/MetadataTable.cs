@@ -28,6 +28,9 @@ public sealed class MetadataTable : IEquatable<MetadataTable>
     /// <summary>The number of entries.</summary>
     public int Count => _entries.Count;
 
+    /// <summary>Where this cluster comes from. It is read once, because each message between nodes needs it.</summary>
+    public Lineage Lineage => field ??= Lineage.Of(this);
+
     /// <summary>All entries, sorted by name.</summary>
     public IEnumerable<MetadataEntry> Entries => _entries.Values;
 
