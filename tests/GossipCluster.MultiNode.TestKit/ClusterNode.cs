@@ -125,6 +125,16 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>Later starts use this GossipCluster.Node.dll. Null: the node from the same build.</summary>
     public void Install(string? binary) => _binary = new NodeBinary(binary ?? ProcessCluster.BuiltAlong);
 
+    /// <summary>A node with the same name and a copy of the disk, on other ports. Start it with <see cref="RestartAsync"/>.</summary>
+    public ClusterNode Clone()
+    {
+        var clone = new ClusterNode(_binary, Name, $"{DataFolder}-clone", _settings.Host) { EnvironmentAtStart = EnvironmentAtStart };
+        CopyFolder(CopyDisk(), clone.DataFolder);
+        clone.Prepare(_settings.Seeds, _settings.Extra, launcher: [], servesRedis: false);
+        clone.UseTimeout(_client.Options.RequestTimeout);
+        return clone;
+    }
+
     /// <summary>Copies the data directory. The node must not run.</summary>
     public string CopyDisk()
     {

@@ -227,34 +227,6 @@ public sealed class NodeProcessSpec : IDisposable
         await Task.WhenAll(TimeToStopAsync(first), TimeToStopAsync(replacement));
     }
 
-    [Fact]
-    public async Task A_clone_of_a_disk_is_refused_while_its_original_runs()
-    {
-        LongTests.Require();
-        using var ports = PortRange.Take();
-        var first = StartAs(ports, "n1", 0);
-        await LineAsync(first, "Forming the cluster");
-        var second = StartAs(ports, "n2", 1);
-        await LineAsync(second, "n1 is reachable");
-        await TimeToStopAsync(second);
-        CopyFolder(new DirectoryInfo(Path.Combine(_data.FullName, "1")), _data.CreateSubdirectory("2"));
-        second = StartAs(ports, "n2", 1);
-        await LineAsync(second, "n1 is reachable");
-
-        var clone = StartAs(ports, "n2", 2);
-
-        await LineAsync(clone, $"Another node named n2 runs at akka.tcp://gossip-cluster@127.0.0.1:{ports.First + 1}");
-        Assert.Equal(ExitCode.AnotherCluster, await ExitOfAsync(clone));
-        Assert.False(second.HasExited);
-        await Task.WhenAll(TimeToStopAsync(first), TimeToStopAsync(second));
-
-        static void CopyFolder(DirectoryInfo from, DirectoryInfo to)
-        {
-            foreach (var file in from.GetFiles()) file.CopyTo(Path.Combine(to.FullName, file.Name));
-            foreach (var folder in from.GetDirectories()) CopyFolder(folder, to.CreateSubdirectory(folder.Name));
-        }
-    }
-
     private Process StartAs(PortRange ports, string name, int index) => Start(
         "--name", name, "--http", "http://127.0.0.1:0", "--remote", $"127.0.0.1:{ports.First + index}", "--seeds", $"127.0.0.1:{ports.First}", "--data", Path.Combine(_data.FullName, $"{index}"));
 

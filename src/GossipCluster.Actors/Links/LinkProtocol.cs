@@ -97,6 +97,12 @@ public static class LinkProtocol
     /// <summary>From the links to subscribers of its kind: a message.</summary>
     public sealed record Delivered(NodeName From, MessageKind Kind, ReadOnlyMemory<byte> Body) : INoSerializationVerificationNeeded;
 
+    /// <summary>From the links to subscribers of metadata: they have ignored a frame, because the name of its sender is in use.</summary>
+    /// <param name="Node">The name.</param>
+    /// <param name="Address">Where the sender listens.</param>
+    /// <param name="Holder">Where the process listens that is reachable under the name.</param>
+    public sealed record SecondProcess(NodeName Node, string Address, string Holder) : INoSerializationVerificationNeeded;
+
     /// <summary>From the links to all subscribers: a node became reachable or unreachable. A node counts as unreachable until frames arrive in both directions.</summary>
     public sealed record ReachabilityChanged(NodeName Node, bool IsReachable) : INoSerializationVerificationNeeded;
 }

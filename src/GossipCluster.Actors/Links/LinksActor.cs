@@ -179,6 +179,13 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
         var link = LinkTo(head.From);
         if (head.Incarnation != link.PeerIncarnation && !_served.Lineage.Admits(OriginIn(frame.Memory[reader.Position..]))) return;
+        if (link.IsOfSecondProcess(head))
+        {
+            var second = new LinkProtocol.SecondProcess(head.From, head.Address, link.Address!);
+            foreach (var subscriber in _served.Subscribers.GetValueOrDefault(MessageKind.Metadata, [])) subscriber.Tell(second);
+            return;
+        }
+
         if (!link.Receive(head, Now)) return;
         link.UsesRemote = usesRemote;
         var rest = frame.Memory[reader.Position..];

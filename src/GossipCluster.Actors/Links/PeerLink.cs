@@ -69,6 +69,10 @@ internal sealed class PeerLink(NodeName self, NodeName peer, long incarnation, L
 
     public bool Enqueue(Lane lane, PooledBytes messageRun) => (lane == Lane.Foreground ? _foreground : _background).Add(messageRun);
 
+    /// <summary>True if a frame comes from another process than the one that is reachable under the name, such as a clone.</summary>
+    public bool IsOfSecondProcess(in FrameHead head) =>
+        IsReachable && head.Incarnation != PeerIncarnation && head.Address.Length > 0 && head.Address != Address;
+
     /// <summary>Receives a frame's head. False if the frame is from an earlier incarnation, or a later frame came first on another connection: ignore it.</summary>
     /// <remarks>The greater incarnation is the later one, except if the node's clock was set back. Then the greater one has stopped sending.</remarks>
     public bool Receive(in FrameHead head, TimeSpan now)

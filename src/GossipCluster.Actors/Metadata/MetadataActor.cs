@@ -49,6 +49,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private readonly EntryAdmission _admission;
     private readonly OtherClusters _otherClusters;
     private readonly ViewSubscribers _subscribers;
+    private bool _usesBridge;
 
     /// <summary>See <see cref="CreateProps"/>.</summary>
     public MetadataActor(
@@ -87,6 +88,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         Receive<ChangesDue>(_ => Reply(_changes.Expire(Now)));
 
         Receive<LinkProtocol.Delivered>(ReceiveOverLink);
+        Receive<LinkProtocol.SecondProcess>(TellNameInUse);
         Receive<DisseminationProtocol.Received>(ReceiveUpdate);
         Receive<MetadataContact>(contact => ReceiveContact(contact, Sender));
         Receive<MetadataProtocol.Learned>(learned => Learn(learned.Entries));
@@ -107,6 +109,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private bool IsAlone => _peers.Reachable.Count == 0;
 
     private TimeSpan Now => _clock.GetElapsedTime(_startedAt);
 
@@ -153,7 +157,6 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         _directory.Attach(Self);
         if (_start.IsNew) _storage.Tell(new StorageProtocol.PutFact(NodeStart.NewFact, new byte[] { 1 }));
         _directory.Publish(_table.Durable);
-        _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [.. _table.Durable.Entries]));
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.Metadata, Self));
         _disseminator.Tell(new DisseminationProtocol.Listen(UpdateKind.Metadata, Self));
         foreach (var subscription in _directory.Subscriptions.Values) Subscribe(subscription);
@@ -195,11 +198,13 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         }
         else
         {
-            _changes.Add(wanted, Sender);
+            _changes.Add(wanted, Sender, HasLeft(_node.Name));
             if (entry is not null) Stage(entry);
             else if (!_table.IsWriting(command.EntryName)) Confirm(wanted);
         }
     }
+
+    private bool HasLeft(NodeName node) => _table.Durable.StandingOf(node) == RingStanding.Left;
 
     /// <summary>The change is on disk here already. Other nodes may lack it.</summary>
     private void Confirm(MetadataEntry entry)
@@ -244,7 +249,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     {
         var before = _directory.View;
         if (_directory.Publish(_table.Durable, entry, _start.HasName)) _subscribers.ShowView(before);
-        _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [entry]));
+        if (_usesBridge) _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [entry]));
 
         if (entry.Author == _node.Name) Disseminate(new MetadataMessage.Entries([entry]));
         else if (_peers.Reachable.Contains(entry.Author)) SendTo(entry.Author, new MetadataMessage.Has([entry.Version]));
@@ -317,17 +322,49 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
             return;
         }
 
-        if (envelope.From == _node.Name) StartIf(contact is not null && _start.HolderAnswered(contact));
-        else if (_peers.SetSide(envelope.From, envelope.ClusterSide)) _subscribers.ShowPeer(envelope.From);
+        if (contact is not null) CheckName(envelope, contact);
         if (_start.IsRefused) return;
+
+        // A second process gets answers, from which it learns who has its name. But nothing that it has changed may spread.
+        var holder = contact is null ? null : OtherHolderOf(envelope.From, contact);
+        var isSecond = envelope.From == _node.Name || holder is not null;
+        if (holder is not null && envelope.Message is MetadataMessage.Digest) answer(new MetadataMessage.NameInUse(holder.ToString()));
+        if (!isSecond && _peers.SetSide(envelope.From, envelope.ClusterSide)) _subscribers.ShowPeer(envelope.From);
 
         var outcome = MetadataExchange.Receive(_table.Durable, envelope.Message);
         foreach (var reply in outcome.Answers) answer(reply);
-        if (envelope.Message is MetadataMessage.Has has) Reply(_changes.Confirmed(envelope.From, has.Known));
-        Learn(outcome.Learned);
+        if (envelope.Message is MetadataMessage.Has has) Reply(_changes.Confirmed(envelope.From, has.Known, HasLeft(envelope.From)));
+        if (!isSecond) Learn(outcome.Learned);
         if (contact is null) return;
         var isLevel = _directory.View.IsRingKnown && envelope.Message is MetadataMessage.Digest digest && digest.Table == _table.Durable.Digest;
         StartIf(_start.SeedAnswered(contact, envelope.KnowsCluster, isLevel));
+    }
+
+    /// <summary>The address of the process that the links reach under a name; null if that is this address, or none.</summary>
+    private Address? OtherHolderOf(NodeName name, Address address)
+    {
+        var holder = _directory.View.Peers.GetValueOrDefault(name)?.Remote;
+        return _peers.Reachable.Contains(name) && holder != address ? holder : null;
+    }
+
+    private void CheckName(MetadataEnvelope envelope, Address sender)
+    {
+        if (envelope.Message is MetadataMessage.NameInUse used && Address.TryParse(used.Holder, out var rival))
+            Run(_start.RivalReported(rival, IsAlone));
+        if (envelope.From != _node.Name) return;
+        Run(_start.RivalAnswered(sender, IsAlone));
+        StartIf(_start.HolderAnswered(sender));
+    }
+
+    private void TellNameInUse(LinkProtocol.SecondProcess second)
+    {
+        if (Address.TryParse(second.Address, out var address)) Contact(address, new MetadataMessage.NameInUse(second.Holder));
+    }
+
+    private void Contact(Address address, MetadataMessage message)
+    {
+        var contact = new MetadataContact(_peers.Write(_table.Durable, message));
+        Context.ActorSelection(new RootActorPath(address) / Self.Path.Elements).Tell(contact, Self);
     }
 
     /// <summary>A starting node gives up if one of its seeds belongs to another cluster. Nodes that it did not ask do not stop it.</summary>
@@ -348,11 +385,19 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     {
         if (!_peers.SetReachable(peer, isReachable)) return;
         _subscribers.ShowPeer(peer);
+        if (isReachable) StartBridge();
         if (isReachable) SendTo(peer, new MetadataMessage.Digest(_table.Durable.Digest, WantsAnswer: true));
         else Reply(_changes.Lost(peer));
         if (_peers.Reachable.Count > 0) return;
         _start.LostAllPeers();
         Start();
+    }
+
+    /// <summary>Akka.Cluster also admits a clone. So DistributedData gets nothing until a peer has accepted this process.</summary>
+    private void StartBridge()
+    {
+        if (!_usesBridge) _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [.. _table.Durable.Entries]));
+        _usesBridge = true;
     }
 
     /// <summary>Every message carries the side. Peers that decide about a split cluster should not have to wait for the next one.</summary>
@@ -384,8 +429,13 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
     private void Start()
     {
-        foreach (var effect in _start.Next(_table, _peers.Reachable.Count == 0, Now)) Run(effect);
+        Run(_start.Next(_table, IsAlone, Now));
         (_directory.WaitingFor, _directory.HadName) = (_start.WaitingFor, _directory.HadName || _start.HasName);
+    }
+
+    private void Run(IReadOnlyList<StartEffect> effects)
+    {
+        foreach (var effect in effects) Run(effect);
     }
 
     private void Run(StartEffect effect)
@@ -396,8 +446,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
                 Stage(stage.Entry);
                 break;
             case StartEffect.Ask ask:
-                var digest = new MetadataContact(_peers.Write(_table.Durable, new MetadataMessage.Digest(_table.Durable.Digest, WantsAnswer: true)));
-                Context.ActorSelection(new RootActorPath(ask.Address) / Self.Path.Elements).Tell(digest, Self);
+                Contact(ask.Address, new MetadataMessage.Digest(_table.Durable.Digest, WantsAnswer: true));
                 _links.Tell(new LinkProtocol.Asked(ask.Address));
                 break;
             case StartEffect.TryAgain again:

@@ -45,6 +45,9 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, Cluster
     private bool _hasHolderAnswered;
     private bool _isHolderGone;
 
+    // A process that a peer reaches under this node's name, although this one has taken the name.
+    private Address? _rival;
+
     /// <summary>True while this process is the node of its name.</summary>
     public bool HasName => _ownFacts is not null;
 
@@ -155,6 +158,18 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, Cluster
         return true;
     }
 
+    /// <summary>A peer says that it reaches another process under this node's name. Returns what to do.</summary>
+    public IReadOnlyList<StartEffect> RivalReported(Address rival, bool isAlone)
+    {
+        if (!HasName || !isAlone) return [];
+        _rival = rival;
+        return [new StartEffect.Ask(rival)];
+    }
+
+    /// <summary>A process answers under this node's name. If the cluster reaches only that one, this one is a copy.</summary>
+    public IReadOnlyList<StartEffect> RivalAnswered(Address address, bool isAlone) =>
+        address == _rival && isAlone ? [YieldTo(address)] : [];
+
     /// <summary>Nothing listens at this address. True if the process that was asked had it: call <see cref="Next"/>.</summary>
     public bool HolderIsGone(Address address)
     {
@@ -230,10 +245,14 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, Cluster
                 AskHolder(_holder!.Remote, effects);
                 return false;
             default:
-                effects.Add(Refuse($"Another node named {node.Name} runs at {_holder!.Remote}. Give this node a name of its own and an empty data directory, or stop the other node first."));
+                effects.Add(YieldTo(_holder!.Remote));
                 return false;
         }
     }
+
+    private StartEffect YieldTo(Address holder) => Refuse(
+        $"Another node named {node.Name} runs at {holder}. "
+        + "Give this node a name of its own and an empty data directory, or stop the other node first.");
 
     private void TakeName(MetadataEntry? known, List<StartEffect> effects)
     {

@@ -19,7 +19,8 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
     public TimeSpan? NextDeadline => _all.Min(change => change.Missing is null ? (TimeSpan?)null : change.Deadline);
 
     /// <summary>The caller waits for this entry.</summary>
-    public void Add(MetadataEntry entry, IActorRef caller) => _all.Add(new Change(entry, caller));
+    public void Add(MetadataEntry entry, IActorRef caller, bool hasLeft = false) =>
+        _all.Add(new Change(entry, caller) { Nodes = hasLeft ? 0 : 1 });
 
     /// <summary>An entry is on this node's disk.</summary>
     /// <param name="entry">What the durable table holds under that name.</param>
@@ -33,13 +34,16 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
     }
 
     /// <summary>A node has these entries, or newer ones, on its disk.</summary>
-    public IReadOnlyList<Answer> Confirmed(NodeName node, IEnumerable<EntryVersion> versions)
+    /// <remarks>A removed node is waited for, but does not count: it would hide that a member is missing.</remarks>
+    public IReadOnlyList<Answer> Confirmed(NodeName node, IEnumerable<EntryVersion> versions, bool hasLeft = false)
     {
         foreach (var version in versions)
         {
             foreach (var change in _all)
             {
-                if (version.Name == change.Entry.Name && version.Against(change.Entry.Version) >= 0 && change.Missing?.Remove(node) == true) change.Nodes++;
+                if (version.Name != change.Entry.Name || version.Against(change.Entry.Version) < 0) continue;
+                var wasMissing = change.Missing?.Remove(node) == true;
+                if (wasMissing && !hasLeft) change.Nodes++;
             }
         }
 
@@ -97,7 +101,7 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
 
         public TimeSpan Deadline { get; set; }
 
-        /// <summary>Nodes that have it on disk, this one included.</summary>
-        public int Nodes { get; set; } = 1;
+        /// <summary>Nodes that have it on disk and were not removed, this one included.</summary>
+        public int Nodes { get; set; }
     }
 }

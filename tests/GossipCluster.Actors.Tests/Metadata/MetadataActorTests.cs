@@ -101,6 +101,24 @@ public sealed class MetadataActorTests : TestKit
     }
 
     [Fact]
+    public async Task A_removed_node_is_waited_for_but_not_counted()
+    {
+        var metadata = await StartInRingAsync();
+        Assert.True(RingOf(N1, N2).TryRemove(N2, N1, out var gone, out _));
+        metadata.Tell(new MetadataProtocol.Learned([gone!]));
+        await SaveAllAsync(1);
+        await ReachAsync(metadata, N2);
+
+        var put = _directory.PutTypeAsync(Carts(), TestContext.Current.CancellationToken).AsTask();
+        await SaveAllAsync(1);
+        var update = Assert.Single((await EntriesAsync()).Known);
+        Assert.False(put.IsCompleted);
+        Send(metadata, N2, new MetadataMessage.Has([update.Version]));
+
+        Assert.Equal(new SchemaReply(null, 1), await put);
+    }
+
+    [Fact]
     public async Task A_node_that_does_not_confirm_in_time_is_not_counted()
     {
         var metadata = await StartInRingAsync(options: Options with { SpreadWait = TimeSpan.FromMilliseconds(100) });

@@ -23,7 +23,7 @@ public static class MetadataExchange
             MetadataMessage.Versions versions => new Outcome([.. Compare(table, versions)], []),
             MetadataMessage.Request request => new Outcome([.. EntriesIn(request.Names.Select(table.Find).OfType<MetadataEntry>())], []),
             MetadataMessage.Entries entries => new Outcome([.. AnswerTo(table, entries)], [.. entries.Known.Where(entry => !ReferenceEquals(table.Merge(entry), table))]),
-            MetadataMessage.Has or MetadataMessage.Refused => new Outcome([], []),
+            MetadataMessage.Has or MetadataMessage.Refused or MetadataMessage.NameInUse => new Outcome([], []),
             _ => throw new UnreachableException($"No answer to message {message.GetType().Name}."),
         };
     }

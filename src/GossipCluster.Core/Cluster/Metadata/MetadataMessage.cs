@@ -47,6 +47,10 @@ public abstract record MetadataMessage
     /// <summary>Tells the receiver that it does not belong to this cluster.</summary>
     /// <param name="Sentence">The reason, for the operator.</param>
     public sealed record Refused(string Sentence) : MetadataMessage;
+
+    /// <summary>Tells the receiver that the sender reaches another process under the receiver's name.</summary>
+    /// <param name="Holder">The address of that process.</param>
+    public sealed record NameInUse(string Holder) : MetadataMessage;
 }
 
 /// <summary>A message together with what every message reports about its sender.</summary>
@@ -85,7 +89,8 @@ public sealed record MetadataEnvelope(NodeName From, ClusterIdentity Cluster, bo
             (4, ArrayOf(new Form<MetadataEntry>((ref reader) => MetadataEntry.Read(ref reader)!, (writer, entry) => entry.Write(writer)))
                 .As(known => new MetadataMessage.Entries(known), m => m.Known)),
             (5, Text(2_048).As(sentence => new MetadataMessage.Refused(sentence), m => m.Sentence)),
-            (6, Versions.As(known => new MetadataMessage.Has(known), m => m.Known))),
+            (6, Versions.As(known => new MetadataMessage.Has(known), m => m.Known)),
+            (7, Text(2_048).As(holder => new MetadataMessage.NameInUse(holder), m => m.Holder))),
         (from, cluster, knowsCluster, side, message) => new MetadataEnvelope(from, cluster, knowsCluster, side, message),
         envelope => (envelope.From, envelope.Cluster, envelope.KnowsCluster, envelope.ClusterSide, envelope.Message)));
 
