@@ -136,6 +136,7 @@ internal sealed class TestLinksActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<NodeName, long> _heard = [];
+    private readonly Dictionary<NodeName, Address> _heardFrom = [];
     private readonly NodeName _self;
     private readonly ClusterDirectory _directory;
     private readonly Dictionary<MessageKind, IActorRef> _subscribers = [];
@@ -167,7 +168,10 @@ internal sealed class TestLinksActor : ReceiveActor, IWithTimers
     {
         if (!_directory.View.Peers.TryGetValue(to, out var facts)) return;
         byte[] frame = [(byte)_self.Text.Length, .. Encoding.ASCII.GetBytes(_self.Text), .. body];
-        Context.ActorSelection(new RootActorPath(facts.Remote) / Self.Path.Elements).Tell(new MetadataContact(frame), Self);
+
+        // As in real links, the frames of a reachable peer say where it listens.
+        var address = _heard.ContainsKey(to) ? _heardFrom[to] : facts.Remote;
+        Context.ActorSelection(new RootActorPath(address) / Self.Path.Elements).Tell(new MetadataContact(frame), Self);
     }
 
     private void Heard(MetadataContact frame)
@@ -178,6 +182,7 @@ internal sealed class TestLinksActor : ReceiveActor, IWithTimers
             foreach (var listener in _subscribers.Values) listener.Tell(new LinkProtocol.ReachabilityChanged(from, IsReachable: true));
         }
 
+        _heardFrom[from] = Sender.Path.Address;
         _heard[from] = TimeProvider.System.GetTimestamp();
         var body = frame.Bytes.AsMemory(1 + frame.Bytes[0]);
         if (body.Length > 0 && _subscribers.TryGetValue((MessageKind)body.Span[0], out var subscriber)) subscriber.Tell(new LinkProtocol.Delivered(from, (MessageKind)body.Span[0], body[1..]));
