@@ -258,11 +258,11 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, Cluster
     {
         var isTakeover = _holder is not null && _holder.Remote != node.Remote;
         if (isTakeover) effects.Add(new StartEffect.Log("Took over the name {Node}: the process at {Address} does not answer", node.Name, _holder!.Remote));
-        var isNew = !HasName;
+        var wasNameless = !HasName;
         _ownFacts = new PeerFacts(Math.Max((_holder?.Incarnation ?? 0) + 1, node.Start), node.Remote, node.Http, node.Version) { Uid = node.Uid, Start = node.Start, Capabilities = node.Capabilities };
         var epoch = Math.Min(MetadataEntry.EpochMax, (known?.Epoch ?? 0) + (isTakeover ? TakeoverEpochs : 1));
         effects.Add(new StartEffect.Stage(MetadataEntry.Of(MetadataName.Node(node.Name), epoch, node.Name, PeerFactsValue.Of(_ownFacts))));
-        if (isNew) effects.Add(new StartEffect.ShowRing());
+        if (wasNameless) effects.Add(new StartEffect.ShowRing());
         _hadName = _showsRing = true;
     }
 
