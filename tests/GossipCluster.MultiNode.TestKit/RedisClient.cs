@@ -68,12 +68,13 @@ public sealed class RedisClient(Stream stream) : IDisposable
     private async Task<string> ReadNextAsync()
     {
         var line = await _reader.ReadLineAsync() ?? throw new EndOfStreamException();
-        if (line[0] is not ('$' or '*' or '%' or '~' or '>') || line[1] == '-') return line;
+        if (line[0] is not ('$' or '=' or '*' or '%' or '~' or '>') || line[1] == '-') return line;
         var count = int.Parse(line[1..], CultureInfo.InvariantCulture);
-        if (line[0] == '$')
+        if (line[0] is '$' or '=')
         {
             var text = new char[count + 2];
-            return await _reader.ReadBlockAsync(text) == text.Length ? new string(text, 0, count) : throw new EndOfStreamException();
+            if (await _reader.ReadBlockAsync(text) != text.Length) throw new EndOfStreamException();
+            return (line[0] == '=' ? "=" : "") + new string(text, 0, count);
         }
 
         var items = new string[line[0] == '%' ? 2 * count : count];

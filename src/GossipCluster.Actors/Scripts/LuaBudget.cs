@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Data.Redis;
 using KeraLua;
@@ -5,95 +6,178 @@ using static GossipCluster.Actors.Scripts.LuaApi;
 
 namespace GossipCluster.Actors.Scripts;
 
-/// <summary>Counts the memory, instructions and time of an interpreter. It is in native memory, where Lua's callbacks find it.</summary>
-internal unsafe struct LuaBudget
+/// <summary>Counts the memory and the work of an interpreter. A step is an instruction, or as much work inside a function.</summary>
+internal sealed unsafe class LuaBudget(ScriptMemory memory)
 {
-    /// <summary>An interpreter that has more is not reused, and counts towards the limit for all scripts.</summary>
-    public const int SmallBytes = 2 << 20;
+    private const int StepsMax = 100_000_000;
+    private const int StepsPerHook = 32;
+    private const int StepsPerAllocation = 4;
+    private const int AllocatedBytesPerStep = 64;
+    private const int CollectedBytesPerStep = 16;
 
-    public const int MillisecondsMax = 1000;
+    // A script pauses after either. Pauses change no result.
+    private const int StepsPerPause = 32 << 10;
+    private const int MillisecondsPerPause = 4;
 
-    private const int BytesMax = 64 << 20;
-    private const int ProcessBytesMax = 256 << 20;
-    private const int InstructionsMax = 30_000_000;
-    private const int StepInstructions = 32 << 10;
-
-    // One instruction can compare or copy whole strings. So strings are limited to the largest value, and time is checked often.
+    // One instruction can copy a whole string, so strings are limited to the largest value.
     private const int StringBytesMax = (4 << 20) + 64;
-    private const int StepMilliseconds = 4;
-    private const int CheckedInstructions = 32;
 
-    private static long _processBytes;
+    // Memory is taken from that of all scripts in such portions.
+    private const int PortionBytes = 64 << 10;
 
-    private long _instructions;
-    private long _milliseconds;
-    private long _resumedAt;
-    private bool _isRunning;
-    private bool _lacksMemory;
-    private nint _raisingHook;
+    // Nothing outside of Lua can count the search in a table whose keys collide, or whose slots are empty. This ends such a script.
+    private static readonly TimeSpan ProcessorTimeMax = TimeSpan.FromSeconds(5);
+
+    // Asking for the processor time is a system call, which short scripts are spared.
+    private static readonly TimeSpan UnmeasuredTime = TimeSpan.FromMilliseconds(10);
+
+    private long _takenBytes;
+    private long _pauseAtSteps;
+    private long _pauseAtMilliseconds;
+    private TimeSpan _elapsed;
+    private TimeSpan _processorTime;
+    private ScriptAbortedException? _end;
+
+    // Lua answers a refusal by collecting garbage and asking again. Only a refusal that stands ends the script.
+    private (nuint Size, ScriptAbortedException Reason)? _refusal;
 
     public long Bytes { get; private set; }
 
-    [UnmanagedCallersOnly]
-    public static void* Allocate(LuaBudget* budget, void* block, nuint oldSize, nuint size)
+    public long Steps { get; private set; }
+
+    /// <summary>False while managed code uses the interpreter, because a refusal raises an error.</summary>
+    public bool MayRefuse { get; set; }
+
+    private bool MustPause => _end is not null || Steps >= _pauseAtSteps;
+
+    public static LuaBudget Of(nint state)
     {
+        nint handle;
+        _ = lua_getallocf(state, &handle);
+        return GCHandle<LuaBudget>.FromIntPtr(handle).Target;
+    }
+
+    [UnmanagedCallersOnly]
+    public static void* Allocate(nint handle, void* block, nuint oldSize, nuint size)
+    {
+        var budget = GCHandle<LuaBudget>.FromIntPtr(handle).Target;
+
         // For a new block, Lua passes the type of the object in place of the old size.
         var growth = (long)size - (block is null ? 0 : (long)oldSize);
-        var sizeMax = block is null && oldSize == (nuint)LuaType.String ? StringBytesMax : BytesMax;
-        var shared = Math.Max(budget->Bytes + growth, SmallBytes) - Math.Max(budget->Bytes, SmallBytes);
-        if (budget->_isRunning && (size > oldSize || block is null)
-            && (size > (nuint)sizeMax || budget->Bytes + growth > BytesMax || (shared > 0 && _processBytes + shared > ProcessBytesMax)))
-        {
-            budget->_lacksMemory = true;
-            return null;
-        }
+        var isString = block is null && oldSize == (nuint)LuaType.String;
+        if (growth > 0 && budget.MayRefuse && !budget.Allows(size, growth, isString)) return null;
 
-        budget->Bytes += growth;
-        if (shared != 0) Interlocked.Add(ref _processBytes, shared);
+        budget.Bytes += growth;
         if (size > 0) return NativeMemory.Realloc(block, size);
         NativeMemory.Free(block);
         return null;
     }
 
-    /// <summary>Begins to count for a coroutine, whose present hook must raise an error.</summary>
-    public void Watch(nint thread)
+    /// <summary>Begins to count the instructions of a coroutine, and of those that it creates.</summary>
+    public static void Watch(nint thread) =>
+        lua_sethook(thread, (nint)(delegate* unmanaged<nint, nint, void>)&Hook, (int)LuaHookMask.Count, StepsPerHook);
+
+    public void Renew()
     {
-        _raisingHook = lua_gethook(thread);
-        lua_sethook(thread, (nint)(delegate* unmanaged<nint, nint, void>)&Check, (int)LuaHookMask.Count, CheckedInstructions);
+        Steps = 0;
+        _elapsed = TimeSpan.Zero;
+        _processorTime = TimeSpan.Zero;
     }
 
-    public void Renew() => (_instructions, _milliseconds) = (0, 0);
+    /// <summary>Counts work. Returns true if the script must yield.</summary>
+    public bool Spend(long steps)
+    {
+        Steps += steps;
+        _end ??= _refusal?.Reason;
+        if (Steps > StepsMax) _end ??= ScriptAbortedException.Exceeded($"its limit of {StepsMax} steps of computing");
+        return MustPause;
+    }
 
-    /// <summary>Counts bytes that were hashed for the script. Returns true if it should pause.</summary>
-    public bool Charge(int bytes) =>
-        _instructions / StepInstructions != (_instructions += (8 + (bytes / 64)) * CheckedInstructions) / StepInstructions;
+    /// <summary>The script ends when it yields next.</summary>
+    public void End(ScriptAbortedException reason) => _end ??= reason;
+
+    public void ThrowIfEnded()
+    {
+        if (_end is not null) throw _end;
+    }
+
+    /// <summary>Ends the script unless there is room for what managed code is about to allocate.</summary>
+    public void Require(long bytes)
+    {
+        if (TryTake(Bytes + bytes) is { } shortage) throw shortage;
+    }
+
+    /// <summary>Makes the share in the memory of all scripts as large as what the interpreter has.</summary>
+    public void Settle()
+    {
+        var needed = InPortions(Bytes);
+        if (needed != _takenBytes) memory.Change(needed - _takenBytes);
+        _takenBytes = needed;
+    }
 
     /// <summary>Runs the coroutine until it yields, and returns how many values it has yielded: none for a pause.</summary>
     public int Resume(nint thread, int arguments)
     {
-        (_isRunning, _resumedAt) = (true, Environment.TickCount64);
+        _pauseAtSteps = Steps + StepsPerPause;
+        _pauseAtMilliseconds = Environment.TickCount64 + MillisecondsPerPause;
+        var startedAt = Stopwatch.GetTimestamp();
+        TimeSpan? before = _elapsed > UnmeasuredTime ? ProcessorTime.OfThisThread : null;
+        MayRefuse = true;
         var status = (LuaStatus)lua_resume(thread, 0, arguments, out var results);
-        (_isRunning, _milliseconds) = (false, _milliseconds + Environment.TickCount64 - _resumedAt);
-        if (_lacksMemory) throw ScriptAbortedException.Exceeded("its memory: 4 MiB a string, 64 MiB a script, 256 MiB for all scripts");
-        if (IsSpent(0)) throw ScriptAbortedException.Exceeded($"{InstructionsMax} instructions or {MillisecondsMax} ms");
+        MayRefuse = false;
+        _elapsed += Stopwatch.GetElapsedTime(startedAt);
+        if (before is not null) _processorTime += ProcessorTime.OfThisThread - before.Value;
+
+        Settle();
+        Spend(0);
+        ThrowIfEnded();
+        if (_processorTime > ProcessorTimeMax)
+            throw ScriptAbortedException.Exceeded($"its limit of {ProcessorTimeMax.TotalSeconds} s of processor time");
         return status == LuaStatus.Yield ? results : throw ScriptAbortedException.Exceeded("the limits of the interpreter");
     }
 
+    /// <summary>In a hook, lua_yieldk returns normally. No C function of the library calls Lua code, so scripts can always yield.</summary>
     [UnmanagedCallersOnly]
-    private static void Check(nint thread, nint record)
+    private static void Hook(nint thread, nint record)
     {
-        LuaBudget* budget;
-        _ = lua_getallocf(thread, &budget);
-        budget->_instructions += CheckedInstructions;
-        var elapsed = Environment.TickCount64 - budget->_resumedAt;
-        var isSpent = budget->IsSpent(elapsed);
-        if (!isSpent && elapsed <= StepMilliseconds && budget->_instructions % StepInstructions != 0) return;
-
-        // In a hook, lua_yieldk returns normally. Code that a C function has called cannot yield, so there every instruction must fail.
-        if (lua_isyieldable(thread) != 0) _ = lua_yieldk(thread, 0, 0, 0);
-        else if (isSpent) lua_sethook(thread, budget->_raisingHook, (int)LuaHookMask.Count, 1);
+        var budget = Of(thread);
+        var mustPause = budget.Spend(StepsPerHook) || Environment.TickCount64 > budget._pauseAtMilliseconds;
+        if (mustPause && lua_isyieldable(thread) != 0) _ = lua_yieldk(thread, 0, 0, 0);
     }
 
-    private readonly bool IsSpent(long elapsed) =>
-        _lacksMemory || _instructions > InstructionsMax || _milliseconds + elapsed > MillisecondsMax;
+    private static long InPortions(long bytes) => (bytes + PortionBytes - 1) / PortionBytes * PortionBytes;
+
+    private bool Allows(nuint size, long growth, bool isString)
+    {
+        if (_refusal is { } earlier)
+        {
+            if (earlier.Size != size) End(earlier.Reason);
+            Steps += Bytes / CollectedBytesPerStep;
+            _refusal = null;
+        }
+
+        var shortage = isString && size > StringBytesMax
+            ? ScriptAbortedException.Exceeded("its limit of 4 MiB in a string")
+            : TryTake(Bytes + growth);
+        if (shortage is null) Steps += StepsPerAllocation + (growth / AllocatedBytesPerStep);
+        else _refusal = (size, shortage);
+        return shortage is null;
+    }
+
+    /// <summary>Returns null if the interpreter may have so many bytes in all.</summary>
+    private ScriptAbortedException? TryTake(long bytes)
+    {
+        if (bytes <= _takenBytes) return null;
+        if (bytes > memory.ScriptBytesMax) return OutOfMemory($"its limit of {memory.ScriptBytesMax >> 20} MiB of memory");
+
+        var needed = InPortions(bytes);
+        if (!memory.TryTake(needed - _takenBytes, isLarge: needed > ScriptMemory.SmallBytes))
+            return OutOfMemory($"what other scripts have left of their common {memory.BytesMax >> 20} MiB of memory");
+
+        _takenBytes = needed;
+        return null;
+
+        static ScriptAbortedException OutOfMemory(string limit) => ScriptAbortedException.Exceeded(
+            $"{limit}, which follows the memory limit of the node: DOTNET_GCHeapHardLimit, or that of its container");
+    }
 }

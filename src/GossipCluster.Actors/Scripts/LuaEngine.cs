@@ -5,14 +5,18 @@ using GossipCluster.Core.Data.Redis;
 namespace GossipCluster.Actors.Scripts;
 
 /// <summary>Runs scripts that were written for Redis (docs/scripts.md). Interpreters are reused, with their compiled scripts.</summary>
-public sealed class LuaEngine : IScriptEngine
+/// <param name="heapBytesMax">The memory limit of the process, of which scripts get a part.</param>
+public sealed class LuaEngine(long heapBytesMax) : IScriptEngine
 {
-    private const int IdleCountMax = 16;
-
     private readonly ConcurrentStack<LuaInterpreter> _idle = [];
 
     /// <summary>The engine of this process.</summary>
-    public static LuaEngine Shared { get; } = new();
+    public static LuaEngine Shared { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    internal ScriptMemory Memory { get; } = new(heapBytesMax);
+
+    /// <summary>Idle interpreters hold at most an eighth of the memory of scripts, unless there is only one.</summary>
+    private long IdleCountMax => Math.Max(1, Memory.BytesMax / 8 / ScriptMemory.SmallBytes);
 
     /// <summary>The name of a script: its SHA-1 in lower-case hexadecimal digits.</summary>
 #pragma warning disable CA5350 // The protocol prescribes it.
@@ -21,21 +25,15 @@ public sealed class LuaEngine : IScriptEngine
 
     /// <inheritdoc/>
     public IScriptRun Start(
-        ReadOnlySpan<byte> script, ReadOnlySpan<ReadOnlyMemory<byte>> keys, ReadOnlySpan<ReadOnlyMemory<byte>> arguments, int seed)
-    {
-        var interpreter = Take();
-        interpreter.Start(script, keys, arguments, seed);
-        return new Run(this, interpreter);
-    }
+        ReadOnlySpan<byte> script, ReadOnlySpan<ReadOnlyMemory<byte>> keys, ReadOnlySpan<ReadOnlyMemory<byte>> arguments, int seed) =>
+        Begin(script, keys, arguments, seed);
 
     /// <summary>Returns why a script does not compile; null if it does.</summary>
     public string? ErrorOf(ReadOnlySpan<byte> script)
     {
-        var interpreter = Take();
-        using var run = new Run(this, interpreter);
-        interpreter.Start(script, [], [], seed: null);
         try
         {
+            using var run = Begin(script, [], [], seed: null);
             RedisReply? result = null;
             while (result is null) result = run.Advance(null).Result;
             return (result as RedisReply.Failure)?.Text;
@@ -46,11 +44,27 @@ public sealed class LuaEngine : IScriptEngine
         }
     }
 
+    private Run Begin(
+        ReadOnlySpan<byte> script, ReadOnlySpan<ReadOnlyMemory<byte>> keys, ReadOnlySpan<ReadOnlyMemory<byte>> arguments, int? seed)
+    {
+        var interpreter = Take();
+        try
+        {
+            interpreter.Start(script, keys, arguments, seed);
+            return new Run(this, interpreter);
+        }
+        catch (ScriptAbortedException)
+        {
+            interpreter.Dispose();
+            throw;
+        }
+    }
+
     private LuaInterpreter Take()
     {
         try
         {
-            return _idle.TryPop(out var idle) ? idle : new LuaInterpreter();
+            return _idle.TryPop(out var idle) ? idle : new LuaInterpreter(Memory);
         }
         catch (DllNotFoundException)
         {
@@ -62,13 +76,15 @@ public sealed class LuaEngine : IScriptEngine
     {
         private bool _hasEnded;
 
+        public long Steps => interpreter.Steps;
+
         public ScriptStep Advance(RedisReply? reply) => interpreter.Advance(reply);
 
         public void Dispose()
         {
             if (_hasEnded) return;
             _hasEnded = true;
-            if (interpreter.IsReusable && engine._idle.Count < IdleCountMax) engine._idle.Push(interpreter);
+            if (interpreter.IsReusable && engine._idle.Count < engine.IdleCountMax) engine._idle.Push(interpreter);
             else interpreter.Dispose();
         }
     }

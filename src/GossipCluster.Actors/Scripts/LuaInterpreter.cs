@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Actors.Scripts.LuaApi;
 
@@ -8,75 +7,106 @@ namespace GossipCluster.Actors.Scripts;
 /// <summary>A Lua state whose coroutine in sandbox.lua runs one script after another. The finalizer frees an abandoned run.</summary>
 internal sealed unsafe class LuaInterpreter : SafeHandle
 {
-    private static readonly string[] Modules = ["lua51", "patterns", "cjson", "cmsgpack", "struct", "sandbox"];
+    // What the state has with its library, and what a string in a table costs beside its bytes.
+    private const int LibraryBytes = 384 << 10;
+    private const int WordBytes = 48;
 
-    private readonly LuaBudget* _budget = (LuaBudget*)NativeMemory.AllocZeroed((nuint)sizeof(LuaBudget));
+    private static readonly string[] Modules =
+    [
+        "values", "operators", "base", "coroutine", "string", "patterns", "table", "math", "bit", "cjson", "cmsgpack", "struct", "redis",
+        "sandbox",
+    ];
+
+    private readonly LuaBudget _budget;
     private readonly nint _thread;
+    private GCHandle<LuaBudget> _budgetHandle;
     private Request _last;
     private int _pushed;
 
-    public LuaInterpreter()
+    public LuaInterpreter(ScriptMemory memory)
         : base(0, ownsHandle: true)
     {
-        handle = lua_newstate(&LuaBudget.Allocate, _budget);
+        // This fails if the library is missing, before anything is taken that would have to be given back.
+        Marshal.Prelink(typeof(LuaApi).GetMethod(nameof(lua_close))!);
+        _budget = new LuaBudget(memory);
+        _budget.Require(LibraryBytes);
+        _budgetHandle = new GCHandle<LuaBudget>(_budget);
+        handle = lua_newstate(&LuaBudget.Allocate, GCHandle<LuaBudget>.ToIntPtr(_budgetHandle));
         luaL_openlibs(handle);
+        LuaHost.Register(handle);
         Array.ForEach(Modules, Load);
         _thread = lua_tothread(handle, -1);
-        _budget->Watch(_thread);
     }
 
-    /// <summary>The last value that the coroutine yields. The same numbers are in sandbox.lua.</summary>
+    /// <summary>The last value that the coroutine yields. The same numbers are in redis.lua and sandbox.lua.</summary>
     private enum Request
     {
         None = 0,
-        Sha1 = 1,
         Resp2Command = 2,
         Resp3Command = 3,
-        NextScript = 4,
+        Resp2Result = 4,
+        Resp3Result = 5,
     }
 
     public override bool IsInvalid => handle == 0;
 
-    public bool IsReusable => _last == Request.NextScript && _budget->Bytes <= LuaBudget.SmallBytes;
+    public bool IsReusable => _last is Request.Resp2Result or Request.Resp3Result && _budget.Bytes <= ScriptMemory.SmallBytes;
+
+    public long Steps => _budget.Steps;
 
     /// <summary>Without a seed, the script is only compiled.</summary>
     public void Start(
         ReadOnlySpan<byte> script, ReadOnlySpan<ReadOnlyMemory<byte>> keys, ReadOnlySpan<ReadOnlyMemory<byte>> arguments, int? seed)
     {
+        _last = Request.None;
+        _budget.Renew();
+        _budget.Require(script.Length + BytesOf(keys) + BytesOf(arguments));
+        LuaBudget.Watch(_thread);
+
         var stack = new LuaStack(_thread);
         stack.Push(script);
         stack.Push(keys);
         stack.Push(arguments);
-        if (seed is { } number) lua_pushnumber(_thread, number);
-        (_last, _pushed) = (Request.None, seed is null ? 3 : 4);
-        _budget->Renew();
+        if (seed is { } number) lua_pushinteger(_thread, number);
+        _pushed = seed is null ? 3 : 4;
     }
 
     /// <inheritdoc cref="IScriptRun.Advance"/>
     public ScriptStep Advance(RedisReply? reply)
     {
-        if (reply is not null) new LuaStack(_thread).Push(reply, isResp3: _last == Request.Resp3Command);
-        for (var count = _budget->Resume(_thread, _pushed); count > 0; count = _budget->Resume(_thread, _pushed))
+        if (reply is not null)
         {
-            var (stack, request) = (new LuaStack(_thread), (Request)lua_tonumberx(_thread, -1, 0));
-            stack.Pop();
-            var step = request == Request.NextScript ? new ScriptStep(Result: stack.PopReply()) : new ScriptStep(stack.PopWords());
-            (_last, _pushed) = (request, 1);
-            if (request != Request.Sha1) return step;
-            var text = step.Command![0].Span;
-            stack.Push(Encoding.ASCII.GetBytes(LuaEngine.Sha1Of(text)));
-            if (_budget->Charge(text.Length)) return default;
+            _budget.Require(reply.Size);
+            new LuaStack(_thread).Push(reply, isResp3: _last == Request.Resp3Command);
         }
 
-        _pushed = 0;
-        return default;
+        var count = _budget.Resume(_thread, _pushed);
+        _pushed = count == 0 ? 0 : 1;
+        if (count == 0) return default;
+
+        var request = (Request)lua_tonumberx(_thread, -1, 0);
+        var stack = new LuaStack(_thread) { KeepsBooleans = request == Request.Resp3Result };
+        stack.Pop();
+        var isCommand = request is Request.Resp2Command or Request.Resp3Command;
+        var step = isCommand ? new ScriptStep(stack.PopWords()) : new ScriptStep(Result: stack.PopReply());
+        _budget.Settle();
+        _last = request;
+        return step;
     }
 
     protected override bool ReleaseHandle()
     {
         lua_close(handle);
-        NativeMemory.Free(_budget);
+        _budget.Settle();
+        _budgetHandle.Dispose();
         return true;
+    }
+
+    private static long BytesOf(ReadOnlySpan<ReadOnlyMemory<byte>> words)
+    {
+        long bytes = 0;
+        foreach (var word in words) bytes += WordBytes + word.Length;
+        return bytes;
     }
 
     private void Load(string module)

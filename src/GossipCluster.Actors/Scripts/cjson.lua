@@ -3,8 +3,8 @@ local find, sub, match = string.find, string.sub, string.match
 
 -- Each setting has a function that takes and returns these values.
 local defaults = { __index = {
-  encode_max_depth = { 1000 }, decode_max_depth = { 1000 }, encode_number_precision = { 14 }, encode_keep_buffer = { true },
-  encode_invalid_numbers = { false }, decode_invalid_numbers = { true }, encode_sparse_array = { false, 2, 10 },
+  encode_max_depth = { 1000.0 }, decode_max_depth = { 1000.0 }, encode_number_precision = { 14.0 }, encode_keep_buffer = { true },
+  encode_invalid_numbers = { false }, decode_invalid_numbers = { true }, encode_sparse_array = { false, 2.0, 10.0 },
 } }
 local settings
 function resetJson() settings = setmetatable({}, defaults) end
@@ -19,39 +19,55 @@ for letter, character in pairs(unescaped) do escaped[character] = '\\' .. letter
 
 -- Returns 0 for a table that is written as an object.
 local function lengthOf(value)
-  local length, count = 0, 0
+  local length, count, hugeCount = 0, 0, 0
   for key in next, value do
-    if math.type(key) ~= 'integer' or key < 1 then return 0 end
+    if type(key) ~= 'number' or key < 1 or key // 1 ~= key then return 0 end
     length, count = math.max(length, key), count + 1
+    if key >= 2 ^ 31 then hugeCount = hugeCount + 1 end
   end
+
+  -- In Redis, the length overflows with such a key. The result then depends on which key comes last.
+  if hugeCount == count then return 0 end
+  if hugeCount > 0 then unsupported('cjson.encode for a table with whole keys both below and above 2^31') end
   local converts, ratio, safeLength = table.unpack(settings.encode_sparse_array)
   if ratio == 0 or length <= safeLength or length <= ratio * count then return length end
-  return converts and 0 or error('Cannot serialise table: excessively sparse array')
+  return converts and 0 or fail('Cannot serialise table: excessively sparse array')
 end
 
 local function encodeNumber(value)
-  local allowed = value - value == 0 or settings.encode_invalid_numbers[1] or error('Cannot serialise number: must not be NaN or Inf')
+  local allowed = value - value == 0 or settings.encode_invalid_numbers[1] or fail('Cannot serialise number: must not be NaN or Inf')
   return allowed == 'null' and 'null' or value ~= value and 'nan'
-    or string.format('%.' .. settings.encode_number_precision[1] .. 'g', value)
+    or string.format('%.' .. text(settings.encode_number_precision[1]) .. 'g', value)
+end
+
+local function encodeString(s)
+  spend(2 * #s)
+  return '"' .. string.gsub(s, '[%c"\\/]', escaped) .. '"'
+end
+
+local function encodeKey(key)
+  if type(key) == 'number' then return '"' .. encodeNumber(key) .. '"' end
+  return type(key) == 'string' and encodeString(key) or fail('Cannot serialise ' .. type(key) .. ': table key must be a number or string')
 end
 
 local function encode(value, depth)
   local kind = type(value)
-  if kind == 'string' then return '"' .. string.gsub(value, '[%c"\\/]', escaped) .. '"' end
+  if kind == 'string' then return encodeString(value) end
   if kind == 'number' then return encodeNumber(value) end
   if kind == 'boolean' then return tostring(value) end
   if value == nil or value == null then return 'null' end
-  if kind ~= 'table' then error('Cannot serialise ' .. kind .. ': type not supported') end
-  if depth > settings.encode_max_depth[1] then error('Cannot serialise, excessive nesting') end
+  if kind ~= 'table' then fail('Cannot serialise ' .. kind .. ': type not supported') end
+  if depth > settings.encode_max_depth[1] then fail('Cannot serialise, excessive nesting (' .. depth .. ')') end
+  value = tableOf(value)
   local parts = {}
   for i = 1, lengthOf(value) do parts[i] = encode(rawget(value, i), depth + 1) end
   if #parts > 0 then return '[' .. table.concat(parts, ',') .. ']' end
-  for key, item in next, value do parts[#parts + 1] = encode(text(key)) .. ':' .. encode(item, depth + 1) end
+  for key, item in next, value do parts[#parts + 1] = encodeKey(key) .. ':' .. encode(item, depth + 1) end
   sortFields(parts)
   return '{' .. table.concat(parts, ',') .. '}'
 end
 
-local function expected(what, at) error('Expected ' .. what .. ' but found invalid token at character ' .. at) end
+local function expected(what, at) fail('Expected ' .. what .. ' but found invalid token at character ' .. at) end
 
 -- Returns the next character that is not a space, and the position after it.
 local function mark(json, at) return match(json, '^[ \t\r\n]*(.?)()', at) end
@@ -76,16 +92,19 @@ end
 
 local closers, literals = { ['['] = ']', ['{'] = '}' }, { ['true'] = true, ['false'] = false, null = null }
 
+local function decodeWord(json, at)
+  local word, after = match(json, '^([%w.+()_-]*)()', at)
+  if literals[word] ~= nil then return literals[word], after end
+  local isStrict = find(word, '^%-?[%d.]') and not find(word, '^%-?0[%dxX]')
+  local isAllowed = not find(word, '^%.') and (isStrict or settings.decode_invalid_numbers[1])
+  return isAllowed and parseNumber(word) or expected('value', at), after
+end
+
 local function decode(json, from, depth)
   local first, at = mark(json, from)
   if first == '"' then return decodeString(json, at) end
-  if not closers[first] then
-    local word, after = match(json, '^([%w.+-]*)()', at - #first)
-    if literals[word] ~= nil then return literals[word], after end
-    local isAllowed = settings.decode_invalid_numbers[1] or find(word, '^%-?%d') and not find(word, '^%-?0[%dxX]')
-    return isAllowed and (word == 'nan' and 0 / 0 or library.tonumber(word)) or expected('value', at - #first), after
-  end
-  if depth > settings.decode_max_depth[1] then error('Found too many nested data structures') end
+  if not closers[first] then return decodeWord(json, at - #first) end
+  if depth > settings.decode_max_depth[1] then fail('Found too many nested data structures') end
   local result, separator, after = {}, mark(json, at)
   if separator == closers[first] then return result, after end
   repeat
@@ -101,15 +120,26 @@ local function decode(json, from, depth)
   return separator == closers[first] and result or expected('a comma or ' .. closers[first], at - 1), at
 end
 
-library.cjson = {
-  null = null,
-  encode = function(value) return encode(value, 1) end,
-  decode = function(json)
-    local value, at = decode(text(json), 1, 1)
-    if mark(text(json), at) ~= '' then expected('the end', at) end
-    return value
-  end,
-}
+local function onlyArgument(...)
+  if select('#', ...) ~= 1 then fail('bad argument (expected 1 argument)') end
+  return (...)
+end
+
+local cjson = { _NAME = 'cjson', _VERSION = '2.1.0', null = null }
+library.cjson = cjson
+
+function cjson.new() unsupported('cjson.new') end
+function cjson.encode(...) return encode(onlyArgument(...), 1) end
+
+function cjson.decode(...)
+  local json = text(onlyArgument(...))
+  if string.byte(json, 2) == 0 then fail('JSON parser does not support UTF-16 or UTF-32') end
+  json = beforeZero(json)
+  spend(2 * #json)
+  local value, at = decode(json, 1, 1)
+  if mark(json, at) ~= '' then expected('the end', at) end
+  return value
+end
 
 local switches = { [true] = true, on = true, [false] = false, off = false }
 
@@ -117,17 +147,20 @@ local function settingOf(name, old, new)
   if new == nil then return old end
   if type(old) == 'number' then
     local least, most = name == 'encode_sparse_array' and 0 or 1, name == 'encode_number_precision' and 14 or 0x7fffffff
-    return whole(new) >= least and whole(new) <= most and whole(new) or error('expected integer between ' .. least .. ' and ' .. most)
+    new = int(new)
+    return new >= least and new <= most and new + 0.0 or fail('expected integer between ' .. least .. ' and ' .. most)
   end
+  if type(new) == 'string' then new = beforeZero(new) end
   if switches[new] ~= nil then return switches[new] end
-  return name == 'encode_invalid_numbers' and new == 'null' and new or error('invalid option for ' .. name)
+  return name == 'encode_invalid_numbers' and new == 'null' and new or fail('invalid option for ' .. name)
 end
 
 for name in pairs(defaults.__index) do
-  library.cjson[name] = function(...)
+  cjson[name] = function(...)
+    if select('#', ...) > #settings[name] then fail('bad argument (found too many arguments)') end
     local given, values = { ... }, {}
-    for i, old in ipairs(settings[name]) do values[i] = settingOf(name, old, given[i]) end
-    settings[name] = values
+    settings[name] = table.move(settings[name], 1, #settings[name], 1, values)
+    for i, old in ipairs(values) do values[i] = settingOf(name, old, given[i]) end
     return table.unpack(values)
   end
 end

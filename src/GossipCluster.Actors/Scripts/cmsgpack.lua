@@ -20,6 +20,7 @@ end
 
 function writers.table(value, depth)
   if depth == DEPTH_MAX then return '\xc0' end
+  value = tableOf(value)
   local parts, count, isArray, below = {}, 0, true, depth + 1
   for _ in next, value do
     count = count + 1
@@ -34,11 +35,14 @@ function writers.table(value, depth)
 end
 
 -- By tag. A reader takes the position of its tag, and returns the value and the position after it.
-local readers = setmetatable({}, { __index = function(_, tag) error(tag and 'Bad data format in input.' or 'Missing bytes in input.') end })
+local readers = setmetatable({}, { __index = function(_, tag) fail(tag and 'Bad data format in input.' or 'Missing bytes in input.') end })
 
 local function readArray(bytes, count, at)
   local result = {}
-  for i = 1, count do result[i], at = readers[byte(bytes, at)](bytes, at) end
+  for i = 1, count do
+    result[i], at = readers[byte(bytes, at)](bytes, at)
+    if result[i] == nil then afterStore(result, i) end
+  end
   return result, at
 end
 
@@ -68,27 +72,35 @@ end
 for i, layout in ipairs { '>xf', '>xd', '>xI1', '>xI2', '>xI4', '>xI8', '>xi1', '>xi2', '>xi4', '>xi8' } do
   readers[0xc9 + i] = function(bytes, at)
     local number, after = unpack(layout, bytes, at)
-    return number < 0 and layout == '>xI8' and number + 2 ^ 64 or number * 1.0, after
+    return number * 1.0, after
   end
 end
 
--- Returns the offset of the rest, or -1 at the end, and then the values.
+-- Returns the offset of the rest, or -1 at the end, and then the values. Without a limit and an offset, it returns only all values.
 local function decodeSome(bytes, countMax, offset)
-  local values, count, at = {}, 0, (offset or 0) + 1
-  while at <= #bytes and count < countMax do
+  bytes = text(bytes)
+  if offset < 0 or countMax < 0 or offset > #bytes then fail('Invalid request to unpack with this offset and limit.') end
+  local takesAll = countMax == 0 and offset == 0
+  local values, count, at = {}, 0, offset + 1
+  while at <= #bytes and (takesAll or count < countMax) do
     count = count + 1
+    checkResultCount(count, 1)
     values[count], at = readers[byte(bytes, at)](bytes, at)
   end
-  return at > #bytes and -1 or at - 1, library.unpack(values, 1, count)
+  if takesAll then return table.unpack(values, 1, count) end
+  return at > #bytes and -1.0 or at - 1.0, table.unpack(values, 1, count)
 end
 
-library.cmsgpack = {
-  pack = function(...)
-    local values = table.pack(...)
-    for i = 1, values.n do values[i] = writers[type(values[i])](values[i], 0) end
-    return table.concat(values)
-  end,
-  unpack = function(bytes) return select(2, decodeSome(bytes, math.huge)) end,
-  unpack_one = function(bytes, offset) return decodeSome(bytes, 1, offset) end,
-  unpack_limit = decodeSome,
-}
+local cmsgpack = { _NAME = 'cmsgpack', _VERSION = 'lua-cmsgpack 0.4.0' }
+library.cmsgpack = cmsgpack
+
+function cmsgpack.pack(...)
+  anyValue(...)
+  local values = table.pack(...)
+  for i = 1, values.n do values[i] = writers[type(values[i])](values[i], 0) end
+  return table.concat(values)
+end
+
+function cmsgpack.unpack(bytes) return decodeSome(bytes, 0, 0) end
+function cmsgpack.unpack_one(bytes, offset) return decodeSome(bytes, 1, long(offset, 0)) end
+function cmsgpack.unpack_limit(bytes, countMax, offset) return decodeSome(bytes, long(countMax), long(offset, 0)) end

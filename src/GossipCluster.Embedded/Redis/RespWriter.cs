@@ -20,12 +20,22 @@ internal readonly struct RespWriter(ReplyBytes output, bool isResp3)
             case RedisReply.Absent when isResp3: Line('_', string.Empty); break;
             case RedisReply.Absent absent: Line(absent.IsArray ? '*' : '$', -1); break;
             case RedisReply.Aggregate many: Write(many.Items, isResp3 ? many.Shape : ReplyShape.List); break;
-            case RedisReply.Bulk bulk:
-                Line('$', bulk.Bytes.Length);
-                output.Append(bulk.Bytes);
+            case RedisReply.Bulk bulk: Sized('$', bulk.Bytes); break;
+            case RedisReply.Resp3Value value when !isResp3: Write(value.InResp2); break;
+            case RedisReply.Resp3Value { Type: Resp3Type.Verbatim } text: Sized((char)text.Type, text.Bytes); break;
+            case RedisReply.Resp3Value value:
+                output.Write([(byte)value.Type]);
+                output.Append(value.Bytes);
                 output.Write("\r\n"u8);
                 break;
         }
+    }
+
+    private void Sized(char kind, ReadOnlyMemory<byte> bytes)
+    {
+        Line(kind, bytes.Length);
+        output.Append(bytes);
+        output.Write("\r\n"u8);
     }
 
     private void Write(IReadOnlyList<RedisReply> items, ReplyShape shape)

@@ -49,7 +49,8 @@ internal static class ScriptCommands
             throw new RedisCommandException("CROSSSLOT A script is atomic only on one key, so it cannot have several. Use one hash.");
         onlyReads |= DeclaresNoWrites(script.Span);
         var mayPublish = !onlyReads && client.Caller!.May(Access.Write, Actors.Store.BucketType.Redis.Name, ChannelCommands.Bucket);
-        var rights = (client.Server.Memory.IsShort ? ScriptRights.None : ScriptRights.Grow);
+        var rights = ScriptRights.Resp3Values;
+        if (!client.Server.Memory.IsShort) rights |= ScriptRights.Grow;
         if (mayPublish) rights |= ScriptRights.Publish;
         var (command, key) = keyCount == 0 ? ("EVAL.KEYLESS", NoKey) : (onlyReads ? "EVAL.READ" : "EVAL.WRITE", words[0]);
         var call = new KeyCall(command, key, [Digit((int)rights), script, Digit(keyCount), .. words]);
@@ -66,7 +67,7 @@ internal static class ScriptCommands
         var items = (reply as Aggregate)?.Items ?? [reply];
         if (items[0] is Failure failure) client.Server.Statistics.CountIfUnsupportedScript(failure.Text);
         for (var i = 1; i < items.Count; i += 2) client.PublishBeforeReply(((Bulk)items[i]).Bytes, ((Bulk)items[i + 1]).Bytes);
-        return items[0];
+        return ScriptResults.Unwrap(items[0]);
     }
 
     private static async ValueTask<RedisReply?> ManageAsync(RedisConnection client, Arguments args)

@@ -22,6 +22,7 @@ public sealed class ScriptClusterSpec : ClusterTest
 
         await UntilAsync("*[*[*[+OK]]]", async () => await second.RunAsync($"EVALSHA {await first.RunAsync(Load)} 1 k SET k v"));
         await UntilAsync("*[*[*[v]]]", () => first.RunAsync($"EVALSHA_RO {call} GET k"));
+        await UntilAsync("*[7]", () => second.RunAsync("EVAL return{{big_number='7'}} 1 k"));
         await UntilAsync("-NOPERM This", () => second.RunAsync($"EVALSHA {call} PUBLISH c m"));
         await UntilAsync("-NOPERM The", () => second.RunAsync("SCRIPT FLUSH"));
         await UntilAsync("+OK; -NOPERM The", () => second.RunAsync($"SELECT 1; EVALSHA {call} SET k v"));

@@ -15,6 +15,9 @@ public interface IScriptEngine
 /// <summary>One run of a script, in short steps.</summary>
 public interface IScriptRun : IDisposable
 {
+    /// <summary>How much the script has computed so far, in the time of simple instructions.</summary>
+    long Steps { get; }
+
     /// <summary>Runs the next step. Throws <see cref="ScriptAbortedException"/> if the script exceeds a budget.</summary>
     /// <param name="reply">The reply to the last step if that was a <see cref="ScriptStep.Command"/>, otherwise null.</param>
     ScriptStep Advance(RedisReply? reply);
@@ -31,4 +34,7 @@ public sealed class ScriptAbortedException(string message) : Exception(message)
 {
     /// <summary>The script has used too much of something.</summary>
     public static ScriptAbortedException Exceeded(string budget) => new($"ERR The script exceeded {budget}. Nothing was changed.");
+
+    /// <summary>The script needs something that would give another result than in Redis.</summary>
+    public static ScriptAbortedException Unsupported(string feature) => new($"ERR Scripts cannot use {feature}. Nothing was changed.");
 }

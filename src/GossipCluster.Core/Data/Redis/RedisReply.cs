@@ -22,6 +22,19 @@ public enum ReplyShape
     Push = 4,
 }
 
+/// <summary>The types that RESP2 lacks and only scripts return. The numbers are their marks in RESP3, and are on the wire.</summary>
+public enum Resp3Type
+{
+    /// <summary><c>t</c> or <c>f</c>.</summary>
+    Boolean = '#',
+
+    /// <summary>Digits.</summary>
+    BigNumber = '(',
+
+    /// <summary>A format of three bytes, a colon, and a text.</summary>
+    Verbatim = '=',
+}
+
 /// <summary>The reply to a Redis command, for any version of the protocol.</summary>
 public abstract record RedisReply
 {
@@ -94,6 +107,20 @@ public abstract record RedisReply
     {
         /// <inheritdoc/>
         public override long Size => OverheadBytes + Bytes.Length;
+    }
+
+    /// <summary>A value that only scripts return. It has no form on the wire: see <see cref="ScriptResults"/>.</summary>
+    /// <param name="Type">Its type.</param>
+    /// <param name="Bytes">What follows the type in RESP3, without a length or the end of the line.</param>
+    public sealed record Resp3Value(Resp3Type Type, ReadOnlyMemory<byte> Bytes) : RedisReply
+    {
+        /// <summary>What a client of RESP2 gets.</summary>
+        public RedisReply InResp2 => Type switch
+        {
+            Resp3Type.Boolean => Of(Bytes.Span.SequenceEqual("t"u8)),
+            Resp3Type.Verbatim => new Bulk(Bytes["txt:".Length..]),
+            _ => new Bulk(Bytes),
+        };
     }
 
     /// <summary>Several replies.</summary>

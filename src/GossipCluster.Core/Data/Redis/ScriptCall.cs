@@ -16,6 +16,9 @@ public enum ScriptRights
 
     /// <summary>PUBLISH.</summary>
     Publish = 2,
+
+    /// <summary>A result with the types of RESP3. Older nodes cannot unwrap them: see <see cref="ScriptResults"/>.</summary>
+    Resp3Values = 4,
 }
 
 /// <summary>How the errors begin that say that a script needs more than this store offers.</summary>
@@ -35,8 +38,11 @@ public static class ScriptRefusals
 /// </remarks>
 internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, ScriptRights rights, bool mayWrite)
 {
-    // The work of a command and of a pause, expressed in bytes. See KeyDraft.Work.
+    // The work of a command and of computing, expressed in bytes. See KeyDraft.Work.
     private const int CommandBytes = 256;
+    private const int StepsPerByte = 8;
+
+    // A busy machine causes more pauses. So they shorten the slice, but count towards no limit.
     private const int PauseBytes = 16 << 10;
 
     // As for PUBLISH outside of scripts.
@@ -81,18 +87,20 @@ internal sealed class ScriptCall(KeyDraft key, ReadOnlyMemory<byte>[] keys, Scri
 
     private async Sliced<RedisReply> Finish(IScriptRun run)
     {
-        var (step, workMax) = (run.Advance(null), key.Work + KeyCommand.ReplyBytesMax);
+        var workMax = key.Work + KeyCommand.ReplyBytesMax;
+        var step = run.Advance(null);
         while (step.Result is null)
         {
             var before = key.Work;
-            key.Work += step.Command?.Sum(word => Slicer.LookupBytes + word.Length) + CommandBytes ?? PauseBytes;
+            key.Work += step.Command?.Sum(word => Slicer.LookupBytes + word.Length) + CommandBytes ?? 0;
             var reply = step.Command is null ? null : await Answer(step.Command);
             if (key.Work > workMax) throw ScriptAbortedException.Exceeded($"{KeyCommand.ReplyBytesMax} bytes of commands and replies");
-            await key.Slicer.Visit(key.Work - before);
+            await key.Slicer.Visit(step.Command is null ? PauseBytes : key.Work - before);
             step = run.Advance(reply);
         }
 
-        _reply[0] = step.Result;
+        key.Work += run.Steps / StepsPerByte;
+        _reply[0] = rights.HasFlag(ScriptRights.Resp3Values) ? ScriptResults.Wrap(step.Result) : ScriptResults.InResp2(step.Result);
         return new Aggregate(_reply, ReplyShape.List);
     }
 
