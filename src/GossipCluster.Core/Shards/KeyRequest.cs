@@ -95,6 +95,13 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>The answer of the node that coordinated in place of this one.</summary>
     public CoordinationMessage.Relayed? Relayed { get; protected set; }
 
+    /// <summary>True if a strict part of the quorum needs more copies than a decision has when it takes effect.</summary>
+    public bool NeedsMoreThanMajority => (command.Quorum.InAllRegions && hosted.Regions.Length > 1)
+        || Math.Max(command.Quorum.Pw, command.Quorum.NodeConfirms) > (command.Quorum.N / 2) + 1;
+
+    /// <summary>True if a strict part of the quorum needs more than the copy of the coordinator.</summary>
+    public bool NeedsOtherCopies => NeedsMoreThanMajority || Math.Max(command.Quorum.Pw, command.Quorum.NodeConfirms) > 1;
+
     protected RequestParts Parts => parts;
 
     protected ShardContext Shard => parts.Shard;
@@ -144,7 +151,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     {
         Trace?.Relayed(from, relayed.Outcome);
         (Relayed, Replies) = (relayed, replies ?? Replies);
-        Advance(WriteInput.Relayed(from, relayed.Outcome));
+        Advance(WriteInput.Relayed(from, relayed.ReportedOutcome));
 
         // A late report of a node that did not coordinate the write in the end must not contribute its clock to a later answer.
         Relayed = null;
@@ -189,6 +196,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
             HasOlderMembers = Shard.HasOlderCounters,
             LacksTimedCovers = Shard.LacksTimedCovers,
             RefusedUpTo = Shard.RefusedUpTo,
+            NeedsMoreThanMajority = NeedsMoreThanMajority,
         };
 
     protected void Forward(NodeName to, TimeSpan beginBy)
@@ -219,7 +227,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
         End(outcome);
         if (Origin is null) Reply(WriteReplies.For(this, outcome, Shard));
-        else if (Replies is null) Reply(new CoordinationMessage.Relayed(Origin.Call, outcome, hosted.Replica.Clock, null));
+        else if (Replies is null) Reply(CoordinationMessage.Relayed.Of(Origin.Call, outcome, hosted.Replica.Clock));
         else Reply(new CoordinationMessage.RelayedReplies(Origin.Call, outcome, hosted.Replica.Clock, Replies));
     }
 

@@ -222,6 +222,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         var command = read.Command with { Timeout = read.EndsAt - shard.Now, AtLeast = read.Needed };
         var again = Add(read.Client, command, read.Hosted, read.Trace, isLarge: true);
         again.NeedsStates = true;
+        again.IsSecondAttempt = true;
         FeedSoon(again, ReadInput.Start);
     }
 
@@ -243,6 +244,9 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                 break;
             case ReadOutcome.NotFound:
                 read.Client.Send(new ReadReply.NotFound(read.ClockOf(digest: 0)));
+                break;
+            case ReadOutcome.Unsatisfied { Kind: UnmetQuorum.Token } when read.IsSecondAttempt:
+                read.Client.Send(new ReadReply.Unsatisfied("A replica that has newer changes stopped answering during the read; retry"));
                 break;
             case ReadOutcome.Unsatisfied { Kind: UnmetQuorum.Token } when read.Command.AtLeast is null:
                 read.Client.Send(new ReadReply.Unsatisfied(

@@ -40,6 +40,9 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
 
     private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
 
+    /// <summary>A plain pop takes its element before others have a copy. If it must then fail without them, the element is lost.</summary>
+    private bool MayRunPlain => Command.Deciding == Deciding.IfPossible && !NeedsOtherCopies;
+
     /// <summary>0: ask the same voter again. 1: ask the next one, and later all again. 2: waiting does not help.</summary>
     public static int SeverityOf(RefusalReason reason) => reason switch { RefusalReason.Busy => 0, RefusalReason.NotSynced => 1, _ => 2 };
 
@@ -51,7 +54,7 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         {
             case { Kind: WriteInputKind.Tick } when _region is not null: Ask(_region); break;
             case { Kind: WriteInputKind.Tick } when Shard.Now >= EndsAt: Abandon(); break;
-            case { Kind: WriteInputKind.Start } when Origin is null && OutOfReach() is WriteOutcome.Unsatisfied unmet:
+            case { Kind: WriteInputKind.Start } when Origin is null && OutOfReach() is { } unmet:
                 End(unmet);
                 Client!.Send(new WriteReply.Unavailable($"Nothing was changed. {unmet.Sentence}", WriteReplies.RetryAfter));
                 break;
@@ -109,6 +112,7 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         var quorum = Command.Quorum;
         var wantsMore = Math.Max(Math.Max(quorum.W, quorum.Dw), Math.Max(quorum.Pw, quorum.NodeConfirms)) > copies || quorum.InAllRegions;
 
+        Replies = _result.Staged.Replies;
         if (_result.Staged.Error is { } error) Refuse(error);
         else if (wantsMore && MayBeApplied) MakePlain(new(Key, Command.Type, Unchanged, quorum) { TimeToLive = null }, this);
         else Succeed(copies, isShort: false);
@@ -142,12 +146,12 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
             Observed = null;
         }
 
-        if (OutOfReach() is { } unmet) Answer(unmet);
+        if (OutOfReach() is { } unmet) Answer(unmet with { IsUnapplied = !MayBeApplied });
         else Admit(Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? EndsAt) ? null : RefusalReason.Busy);
     }
 
-    /// <summary>As for a plain write. Otherwise each pop would take an element and then fail.</summary>
-    private WriteOutcome? OutOfReach()
+    /// <summary>As for a plain write. Otherwise each request would take effect and then fail.</summary>
+    private WriteOutcome.Unsatisfied? OutOfReach()
     {
         if (OnlyReads || Command.Quorum is { Pw: 0, NodeConfirms: 0, InAllRegions: false }) return null;
         var options = new WriteOptions { HedgeDelay = RetryPause, RequestTimeout = RetryPause };
@@ -209,7 +213,7 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
         var outcome = new WriteOutcome.NoCoordinator(NoCoordinatorReason.Refused, reason);
         End(outcome);
         if (Origin is not null) Reply(new CoordinationMessage.NotTaken(Origin.Call, reason));
-        else if (Command.Deciding == Deciding.IfPossible && !IsBrief(reason)) MakePlain(Command, Client!);
+        else if (MayRunPlain && !IsBrief(reason)) MakePlain(Command, Client!);
         else Client!.Send(WriteReplies.Undecided(reason, holder.Voters, Shard));
     }
 
@@ -221,7 +225,6 @@ internal sealed class RunningDecision(RequestParts parts, HostedReplica hosted, 
 
     private void Succeed(int copies, bool isShort)
     {
-        Replies = _result.Staged.Replies;
         WriteOutcome outcome = new WriteOutcome.Written(copies, copies, copies, isShort);
         if (_result.Staged.IsIdDropped)
         {

@@ -51,6 +51,9 @@ internal sealed class RunningRead(
     /// <summary>True if peers must not condense their states.</summary>
     public bool NeedsStates { get; set; }
 
+    /// <summary>True if the context of the command is not the client's, but what a first attempt has seen.</summary>
+    public bool IsSecondAttempt { get; set; }
+
     /// <summary>True if a peer has sent a state that cannot be joined.</summary>
     public bool HasCondensed { get; set; }
 

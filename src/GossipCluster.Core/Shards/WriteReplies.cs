@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -23,6 +24,9 @@ internal static class WriteReplies
             IsIdDropped = written.IsIdDropped,
             Replies = write.Replies,
         },
+        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet => new WriteReply.Unavailable(unmet.Sentence, RetryAfter),
+        WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
+            new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
@@ -65,6 +69,17 @@ internal static class WriteReplies
         await reader.Scan(slicer);
         return reader;
     }
+
+    /// <summary>
+    /// True if commands have taken effect, their replies may be the only copy of what they removed, and only W or DW is unmet. These
+    /// are sloppy, so the write counts as short.
+    /// </summary>
+    private static bool MustDeliver(KeyRequest write) => write.Replies?.Any(HasData) == true && (write is RunningDecision
+        ? !write.NeedsMoreThanMajority
+        : !write.NeedsOtherCopies && write.Operation is Operation.RunCommands { HasTakingCommand: true });
+
+    private static bool HasData(RedisReply reply) =>
+        reply is RedisReply.Bulk or RedisReply.Real || (reply is RedisReply.Aggregate many && many.Items.Any(HasData));
 
     /// <summary>
     /// The clock for the client's next token: the coordinator's, and the client's own. The coordinator need not have seen what the client has, but the client's next read must

@@ -104,6 +104,21 @@ public sealed class ManyIdsTests
         Assert.IsType<ReadReply.Unsatisfied>(read.Reply);
     }
 
+    [Fact]
+    public void A_second_attempt_that_fails_does_not_blame_a_context()
+    {
+        Diverge();
+        var states = _world.Hold<CoordinationMessage.StateRead>(from: _world[1]);
+
+        var read = _world.BeginRead(_world[3], Counter);
+        _world.SettleUntil(() => states.Count > 0);
+        _world.Crash(_world[1]);
+        _world.Crash(_world[2]);
+        _world.SettleUntil(() => read.Reply is not null);
+
+        Assert.Contains("stopped answering", Assert.IsType<ReadReply.Unsatisfied>(read.Reply).Sentence, StringComparison.Ordinal);
+    }
+
     private Int128 ValueReadBy(int reader) =>
         Assert.IsType<DataValue.Counter>(Assert.IsType<ReadReply.Found>(_world.ReadBy(_world[reader], Counter)).Value).Sum;
 

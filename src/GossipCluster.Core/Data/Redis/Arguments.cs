@@ -21,6 +21,9 @@ public sealed class Arguments(IReadOnlyList<ReadOnlyMemory<byte>> words)
     /// <summary>How many arguments were not read yet.</summary>
     public int Left => _words.Count - _next;
 
+    /// <summary>The name and all arguments.</summary>
+    internal IReadOnlyList<ReadOnlyMemory<byte>> Words => _words;
+
     /// <summary>Reads any bytes.</summary>
     public ReadOnlyMemory<byte> Next() => Left > 0 ? _words[_next++] : throw RedisCommandException.Syntax;
 

@@ -75,11 +75,17 @@ internal sealed class CommandRunner(
             RedisReply reply;
             try
             {
-                reply = await Run(key, run.Commands[count - first], run.OnlyReads || !key.IsStaged);
-            }
-            catch (RedisCommandException failure)
-            {
-                reply = new RedisReply.Failure(failure.Message);
+                try
+                {
+                    reply = await Run(key, run.Commands[count - first], run.OnlyReads || !key.IsStaged);
+                }
+                catch (RedisCommandException failure)
+                {
+                    reply = new RedisReply.Failure(failure.Message);
+                }
+
+                if (!run.IsAtomic) key.Guard?.End([reply]);
+                else if (count == replies.Length - 1) key.Guard?.End(replies.Take(count).Append(reply));
             }
             catch (ScriptAbortedException failure)
             {

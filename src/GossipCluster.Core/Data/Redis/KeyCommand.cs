@@ -78,6 +78,9 @@ public sealed class KeyCommand
             && All.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text[..length], out var command) ? command : null;
     }
 
+    /// <summary>True if a call with these words, without the key, returns what it removes.</summary>
+    internal bool IsTaking(IReadOnlyList<ReadOnlyMemory<byte>> words) => Takes || TakesWith?.Invoke([.. words]) == true;
+
     /// <summary>Runs the command. If it fails, it throws <see cref="RedisCommandException"/>.</summary>
     internal async Sliced<RedisReply> Run(KeyDraft key, Arguments args)
     {
@@ -85,7 +88,9 @@ public sealed class KeyCommand
         await key.Refresh();
         if (Name == ReplyRoom.Name) return await _run(key, args);
         if (Use == KeyUse.Edit || (Use == KeyUse.Read && !key.Exists)) key.RequireWholeKey();
+        key.Guard?.Admit(this, args);
         var reply = await _run(key, args);
+        key.Guard?.Note(this, reply);
         key.Work += reply.Size;
         if (Use == KeyUse.Read) key.Require(reply.Size <= ReplyBytesMax ? reply : throw ReplyTooLarge);
         key.Room -= reply.Size;

@@ -50,6 +50,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     /// <summary>True if a command has failed because this replica may have only a part of the key.</summary>
     public bool IsIncomplete { get; private set; }
 
+    /// <summary>Null unless the write <see cref="WriteContext.NeedsMoreThanMajority"/>.</summary>
+    public RemovalGuard? Guard { get; private set; }
+
     /// <summary>The time to live of new keys of the bucket type.</summary>
     public TimeSpan DefaultTimeToLive { get; private set; }
 
@@ -60,6 +63,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
         (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
         _hasOlderMembers = context.HasOlderMembers;
         _lacksTimedCovers = context.LacksTimedCovers;
+        Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
         return Restart(tree, run);
     }
@@ -69,13 +73,14 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     {
         (Work, Room, IsIncomplete, _random) = (0, run.Room > 0 ? run.Room : long.MaxValue, false, run.Seed);
         _view = new KeyView(tree, table, Now);
+        Guard?.End([]);
         return this;
     }
 
     /// <summary>Ends a request. Forgets its key and its arguments, which may be large.</summary>
     public KeyDraft Release()
     {
-        (_view, _index) = (null, null);
+        (_view, _index, Guard) = (null, null, null);
         Args.Start([]);
         return this;
     }

@@ -44,7 +44,25 @@ public abstract record CoordinationMessage(ulong Call)
     /// <param name="Outcome">The outcome.</param>
     /// <param name="Clock">The coordinator's durable clock after the write, for the context token.</param>
     /// <param name="State">The key's state, if it was requested.</param>
-    public sealed record Relayed(ulong Call, WriteOutcome Outcome, DotSet Clock, Record? State) : CoordinationMessage(Call);
+    public sealed record Relayed(ulong Call, WriteOutcome Outcome, DotSet Clock, Record? State) : CoordinationMessage(Call)
+    {
+        /// <summary>An unmet strict quorum with an empty clock means that nothing was applied.</summary>
+        internal WriteOutcome ReportedOutcome =>
+            Outcome is WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Pw or UnmetQuorum.NodeConfirms or UnmetQuorum.Region } unmet
+                ? unmet with { IsUnapplied = Clock.IsEmpty }
+                : Outcome;
+
+        /// <summary>A report without a state, which also older nodes can read. See <see cref="ReportedOutcome"/>.</summary>
+        internal static Relayed Of(ulong call, WriteOutcome outcome, DotSet clock) => outcome switch
+        {
+            WriteOutcome.Unsatisfied { IsUnapplied: true } unmet => new(call, unmet with { IsUnapplied = false }, DotSet.Empty, null),
+
+            // The replica has handed off the write in the meantime.
+            WriteOutcome.Unsatisfied { Kind: not UnmetQuorum.Disk } when clock.IsEmpty =>
+                new(call, new WriteOutcome.TimedOut(0), clock, null),
+            _ => new(call, outcome, clock, null),
+        };
+    }
 
     /// <summary>The result of forwarded commands that have run.</summary>
     public sealed record RelayedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, IReadOnlyList<RedisReply> Replies) : CoordinationMessage(Call);

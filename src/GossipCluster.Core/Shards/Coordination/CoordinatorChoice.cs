@@ -26,6 +26,9 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
     /// <summary>When the next Tick is due.</summary>
     public readonly TimeSpan NextDeadline => _hedgeAt < Deadline ? _hedgeAt : Deadline;
 
+    /// <summary>True if a node that was given up may have applied the operation.</summary>
+    public readonly bool MayBeApplied => _uncertain is not null;
+
     private ulong NextPrimary => Candidates.FirstOf(candidates.Primaries & reachable.Nodes & ~_tried);
 
     /// <summary>The caller has passed a change of reachability to its <see cref="ReachableNodes"/> before.</summary>
@@ -99,6 +102,8 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
         // The node answered, so it is reachable, even if it found no reachable coordinator itself.
         if (outcome is WriteOutcome.NoCoordinator none) return Refused(node, none.LastRefusal ?? RefusalReason.NotAPrimary, now);
         _forwarded &= ~node;
+        if (outcome is WriteOutcome.Unsatisfied { IsUnapplied: true })
+            return _forwarded == 0 ? WriteEffect.Answer(_uncertain ?? outcome) : null;
         _uncertain = outcome;
         return outcome is WriteOutcome.Written || _forwarded == 0 ? WriteEffect.Answer(outcome) : null;
     }

@@ -17,9 +17,10 @@ internal sealed class RegionCopies(Candidates nodes, WriteQuorum quorum)
     public bool IsMet => Candidates.Count(_acked) >= _needed;
 
     /// <summary>The outcome if too few primaries can still acknowledge; otherwise null.</summary>
-    public WriteOutcome? Unmet => Candidates.Count(_acked | (nodes.Primaries & _reachable.Nodes & ~_refused)) is var most && most < _needed
-        ? new WriteOutcome.Unsatisfied(UnmetQuorum.Region, most, _needed)
-        : null;
+    public WriteOutcome.Unsatisfied? Unmet =>
+        Candidates.Count(_acked | (nodes.Primaries & _reachable.Nodes & ~_refused)) is var most && most < _needed
+            ? new WriteOutcome.Unsatisfied(UnmetQuorum.Region, most, _needed)
+            : null;
 
     public bool HasAsked(NodeName node) => (nodes.BitOf(node) & _asked) != 0;
 

@@ -61,9 +61,9 @@ internal sealed class WriteCoordination
     public bool WaitsForRegions => _regions.Length > 0;
 
     /// <summary>The outcome if the reachable nodes cannot meet the strict parts of the quorum; otherwise null.</summary>
-    public WriteOutcome? OutOfReach => _copies.CheckStrictQuorums() ?? UnmetRegion;
+    public WriteOutcome.Unsatisfied? OutOfReach => _copies.CheckStrictQuorums() ?? UnmetRegion;
 
-    private WriteOutcome? UnmetRegion => Array.Find(_regions, region => region.Unmet is not null)?.Unmet;
+    private WriteOutcome.Unsatisfied? UnmetRegion => Array.Find(_regions, region => region.Unmet is not null)?.Unmet;
 
     /// <summary>True if the node was to get a copy, so that its answer counts.</summary>
     public bool HasAsked(NodeName node)
@@ -124,7 +124,7 @@ internal sealed class WriteCoordination
                 effects.Add(forward);
                 break;
             case { Kind: WriteEffectKind.StageLocally } when OutOfReach is { } unmet:
-                Answer(unmet, effects);
+                Answer(unmet with { IsUnapplied = !_coordinator.MayBeApplied }, effects);
                 break;
             case { Kind: WriteEffectKind.StageLocally } stage:
                 _phase = Phase.Staging;

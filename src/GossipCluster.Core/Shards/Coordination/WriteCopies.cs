@@ -64,7 +64,7 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
     public readonly bool HasAsked(ulong node) => (node & _asked) != 0;
 
     /// <summary>Checks the strict conditions before anything is applied, as far as possible. Returns null if they can be met.</summary>
-    public WriteOutcome? CheckStrictQuorums()
+    public WriteOutcome.Unsatisfied? CheckStrictQuorums()
     {
         var primaries = Candidates.Count(candidates.Primaries & reachable.Nodes);
         var nodes = Candidates.Count(reachable.Nodes);

@@ -24,6 +24,9 @@ public abstract record WriteOutcome
     /// <param name="Wanted">The required number.</param>
     public sealed record Unsatisfied(UnmetQuorum Kind, int Got, int Wanted) : WriteOutcome
     {
+        /// <summary>True if this was known before the write began, so that no node has applied it. It is not on the wire.</summary>
+        public bool IsUnapplied { get; init; }
+
         /// <summary>The error text for the client, without the final newline.</summary>
         public string Sentence => UnmetQuorumSentences.Of(Kind, Got, Wanted);
     }

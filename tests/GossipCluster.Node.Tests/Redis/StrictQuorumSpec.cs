@@ -1,0 +1,35 @@
+using System.Net.Http.Json;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Node.Tests.Redis;
+
+public sealed class StrictQuorumSpec : ClusterTest
+{
+    private const string Refused = "-ERR Nothing was changed: this request returns what it removes";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public async Task With_all_primaries_no_request_returns_what_it_removes()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, Extra = ["--partitions", "4"] });
+        using var client = await RedisClient.ConnectAsync(cluster[0].RedisPort);
+        await Eventually.EqualAsync(":0; :0", _ => client.RunAsync("DELIFEQ k x; DELIFEQ jobs x"), Patience, Cancel);
+        Assert.Equal("+OK; :1", await client.RunAsync("SET k 7; RPUSH jobs a"));
+        using var http = new HttpClient { BaseAddress = cluster[0].Url };
+        (await http.PutAsJsonAsync("/types/redis/props", new { props = new { pw = "all" } }, Cancel)).EnsureSuccessStatusCode();
+
+        string[] takers =
+        [
+            "LPOP jobs", "BLPOP jobs 1", "LMPOP 1 jobs LEFT", "GETDEL k", "MULTI; GET k; DEL k; EXEC",
+            "EVAL return{redis.call('LPOP',KEYS[1])} 1 jobs",
+            "EVAL return{redis.call('GET',KEYS[1]),redis.call('DEL',KEYS[1])} 1 k",
+        ];
+        foreach (var taker in takers) Assert.Contains(Refused, await client.RunAsync(taker), StringComparison.Ordinal);
+
+        Assert.Matches($"^:8; {Refused}.*; :9$", await client.RunAsync("INCR k; GETSET k 0; INCR k"));
+        Assert.Equal("a; :1", await client.RunAsync("LINDEX jobs 0; LREM jobs 1 a"));
+        Assert.Equal(":1", await client.RunAsync("EVAL return(redis.call('GET',KEYS[1])=='9')and(redis.call('DEL',KEYS[1])) 1 k"));
+    }
+}
