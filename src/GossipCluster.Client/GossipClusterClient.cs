@@ -90,7 +90,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         using var response = await SendAsync(
             HttpMethod.Delete, key.KeyPath + options.Query(), null, options.Context, repeatable: true, cancel,
             makesId: options.IdempotencyKey is null, id: options.IdempotencyKey, conditions: options);
-        if (response.StatusCode == HttpStatusCode.NotFound) return false;
+        if (await IsMissingAsync(response, cancel)) return false;
         await ThrowUnlessDoneAsync(response, cancel);
         return true;
     }
@@ -99,7 +99,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     public async Task<bool> TouchAsync(DataKey key, TimeSpan timeToLive, CancellationToken cancel = default)
     {
         using var response = await SendAsync(HttpMethod.Post, $"{key.DatatypePath}?ttl={QueryText.SecondsOf(timeToLive)}", null, null, repeatable: true, cancel, makesId: true);
-        if (response.StatusCode == HttpStatusCode.NotFound && (await Problem.OfAsync(response, cancel)).Title == Problem.NotFound) return false;
+        if (await IsMissingAsync(response, cancel)) return false;
         await ThrowUnlessDoneAsync(response, cancel);
         return true;
     }
@@ -166,14 +166,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         options ??= ReadOptions.None;
         using var response = await SendAsync(HttpMethod.Get, key.DatatypePath + options.Query(), null, options.AtLeast, repeatable: true, cancel);
 
-        if (!response.IsSuccessStatusCode)
-        {
-            // 404 also means an unknown bucket type. A missing key has its own title, or a JSON body on servers that do not send problem details.
-            var problem = await Problem.OfAsync(response, cancel);
-            var isMissing = response.StatusCode == HttpStatusCode.NotFound && (problem.Title == Problem.NotFound || response.Content.Headers.ContentType?.MediaType == "application/json");
-            if (!isMissing) throw NotDone(response, problem);
+        if (await IsMissingAsync(response, cancel))
             return new Datum<JsonElement>(false, default, Header(response, ContextHeader)) { ETag = AbsentTag };
-        }
+        await ThrowUnlessDoneAsync(response, cancel);
 
         using var document = await ParseAsync(response, cancel);
         return new Datum<JsonElement>(true, document.RootElement.GetProperty("value").Clone(), ContextOf(response, document))
@@ -270,7 +265,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
                 response.Dispose();
                 _nodes.Failed(node);
             }
-            catch (Exception failed) when (failed is HttpRequestException or OperationCanceledException && !cancel.IsCancellationRequested)
+            catch (Exception failed) when (failed is HttpRequestException or OperationCanceledException or InvalidDataException
+                && !cancel.IsCancellationRequested)
             {
                 _nodes.Failed(node);
                 var sent = content?.IsSent ?? !IsNotConnected(failed);
@@ -296,6 +292,10 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     private static bool IsFromGateway(HttpResponseMessage response) =>
         response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout
         && response.Content.Headers.ContentType?.MediaType != Problem.MediaType && response.Headers.RetryAfter is null;
+
+    /// <summary>404 also means an unknown bucket type, or that a proxy does not know the address.</summary>
+    private static async Task<bool> IsMissingAsync(HttpResponseMessage response, CancellationToken cancel) =>
+        response.StatusCode == HttpStatusCode.NotFound && (await Problem.OfAsync(response, cancel)).IsMissingKey;
 
     private static async Task<bool> DidNothingAsync(HttpResponseMessage response, string path, CancellationToken cancel) =>
         response.StatusCode == HttpStatusCode.ServiceUnavailable
@@ -334,7 +334,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     private static HttpClient CreateHttp(GossipClusterClientOptions options, TimeSpan connectionLifetime)
     {
-        var http = new HttpClient(new ConnectionErrors(options.Handler?.Invoke() ?? new SocketsHttpHandler
+        var http = new HttpClient(new Decompression(new ConnectionErrors(options.Handler?.Invoke() ?? new SocketsHttpHandler
         {
             ConnectTimeout = options.ConnectTimeout,
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
@@ -343,7 +343,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             AllowAutoRedirect = false,
             SslOptions = { RemoteCertificateValidationCallback = options.CertificateCheck },
             UseProxy = false,
-        }))
+        })))
         {
             Timeout = Timeout.InfiniteTimeSpan,
             DefaultRequestHeaders = { Accept = { new("application/json"), new(Problem.MediaType) } },
@@ -393,6 +393,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     private static async Task ThrowUnlessDoneAsync(HttpResponseMessage response, CancellationToken cancel)
     {
         if (!response.IsSuccessStatusCode) throw NotDone(response, await Problem.OfAsync(response, cancel));
+
+        // The sign-in page of a proxy has status 200, although no node has got the request.
+        if (Problem.IsWebPage(response)) throw NotJson(response, wrong: null);
     }
 
     private static GossipClusterException NotDone(HttpResponseMessage response, Problem problem) => new(
@@ -415,7 +418,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         }
     }
 
-    private static GossipClusterException NotJson(HttpResponseMessage response, JsonException wrong)
+    private static GossipClusterException NotJson(HttpResponseMessage response, JsonException? wrong)
     {
         var node = response.RequestMessage?.RequestUri?.Authority;
         return new(Failure.NoAnswer, $"{node} answered with something other than JSON. Is it a GossipCluster node?", wrong)

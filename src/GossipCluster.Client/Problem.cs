@@ -28,10 +28,17 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <inheritdoc cref="GossipClusterException.IsSoldOut"/>
     public bool IsSoldOut { get; private init; }
 
+    /// <summary>True if a key does not exist. Servers that do not send problem details say that in a JSON body.</summary>
+    public bool IsMissingKey => Title == NotFound || (Title is null && Sentence.Contains("\"notfound\"", StringComparison.Ordinal));
+
+    /// <summary>True if the answer is HTML, which a node never sends to a request for JSON.</summary>
+    public static bool IsWebPage(HttpResponseMessage response) => response.Content.Headers.ContentType?.MediaType == "text/html";
+
     /// <summary>Reads the problem from an error answer.</summary>
     public static async Task<Problem> OfAsync(HttpResponseMessage response, CancellationToken cancel)
     {
         var body = (await response.Content.ReadAsStringAsync(cancel)).TrimEnd('\n');
+        if (!response.IsSuccessStatusCode && (IsWebPage(response) || body.Length == 0)) return OfOtherServer(response);
         if (response.Content.Headers.ContentType?.MediaType != MediaType) return new Problem(null, body);
         try
         {
@@ -46,6 +53,13 @@ internal sealed record Problem(string? Title, string Sentence)
             // A proxy between client and node may have cut the body. Show what arrived.
             return new Problem(null, body);
         }
+    }
+
+    private static Problem OfOtherServer(HttpResponseMessage response)
+    {
+        var status = $"{(int)response.StatusCode} {response.ReasonPhrase}".TrimEnd();
+        var cause = IsWebPage(response) ? "with a web page. It comes from a proxy or another server, not from a node" : "without a reason";
+        return new Problem(null, $"{response.RequestMessage?.RequestUri?.Authority} answered {status} {cause}.");
     }
 
     private static string? TextOf(JsonElement problem, string name) =>

@@ -112,6 +112,7 @@ internal static class GossipClusterHttp
         app.UseRouting();
         app.UseAuthentication();
         app.UseAuthorization();
+        app.Use(Conditions.RefuseUncheckedAsync);
         app.Use(services.GetRequiredService<ClientLimits>().RunAsync);
 
         var data = app.MapGroup(string.Empty).WithTags("Data").Needs(Access.Read, Access.Write);

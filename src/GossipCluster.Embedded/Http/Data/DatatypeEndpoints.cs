@@ -46,7 +46,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         data.MapRead(Route, ReadAsync).WithQuery(ReadParameters);
         data.MapRead(bucket + "/keys/{key}", ReadAsync).WithQuery(ReadParameters);
         data.MapPost(Route, (Delegate)WriteAsync).WithConditions().WithQuery(WriteParameters).WithExamples(Operations);
-        data.MapPost(bucket + "/datatypes", (Delegate)CreateAsync).WithQuery(WriteParameters).WithExamples(Operations);
+        data.MapPost(bucket + "/datatypes", (Delegate)CreateAsync).WithConditions().WithQuery(WriteParameters).WithExamples(Operations);
         data.MapRead(bucket + "/datatypes", () => Results.NotFound()).ExcludeFromDescription();
         data.MapDelete(bucket + "/keys/{key}", (Delegate)DeleteAsync).WithConditions()
             .WithQuery("w", "dw", "pw", "node_confirms", "regions", "n_val", "timeout");

@@ -55,9 +55,13 @@ internal static class OpenApi
     /// <summary>Lists query parameters that the handler reads itself.</summary>
     public static RouteHandlerBuilder WithQuery(this RouteHandlerBuilder endpoint, params string[] names) => endpoint.WithMetadata(new QueryParameters(names));
 
-    /// <summary>Lists the headers of conditional writes.</summary>
+    /// <summary>Says that the handler checks the headers of conditional writes. Other endpoints that change something refuse them.</summary>
     public static RouteHandlerBuilder WithConditions(this RouteHandlerBuilder endpoint) =>
         endpoint.WithMetadata(new RequestHeaders(["If-Match", "If-None-Match"]));
+
+    /// <summary>True after <see cref="WithConditions"/>.</summary>
+    public static bool TakesConditions(this Endpoint endpoint) =>
+        endpoint.Metadata.OfType<RequestHeaders>().Any(headers => headers.Names is ["If-Match", ..]);
 
     /// <summary>Shows bodies that the handler reads itself.</summary>
     public static RouteHandlerBuilder WithExamples(this RouteHandlerBuilder endpoint, params (string Name, string Json)[] examples) =>

@@ -1,5 +1,7 @@
 using GossipCluster.Client;
 using GossipCluster.Core.Shards;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace GossipCluster.Node.Tests.Http.Data;
 
@@ -32,6 +34,43 @@ public class ConditionTests(MemoryNode node) : ConditionContract(node), IClassFi
 
         Assert.Equal((decisions, """{"type":"counter","value":1}""", 404), (count, read.Body, delete.Status));
         Assert.Matches("""200,"value":1,.*"status":204""", batch.Body);
+    }
+
+    [Theory]
+    [InlineData("If-Match", "\"1f\"")]
+    [InlineData("If-None-Match", "*")]
+    public async Task Every_route_that_changes_something_checks_or_refuses_a_condition(string header, string value)
+    {
+        await using var fresh = new MemoryNode();
+        await fresh.InitializeAsync();
+        await fresh.PostAsync("/types/counters/buckets/b/datatypes/k", "1");
+        var changes = (
+            from endpoint in fresh.Endpoints.OfType<RouteEndpoint>()
+            from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["POST"]
+            where method is not ("GET" or "HEAD")
+            select (method, path: string.Concat(endpoint.RoutePattern.PathSegments.Select(segment => $"/{ExampleOf(segment)}")))).ToList();
+
+        List<string> unconditional = [];
+        foreach (var (method, path) in changes)
+        {
+            var reply = await fresh.SendAsync(
+                method, path, "1"u8.ToArray(), "application/json", (header, value), ("Accept", "*/*, application/problem+json"));
+            if (!reply.Body.Contains("\"bad-condition\"") && !reply.Body.Contains("\"condition-failed\""))
+                unconditional.Add($"{method} {path}: {reply.Status}");
+        }
+
+        // A generated key does not exist yet, so it meets that condition.
+        Assert.Equal(value == "*" ? ["POST /types/counters/buckets/b/datatypes: 201"] : [], unconditional);
+        Assert.Contains(("DELETE", "/types/counters/buckets/b/props"), changes);
+
+        static string ExampleOf(RoutePatternPathSegment segment) => segment.Parts[0] switch
+        {
+            RoutePatternLiteralPart literal => literal.Content,
+            RoutePatternParameterPart { Name: "type" } => "counters",
+            RoutePatternParameterPart { Name: "n" or "partition" } => "3",
+            RoutePatternParameterPart { Name: "key" } => "k",
+            _ => "b",
+        };
     }
 
     [Fact]
@@ -88,14 +127,32 @@ public abstract class ConditionContract(IHttpNode node)
     [InlineData("If-Match", "\"\"", 412)]
     [InlineData("If-Match", "abc", 400)]
     [InlineData("If-Match", "", 400)]
+    [InlineData("If-Match", ",", 400)]
+    [InlineData("If-Match", "GZIPPED", 204)]
+    [InlineData("If-None-Match", "", 400)]
+    [InlineData("If-None-Match", ",", 400)]
+    [InlineData("If-None-Match", "GZIPPED", 412)]
+    [InlineData("If-None-Match", "W/GZIPPED", 412)]
     [InlineData("If-None-Match", "W/TAG", 412)]
     [InlineData("If-None-Match", "\"other\"", 204)]
     public async Task No_form_of_a_condition_is_ignored(string header, string value, int status)
     {
         var path = node.PathOf("counters");
         var tag = (await node.PostAsync(path + "?returnbody=true", "1")).Header("ETag");
+        var given = value.Replace("TAG", tag).Replace("GZIPPED", $"{tag![..^1]}-gzip\"");
 
-        Assert.Equal(status, (await node.PostAsync(path, "1", (header, value.Replace("TAG", tag)))).Status);
+        Assert.Equal(status, (await node.PostAsync(path, "1", (header, given))).Status);
+    }
+
+    [Theory]
+    [InlineData("W/TAG", "weak tag")]
+    [InlineData("\"other\"", "no tag that a node returns")]
+    public async Task A_tag_that_can_never_match_is_not_blamed_on_a_change(string value, string cause)
+    {
+        var path = node.PathOf("counters");
+        var tag = (await node.PostAsync(path + "?returnbody=true", "1")).Header("ETag");
+
+        Assert.Matches($"^412 .*{cause}", $"{await node.PostAsync(path, "1", ("If-Match", value.Replace("TAG", tag)))}");
     }
 
     [Fact]
