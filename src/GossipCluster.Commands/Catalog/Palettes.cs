@@ -60,6 +60,7 @@ public static class Palettes
         { Title: "limit-reached", IsSoldOut: true } => " Sold out: all nodes together have too little.",
         { Title: "limit-reached" } => " Out of reach: nodes that are away may have more. To see which: gossip cluster show",
         { Title: "unknown-bucket-type" } => " To list the bucket types: gossip types list",
+        { Title: "unavailable", MayHaveBeenApplied: false } => " To see why: gossip doctor",
         { Title: "quorum-not-reached", MayHaveBeenApplied: false } => " To see which nodes are away: gossip cluster show",
         { Title: "quorum-not-reached" } => " To see which nodes are away: gossip cluster show. A write may have been applied nevertheless: read the value before you repeat an increment.",
         { MayHaveBeenApplied: true } => " A change may have been applied nevertheless. Check before you repeat it.",

@@ -60,7 +60,7 @@ public static class ClusterPalette
         if (run.IsJson)
         {
             var handoff = progress.Replies.ToDictionary(node => node.Node, node => node.Error is null ? (object)node.Answer : new { error = node.Error }, StringComparer.Ordinal);
-            run.JsonLine(new { whole = isWhole, cluster = json, handoff });
+            run.JsonLine(new { whole = isWhole, cluster = json, handoff, shortage });
         }
         else
         {
@@ -68,21 +68,28 @@ public static class ClusterPalette
             run.Output.Table(
                 ["node", "ring", "weight", .. region, "zone", "reachable", "akka", "to hand off", "keys", "to receive"],
                 [.. cluster.All.Select(node => RowOf(node, progress.Answers.GetValueOrDefault(node.Name), hasRegions: region.Length > 0))]);
-            run.Output.Line($"{reachable} of {cluster.Members.Length} members are reachable. {progress.Sentence}");
+            var isUnknown = progress.IsDone && reachable < cluster.Members.Length;
+            var sentence = isUnknown ? "These have all their data. What the others hold or lack is unknown." : progress.Sentence;
+            run.Output.Line($"{reachable} of {cluster.Members.Length} members are reachable. {sentence}");
             if (shortage is not null) run.Output.Line(shortage);
         }
 
         return isWhole ? ExitCode.Done : ExitCode.WithFailures;
     }
 
-    /// <summary>A sentence if removed nodes are running while the ring has fewer members than copies; otherwise null.</summary>
+    /// <summary>A sentence if removed nodes are running while their region has fewer members than copies; otherwise null.</summary>
     private static async Task<string?> ShortageAsync(CommandRun run, ClusterAnswer cluster, CancellationToken cancel)
     {
-        if (Array.FindAll(cluster.Left, node => node.Reachable) is not [var first, ..] removed) return null;
+        if (!Array.Exists(cluster.Left, node => node.Reachable)) return null;
         var types = (await run.Node.GetAsync("/types", cancel)).GetProperty("types").EnumerateArray();
-        var copies = types.Select(type => type.GetProperty("n_val").GetInt32()).DefaultIfEmpty().Max();
+        var active = types.Where(type => !type.TryGetProperty("retired", out var retired) || !retired.GetBoolean());
+        var copies = active.Select(type => type.GetProperty("n_val").GetInt32()).DefaultIfEmpty().Max();
         var regions = cluster.Members.CountBy(member => member.Region ?? string.Empty, StringComparer.Ordinal);
-        if (regions.All(region => region.Value >= copies)) return null;
+        var small = regions.Where(region => region.Value < copies).Select(region => region.Key);
+
+        // A region that was removed as a whole has no members, and lacks none.
+        var removed = cluster.Left.Where(node => node.Reachable && small.Contains(node.Region ?? string.Empty, StringComparer.Ordinal));
+        if (removed.FirstOrDefault() is not { } first) return null;
         return $"Keys should have {copies} copies, but there are too few members. Running outside the ring: "
             + $"{string.Join(", ", removed.Select(node => node.Name))}. To add one again: gossip cluster join {first.Name}";
     }

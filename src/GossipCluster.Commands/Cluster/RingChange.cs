@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 
 namespace GossipCluster.Commands.Cluster;
@@ -53,42 +52,25 @@ internal static class RingChange
 
         run.Output.Progress($"{sentence}. Waiting until the data has moved.");
         var watch = Stopwatch.StartNew();
+        var wait = new HandoffWait(run, names, accepted.TextOf("standing"));
         var last = string.Empty;
         while (true)
         {
-            var (isDone, progress) = await CheckAsync(run, names, accepted.TextOf("standing"), cancel);
-            if (progress != last) run.Output.Progress(last = progress);
+            var (isDone, progress) = await wait.CheckAsync(cancel);
+            if (progress != last) run.Output.Progress(progress);
+            last = progress;
             if (isDone) break;
-            if (watch.Elapsed >= patience) throw new CommandException($"The ring is changed, but after {watch.Elapsed.TotalSeconds:0} s some data still has to move. {progress}", ExitCode.NotYet);
+            if (watch.Elapsed >= patience)
+            {
+                var late = $"The ring is changed, but after {watch.Elapsed.TotalSeconds:0} s the change is not complete.";
+                throw new CommandException($"{late} {progress}{await wait.DiskTroublesAsync(cancel)}", ExitCode.NotYet);
+            }
+
             await Task.Delay(CheckInterval, cancel);
         }
 
         if (run.IsJson) run.JsonLine(resultAfter(Math.Round(watch.Elapsed.TotalSeconds, 1)));
         else run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"Done after {watch.Elapsed.TotalSeconds:0.0} s."));
         return ExitCode.Done;
-    }
-
-    /// <summary>
-    /// A node that leaves is empty only when its successors have all of its data, so asking that node is enough. If it is down, and for every other change, all
-    /// members are asked.
-    /// </summary>
-    private static async Task<(bool IsDone, string Progress)> CheckAsync(
-        CommandRun run, string[] names, string standing, CancellationToken cancel)
-    {
-        try
-        {
-            var cluster = await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel);
-            var leavers = cluster.Left.Where(node => names.Contains(node.Name, StringComparer.Ordinal) && node.Reachable).ToArray();
-            var asked = leavers.Length == names.Length ? leavers : leavers.Concat(cluster.Members.Where(node => node.Reachable));
-            var progress = await HandoffProgress.AskAsync(run, asked, cancel);
-
-            // The nodes themselves may not know the change yet.
-            var isKnown = names.All(name => !progress.Answers.TryGetValue(name, out var own) || own.Standing == standing);
-            return (progress.IsDone && isKnown, isKnown ? progress.Sentence : "The node itself does not know the change yet.");
-        }
-        catch (GossipClusterException failed)
-        {
-            return (false, failed.Sentence);
-        }
     }
 }

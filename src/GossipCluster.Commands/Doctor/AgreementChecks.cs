@@ -20,8 +20,13 @@ internal static class AgreementChecks
     private static IEnumerable<Finding> Ring(ClusterSnapshot snapshot) => Differing(
         snapshot, "ring-differs", Gravity.Data, self => self.Ready ? self.RingVersion : null, "Nodes use different versions of the ring",
         "The nodes do not agree on which of them holds which data. Writes still work. Some replicas move once more when the nodes agree again.",
-        "After a change of the ring this lasts milliseconds. Check again: gossip doctor",
-        "If it persists, these nodes cannot reach each other. Repair the connections between them first.");
+        Causes.Disks(snapshot.Nodes) is [var disk]
+            ? [$"{disk} Until then, a node cannot store a new ring."]
+            :
+            [
+                "After a change of the ring this lasts milliseconds. Check again: gossip doctor",
+                "If it persists, check whether these nodes can reach each other: gossip cluster show",
+            ]);
 
     private static IEnumerable<Finding> Cluster(ClusterSnapshot snapshot) => Differing(
         snapshot, "cluster-differs", Gravity.Data, self => self.Cluster.Id is null ? null : $"{self.Cluster.Name} ({self.Cluster.Id}, {self.Partitions} partitions)", "Nodes belong to different clusters",
@@ -57,7 +62,10 @@ internal static class AgreementChecks
             if (lacking.Length == 0) continue;
             yield return new Finding(
                 "types-differ", Gravity.Service, Names(lacking), $"{List(lacking)} {(lacking.Length == 1 ? "does" : "do")} not have the bucket type {type}, or it is defined differently there.",
-                "These nodes refuse requests that other nodes accept.", "A new type reaches all reachable nodes within milliseconds, and the others when they are back. Check again: gossip doctor");
+                "These nodes refuse requests that other nodes accept.",
+                Causes.Disks(replies.Where(node => !node.Types.Contains(type))).FirstOrDefault()
+                    ?? "A new type reaches all reachable nodes within milliseconds, and the others when they are back. "
+                        + "Check again: gossip doctor");
         }
     }
 

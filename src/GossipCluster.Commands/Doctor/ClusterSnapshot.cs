@@ -54,6 +54,9 @@ internal sealed record NodeSnapshot(string Name, bool IsMember = true)
     /// <summary>True if its machine accepts connections but the node does not answer.</summary>
     public bool IsHanging { get; init; }
 
+    /// <summary>True if it answered with status 401.</summary>
+    public bool RefusesToken { get; init; }
+
     /// <summary>What the node reports about itself; null if it did not answer.</summary>
     public SelfAnswer? Self { get; init; }
 

@@ -68,8 +68,14 @@ internal static class DataChecks
             "never-synced", Gravity.Data, Names(unsynced.Select(node => node.Name)),
             $"Some replicas have not received all of their data yet: {string.Join(", ", unsynced.Select(node => $"{node.Replicas!.Unsynced} on {node.Name}"))}.",
             "Until they have, this data has one complete copy fewer, and these replicas cannot confirm that a key does not exist. This is normal after a node joins, a disk is lost or the ring changes.",
-            "Check that the numbers go down: gossip cluster status",
-            snapshot.Down.Any() ? $"They wait for {List(snapshot.Down.Select(node => node.Name))}, which may have changes that no other node has. Start each of these nodes, or remove it from the ring." : "To see how much has arrived: gossip entropy --watch");
+            [
+                .. Causes.Disks(unsynced),
+                "Check that the numbers go down: gossip cluster status",
+                snapshot.Down.Any()
+                    ? $"They wait for {List(snapshot.Down.Select(node => node.Name))}, which may have changes that no other node has. "
+                        + "Start each of these nodes, or remove it from the ring."
+                    : "To see how much has arrived: gossip entropy --watch",
+            ]);
     }
 
     private static IEnumerable<Finding> HintsFull(ClusterSnapshot snapshot)
@@ -83,8 +89,11 @@ internal static class DataChecks
                 "hints-full", percent >= HintPercentMax ? Gravity.Data : Gravity.Care, [node.Name],
                 $"{node.Name} keeps {Units.Bytes(replicas.Hints.Bytes)} of hints (writes for nodes that are away), {percent} % of its limit{(replicas.Hints.Refused > 0 ? $". Since its start it has refused {replicas.Hints.Refused} writes because there was no room" : "")}.",
                 "At the limit, the node drops hints for writes that are already on a write quorum of nodes. It refuses writes of which it may hold the only copy. Those fail if no other node can accept them.",
-                "Start the nodes that are down, or remove them from the ring. To list them: gossip cluster show",
-                "Until then, you can raise the limit: gossip-cluster.repair.hint-bytes-max");
+                [
+                    .. Causes.Disks(snapshot.Members),
+                    "If nodes are down or cut off, bring them back or remove them from the ring. To list them: gossip cluster show",
+                    "Until then, you can raise the limit: gossip-cluster.repair.hint-bytes-max",
+                ]);
         }
     }
 
@@ -126,13 +135,10 @@ internal static class DataChecks
         var finding = new Finding(
             "too-few-nodes", Gravity.Data, [], $"{List(types.Select(type => type.Name))} ask for {types.Max(type => type.NVal)} copies of each key, but the ring has only {members} {(members == 1 ? "member" : "members")}.",
             members == 1 ? "There is only one copy of all data. If its disk is lost, everything is lost." : $"There are at most {members} copies, so fewer nodes may fail than these types promise.",
-            "Start more nodes; each one joins by itself. To see how much data would move: gossip ring plan --join NAME");
-        if (snapshot.Answering.Where(node => !node.IsMember).Select(node => node.Name).ToArray() is [var first, ..] removed)
-        {
-            var join = $"Running outside the ring: {List(removed)}. To add one again: gossip cluster join {first}";
-            finding = finding with { Remedy = finding.Remedy.Insert(0, join) };
-        }
-
+            [
+                .. Causes.Removed(snapshot, region: null),
+                "Start more nodes; each one joins by itself. To see how much data would move: gossip ring plan --join NAME",
+            ]);
         const string Alone = "If this node has other seeds, start them or check the network. Until it has reached one, it sells no stock.";
         yield return members == 1 ? finding with { Remedy = finding.Remedy.Add(Alone) } : finding;
     }

@@ -62,7 +62,8 @@ internal static class DecisionChecks
                 + "After a change of the ring or a start with an empty disk, every member must answer once.",
             InPartitions,
             away.IsEmpty
-                ? "This ends when the nodes have received their data. To follow it: gossip cluster status"
+                ? Causes.Disks(snapshot.Nodes).FirstOrDefault()
+                    ?? "This ends when the nodes have received their data. To follow it: gossip cluster status"
                 : $"{HowToReach(snapshot, away)} Remove a node only if it is lost, because it may have the last copy of a lock: "
                     + "gossip cluster leave NAME");
 

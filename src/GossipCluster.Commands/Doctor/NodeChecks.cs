@@ -19,6 +19,7 @@ internal static class NodeChecks
         new("node-down", "Every member of the ring is running.", Down),
         new("node-hangs", "No node hangs.", Hanging),
         new("node-silent", "Every running node answers over HTTP.", Silent),
+        new("token-refused", "Every node accepts the token of this command.", Refusing),
         new("link-down", "All running nodes can connect to each other.", Links),
         new("not-ready", "Every node that answers is ready.", NotReady),
         new("name-twice", "No two processes use the same node name.", Twins),
@@ -27,7 +28,7 @@ internal static class NodeChecks
 
     private static IEnumerable<Finding> Down(ClusterSnapshot snapshot)
     {
-        var down = snapshot.Down.Where(node => !node.IsHanging).ToArray();
+        var down = snapshot.Down.Where(node => !node.IsHanging && !node.RefusesToken).ToArray();
         if (down.Length == 0) yield break;
         var name = down[0].Name;
         yield return new Finding(
@@ -61,12 +62,20 @@ internal static class NodeChecks
     }
 
     private static IEnumerable<Finding> Silent(ClusterSnapshot snapshot) => snapshot.Nodes
-        .Where(node => node.Self is null && snapshot.Answering.Any(other => other.Reaches(node.Name)))
+        .Where(node => node is { Self: null, RefusesToken: false } && snapshot.Answering.Any(other => other.Reaches(node.Name)))
         .Select(node => new Finding(
             "node-silent", Gravity.Service, [node.Name], $"{node.Name} is running but does not answer over HTTP: {node.Error}",
             "Other nodes can reach it, so its data is in use. Its clients get no answer, and the other checks skipped this node.",
             "Its --http may be an address that only its own machine can use. Set one that clients can reach.",
             $"Run the check on its own machine: gossip doctor --node http://127.0.0.1:PORT"));
+
+    private static IEnumerable<Finding> Refusing(ClusterSnapshot snapshot) => snapshot.Nodes
+        .Where(node => node.RefusesToken)
+        .Select(node => new Finding(
+            "token-refused", Gravity.Service, [node.Name], $"{node.Name} is running, but refuses the token of this command: {node.Error}",
+            "The other checks skipped this node. With another cluster secret, it cannot connect to the other nodes either.",
+            $"Check that {node.Name} has the same cluster secret as the other nodes.",
+            "A node that is cut off, or cannot write to its disk, does not know new tokens. Run the check with the cluster secret."));
 
     private static IEnumerable<Finding> Links(ClusterSnapshot snapshot)
     {

@@ -29,7 +29,8 @@ internal static class RegionChecks
                     : $"Changes that {pair.Region} has not confirmed: {pair.ChangesBehind}, for at least {Units.Duration(age)}."),
             $"Clients in {pair.Region} may not see new writes of {pair.From}. If {pair.From} is destroyed, these writes can be lost.",
             pair.Reachable
-                ? "This is normal while a region is filled, or after a cut. Otherwise check the bandwidth between the regions."
+                ? Causes.Disks(snapshot.Members.Where(node => node.Region == pair.Region)).FirstOrDefault()
+                    ?? "This is normal while a region is filled, or after a cut. Otherwise check the bandwidth between the regions."
                 : $"Start the nodes of {pair.Region}, or repair the network between the regions. They catch up automatically.",
             "To follow the numbers: gossip entropy --watch");
 
@@ -54,8 +55,11 @@ internal static class RegionChecks
             $"{List(types.Select(type => type.Name))} ask for {types.Max(type => type.NVal)} copies of each key in each region, "
                 + $"but {region.Key} has only {region.Count()} {(region.Count() == 1 ? "member" : "members")}.",
             $"Writes in {region.Key} are acknowledged with fewer copies than these types promise. Nodes of other regions do not count.",
-            $"Start more nodes with --region {region.Key}; each one joins by itself.",
-            $"To see how much data would move: gossip ring plan --join NAME --region {region.Key}");
+            [
+                .. Causes.Removed(snapshot, region.Key),
+                $"Start more nodes with --region {region.Key}; each one joins by itself.",
+                $"To see how much data would move: gossip ring plan --join NAME --region {region.Key}",
+            ]);
 
     private static RegionPair[] PairsOf(ClusterSnapshot snapshot) =>
         RegionPair.Sum(snapshot.Answering.SelectMany(node => node.Replicas?.Regions ?? []));

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 using GossipCluster.Commands.Repairs;
@@ -76,7 +77,12 @@ internal static class SnapshotReader
         }
         catch (GossipClusterException failed)
         {
-            return snapshot with { Error = failed.Sentence, IsHanging = watch.Elapsed >= Patience };
+            return snapshot with
+            {
+                Error = failed.Sentence,
+                IsHanging = failed.Status is null && watch.Elapsed >= Patience,
+                RefusesToken = failed.Status == HttpStatusCode.Unauthorized,
+            };
         }
     }
 

@@ -38,6 +38,7 @@ public sealed class CheckTests
         ("node-hangs", snapshot => Away(snapshot, "n3", isHanging: true)),
         ("node-silent", snapshot => Change(snapshot, "n3", node => node with { Self = null, Peers = [], Replicas = null, Error = "Connection refused" })),
         ("link-down", snapshot => Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3", false)] })),
+        ("token-refused", snapshot => Change(Away(snapshot, "n3", isHanging: false), "n3", node => node with { RefusesToken = true })),
         ("not-ready", snapshot => Self(snapshot, "n2", self => self with { Ready = false, WaitsFor = "Reads back what is on disk." })),
         ("restart-loop", snapshot => Self(snapshot, "n2", self => self with { Starts = Starts(0) })),
         ("name-twice", snapshot => Change(Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3") { Remote = "a:1" }] }), "n3", node => node with { Member = new("n3") { Remote = "b:1" } })),
@@ -256,6 +257,37 @@ public sealed class CheckTests
         Assert.Equal(
             "Region eu cannot reach us. Changes that us has not confirmed: 14, for at least 3.0 s.",
             Assert.Single(Check.CheckInvariants(Lags(Healthy, cut, cut))).What);
+    }
+
+    [Theory]
+    [InlineData("ring-differs")]
+    [InlineData("types-differ")]
+    [InlineData("never-synced")]
+    [InlineData("hints-full")]
+    [InlineData("too-few-voters")]
+    [InlineData("region-behind")]
+    public void What_a_full_disk_causes_is_blamed_on_the_disk(string id)
+    {
+        var ill = Ills.Single(one => one.Id == id).Spoil(Healthy);
+        if (id == "region-behind") ill = Change(ill, "n2", node => node with { Region = "us" });
+        var full = Self(ill, "n2", self => self with { Disk = self.Disk with { Trouble = "It is full." } });
+
+        var remedy = Check.CheckInvariants(full).First(finding => finding.Id == id).Remedy;
+
+        Assert.StartsWith("n2 cannot write to disk", remedy[0], StringComparison.Ordinal);
+        Assert.DoesNotMatch("reach each other|connections|bandwidth", string.Concat(remedy));
+    }
+
+    [Theory]
+    [InlineData(null, "too-few-nodes")]
+    [InlineData("eu", "region-too-small")]
+    public void Too_few_members_are_blamed_on_a_removed_node_that_runs(string? region, string id)
+    {
+        var nodes = Healthy.Nodes.Select(node => node with { Region = region, IsMember = node.Name != "n3" });
+
+        var finding = Assert.Single(Check.CheckInvariants(Healthy with { Nodes = [.. nodes] }));
+
+        Assert.Equal((id, "Running outside the ring: n3. To add one again: gossip cluster join n3"), (finding.Id, finding.Remedy[0]));
     }
 
     private static ClusterSnapshot CannotVote(ClusterSnapshot snapshot, string name) =>

@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Text.Json;
+using GossipCluster.Client;
+using GossipCluster.Commands.Catalog;
+
+namespace GossipCluster.Commands.Tests;
+
+/// <summary>Runs commands against nodes whose answers a test sets. It opens no sockets. The first node gets the command.</summary>
+internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOutput
+{
+    private static readonly JsonSerializerOptions SnakeCase = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
+
+    private readonly List<string> _lines = [];
+
+    /// <summary>Is called with each line of progress.</summary>
+    public Action<string>? OnProgress { get; set; }
+
+    /// <summary>The exit code, and all output with the error.</summary>
+    public async Task<(int Code, string Output)> RunAsync(string name, params (string Name, string Value)[] arguments)
+    {
+        var command = Palettes.All.SelectMany(palette => palette.Commands.Where(one => $"{palette.Name} {one.Name}".EndsWith(name)));
+        var given = arguments.ToImmutableDictionary(argument => argument.Name, argument => ImmutableArray.Create(argument.Value));
+        var options = new GossipClusterClientOptions { Nodes = [new Uri(nodes[0].Http)], Handler = () => new Handler(this) };
+        using var client = new GossipClusterClient(options);
+        try
+        {
+            var run = new CommandRun(client, this, isJson: false, given);
+            var code = await command.Single().Handler(run, TestContext.Current.CancellationToken);
+            return (code, string.Join('\n', _lines));
+        }
+        catch (CommandException failed)
+        {
+            return (failed.ExitCode, string.Join('\n', _lines.Append(failed.Message)));
+        }
+    }
+
+    public void Line(string text) => _lines.Add(text);
+
+    public void Table(IReadOnlyList<string> headers, IReadOnlyList<IReadOnlyList<string>> rows) =>
+        _lines.AddRange(rows.Select(row => string.Join(' ', row)));
+
+    public void Progress(string text)
+    {
+        _lines.Add(text);
+        OnProgress?.Invoke(text);
+    }
+
+    private HttpResponseMessage Answer(Uri address)
+    {
+        var node = nodes.Single(one => new Uri(one.Http).Port == address.Port);
+        if (!node.Reachable) throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused");
+        if (node.RefusesToken) return new HttpResponseMessage(HttpStatusCode.Unauthorized) { Content = new StringContent("Bad token.") };
+        var body = BodyOf(node, address.Segments[^1]);
+        return new HttpResponseMessage(body is null ? HttpStatusCode.NotFound : HttpStatusCode.OK)
+        {
+            Content = new StringContent(JsonSerializer.Serialize(body, SnakeCase)),
+        };
+    }
+
+    private object? BodyOf(ScriptedNode node, string resource) => resource switch
+    {
+        "members" => new { Node = node.Name, Members = Describe("member", node), Left = Describe("left", node) },
+        "types" => new { Types = new[] { new { Name = "sets", Datatype = "set", NVal = 3, Retired = false } } },
+        "leave" => new { Standing = "left" },
+        "self" => new { Node = node.Name, Now = DateTimeOffset.UtcNow, Disk = new { Folder = "/data", Trouble = node.DiskTrouble } },
+        "handoff" => new
+        {
+            Standing = node.KnowsChange ? node.Standing : "member",
+            RingVersion = "a",
+            Outgoing = new { Replicas = node.Outgoing, Keys = node.Outgoing },
+            Incoming = new { Replicas = 0 },
+        },
+        _ => null,
+    };
+
+    private IEnumerable<object> Describe(string standing, ScriptedNode asked) =>
+        from node in nodes
+        where node.Standing == standing
+        select new { node.Name, node.Standing, node.Reachable, node.Http, node.Region, Self = node == asked };
+
+    private sealed class Handler(ScriptedCluster cluster) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(cluster.Answer(request.RequestUri!));
+    }
+}
+
+/// <summary>What one node of a <see cref="ScriptedCluster"/> says about itself.</summary>
+internal sealed class ScriptedNode(int number, string standing = "member")
+{
+    public string Name => $"n{number}";
+
+    public string Http => $"http://127.0.0.1:{number}";
+
+    public string Standing => standing;
+
+    public string? Region { get; init; }
+
+    public bool Reachable { get; set; } = true;
+
+    public bool RefusesToken { get; init; }
+
+    public bool KnowsChange { get; init; } = true;
+
+    public int Outgoing { get; init; }
+
+    public string DiskTrouble { get; init; } = string.Empty;
+}
