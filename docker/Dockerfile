@@ -1,7 +1,8 @@
 # A node of GossipCluster, and the command `gossip` beside it. From the top of the source tree:
 #
-#   docker build -f docker/Dockerfile -t gossip-cluster .
-#   docker run -e GOSSIPCLUSTER__NAME=n1 -e GOSSIPCLUSTER__CLUSTER_SECRET=$(gossip secret) -e GOSSIPCLUSTER__HTTP_PLAIN=on -v n1:/data -p 127.0.0.1:8098:8098 gossip-cluster
+#   docker build -f docker/Dockerfile -t gossip-cluster . && secret=${secret:-$(gossip secret)} &&
+#       docker run -e GOSSIPCLUSTER__NAME=n1 -e GOSSIPCLUSTER__CLUSTER_SECRET="$secret" -e GOSSIPCLUSTER__HTTP_PLAIN=on \
+#       -v n1:/data -p 127.0.0.1:8098:8098 gossip-cluster
 #
 # Every setting is an environment variable: docs/reference/configuration.md. Give it time to stop: docker stop -t 60.
 #

@@ -1,16 +1,18 @@
 # Three nodes and Prometheus, from the top of the source tree:
 #
-#   export GOSSIP_CLUSTER_SECRET=$(dotnet run --project src/GossipCluster.Cli -- secret)          keep it: the nodes need the same one at every start
-#   docker compose -f docker/compose.yaml up --build
+#   export GOSSIP_CLUSTER_SECRET          # keep its value: the nodes need the same one at every start
+#   GOSSIP_CLUSTER_SECRET=${GOSSIP_CLUSTER_SECRET:-$(dotnet run --project src/GossipCluster.Cli -- secret)} &&
+#       docker compose -f docker/compose.yaml up --build
 #   docker compose -f docker/compose.yaml exec n1 gossip cluster status
-#   docker compose -f docker/compose.yaml exec n1 gossip token create me write          a token for your requests to http://127.0.0.1:8091 (n2: 8092, n3: 8093)
+#   docker compose -f docker/compose.yaml exec n1 gossip token create me write
 #
+# That token is for your requests to http://127.0.0.1:8091 (n2: 8092, n3: 8093).
 # Redis clients connect to 127.0.0.1:6379 (n2: 6380, n3: 6381), with a token as the password.
 #
 # Prometheus (9090) needs a token too. It reads the file for each scrape, as the user nobody:
 #
-#   docker compose -f docker/compose.yaml exec -T n1 gossip token create prometheus observe > docker/prometheus/token
-#   chmod a+r docker/prometheus/token
+#   token=$(docker compose -f docker/compose.yaml exec -T n1 gossip token create prometheus observe) &&
+#       echo "$token" > docker/prometheus/token && chmod a+r docker/prometheus/token
 #
 # Each node keeps its data in SQLite, in its own volume. To use PostgreSQL instead, with a database for each node:
 #

@@ -1,7 +1,7 @@
 # Three nodes in Kubernetes 1.30 or later:
 #
-#   kubectl create secret generic gossip --from-literal=cluster-secret="$(gossip secret)"
-#   kubectl apply -f docker/kubernetes.yaml
+#   secret=$(gossip secret) && kubectl create secret generic gossip --from-literal=cluster-secret="$secret" &&
+#       kubectl apply -f docker/kubernetes.yaml
 #
 # Clients connect to http://gossip-client:8098, with a token: kubectl exec gossip-0 -- gossip token create NAME write.
 # Redis clients connect to gossip-client:6379, with a token as the password.
