@@ -19,7 +19,11 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
     /// <summary>The exit code, and all output with the error.</summary>
     public async Task<(int Code, string Output)> RunAsync(string name, params (string Name, string Value)[] arguments)
     {
-        var command = Palettes.All.SelectMany(palette => palette.Commands.Where(one => $"{palette.Name} {one.Name}".EndsWith(name)));
+        var command =
+            from palette in Palettes.All
+            from one in palette.Commands
+            where $"{palette.Name} {one.Name}".EndsWith(name, StringComparison.Ordinal)
+            select one;
         var given = arguments.ToImmutableDictionary(argument => argument.Name, argument => ImmutableArray.Create(argument.Value));
         var options = new GossipClusterClientOptions { Nodes = [new Uri(nodes[0].Http)], Handler = () => new Handler(this) };
         using var client = new GossipClusterClient(options);

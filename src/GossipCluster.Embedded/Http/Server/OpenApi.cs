@@ -55,7 +55,7 @@ internal static class OpenApi
     /// <summary>Lists query parameters that the handler reads itself.</summary>
     public static RouteHandlerBuilder WithQuery(this RouteHandlerBuilder endpoint, params string[] names) => endpoint.WithMetadata(new QueryParameters(names));
 
-    /// <summary>Says that the handler checks the headers of conditional writes. Other endpoints that change something refuse them.</summary>
+    /// <summary>Says that the handler checks the headers of conditional writes. Other changes refuse them.</summary>
     public static RouteHandlerBuilder WithConditions(this RouteHandlerBuilder endpoint) =>
         endpoint.WithMetadata(new RequestHeaders(["If-Match", "If-None-Match"]));
 
