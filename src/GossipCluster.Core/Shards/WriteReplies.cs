@@ -76,7 +76,10 @@ internal static class WriteReplies
     /// </summary>
     private static bool MustDeliver(KeyRequest write) => write.Replies?.Any(HasData) == true && (write is RunningDecision
         ? !write.NeedsMoreThanMajority
-        : !write.NeedsOtherCopies && write.Operation is Operation.RunCommands { HasTakingCommand: true });
+        : !write.NeedsOtherCopies && write.Operation is Operation.RunCommands run && run.Commands.Any(IsTaking));
+
+    private static bool IsTaking(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
+        words is [var name, ..] && KeyCommand.Find(name.Span)?.IsTaking(words) == true;
 
     private static bool HasData(RedisReply reply) =>
         reply is RedisReply.Bulk or RedisReply.Real || (reply is RedisReply.Aggregate many && many.Items.Any(HasData));

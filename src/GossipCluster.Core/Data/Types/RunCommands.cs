@@ -32,10 +32,6 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool IsRepeatable => OnlyReads;
 
-        /// <summary>True if one of the commands returns what it removes.</summary>
-        internal bool HasTakingCommand =>
-            Commands.Any(words => words is [var name, ..] && Redis.KeyCommand.Find(name.Span)?.IsTaking(words) == true);
-
         private IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte>>> SentCommands =>
             Room == 0 ? Commands : [Utf8(RoomCommand, Room.ToString(CultureInfo.InvariantCulture)), .. Commands];
 
