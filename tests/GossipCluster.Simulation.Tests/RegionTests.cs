@@ -232,7 +232,7 @@ public sealed class RegionTests
         world.Kill(world[1, 0], world[1, 1]);
         reply = world.Write(world[0, 0], world.Set, DataType.Set, Operation.AddToSet("q"), inAllRegions: true);
 
-        Assert.Equal("Too few primaries in another region are available: 1/2", Assert.IsType<WriteReply.Unavailable>(reply).Sentence);
+        Assert.Equal(new WriteReply.Unsatisfied("Too few primaries in another region are available: 1/2") { IsUnapplied = true }, reply);
         Assert.Equal("{p}", world.Read(world[0, 0]));
     }
 
@@ -244,13 +244,13 @@ public sealed class RegionTests
         var world = new RegionScenario();
         WriteReply Add(string element) => world.Write(world[0, place], world.Set, DataType.Set, Operation.AddToSet(element), true);
         var silence = world.World.Net.Hold(message => world.World.RegionOf(message.From) != world.World.RegionOf(message.To));
-        Assert.IsType<WriteReply.Unsatisfied>(Add("p"));
+        Assert.False(Assert.IsType<WriteReply.Unsatisfied>(Add("p")).IsUnapplied);
 
         silence.Release();
         world.World.CutRegion(1);
         world.World.Watch();
 
-        Assert.IsType<WriteReply.Unavailable>(Add("q"));
+        Assert.True(Assert.IsType<WriteReply.Unsatisfied>(Add("q")).IsUnapplied);
         Assert.Equal("{p}", world.Read(world[0, 0]));
     }
 
@@ -303,7 +303,7 @@ public sealed class RegionTests
         world.World.Watch();
 
         Assert.All(Enumerable.Range(0, 40), i => Assert.IsType<WriteReply.Written>(Buy(i % 2)));
-        Assert.IsType<WriteReply.Unavailable>(world.Write(world[0, 0], Stock, DataType.Limit, Operation.Delete.Instance));
+        Assert.IsType<WriteReply.Unsatisfied>(world.Write(world[0, 0], Stock, DataType.Limit, Operation.Delete.Instance));
     }
 
     private static void ServeLocally(Mutant mutant)

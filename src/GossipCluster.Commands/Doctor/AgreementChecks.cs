@@ -31,7 +31,8 @@ internal static class AgreementChecks
     private static IEnumerable<Finding> Cluster(ClusterSnapshot snapshot) => Differing(
         snapshot, "cluster-differs", Gravity.Data, self => self.Cluster.Id is null ? null : $"{self.Cluster.Name} ({self.Cluster.Id}, {self.Partitions} partitions)", "Nodes belong to different clusters",
         "Each cluster has its own data. What clients see depends on the node that answers.",
-        "Nodes that start without common --seeds each form their own cluster. When such clusters connect, they merge without loss and keep the greater id.",
+        "Nodes that start without common --seeds each form their own cluster. When such clusters connect, they merge without loss. "
+            + "They stay apart if a restore or an import has filled one of them: the log then says what to do.",
         "Give all nodes the same --seeds in the same order, and restart the nodes that are on their own.");
 
     private static IEnumerable<Finding> Secret(ClusterSnapshot snapshot) => Differing(

@@ -80,7 +80,11 @@ public abstract record WriteReply
 
     /// <summary>503: the quorum was not met. The nodes that answered may have applied the write.</summary>
     /// <param name="Sentence">The reason for the client, without a newline.</param>
-    public sealed record Unsatisfied(string Sentence) : WriteReply;
+    public sealed record Unsatisfied(string Sentence) : WriteReply
+    {
+        /// <summary>True if this was known before the write began, so that no node has applied it.</summary>
+        public bool IsUnapplied { get; init; }
+    }
 
     /// <summary>
     /// 503: a queue is full, a disk accepts no writes, or a context cannot be reached. Nothing was applied, and the client can try again

@@ -24,7 +24,7 @@ internal static class WriteReplies
             IsIdDropped = written.IsIdDropped,
             Replies = write.Replies,
         },
-        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet => new WriteReply.Unavailable(unmet.Sentence, RetryAfter),
+        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet => new WriteReply.Unsatisfied(unmet.Sentence) { IsUnapplied = true },
         WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
             new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),

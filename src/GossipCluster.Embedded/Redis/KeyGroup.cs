@@ -61,7 +61,7 @@ internal struct KeyGroup(KeyCall first)
                 break;
             case WriteReply.Refused refused: Fail($"ERR {refused.Error.Sentence}"); break;
             case WriteReply.Unavailable unavailable: Decline(unavailable.Sentence); break;
-            case WriteReply.Unsatisfied unmet when OnlyReads: Decline(unmet.Sentence); break;
+            case WriteReply.Unsatisfied unmet when OnlyReads || unmet.IsUnapplied: Decline(unmet.Sentence); break;
             case WriteReply.Unsatisfied unmet: Fail($"UNCERTAIN The command may have taken effect: {unmet.Sentence}"); break;
             default: throw new UnreachableException(reply.GetType().Name);
         }

@@ -31,5 +31,10 @@ public sealed class StrictQuorumSpec : ClusterTest
         Assert.Matches($"^:8; {Refused}.*; :9$", await client.RunAsync("INCR k; GETSET k 0; INCR k"));
         Assert.Equal("a; :1", await client.RunAsync("LINDEX jobs 0; LREM jobs 1 a"));
         Assert.Equal(":1", await client.RunAsync("EVAL return(redis.call('GET',KEYS[1])=='9')and(redis.call('DEL',KEYS[1])) 1 k"));
+
+        // Once the node knows that a primary is away, it refuses before it writes, and says so.
+        await cluster[2].KillAsync();
+        await Eventually.EqualAsync("-TRYAGAIN", async _ => (await client.RunAsync("SET probe v")).Split(' ')[0], Patience, Cancel);
+        Assert.Matches("^-TRYAGAIN .*; :0$", $"{await client.RunAsync("SET refused v")}; {await client.RunAsync("EXISTS refused")}");
     }
 }
