@@ -128,10 +128,15 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, D
         command.ReturnValue && parts.Work.IsFull && replicas[address].Replica.IsLarge(command.Key);
 
     /// <summary>A node that cannot read the expiry of a key would refuse every sync of its partition.</summary>
+    /// <remarks>And any member may have to coordinate a replacement.</remarks>
     private OperationError? ForOlderNodes(WriteCommand command)
     {
-        const Capability need = Capability.ExpiryInAllTypes;
-        if (command.TimeToLive is not { Default: null }) return null;
+        if (command.Operation.WithoutConditions() is Operation.Replace && Require(Capability.Replacing, command) is { } older) return older;
+        return command.TimeToLive is { Default: null } ? Require(Capability.ExpiryInAllTypes, command) : null;
+    }
+
+    private OperationError? Require(Capability need, WriteCommand command)
+    {
         var older = shard.View.Lacking(need);
         return older.IsEmpty ? null : new(OperationProblem.OlderNodes, new MetadataError.OlderNodes(need, older).Sentence, command.Type);
     }

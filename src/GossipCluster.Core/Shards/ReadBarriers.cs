@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards;
 
-/// <summary>Admits Redis commands once it is known what a read quorum has (docs/design.md#0043).</summary>
+/// <summary>Admits Redis commands and plain replacements once it is known what a read quorum has (docs/design.md#0043).</summary>
 /// <remarks>The commands that a replica gets in one turn share one <see cref="ReadBarrier"/>, which asks at the end of the turn.</remarks>
 internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) : Admission, ITurnEnd
 {
@@ -17,7 +17,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
 
     public override bool Admits(KeyRequest request)
     {
-        if (request.Operation is not Operation.RunCommands commands) return true;
+        if (ReadQuorumOf(request.Command) is not { } r) return true;
         var protocol = request.Hosted.Protocol;
 
         // This replica may lack whole keys, and another primary can run the commands.
@@ -28,7 +28,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         }
 
         if (request.HasPassedBarrier) return true;
-        var needed = shard.Rules.IsBehind(protocol, request.RingVersion) ? commands.R : commands.R - 1;
+        var needed = shard.Rules.IsBehind(protocol, request.RingVersion) ? r : r - 1;
         if (needed == 0) Pass(request, DotSet.Empty);
         else Join(request, new(request.Hosted, needed, request.RingVersion, WriteOptions.PatienceOf(request.EndsAt - shard.Now)));
         return needed == 0;
@@ -72,6 +72,13 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
             if (barrier.NextDeadline <= shard.Now) Continue(barrier);
         }
     }
+
+    private static int? ReadQuorumOf(WriteCommand command) => command.Operation switch
+    {
+        Operation.RunCommands commands => commands.R,
+        Operation.Replace => (command.Quorum.N / 2) + 1,
+        _ => null,
+    };
 
     private void Join(KeyRequest request, BarrierTerms terms)
     {

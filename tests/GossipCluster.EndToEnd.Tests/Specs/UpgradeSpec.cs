@@ -15,7 +15,8 @@ public sealed class UpgradeSpec : MultiNodeSpec
     {
         TakesLong();
         var older = "joined-deltas,change-feed,type-priorities,retired-types,retry-windows,expiry,limits,direct-links,joined-acks,redis"
-            + ",eviction,reused-ids,expiry-in-all-types,sold-out,joined-copies,regions,decisions,exact-counts,broadcasts,origins";
+            + ",eviction,reused-ids,expiry-in-all-types,sold-out,joined-copies,regions,decisions,exact-counts,broadcasts,origins"
+            + ",replacing";
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
             Redis = true,

@@ -69,6 +69,9 @@ public enum Capability : byte
 
     /// <summary>Reads covers in bucket types with a time to live.</summary>
     TimedCovers = 20,
+
+    /// <summary>Coordinates writes that replace the whole value of a key.</summary>
+    Replacing = 21,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -79,7 +82,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
-        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers",
+        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -40,4 +40,8 @@ public sealed record OperationLimits
     /// <summary>The most unsettled ids of increments that one counter keeps. Further increments count, but without their ids.</summary>
     /// <value>Default: 250,000, about 6 MB: seven hours of ten increments a second.</value>
     public int IncrementIdsMax { get; init; } = 250_000;
+
+    /// <summary>The limits of an <see cref="Operation.Replace"/>. They are higher, because it carries a whole value.</summary>
+    public OperationLimits ForReplacement() =>
+        this with { OperationItemsMax = 10 * OperationItemsMax, OperationBytesMax = 2 * OperationBytesMax };
 }

@@ -122,7 +122,7 @@ internal sealed class LocalWrites
 
         // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
         var limits = _durable.Options.Limits;
-        var isAllowed = tree.ByteCount <= limits.KeyBytesMax
+        var isAllowed = tree.ByteCount <= limits.KeyBytesMax || operation.WithoutConditions() is Operation.Replace
             || operation is Operation.UpdateSet { Add.Count: 0 } or Operation.UpdateMap { Update.Count: 0 } or Operation.ChangeRights
                 or Operation.ChangeLimit { By: <= 0 } or Operation.RunCommands or { OnlyRemoves: true };
         return isAllowed ? null : OperationError.KeyTooLarge(tree.ByteCount, limits, type);

@@ -13,6 +13,10 @@ internal readonly struct LimitStaging(OperationStager stager)
     // Fewer rights are not worth a round in the background.
     private const int RefilledMin = 8;
 
+    // No node has this account, and no receipt is as old as this checkpoint.
+    private const string NobodysAccount = "@";
+    private const long FirstCheckpoint = 1;
+
     private NodeName Node => stager.Cursor.SelfId.Node;
 
     private WriteId? Id => stager.Ids.Id;
@@ -42,6 +46,14 @@ internal readonly struct LimitStaging(OperationStager stager)
         if (by > 0 || (by < 0 && Id is not null && !stager.Ids.DropIfFull())) AddReceipt(by);
         if (Ring is not null) MoveCheckpoint(ledger);
         return null;
+    }
+
+    /// <summary>Stages the stock of a new limit without receipts or rights. If several nodes do that, it counts once.</summary>
+    public void Restock(long by, long initial)
+    {
+        PutStock(time: 0, initial);
+        if (by > 0) PutStock(FirstCheckpoint, by);
+        if (by < 0) Put(new LimitAccount(NobodysAccount, Taken: -by, Granted: -by, Asked: -by), ring: 0);
     }
 
     /// <summary>Tells other nodes that this node wants to have so many rights. It may not use them before <see cref="Grant"/>.</summary>
@@ -136,11 +148,13 @@ internal readonly struct LimitStaging(OperationStager stager)
         stager.Writer.Add();
     }
 
-    private void Put(LimitAccount account)
+    private void Put(LimitAccount account) => Put(account, Ring!.Value);
+
+    private void Put(LimitAccount account, long ring)
     {
         using var place = stager.Cursor.Enter(ItemPath.Element, Encoding.UTF8.GetBytes(account.Name));
         stager.Writer.SupersedeAll();
-        account.Write(stager.Writer.Payload, Ring!.Value);
+        account.Write(stager.Writer.Payload, ring);
         stager.Writer.Add();
     }
 

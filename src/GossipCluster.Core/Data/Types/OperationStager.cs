@@ -74,6 +74,22 @@ internal sealed class OperationStager
         ItemTree tree, DataType type, Operation operation, in WriteContext context, DotSource self, DotSet unseen, Slicer slicer,
         KeyNotes? notes = null)
     {
+        if (operation.WithoutConditions() is not Operation.Replace replace)
+            return Begin(tree, type, operation, context, self, unseen, slicer, notes);
+        if (type != DataType.Limit) return Begin(tree, type, operation, replace.WithExpiry(context), self, unseen, slicer, notes);
+
+        // The old limit ends, and the new one begins at that moment as if the key were empty.
+        var (_, timed) = LimitStaging.WithExpiry(replace, context with { Id = null });
+        var ended = Begin(tree, type, Operation.Delete.Instance, timed, self, unseen, slicer, notes).GetResult();
+        if (ended is { Problem: not OperationProblem.NotPresent }) return ended;
+        var after = replace.WithExpiry(timed with { Now = DateTimeOffset.FromUnixTimeMilliseconds(Writer.Life.Until) });
+        return Begin(tree: default, type, replace, after, self, unseen, slicer, notes: null);
+    }
+
+    private Sliced<OperationError?> Begin(
+        ItemTree tree, DataType type, Operation operation, in WriteContext context, DotSource self, DotSet unseen, Slicer slicer,
+        KeyNotes? notes)
+    {
         (Type, _context, _unseen, Slicer, _removes) = (type, context, unseen, slicer, null);
         var deletesLimit = type == DataType.Limit && operation is Operation.Delete;
         if (type == DataType.Limit)

@@ -8,7 +8,7 @@ public static class OperationValidator
     /// <summary>Returns null if the operation is valid for a datum of this type; otherwise the first error.</summary>
     public static OperationError? Check(DataType type, Operation operation, OperationLimits limits)
     {
-        var budget = new OperationBudget(limits);
+        var budget = new OperationBudget(operation.WithoutConditions() is Operation.Replace ? limits.ForReplacement() : limits);
         return Check(type, operation, 0, ref budget) ?? budget.Check(type);
     }
 

@@ -5,12 +5,13 @@ namespace GossipCluster.Core.Data.Types;
 
 /// <summary>The binary form of an <see cref="Operation"/>, for a node that forwards it to the coordinator: the data type, then what <see
 /// cref="Operation.Write"/> writes. The data type of a delete is 0, of conditions 253, of commands 254, and of a touch 255.
-/// 252 and the <see cref="SeenShares"/> may come first.</summary>
+/// That of a replacement is 251. 252 and the <see cref="SeenShares"/> may come first.</summary>
 /// <remarks>
 /// Reading checks only the form, and that maps are nested no deeper than <see cref="OperationLimits.DepthMax"/>. <see cref="OperationValidator"/> checks the content.
 /// </remarks>
 public static class OperationWire
 {
+    private const byte ReplaceType = 251;
     private const byte SeenType = 252;
     private const byte ConditionalType = 253;
     private const byte CommandsType = 254;
@@ -30,6 +31,7 @@ public static class OperationWire
             Operation.RunCommands => CommandsType,
             Operation.Conditional => ConditionalType,
             Operation.Touch => TouchType,
+            Operation.Replace => ReplaceType,
             _ => (byte)operation.Type.GetValueOrDefault(),
         });
         operation.Write(writer);
@@ -46,10 +48,19 @@ public static class OperationWire
     /// <summary>Reads an operation inside another one, where it cannot have conditions.</summary>
     internal static Operation? Read(ref WireReader reader, int depth) => Read(reader.ReadByte(), ref reader, depth);
 
+    /// <summary>Reads the content of a replacement. Only an operation of a data type is one, so replacements cannot be nested.</summary>
+    internal static Operation? ReadContent(ref WireReader reader)
+    {
+        var type = reader.ReadByte();
+        if (!ItemPath.IsType(type)) reader.Fail("an operation of a data type");
+        return Read(type, ref reader, depth: 0);
+    }
+
     private static Operation? Read(byte type, ref WireReader reader, int depth)
     {
         if (reader.Failed) return null;
         if (type == SeenType && depth == 0) return ReadWithSeen(ref reader);
+        if (type == ReplaceType && depth == 0) return Operation.Replace.Read(ref reader);
         if (type == 0) return Operation.Delete.Instance;
         if (type == TouchType) return Operation.Touch.Instance;
         if (type == CommandsType) return Operation.RunCommands.Form.Read(ref reader);

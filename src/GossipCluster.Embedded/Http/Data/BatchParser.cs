@@ -25,8 +25,10 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         400, "bad-batch", "A batch must be a JSON object of the form {\"operations\":[…]}, or application/x-ndjson with one operation on each line.");
     private static readonly Refusal BadEntry = Refusal.BadBatchEntry(
         "Each operation of a batch must be an object with the strings type, bucket and key, exactly one of op, \"read\":true and "
-        + "\"delete\":true, and if you like a context, an idempotency_key, and a ttl in seconds or a time in expires.");
+        + "\"delete\":true, and if you like a context, an idempotency_key, \"replace\":true, "
+        + "and a ttl in seconds or a time in expires.");
     private static readonly Refusal Expired = Refusal.BadBatchEntry("The time in expires has passed.");
+    private static readonly Refusal BadReplacement = Refusal.BadBatchEntry("\"replace\":true needs an op, and takes no context.");
 
     private readonly Dictionary<(string Type, string Bucket), Target> _targets = [];
 
@@ -97,17 +99,23 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         Operation operation = Operation.Delete.Instance;
         if (given.Op is { } op)
         {
-            var bad = OperationParser.Parse(type.DataType, json[op], gateway.Options.Limits, out operation, out var inner, type.IsRedis);
+            var limits = given.Replace ? gateway.Options.Limits.ForReplacement() : gateway.Options.Limits;
+            var bad = OperationParser.Parse(type.DataType, json[op], limits, out operation, out var inner, type.IsRedis);
             if (bad is not null) return new BatchEntry(bad);
             context = inner ?? context;
         }
+
+        if (given.Replace && (given.Op is null || context is not null)) return new BatchEntry(BadReplacement);
+        if (given.Replace) operation = new Operation.Replace(operation) { ExpiresAt = given.Expires };
 
         var badContext = gateway.Decode(key, context, out var clock, out var seen);
         if (badContext is not null && (given.Op is null || StoreGateway.UsesContext(type.DataType))) return new BatchEntry(badContext);
         if (gateway.ReadId(given.IdempotencyKey, type, out var id) is { } badId) return new BatchEntry(badId);
         var ttl = given.Ttl is { } seconds ? RequestParameters.TimeToLiveOf(seconds) : null;
         if (given.Ttl is not null && (ttl is null || given.Expires is not null)) return new BatchEntry(BadEntry);
-        ttl ??= gateway.TimeUntil(given.Expires);
+
+        // A replacement has the time itself. If that has passed, the old value must still end.
+        if (!given.Replace) ttl ??= gateway.TimeUntil(given.Expires);
         if (ttl <= TimeSpan.Zero) return new BatchEntry(Expired);
         var timeout = parameters.Timeout;
         if (given.Read)
@@ -125,7 +133,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             TimeToLive = StoreGateway.TimeToLiveOf(type, ttl),
             ReturnValue = parameters.ReturnBody && !given.Delete,
         };
-        return new(null, type, Write: default(Conditions).ApplyTo(write, parameters.WritesDecide || properties.DecidesAll));
+        var writeDecides = parameters.WritesDecide || properties.DecidesAll || (given.Replace && type.DataType != DataType.Limit);
+        return new(null, type, Write: default(Conditions).ApplyTo(write, writeDecides));
     }
 
     /// <summary>The type and quorums of a bucket. Most batches use few buckets, so they are kept.</summary>

@@ -37,6 +37,8 @@ public sealed class OperationWireTests
         Operation.Touch.Instance,
         new Operation.Conditional(Operation.AssignText("value")) { IfMatch = [7, ulong.MaxValue], IfNoneMatch = [] },
         new Operation.Conditional(Inner: null),
+        new Operation.Replace(new Operation.ChangeLimit(-3, Initial: 100)),
+        new Operation.Conditional(new Operation.Replace(Operation.AddToSet("a")) { ExpiresAt = DateTimeOffset.UnixEpoch.AddYears(130) }),
     ];
 
     [Fact]
@@ -55,6 +57,10 @@ public sealed class OperationWireTests
     [Fact]
     public void Conditions_cannot_be_nested() =>
         Assert.False(Form.TryRead(Bytes(new Operation.Conditional(new Operation.Conditional(Inner: null))), out _, out _));
+
+    [Fact]
+    public void Replacements_cannot_be_nested() =>
+        Assert.False(Form.TryRead(Bytes(new Operation.Replace(new Operation.Replace(new Operation.Increment(1)))), out _, out _));
 
     [Fact]
     public void There_is_a_form_for_every_operation() =>

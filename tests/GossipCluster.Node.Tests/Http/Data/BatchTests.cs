@@ -30,6 +30,23 @@ public class BatchTests(MemoryNode node) : BatchContract(node), IClassFixture<Me
     }
 
     [Fact]
+    public async Task A_replacement_decides_because_two_nodes_would_both_add_their_counts()
+    {
+        await using var own = new MemoryNode();
+        await own.InitializeAsync();
+        var deciding = Deciding.Never;
+        own.Store.OnWrite = command =>
+        {
+            deciding = command.Deciding;
+            return null;
+        };
+
+        await own.PostAsync("/batch", Batch(["""{"type":"counters","bucket":"b","key":"k","op":1,"replace":true}"""]));
+
+        Assert.Equal(Deciding.Always, deciding);
+    }
+
+    [Fact]
     public async Task A_batch_is_bounded_in_operations_and_bytes()
     {
         await using var own = new MemoryNode(MemoryNode.Options with { BatchOperationsMax = 3, BatchBodyBytesMax = 2048 });
@@ -46,6 +63,40 @@ public class BatchTests(MemoryNode node) : BatchContract(node), IClassFixture<Me
 public abstract class BatchContract(IHttpNode node)
 {
     private IHttpNode Node => node;
+
+    [Theory]
+    [InlineData("counters", "5", "7", "7")]
+    [InlineData("limits", """{"initial":9}""", """{"initial":4,"decrement":1}""", "3")]
+    [InlineData("sets", """{"add":"a"}""", """{"add":"b"}""", """["b"]""")]
+    [InlineData("maps", """{"update":{"n_counter":1,"f_flag":"enable"}}""", """{"update":{"n_counter":2}}""", """{"n_counter":2}""")]
+    public async Task A_replacement_gives_the_same_value_each_time(string type, string before, string op, string value)
+    {
+        var key = Node.NewKey();
+        await Node.PostAsync(Node.PathOf(type, key), before);
+        var batch = Batch([$$"""{"type":"{{type}}","bucket":"b","key":"{{key}}","op":{{op}},"replace":true}"""]);
+
+        for (var count = 0; count < 3; count++)
+        {
+            var result = Assert.Single(Results(await Node.PostAsync("/batch?returnbody=true&timeout=0", batch)));
+            Assert.Equal(value, JsonElement.Parse(result).GetProperty("value").GetRawText());
+        }
+    }
+
+    [Theory]
+    [InlineData(""" "delete":true, "replace":true """, 400)]
+    [InlineData(""" "op":1, "replace":true, "context":"AAAA" """, 400)]
+    [InlineData(""" "op":1, "ttl":5, "expires":"2100-01-01T00:00:00Z" """, 400)]
+    [InlineData(""" "op":1, "expires":"2001-01-01T00:00:00Z" """, 400)]
+    [InlineData(""" "op":1, "expires":"2001-01-01T00:00:00Z", "replace":true """, 204)]
+    [InlineData(""" "op":1, "expires":"2100-01-01T00:00:00Z" """, 204)]
+    public async Task Replace_and_expires_are_refused_where_they_have_no_meaning(string members, int status)
+    {
+        var batch = Batch([$$"""{"type":"counters","bucket":"b","key":"{{Node.NewKey()}}",{{members}}}"""]);
+
+        var result = Assert.Single(Results(await Node.PostAsync("/batch?timeout=0", batch)));
+
+        Assert.Equal(status, JsonElement.Parse(result).GetProperty("status").GetInt32());
+    }
 
     [Fact]
     public async Task Each_operation_has_its_own_result()
