@@ -29,7 +29,8 @@ internal static class GossipCommand
             root.Add(CreateSecret());
         }
 
-        foreach (var command in Commands.Catalog.Palettes.All.Append(BackupPalette.Create()).SelectMany(palette => PaletteCommand.Of(palette, target))) root.Add(command);
+        var palettes = Commands.Catalog.Palettes.All.Select(DeleteCommand.AddTo).Append(BackupPalette.Create());
+        foreach (var command in palettes.SelectMany(palette => PaletteCommand.Of(palette, target))) root.Add(command);
         foreach (var command in TransferCommands.Create(target)) root.Add(command);
         return root;
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using GossipCluster.Cli.Palettes;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -21,7 +22,7 @@ internal static class BackupPalette
         new("create", "Makes a backup while the cluster serves its clients.", CreateAsync, Folder, Full),
         new("list", "Lists the backups.", ListAsync, Folder),
         new("verify", "Checks that a backup, and those that it builds on, are complete and undamaged.", VerifyAsync, Folder, Id),
-        new("restore", "Writes a backup into an empty cluster of any size.", RestoreAsync, Folder, Id),
+        new("restore", "Writes a backup into an empty cluster of any size, or continues an interrupted restore.", RestoreAsync, Folder, Id),
         new("show", "Shows keys as they were, one on each line, and can write them back.", ShowAsync, Folder, Type, Bucket, Key, Prefix, Id, Put),
     ]));
 
@@ -38,10 +39,14 @@ internal static class BackupPalette
     private static async Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
     {
         using var copy = new BackupRun(run.Node, FolderOf(run), run.Output.Progress);
-        var backup = await copy.RunAsync(run.Has(Full), cancel);
-        if (run.IsJson) run.JsonLine(Describe(backup));
-        else run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"{backup.Id}: {backup.KeyCount} keys{(backup.Parent is { } parent ? $" that may have changed since {parent}" : string.Empty)}"));
-        return ExitCode.Done;
+        return await Interruption.RunAsync(run.Output, () => copy.State, async stop =>
+        {
+            var backup = await copy.RunAsync(run.Has(Full), stop);
+            var since = backup.Parent is { } parent ? $" that may have changed since {parent}" : string.Empty;
+            if (run.IsJson) run.JsonLine(Describe(backup));
+            else run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"{backup.Id}: {backup.KeyCount} keys{since}"));
+            return ExitCode.Done;
+        }, cancel);
     }
 
     private static Task<int> ListAsync(CommandRun run, CancellationToken cancel)
@@ -64,36 +69,54 @@ internal static class BackupPalette
         return wrong.Count == 0 ? ExitCode.Done : ExitCode.WithFailures;
     }
 
-    private static async Task<int> RestoreAsync(CommandRun run, CancellationToken cancel)
+    private static Task<int> RestoreAsync(CommandRun run, CancellationToken cancel)
     {
-        var (keys, expired) = await new RestoreRun(run.Node, FolderOf(run), run.Output.Progress).RunAsync(ChainOf(run), cancel);
-        if (run.IsJson) run.JsonLine(new { keys, expired });
-        else run.Output.Line($"{keys} keys are restored.{(expired > 0 ? $" {expired} more have expired since the backup." : "")}");
-        return ExitCode.Done;
+        var restore = new RestoreRun(run.Node, FolderOf(run), run.Output.Progress);
+        return Interruption.RunAsync(run.Output, () => restore.State, async stop =>
+        {
+            var (keys, expired) = await restore.RunAsync(ChainOf(run), stop);
+            if (run.IsJson) run.JsonLine(new { keys, expired });
+            else run.Output.Line($"{keys} keys are restored.{(expired > 0 ? $" {expired} more have expired since the backup." : "")}");
+            return ExitCode.Done;
+        }, cancel);
     }
 
-    private static async Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
+    private static Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
     {
-        var folder = FolderOf(run);
-        var chain = ChainOf(run);
-        if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
-        var writer = run.Has(Put) ? new KeyWriter(run.Node, withCounters: false) : null;
-        var count = 0;
-        foreach (var (n, partition) in BackupReader.PartitionsOf(chain))
-        {
-            await foreach (var found in BackupReader.KeysOfAsync(folder, chain, n, partition, cancel))
-            {
-                if (found.Type != run.TextOf(Type) || found.Bucket != run.TextOf(Bucket)) continue;
-                if (found.Key != (run.TextOf(Key) ?? found.Key) || !found.Key.StartsWith(run.TextOf(Prefix) ?? string.Empty, StringComparison.Ordinal)) continue;
-                count++;
-                if (run.IsJson) run.JsonLine(new { key = found.Key, type = found.Datatype, value = found.Value });
-                else run.Output.Line($"{(found.Key.Any(char.IsControl) ? JsonSerializer.Serialize(found.Key) : found.Key)}  {found.Value.GetRawText()}");
-                if (writer is not null) await writer.AddAsync(found, cancel);
-            }
-        }
+        var written = new KeyProgress("written back", run.Output.Progress);
+        var hasBegun = false;
+        return run.Has(Put) ? Interruption.RunAsync(run.Output, State, RunAsync, cancel) : RunAsync(cancel);
 
-        if (writer is not null) await writer.FlushAsync(cancel);
-        return count > 0 ? ExitCode.Done : throw new CommandException($"The backup {chain[0].Id} has no such key.", ExitCode.NotFound);
+        string? State() => hasBegun ? $"At least {written.Count} keys are written back. For the others, run the same command again." : null;
+
+        async Task<int> RunAsync(CancellationToken stop)
+        {
+            var chain = ChainOf(run);
+            if (await FolderOf(run).VerifyAsync(chain, stop) is [var wrong, ..]) throw new CommandException(wrong);
+            using var writer = new KeyWriter(run.Node, RetryTimes.Default, run.Output.Progress);
+            await foreach (var group in ChosenAsync(run, chain, stop).InGroupsAsync())
+            {
+                hasBegun = true;
+                foreach (var key in group) Show(run, key);
+                if (!run.Has(Put)) continue;
+                await Task.WhenAll(group.Select(key => writer.MergeAsync(key, stop)));
+                written.Add(group.Count);
+            }
+
+            return hasBegun ? ExitCode.Done : throw new CommandException($"The backup {chain[0].Id} has no such key.", ExitCode.NotFound);
+        }
+    }
+
+    private static IAsyncEnumerable<BackupKey> ChosenAsync(CommandRun run, IReadOnlyList<BackupManifest> chain, CancellationToken stop) =>
+        BackupReader.PartitionsOf(chain).ToAsyncEnumerable()
+            .SelectMany(partition => BackupReader.KeysOfAsync(FolderOf(run), chain, partition.N, partition.Partition, stop))
+            .Where(key => key.Type == run.TextOf(Type) && key.Bucket == run.TextOf(Bucket) && key.Key == (run.TextOf(Key) ?? key.Key))
+            .Where(key => key.Key.StartsWith(run.TextOf(Prefix) ?? string.Empty, StringComparison.Ordinal));
+
+    private static void Show(CommandRun run, BackupKey key)
+    {
+        if (run.IsJson) run.JsonLine(new { key = key.Key, type = key.Datatype, value = key.Value });
+        else run.Output.Line($"{(key.Key.Any(char.IsControl) ? JsonSerializer.Serialize(key.Key) : key.Key)}  {key.Value.GetRawText()}");
     }
 
     private static object Describe(BackupManifest backup) => new { id = backup.Id, parent = backup.Parent, keys = backup.KeyCount, bytes = backup.ByteCount };

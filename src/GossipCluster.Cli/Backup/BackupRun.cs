@@ -13,12 +13,16 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
 {
     private const int RoundsMax = 5;
     private static readonly TimeSpan PartitionTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan OverOneSecond = TimeSpan.FromSeconds(1.1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, GossipClusterClient> _members = new(StringComparer.Ordinal);
     private readonly byte[] _buffer = new byte[64 << 10];
+
+    /// <summary>What is done and what to do, if the run ends now; null before the first partition.</summary>
+    public string? State { get; private set; }
 
     /// <summary>Makes a backup.</summary>
     /// <param name="isFull">True to copy everything, although an earlier backup exists.</param>
@@ -85,6 +89,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         var (done, next) = (0, DateTime.UtcNow + ProgressInterval);
         foreach (var partition in partitions)
         {
+            State = $"No backup was made; it had {done} of {partitions.Length} partitions. Earlier backups are unchanged. Run it again.";
             if (await CopyAsync(partition, chain, target, cancel) is { } file) files.Add(file);
             done++;
             if (DateTime.UtcNow < next) continue;
@@ -160,13 +165,16 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     /// <summary>Distinguishes a lost connection, after which another node can help, from a full disk of this machine.</summary>
     private static async Task<int> ReadAsync(Stream source, byte[] buffer, CancellationToken cancel)
     {
+        // A machine that is switched off does not close its connections.
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(SilenceMax);
         try
         {
-            return await source.ReadAsync(buffer, cancel);
+            return await source.ReadAsync(buffer, deadline.Token);
         }
-        catch (IOException lost)
+        catch (Exception lost) when (lost is IOException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            throw new HttpRequestException(lost.Message, lost);
+            throw new HttpRequestException(lost is IOException ? lost.Message : "The node stopped in the middle.", lost);
         }
     }
 

@@ -1,136 +1,107 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>Writes keys of a backup into a cluster, many in one request, each exactly once.</summary>
-/// <param name="cluster">All nodes.</param>
-/// <param name="withCounters">False to leave out counters, where adding would change a count that exists.</param>
-internal sealed class KeyWriter(GossipClusterClient cluster, bool withCounters)
+/// <summary>Writes values into a cluster. Calls for different keys may run at the same time, and then share requests.</summary>
+/// <param name="cluster">One or more nodes.</param>
+/// <param name="times">How long a write is repeated.</param>
+/// <param name="progress">Receives a sentence for each key that is too large for one write.</param>
+internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, Action<string> progress) : IDisposable
 {
-    // Far below the limits of a node for the body of a batch.
-    private const int OperationsMax = 500;
-    private const int LengthMax = 4 << 20;
-    private const int RoundsMax = 10;
-
     // Ten years, the most that ttl can be. Redis clients can set more. Older nodes know only ttl.
     private const int TimeToLiveSecondsMax = 315_360_000;
 
-    // A node gives a write up after 5 s. After this time, the write was either applied or never will be.
-    private static readonly TimeSpan Settled = TimeSpan.FromSeconds(8);
-    private static readonly JsonSerializerOptions Relaxed = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 128 };
+    private readonly BatchSender _writes = new(cluster, times);
+    private readonly BatchSender _decisions = new(cluster, times, decides: true);
 
-    private List<Write> _waiting = [];
-    private int _length;
+    /// <summary>True if one write can hold the value, so that the key never has a part of it.</summary>
+    public static bool FitsOneWrite(BackupKey key) => Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation().TryAdd);
 
-    /// <summary>False to throw at the first failure, for a caller that repeats its writes itself.</summary>
-    public bool Repeats { get; init; } = true;
-
-    /// <summary>Adds a key, unless it has expired. It is written now, or with the next ones.</summary>
-    /// <exception cref="CommandException">The cluster refuses a value, or does not answer.</exception>
-    /// <returns>False if the key has expired.</returns>
-    public async Task<bool> AddAsync(BackupKey key, CancellationToken cancel)
+    /// <summary>Gives a key a value and an expiry, whatever it had before. So it can be repeated.</summary>
+    /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
+    public async Task ReplaceAsync(BackupKey key, CancellationToken cancel)
     {
-        var timeToLive = (key.Expires - DateTimeOffset.UtcNow)?.TotalSeconds;
-        if (timeToLive <= 0) return false;
-        if (key.Expires?.Year == DateTimeOffset.MaxValue.Year) timeToLive = 0;
-        var counts = 0;
-        foreach (var operation in Rebuild.OperationsOf(key, withCounters))
-        {
-            var entry = new JsonObject { ["type"] = key.Type, ["bucket"] = key.Bucket, ["key"] = key.Key, ["op"] = operation };
-            if (timeToLive > TimeToLiveSecondsMax) entry["expires"] = key.Expires;
-            else if (timeToLive is { } seconds) entry["ttl"] = (int)Math.Ceiling(seconds);
-            var json = entry.ToJsonString(Relaxed);
+        var steps = Rebuild.OperationsOf(key, withCounters: true).ToAsyncEnumerable();
+        ThrowIfRefused(key.Name, await TryReplaceAsync(key.Name, key.Expires, steps, cancel));
+    }
 
-            // A long list, or a count of more than 64 bits, takes several steps. Only if nothing else waits can the value tell which of them is missing.
-            if (Rebuild.IsStep(operation) && ++counts > 1) await FlushAsync(cancel);
-            if (_length + json.Length > LengthMax) await FlushAsync(cancel);
-            _waiting.Add(new Write(new DataKey(key.Type, key.Bucket, key.Key), operation, json, IsStep: counts > 1));
-            _length += json.Length;
-            if (_waiting.Count >= OperationsMax || _length >= LengthMax) await FlushAsync(cancel);
+    /// <summary>Like <see cref="ReplaceAsync"/>. Returns null, or why the cluster refuses the value.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="expires">As in <see cref="BackupKey"/>.</param>
+    /// <param name="steps">The operations that build the value in a new key; at least one.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    public async Task<string?> TryReplaceAsync(
+        DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
+    {
+        var first = new JoinedOperation();
+        await using var rest = steps.GetAsyncEnumerator(cancel);
+        var hasMore = await rest.MoveNextAsync();
+        while (hasMore && first.TryAdd(rest.Current)) hasMore = await rest.MoveNextAsync();
+
+        var replacement = EntryOf(key, first.Json!);
+        replacement["replace"] = true;
+        if (IsNever(expires)) replacement["ttl"] = 0;
+        else if (expires is not null) replacement["expires"] = expires;
+        if (!hasMore) return await _writes.SendAsync(TextOf(replacement), cancel);
+
+        progress($"{NameOf(key)} is too large for one write. Until its last part is written, readers see only the first ones.");
+        var refusal = await _writes.SendAsync(WithNewId(replacement), cancel);
+        if (refusal is not null) return refusal;
+        do refusal = await AppendAsync(key, rest.Current, cancel);
+        while (refusal is null && await rest.MoveNextAsync());
+
+        // A part would look like the whole value. And a part that came after the expiry would stay forever.
+        if (refusal is null && !(expires <= DateTimeOffset.UtcNow)) return null;
+        var delete = new JsonObject { ["type"] = key.BucketType, ["bucket"] = key.Bucket, ["key"] = key.Key, ["delete"] = true };
+        await _decisions.SendAsync(TextOf(delete), cancel);
+        return refusal;
+    }
+
+    /// <summary>Adds what a key lacks, except for counts and lists, and keeps what it has. An expired key is left out.</summary>
+    /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
+    public async Task MergeAsync(BackupKey key, CancellationToken cancel)
+    {
+        foreach (var operation in Rebuild.OperationsOf(key, withCounters: false))
+        {
+            var entry = EntryOf(key.Name, operation);
+            var secondsLeft = (key.Expires - DateTimeOffset.UtcNow)?.TotalSeconds;
+            if (secondsLeft <= 0) return;
+            if (IsNever(key.Expires)) entry["ttl"] = 0;
+            else if (secondsLeft > TimeToLiveSecondsMax) entry["expires"] = key.Expires;
+            else if (secondsLeft is { } seconds) entry["ttl"] = (int)Math.Ceiling(seconds);
+            ThrowIfRefused(key.Name, await _writes.SendAsync(TextOf(entry), cancel));
         }
-
-        return true;
     }
 
-    /// <summary>Sends the pending writes.</summary>
-    /// <exception cref="CommandException">The cluster refuses a value, or does not answer.</exception>
-    public async Task FlushAsync(CancellationToken cancel)
+    public void Dispose()
     {
-        for (var round = 0; _waiting.Count > 0; round++)
-        {
-            if (round > 0) await Task.Delay(Settled, cancel);
-            string trouble;
-            try
-            {
-                if (round > 0) _waiting = await MissingAsync(cancel);
-                (_waiting, trouble) = await SendAsync(_waiting, cancel);
-                if (!Repeats && _waiting.Count > 0) throw new GossipClusterException(Failure.Unavailable, trouble);
-            }
-            catch (GossipClusterException failed) when (Repeats && failed.Failure != Failure.Refused)
-            {
-                trouble = failed.Sentence;
-            }
-
-            if (_waiting.Count > 0 && round >= RoundsMax) throw new CommandException($"{_waiting.Count} operations could not be written: {trouble}");
-        }
-
-        _length = 0;
+        _writes.Dispose();
+        _decisions.Dispose();
     }
 
-    /// <summary>After a failure, a write may have been applied. A count must not be added twice, so the key is read from all of its nodes first.</summary>
-    private async Task<List<Write>> MissingAsync(CancellationToken cancel)
+    public static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
+
+    private static bool IsNever(DateTimeOffset? expires) => expires?.Year == DateTimeOffset.MaxValue.Year;
+
+    private static JsonObject EntryOf(DataKey key, JsonNode operation) =>
+        new() { ["type"] = key.BucketType, ["bucket"] = key.Bucket, ["key"] = key.Key, ["op"] = operation };
+
+    private static string TextOf(JsonObject entry) => entry.ToJsonString(JoinedOperation.Relaxed);
+
+    /// <summary>With an id, a part takes effect once, although it is repeated or arrives late.</summary>
+    private static string WithNewId(JsonObject entry)
     {
-        var missing = new List<Write>();
-        foreach (var write in _waiting)
-        {
-            if (write.IsStep) throw new CommandException($"The key {NameOf(write.Key)} was interrupted while it was written. Restore again, into empty data directories.");
-            var isCounted = Rebuild.CountsTwice(write.Operation) && Rebuild.IsCounted(write.Operation, await ReadAsync(write.Key, cancel));
-            if (!isCounted) missing.Add(write);
-        }
-
-        return missing;
+        entry["idempotency_key"] = Guid.CreateVersion7();
+        return TextOf(entry);
     }
 
-    /// <summary>The value of a key; undefined if it has none. Unlike a path, a batch can name a key with a zero byte.</summary>
-    private async Task<JsonElement> ReadAsync(DataKey key, CancellationToken cancel)
+    private static void ThrowIfRefused(DataKey key, string? refusal)
     {
-        var read = new { operations = new[] { new { type = key.BucketType, bucket = key.Bucket, key = key.Key, read = true } } };
-        var answer = await cluster.JsonAsync(HttpMethod.Post, "/batch?r=all", JsonSerializer.Serialize(read), cancel);
-        var result = answer.GetProperty("results")[0];
-        return result.GetProperty("status").GetInt32() switch
-        {
-            200 => result.GetProperty("value"),
-            404 => default,
-            _ => throw new GossipClusterException(Failure.Unavailable, result.TextOf("error")),
-        };
+        if (refusal is not null) throw new CommandException($"{NameOf(key)} was refused: {refusal}");
     }
 
-    /// <summary>Sends a batch. Returns the writes that have to be repeated, and the reason.</summary>
-    private async Task<(List<Write> Failed, string Trouble)> SendAsync(List<Write> writes, CancellationToken cancel)
-    {
-        var (failed, trouble) = (new List<Write>(), string.Empty);
-        if (writes.Count == 0) return (failed, trouble);
-        var answer = await cluster.JsonAsync(HttpMethod.Post, "/batch?include_context=false", $"{{\"operations\":[{string.Join(',', writes.Select(write => write.Json))}]}}", cancel);
-        foreach (var (write, result) in writes.Zip(answer.GetProperty("results").EnumerateArray()))
-        {
-            var status = result.GetProperty("status").GetInt32();
-            if (status < 400) continue;
-            trouble = result.GetProperty("error").GetString()!;
-            if (status is < 500 and not 429) throw new CommandException($"{NameOf(write.Key)} was refused: {trouble}");
-            failed.Add(write);
-        }
-
-        return (failed, trouble);
-    }
-
-    private static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
-
-    /// <param name="Key">The key.</param>
-    /// <param name="Operation">What to write.</param>
-    /// <param name="Json">The entry of the batch.</param>
-    /// <param name="IsStep">Whether the operation continues a count or a list.</param>
-    private sealed record Write(DataKey Key, JsonNode Operation, string Json, bool IsStep);
+    /// <summary>A part decides, so that the next replacement sees it. Only a plain write can take a count beyond 64 bits.</summary>
+    private Task<string?> AppendAsync(DataKey key, JsonNode step, CancellationToken cancel) =>
+        (step is JsonValue ? _writes : _decisions).SendAsync(WithNewId(EntryOf(key, step)), cancel);
 }

@@ -66,31 +66,6 @@ internal static class Rebuild
         }
     }
 
-    /// <summary>Whether sending an operation twice would change the result.</summary>
-    public static bool CountsTwice(JsonNode operation) => operation switch
-    {
-        JsonValue value => value.GetValueKind() == JsonValueKind.Number,
-        JsonObject change when change.ContainsKey("initial") || change.ContainsKey("append") => true,
-        JsonObject update => update["update"] is JsonObject fields && fields.Any(field => CountsTwice(field.Value!)),
-        _ => false,
-    };
-
-    /// <summary>Whether an operation may be one of several that build a large count or a long list.</summary>
-    public static bool IsStep(JsonNode operation) => operation is JsonValue ? CountsTwice(operation)
-        : operation["append"] is not null || (operation["update"] is JsonObject fields && fields.Any(field => field.Value is JsonObject below && IsStep(below)));
-
-    /// <summary>Whether a value has the counters of an operation already. An operation applies as a whole or not at all, so it is enough to check one counter.</summary>
-    /// <param name="operation">An operation for which <see cref="CountsTwice"/> is true.</param>
-    /// <param name="value">The value of the key; undefined if it does not exist.</param>
-    public static bool IsCounted(JsonNode operation, JsonElement value)
-    {
-        if (value.ValueKind == JsonValueKind.Undefined) return false;
-        if (operation is not JsonObject update || update.ContainsKey("append")) return true;
-        if (update["initial"] is { } initial) return value.GetInt64() == (long)initial + (long)update["increment"]!;
-        var (name, below) = update["update"]!.AsObject().First(field => CountsTwice(field.Value!));
-        return value.TryGetProperty(name, out var field) && IsCounted(below!, field);
-    }
-
     /// <summary>Small fields share an update. A field that needs several operations is in several updates.</summary>
     private static IEnumerable<JsonObject> UpdatesOf(JsonElement map, bool withCounters)
     {
@@ -139,7 +114,7 @@ internal static class Rebuild
     {
         do
         {
-            var step = (long)Int128.Clamp(count, long.MinValue / 2, long.MaxValue / 2);
+            var step = (long)Int128.Clamp(count, long.MinValue, long.MaxValue);
             yield return step;
             count -= step;
         }

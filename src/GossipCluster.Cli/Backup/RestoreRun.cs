@@ -5,7 +5,7 @@ using GossipCluster.Commands.Nodes;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>Writes a whole backup into an empty cluster.</summary>
+/// <summary>Writes a whole backup into an empty cluster, or continues after an interruption.</summary>
 /// <param name="node">A node of the cluster.</param>
 /// <param name="folder">Where the backups are.</param>
 /// <param name="progress">Receives sentences about the progress.</param>
@@ -13,23 +13,52 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 {
     private const int ParallelMax = 8;
 
-    // Exists during a restore, so that a second one notices the first.
-    private static readonly DataKey Marker = new("sets", "gossip-restore", "running");
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
+    private readonly KeyProgress _restored = new("restored", progress);
+    private bool _hasBegun;
+    private long _expired;
 
-    /// <summary>Restores a backup. Returns how many keys were written, and how many had expired.</summary>
+    /// <summary>How long a write is repeated. The cluster may be new, and still be forming.</summary>
+    public RetryTimes Times { get; init; } = RetryTimes.Default with { Patience = TimeSpan.FromSeconds(90) };
+
+    /// <summary>What is done and what to do, if the run ends now; null before the first write.</summary>
+    public string? State => !_hasBegun ? null : $"The restore is incomplete: at least {_restored.Count} keys are restored. "
+        + "Keep clients away from this cluster, and run the same command again to continue.";
+
+    /// <summary>Restores a backup. Returns how many keys the cluster has of it, and how many had expired.</summary>
     /// <param name="chain">From <see cref="BackupFolder.ChainOf"/>.</param>
     /// <param name="cancel">Ends the run.</param>
-    /// <exception cref="CommandException">The cluster holds data, the backup is damaged, or the cluster refuses a value.</exception>
+    /// <exception cref="CommandException">The cluster holds other data, the backup is damaged, or the cluster refuses a value.</exception>
     public async Task<(long Keys, long Expired)> RunAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
     {
-        if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
-        await RequireEmptyAsync(cancel);
+        await RequireUndamagedAsync(chain, cancel);
+        var target = new RestoreTarget(node, chain[0], Times);
+        var partitions = BackupReader.PartitionsOf(chain)
+            .Select(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))
+            .Select(keys => keys.Where(key => key.Name != RestoreTarget.Marker));
+        await target.CheckAsync(partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
         if (await LoadNotice.SendAsync(node, cancel) is { } warning) progress(warning);
-        await ClaimAsync(cancel);
+        await target.ClaimAsync(cancel);
 
-        // The quorums of a type may need more nodes than this cluster has, and retired types refuse writes. So all properties are set at the end.
-        foreach (var type in chain[0].Types.EnumerateArray())
+        _hasBegun = true;
+        await CreateTypesAsync(chain[0], cancel);
+        await WriteAsync(partitions, target, cancel);
+
+        // The files may have changed since the first check.
+        await RequireUndamagedAsync(chain, cancel);
+        await SetPropertiesAsync(chain[0], cancel);
+        await target.ReleaseAsync(cancel);
+        return (_restored.Count, _expired);
+    }
+
+    private async Task RequireUndamagedAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
+    {
+        if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
+    }
+
+    /// <summary>Quorums may need more nodes than this cluster has, and retired types refuse writes. So those are set at the end.</summary>
+    private async Task CreateTypesAsync(BackupManifest backup, CancellationToken cancel)
+    {
+        foreach (var type in backup.Types.EnumerateArray())
         {
             var atCreation = new JsonObject();
             foreach (var (name, value) in PropertiesOf(type))
@@ -39,26 +68,29 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 
             await PutAsync($"/types/{Escape(type, "name")}", atCreation, cancel);
         }
+    }
 
+    private async Task WriteAsync(IEnumerable<IAsyncEnumerable<BackupKey>> partitions, RestoreTarget target, CancellationToken cancel)
+    {
         using var cluster = await WholeClusterAsync(cancel);
-        var (keys, expired, next) = (0L, 0L, DateTime.UtcNow + ProgressInterval);
-        await Parallel.ForEachAsync(BackupReader.PartitionsOf(chain), new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel }, async (partition, stop) =>
+        using var writer = new KeyWriter(cluster, Times, progress);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
+        await Parallel.ForEachAsync(partitions, options, async (keys, stop) =>
         {
-            var writer = new KeyWriter(cluster, withCounters: true);
-            await foreach (var key in BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, stop))
-            {
-                if (!await writer.AddAsync(key, stop)) Interlocked.Increment(ref expired);
-                if (Interlocked.Increment(ref keys) % 1_000 != 0 || DateTime.UtcNow < next) continue;
-                next = DateTime.UtcNow + ProgressInterval;
-                progress($"{Interlocked.Read(ref keys)} keys");
-            }
-
-            await writer.FlushAsync(stop);
+            await foreach (var group in keys.InGroupsAsync()) await Task.WhenAll(group.Select(key => WriteOneAsync(key, stop)));
         });
 
-        await node.DeleteAsync(Marker, cancel: cancel);
-        await SetPropertiesAsync(chain[0], cancel);
-        return (keys - expired, expired);
+        async Task WriteOneAsync(BackupKey key, CancellationToken stop)
+        {
+            if (key.Expires <= DateTimeOffset.UtcNow)
+            {
+                Interlocked.Increment(ref _expired);
+                return;
+            }
+
+            if (!target.Has(key)) await writer.ReplaceAsync(key, stop);
+            _restored.Add(1);
+        }
     }
 
     private async Task SetPropertiesAsync(BackupManifest backup, CancellationToken cancel)
@@ -92,27 +124,6 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     {
         Uri[] members = [.. (await node.MembersAsync(cancel)).Select(member => MemberUrl.Of(member.Http, member.Remote)).OfType<Uri>()];
         return new GossipClusterClient(members.Length == 0 ? node.Options : node.Options with { Nodes = members });
-    }
-
-    private async Task RequireEmptyAsync(CancellationToken cancel)
-    {
-        var types = (await node.JsonAsync(HttpMethod.Get, "/types", cancel: cancel)).GetProperty("types");
-        foreach (var type in types.EnumerateArray().Select(type => type.GetProperty("name").GetString()!))
-        {
-            await foreach (var bucket in node.BucketsAsync(type, cancel))
-            {
-                throw new CommandException(
-                    $"This cluster holds data already (the bucket {type}/{bucket}), so nothing was restored. Restore into a new cluster, or write single keys back: gossip backup show DIR TYPE BUCKET KEY --put");
-            }
-        }
-    }
-
-    /// <summary>Two restores at once would add every count twice. Each one adds itself to a set on all nodes, and ends if it is not alone.</summary>
-    private async Task ClaimAsync(CancellationToken cancel)
-    {
-        await node.Sets.AddAsync(Marker.Bucket, Marker.Key, $"{Guid.NewGuid()}", new WriteOptions { W = Quorum.All }, cancel);
-        if ((await node.Sets.ReadAsync(Marker.Bucket, Marker.Key!, new ReadOptions { R = Quorum.All }, cancel)).Value!.Count > 1)
-            throw new CommandException("Another restore into this cluster has just begun. Stop both, and start again with empty data directories.");
     }
 
     private Task<JsonElement> PutAsync(string path, JsonObject props, CancellationToken cancel) => node.JsonAsync(HttpMethod.Put, path, new JsonObject { ["props"] = props }.ToJsonString(), cancel);

@@ -31,11 +31,10 @@ internal static class Batches
     /// <summary>Deletes keys. Those that do not exist are no error.</summary>
     /// <exception cref="GossipClusterException">A key could not be deleted.</exception>
     public static async Task DeleteAsync(
-        GossipClusterClient node, IEnumerable<(FileKey Key, string? Context)> keys, string query, CancellationToken cancel)
+        GossipClusterClient node, StoredType type, string bucket, IEnumerable<(string Key, string Context)> keys, CancellationToken cancel)
     {
-        var deletes = keys.Select(one =>
-            new { type = one.Key.Type, bucket = one.Key.Bucket, key = one.Key.Key, delete = true, context = one.Context });
-        await SendAsync(node, $"include_context=false&{query}", [.. deletes], cancel).CountAsync(cancel);
+        var deletes = keys.Select(one => new { type = type.Name, bucket, key = one.Key, delete = true, context = one.Context });
+        await SendAsync(node, "include_context=false", [.. deletes], cancel).CountAsync(cancel);
     }
 
     private static FileKey KeyOf(StoredType type, string bucket, string key, JsonElement result)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
 
@@ -9,9 +10,16 @@ namespace GossipCluster.Cli.Transfer;
 /// <param name="type">The bucket type.</param>
 /// <param name="bucket">The bucket; null for all.</param>
 /// <param name="prefix">What the keys start with.</param>
-/// <param name="output">Receives the progress, and the keys if there is no file.</param>
-internal sealed class ExportRun(GossipClusterClient node, StoredType type, string? bucket, string prefix, ICommandOutput output)
+/// <param name="progress">Receives sentences about the progress.</param>
+internal sealed class ExportRun(GossipClusterClient node, StoredType type, string? bucket, string prefix, Action<string> progress)
 {
+    private readonly KeyProgress _exported = new("exported", progress);
+    private string? _consequence;
+
+    /// <summary>What is done and what to do, if the run ends now; null before it has begun.</summary>
+    public string? State =>
+        _consequence is null ? null : $"The export has stopped after {KeyProgress.KeysOf(_exported.Count)}. {_consequence} Run it again.";
+
     /// <summary>Writes CSV if the name ends with .csv, otherwise JSON Lines. Returns the number of keys.</summary>
     public async Task<long> ToFileAsync(string path, CancellationToken cancel)
     {
@@ -19,6 +27,7 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
         if (isCsv && !CsvValue.IsFlat(datatype))
             throw new CommandException($"A {datatype} does not fit into a cell. Use JSON Lines: --file NAME.jsonl", ExitCode.Usage);
         using var file = new WholeFile(path);
+        _consequence = $"Nothing was written to {path}.";
         long count;
         using (var csv = isCsv ? new CsvKeyWriter(file.Text, datatype) : null)
         {
@@ -29,26 +38,31 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
         return count;
     }
 
-    /// <summary>Writes JSON Lines to the output.</summary>
-    public async Task ToOutputAsync(CancellationToken cancel)
+    /// <summary>Writes JSON Lines to a stream, which cannot be taken back.</summary>
+    /// <remarks>The last line stays open until the next one follows. So the output of a killed process is not valid JSON.</remarks>
+    public async Task ToOutputAsync(TextWriter lines, CancellationToken cancel)
     {
-        using var interrupts = new Interrupts(MarkIncomplete);
+        _consequence = "The output lacks the others.";
+        var endOfLast = string.Empty;
         try
         {
-            await WriteAsync(key => output.Line(JsonLinesWriter.LineOf(key)), cancel);
+            await WriteAsync(key =>
+            {
+                lines.Write(string.Concat(endOfLast, Printable.Line(JsonLinesWriter.LineOf(key)).AsSpan(..^1)));
+                endOfLast = $"}}{lines.NewLine}";
+            }, cancel);
         }
         catch
         {
-            MarkIncomplete();
+            await lines.WriteLineAsync(endOfLast + JsonLinesWriter.Incomplete);
             throw;
         }
 
-        void MarkIncomplete() => output.Line(JsonLinesWriter.Incomplete);
+        await lines.WriteAsync(endOfLast);
     }
 
     private async Task<long> WriteAsync(Action<FileKey> write, CancellationToken cancel)
     {
-        var progress = new KeyProgress("exported", output.Progress);
         await foreach (var names in NamesAsync(cancel).Chunk(Batches.KeysMax).WithCancellation(cancel))
         {
             // A key that is missing now was deleted or has expired since it was listed.
@@ -56,11 +70,11 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
             {
                 if (key is null) continue;
                 write(key);
-                progress.Add(1);
+                _exported.Add(1);
             }
         }
 
-        return progress.Count;
+        return _exported.Count;
     }
 
     private async IAsyncEnumerable<(string Bucket, string Key)> NamesAsync([EnumeratorCancellation] CancellationToken cancel)

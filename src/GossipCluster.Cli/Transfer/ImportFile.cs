@@ -77,6 +77,13 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
             yield return key;
         }
 
+        RequireUnchanged();
+    }
+
+    /// <summary>Call it before keys are written. A file that was cut or rewritten gives values that nobody has checked.</summary>
+    /// <exception cref="CommandException">The file has changed.</exception>
+    public void RequireUnchanged()
+    {
         if (_problems.Count > 0 || source.HasChanged) throw new CommandException($"{source.Path} has changed during the import.");
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
@@ -42,20 +43,22 @@ internal static class TransferCommands
         if (run.TextOf(Target) is "") throw new CommandException("--file must not be empty.", ExitCode.Usage);
         var type = await StoredType.FindAsync(run.Node, run.TextOf(Type)!, run.TextOf(Bucket), cancel)
             ?? throw new CommandException($"There is no bucket type '{run.TextOf(Type)}'. To list the bucket types: gossip types list");
-        var export = new ExportRun(run.Node, type, run.TextOf(Bucket), run.TextOf(Prefix) ?? string.Empty, run.Output);
-        if (run.TextOf(Target) is not { } path)
+        var export = new ExportRun(run.Node, type, run.TextOf(Bucket), run.TextOf(Prefix) ?? string.Empty, run.Output.Progress);
+        return await Interruption.RunAsync(run.Output, () => export.State, run.Has(Target) ? ToFileAsync : ToOutputAsync, cancel);
+
+        async Task<int> ToFileAsync(CancellationToken stop)
         {
-            return await OutputReader.WhileReadingAsync(async stop =>
-            {
-                await export.ToOutputAsync(stop);
-                return ExitCode.Done;
-            }, cancel);
+            var keys = await export.ToFileAsync(run.TextOf(Target)!, stop);
+            if (run.IsJson) run.JsonLine(new { keys });
+            else run.Output.Line($"Exported {KeyProgress.KeysOf(keys)} to {run.TextOf(Target)}.");
+            return ExitCode.Done;
         }
 
-        var keys = await export.ToFileAsync(path, cancel);
-        if (run.IsJson) run.JsonLine(new { keys });
-        else run.Output.Line($"Exported {KeysOf(keys)} to {path}.");
-        return ExitCode.Done;
+        Task<int> ToOutputAsync(CancellationToken stop) => OutputReader.WhileReadingAsync(async unread =>
+        {
+            await export.ToOutputAsync(Console.Out, unread);
+            return ExitCode.Done;
+        }, stop);
     }
 
     private static async Task<int> ImportAsync(CommandRun run, CancellationToken cancel)
@@ -75,12 +78,13 @@ internal static class TransferCommands
             IsDryRun = run.Has(DryRun),
             RedisAddress = run.TextOf(RedisTarget.Address),
         };
-        var (keys, expired) = await import.RunAsync(cancel);
-        var leftOut = expired > 0 ? $" Expired and left out: {KeysOf(expired)}." : string.Empty;
-        if (run.IsJson) run.JsonLine(new { keys, expired });
-        else run.Output.Line($"{(import.IsDryRun ? "Would import" : "Imported")} {KeysOf(keys)}.{leftOut}");
-        return ExitCode.Done;
+        return await Interruption.RunAsync(run.Output, () => import.State, async stop =>
+        {
+            var (keys, expired) = await import.RunAsync(stop);
+            var leftOut = expired > 0 ? $" Expired and left out: {KeyProgress.KeysOf(expired)}." : string.Empty;
+            if (run.IsJson) run.JsonLine(new { keys, expired });
+            else run.Output.Line($"{(import.IsDryRun ? "Would import" : "Imported")} {KeyProgress.KeysOf(keys)}.{leftOut}");
+            return ExitCode.Done;
+        }, cancel);
     }
-
-    private static string KeysOf(long count) => count == 1 ? "1 key" : $"{count} keys";
 }

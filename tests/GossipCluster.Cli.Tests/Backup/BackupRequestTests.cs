@@ -1,9 +1,7 @@
 using System.Net;
 using System.Text;
-using System.Text.Json;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Client;
-using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Backup;
 
@@ -23,26 +21,6 @@ public sealed class BackupRequestTests : IDisposable
         for (var count = 0; count < 3; count++) await run.RunAsync(isFull: false, Cancel);
 
         Assert.Equal(3, new BackupFolder(_path).ChainOf(null).Count);
-    }
-
-    [Theory]
-    [InlineData("""{"status":200,"value":5}""", 1)]
-    [InlineData("""{"status":404}""", 2)]
-    public async Task After_a_timeout_a_count_is_sent_again_only_if_it_is_missing(string read, int expectedWrites)
-    {
-        LongTests.Require();
-        var writes = 0;
-        using var node = ClientOf((path, body) =>
-            path != "/batch" ? null
-            : body.Contains("\"read\"", StringComparison.Ordinal) ? $$"""{"results":[{{read}}]}"""
-            : ++writes == 1 ? """{"results":[{"status":503,"error":"timeout"}]}"""
-            : """{"results":[{"status":204}]}""");
-        var writer = new KeyWriter(node, withCounters: true);
-
-        await writer.AddAsync(new BackupKey(0, "counters", "b", "zero\0byte", "counter", JsonElement.Parse("5")), Cancel);
-        await writer.FlushAsync(Cancel);
-
-        Assert.Equal(expectedWrites, writes);
     }
 
     public void Dispose() => Directory.Delete(_path, recursive: true);

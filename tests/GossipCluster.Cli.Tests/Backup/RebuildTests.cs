@@ -52,19 +52,6 @@ public sealed class RebuildTests
     public void An_unknown_data_type_or_a_value_that_does_not_fit_is_an_error(string datatype, string value) =>
         Assert.Throws<CommandException>(() => OperationsOf(datatype, value, withCounters: true).ToList());
 
-    [Theory]
-    [InlineData("5", "5", true)]
-    [InlineData("5", "", false)]
-    [InlineData("""{"update":{"s_set":{"add_all":["x"]},"m_map":{"update":{"n_counter":2}}}}""", """{"s_set":["x"],"m_map":{}}""", false)]
-    [InlineData("""{"update":{"s_set":{"add_all":["x"]},"m_map":{"update":{"n_counter":2}}}}""", """{"m_map":{"n_counter":2}}""", true)]
-    public void After_a_failure_the_value_tells_whether_an_operation_was_applied(string operation, string value, bool isCounted)
-    {
-        var node = System.Text.Json.Nodes.JsonNode.Parse(operation)!;
-
-        Assert.True(Rebuild.CountsTwice(node));
-        Assert.Equal(isCounted, Rebuild.IsCounted(node, value.Length == 0 ? default : JsonElement.Parse(value)));
-    }
-
     private static IEnumerable<string> OperationsOf(string datatype, string value, bool withCounters) =>
         Rebuild.OperationsOf(new BackupKey(0, "t", "b", "k", datatype, JsonElement.Parse(value)), withCounters).Select(operation => operation.ToJsonString());
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Tests.Backup;
 using GossipCluster.Cli.Transfer;
 using GossipCluster.Cli.Transfer.Files;
@@ -69,7 +68,7 @@ public sealed class FileTransferPropertyTests : ClusterTest
         {
             var type = (await StoredType.FindAsync(from.Client, listed.TextOf("name"), bucket: null, Cancel))!;
             var path = _scratch.PathOf(fileOf(type));
-            await new ExportRun(from.Client, type, bucket: null, string.Empty, new ConsoleOutput()).ToFileAsync(path, Cancel);
+            await new ExportRun(from.Client, type, bucket: null, string.Empty, _ => { }).ToFileAsync(path, Cancel);
             using var source = new TextSource(path, encoding: null);
             var file = new ImportFile(source, (key, stop) => StoredType.FindAsync(to.Client, key.Type, key.Bucket, stop));
             await new ImportRun(to.Client, file, _ => { }).RunAsync(Cancel);

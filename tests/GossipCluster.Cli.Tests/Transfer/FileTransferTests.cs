@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
@@ -46,9 +47,9 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
             using var faulty = FaultyClient(() =>
                 runsAgain ? Interlocked.Increment(ref batches) >= lost : Interlocked.Increment(ref batches) == lost);
 
-            var failure = await Record.ExceptionAsync(() => ImportAsync(faulty, lines));
+            var failure = await Record.ExceptionAsync(() => ImportAsync(faulty, lines, isPatient: !runsAgain));
             isHit = batches >= lost;
-            Assert.Equal(runsAgain && isHit, failure?.Message.Contains("The import is incomplete", StringComparison.Ordinal) ?? false);
+            Assert.Equal(runsAgain && isHit, failure is CommandException);
             if (failure is not null) await ImportAsync(Node.Client, lines);
 
             Assert.Equal(lines.Order(StringComparer.Ordinal), await ExportAsync(bucket, lines));
@@ -71,6 +72,24 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     }
 
     [Fact]
+    public async Task A_file_that_is_cut_during_the_import_writes_no_cut_value()
+    {
+        var rows = string.Concat(Enumerable.Range(0, Batches.KeysMax).Select(key => $"k{key},120\n"));
+        var path = _scratch.Save("cut.csv", $"key,value\n{rows}last,120\n");
+        using var relay = new HttpRelay(Node, (request, forward) =>
+        {
+            if (request.StartsWith("POST /cluster/loads", StringComparison.Ordinal)) _scratch.Save("cut.csv", $"key,value\n{rows[..^2]}");
+            return forward();
+        });
+
+        string[] import = ["import", path, "--type", "counters", "--bucket", "cut"];
+        using var gossip = new GossipProcess(import, ("GOSSIPCLUSTER_NODE", relay.Url.AbsoluteUri));
+
+        Assert.Matches("at least 0 of 501 keys(?s).*has changed during the import", (await gossip.EndAsync(Cancel)).Errors);
+        Assert.Empty(await Node.Client.KeysAsync("counters", "cut", Cancel).ToListAsync(Cancel));
+    }
+
+    [Fact]
     public async Task A_limit_keeps_its_initial_stock_so_that_clients_do_not_add_it_again()
     {
         const string Path = "/types/limits/buckets/corrected/datatypes/k";
@@ -83,25 +102,24 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     }
 
     [Fact]
-    public async Task An_expiry_that_older_nodes_refuse_ends_the_import_before_it_deletes_a_key()
+    public async Task Older_nodes_refuse_the_import_and_keep_the_old_value()
     {
         LongTests.Require();
         var older = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["GOSSIPCLUSTER_TESTING"] = "1",
-            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "expiry-in-all-types",
+            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "replacing",
         };
         using var turn = ClusterTurn.Take();
         await using var cluster = ProcessCluster.Start(2, Plan with { Environment = older });
         await cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), Cancel);
         var node = cluster[0].Client;
-        await ImportAsync(node, [Line("sets", "older", "set", """["old"]""")]);
-        var expiring = $$"""["new"],"expires":"{{DateTime.UtcNow.AddDays(1):O}}" """;
+        await node.Counters.IncrementAsync("older", "k", 5, cancel: Cancel);
 
-        var refused = await Assert.ThrowsAsync<CommandException>(() => ImportAsync(node, [Line("sets", "older", "set", expiring)]));
+        var refused = await Assert.ThrowsAsync<CommandException>(() => ImportAsync(node, [Line("counters", "older", "counter", "7")]));
 
-        Assert.StartsWith("Nothing was imported", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(["old"], (await node.Sets.ReadAsync("older", "k", cancel: Cancel)).Value);
+        Assert.StartsWith("Some nodes do not support 'replacing'", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(5, (await node.Counters.ReadAsync("older", "k", cancel: Cancel)).Value);
     }
 
     [Fact]
@@ -157,7 +175,7 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
         var exported = JsonElement.Parse(Assert.Single(await ExportAsync("ends", [line])));
         await ImportAsync(Node.Client, [line]);
 
-        Assert.InRange((FileKey.ExpiryOf(exported.TextOf("expires")) - tomorrow).TotalMinutes, 0, 5);
+        Assert.Equal(tomorrow.ToUnixTimeMilliseconds(), FileKey.ExpiryOf(exported.TextOf("expires")).ToUnixTimeMilliseconds());
         Assert.Equal([line], await ExportAsync("ends", [line]));
     }
 
@@ -193,16 +211,17 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     public async Task An_export_that_fails_leaves_nothing_that_looks_whole(string secondAnswer)
     {
         await ImportAsync(Node.Client, [.. Enumerable.Range(0, 501).Select(key => Line("counters", "broken", "counter", "1", $"{key}"))]);
-        var (path, output, batches) = (_scratch.Save("old.jsonl", "old"), new Recorded(), 0);
+        var (path, batches) = (_scratch.Save("old.jsonl", "old"), 0);
+        await using var output = new StringWriter();
         using var faulty = FaultyClient(() => ++batches % 2 == 0, secondAnswer);
-        var export = new ExportRun(faulty, new StoredType("counters", "counter", null), "broken", string.Empty, output);
+        var export = new ExportRun(faulty, new StoredType("counters", "counter", null), "broken", string.Empty, _ => { });
 
         await Assert.ThrowsAsync<GossipClusterException>(() => export.ToFileAsync(path, Cancel));
-        await Assert.ThrowsAsync<GossipClusterException>(() => export.ToOutputAsync(Cancel));
+        await Assert.ThrowsAsync<GossipClusterException>(() => export.ToOutputAsync(output, Cancel));
 
         Assert.Equal("old", await File.ReadAllTextAsync(path, Cancel));
         Assert.Equal(["import.jsonl", "old.jsonl"], _scratch.Names.Order(StringComparer.Ordinal));
-        await Scratch.AssertRefusedAsync(_scratch.Save("output.jsonl", string.Join('\n', output.Lines)), 501, "keys are missing");
+        await Scratch.AssertRefusedAsync(_scratch.Save("output.jsonl", output.ToString()), 501, "keys are missing");
     }
 
     public void Dispose() => _scratch.Dispose();
@@ -224,24 +243,25 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
         return ended.Output;
     }
 
-    private async Task<(long Keys, long Expired)> ImportAsync(GossipClusterClient node, string[] lines)
+    private async Task<(long Keys, long Expired)> ImportAsync(GossipClusterClient node, string[] lines, bool isPatient = true)
     {
         using var source = new TextSource(_scratch.Save("import.jsonl", string.Join('\n', lines)), encoding: null);
         var file = new ImportFile(source, (key, stop) => StoredType.FindAsync(node, key.Type, key.Bucket, stop)) { MayCreateTypes = true };
-        return await new ImportRun(node, file, _ => { }) { RetryPause = TimeSpan.Zero }.RunAsync(Cancel);
+        var times = new RetryTimes(isPatient ? TimeSpan.FromMinutes(2) : TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero);
+        return await new ImportRun(node, file, _ => { }) { Times = times }.RunAsync(Cancel);
     }
 
     /// <summary>Exports a bucket of each type that the lines name, and sorts the result.</summary>
     private async Task<string[]> ExportAsync(string bucket, string[] lines)
     {
-        var output = new Recorded();
+        await using var output = new StringWriter { NewLine = "\n" };
         foreach (var name in lines.Select(line => JsonElement.Parse(line).TextOf("type")).Distinct(StringComparer.Ordinal))
         {
             var type = await StoredType.FindAsync(Node.Client, name, bucket, Cancel);
-            await new ExportRun(Node.Client, type!, bucket, string.Empty, output).ToOutputAsync(Cancel);
+            await new ExportRun(Node.Client, type!, bucket, string.Empty, _ => { }).ToOutputAsync(output, Cancel);
         }
 
-        return [.. output.Lines.Order(StringComparer.Ordinal)];
+        return [.. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)];
     }
 
     /// <summary>A client whose batches all reach the node. Some answers are then lost, or replaced.</summary>
@@ -268,19 +288,6 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
             response.Dispose();
             return answer is null ? throw new HttpRequestException(HttpRequestError.ResponseEnded, "The answer was lost.")
                 : new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(answer) };
-        }
-    }
-
-    private sealed class Recorded : ICommandOutput
-    {
-        public List<string> Lines { get; } = [];
-
-        public void Line(string text) => Lines.Add(text);
-
-        public void Table(IReadOnlyList<string> headers, IReadOnlyList<IReadOnlyList<string>> rows) => throw new NotSupportedException();
-
-        public void Progress(string text)
-        {
         }
     }
 }

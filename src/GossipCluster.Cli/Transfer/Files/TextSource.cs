@@ -22,6 +22,7 @@ internal sealed class TextSource : IDisposable
     {
         Path = path;
         if (!File.Exists(path)) throw new CommandException(Directory.Exists(path) ? $"{path} is a folder." : $"There is no file {path}.");
+        if (WholeFile.IsIncomplete(path)) throw new CommandException($"{path} is from an export that has not finished, so it lacks keys.");
         _file = new MeteredFile(path);
         try
         {

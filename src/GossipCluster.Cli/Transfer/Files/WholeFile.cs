@@ -1,12 +1,13 @@
+using System.Text.RegularExpressions;
+
 namespace GossipCluster.Cli.Transfer.Files;
 
 /// <summary>A file that gets its name only when it is complete. Until then, an older file with that name stays as it is.</summary>
-internal sealed class WholeFile : IDisposable
+internal sealed partial class WholeFile : IDisposable
 {
     private readonly string _path;
     private readonly string _incomplete;
     private readonly FileStream _file;
-    private readonly Interrupts _interrupts;
 
     /// <exception cref="CommandException">The path cannot be a file.</exception>
     public WholeFile(string path)
@@ -16,6 +17,7 @@ internal sealed class WholeFile : IDisposable
         if (Directory.Exists(_path)) throw new CommandException($"{path} is a folder.");
         if (folder is "/dev" or "/dev/fd") throw new CommandException($"{path} is no file. For standard output, leave out --file.");
         if (!Directory.Exists(folder)) throw new CommandException($"There is no folder {folder}.");
+        DeleteLeftovers(folder);
         _incomplete = $"{_path}.{Guid.NewGuid().ToString("n")[..8]}.incomplete";
         var options = new FileStreamOptions
         {
@@ -26,12 +28,14 @@ internal sealed class WholeFile : IDisposable
         };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         _file = new FileStream(_incomplete, options);
-        _interrupts = new Interrupts(() => File.Delete(_incomplete));
         Text = new StreamWriter(_file, bufferSize: 64 << 10, leaveOpen: true) { NewLine = "\n" };
     }
 
     /// <summary>Writes UTF-8.</summary>
     public TextWriter Text { get; }
+
+    /// <summary>True for the name that a file has until it is complete.</summary>
+    public static bool IsIncomplete(string path) => IncompleteSuffix().IsMatch(path);
 
     public void Complete()
     {
@@ -46,6 +50,25 @@ internal sealed class WholeFile : IDisposable
     {
         _file.Dispose();
         File.Delete(_incomplete);
-        _interrupts.Dispose();
+    }
+
+    [GeneratedRegex(@"\.[0-9a-f]{8}\.incomplete$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex IncompleteSuffix();
+
+    /// <summary>Deletes what killed exports to this path have left.</summary>
+    private void DeleteLeftovers(string folder)
+    {
+        foreach (var left in Directory.EnumerateFiles(folder, "*.incomplete", new EnumerationOptions { AttributesToSkip = 0 }))
+        {
+            if (!IsIncomplete(left) || IncompleteSuffix().Replace(left, string.Empty) != _path) continue;
+            try
+            {
+                new FileStream(left, FileMode.Open, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose).Dispose();
+            }
+            catch (Exception kept) when (kept is IOException or UnauthorizedAccessException)
+            {
+                // That export still runs, or belongs to another user.
+            }
+        }
     }
 }

@@ -32,6 +32,11 @@ internal sealed class ImportReport(CommandRun run)
 
     public long this[Outcome outcome] => Interlocked.Read(ref _counts[(int)outcome]);
 
+    /// <summary>What is done and what to do, if the import ends now; null before it has begun.</summary>
+    public string? State => _step.Title is null ? null
+        : $"The import is incomplete: it has copied at least {Keys(this[Outcome.Created] + this[Outcome.Replaced])} and deleted "
+            + $"{this[Outcome.Deleted]:N0}. The others have their old or their new value. Run it again before you switch to the cluster.";
+
     public void Begin(string title, long? total)
     {
         _step = (title, total, 0, Stopwatch.GetTimestamp());

@@ -164,7 +164,7 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
     private async Task<KeyState?> SyncAsync(int database, byte[] name, bool mayExist, bool writes, CancellationToken cancel)
     {
         if (await source.Keys.FindAsync(database, name, cancel) is not { } key) return null;
-        var units = (int)Math.Min(key.Bytes, RedisData.ValueBytesMax) / UnitBytes;
+        var units = (int)Math.Min(key.Bytes / UnitBytes, HeldUnitsMax);
         using var room = units == 0 ? null : await _memory.AcquireAsync(units, cancel);
         if (await source.Keys.ReadAsync(key, cancel) is not { } entry) return null;
         var state = mayExist ? await target.CompareAsync(entry, source.Keys.ExpiryTolerance, cancel) : KeyState.Missing;

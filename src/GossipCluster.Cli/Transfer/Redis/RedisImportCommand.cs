@@ -45,10 +45,23 @@ internal static class RedisImportCommand
         var scope = new ImportScope(address.Database, run.TextOf(Match), run.Has(DryRun), run.Has(Delete));
         if (scope.Match?.Length == 0) throw new CommandException($"{Match.Name} must not be empty.", ExitCode.Usage);
 
-        await using var target = await RedisTarget.ConnectAsync(run.Node, run.TextOf(RedisTarget.Address), times, cancel);
-        await using var source = await RedisSource.ConnectAsync(address, times, cancel);
-        if (!scope.IsDryRun && await LoadNotice.SendAsync(run.Node, cancel) is { } warning) run.Output.Progress(warning);
         var report = new ImportReport(run);
+        return await Interruption.RunAsync(
+            run.Output, () => scope.IsDryRun ? null : report.State, stop => CopyAsync(run, address, scope, report, times, stop), cancel);
+    }
+
+    private static async Task<int> CopyAsync(
+        CommandRun run, SourceAddress address, ImportScope scope, ImportReport report, RetryTimes times, CancellationToken cancel)
+    {
+        using var writer = new KeyWriter(run.Node, times, run.Output.Progress);
+        await using var target = await RedisTarget.ConnectAsync(run.Node, writer, run.TextOf(RedisTarget.Address), times, cancel);
+        await using var source = await RedisSource.ConnectAsync(address, times, cancel);
+
+        // Nothing on a replica shows how far it is behind its primary.
+        var lag = $"The source {address} is a replica, so it may lack the last writes.";
+        if (source.IsReplica && scope.Deletes) throw new CommandException($"{lag} Nothing was imported. With --delete, name its primary.");
+        if (source.IsReplica) run.Output.Progress($"{lag} Before you switch, import from its primary.");
+        if (!scope.IsDryRun && await LoadNotice.SendAsync(run.Node, cancel) is { } warning) run.Output.Progress(warning);
         using var import = new RedisImport(source, target, scope, report);
         try
         {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
+using GossipCluster.Cli.Backup;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -192,13 +193,4 @@ internal enum ConnectFailure
     Password,
     Loading,
     Protocol,
-}
-
-/// <summary>When a command is repeated.</summary>
-/// <param name="Patience">For how long.</param>
-/// <param name="Pause">The wait after a refusal.</param>
-/// <param name="PauseWhenUncertain">The wait if a write may still take effect. A node gives a write up after 5 s.</param>
-internal sealed record RetryTimes(TimeSpan Patience, TimeSpan Pause, TimeSpan PauseWhenUncertain)
-{
-    public static RetryTimes Default { get; } = new(TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(6));
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using GossipCluster.Cli.Backup;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -25,6 +26,8 @@ internal sealed class RedisSource : IAsyncDisposable
         (_link, _address, _servers, Keys) = (link, address, [link.Servers[0]], new KeyReader(link));
 
     public KeyReader Keys { get; }
+
+    public bool IsReplica => Array.Exists(_statesAtStart, state => state.IsReplica);
 
     /// <exception cref="CommandException">There is no connection, or the server cannot be copied.</exception>
     public static async Task<RedisSource> ConnectAsync(SourceAddress address, RetryTimes times, CancellationToken cancel)

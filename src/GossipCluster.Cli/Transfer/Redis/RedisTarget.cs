@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Runtime.CompilerServices;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
 using StackExchange.Redis;
@@ -16,7 +16,10 @@ internal enum KeyState
 }
 
 /// <summary>Writes and compares Redis keys in the cluster, through a node's port for Redis clients.</summary>
-/// <remarks>Calls for different keys may run at the same time, and are then pipelined. Calls for one key must not.</remarks>
+/// <remarks>
+/// Calls for different keys may run at the same time, and are then pipelined. Calls for one key must not.
+/// Collections are written over HTTP, because no Redis command replaces one in a single write.
+/// </remarks>
 internal sealed class RedisTarget : IAsyncDisposable
 {
     /// <summary>In the INFO of every node.</summary>
@@ -30,29 +33,27 @@ internal sealed class RedisTarget : IAsyncDisposable
 
     private static readonly string[] Commands =
     [
-        "SET", "HSET", "RPUSH", "SADD", "ZADD", "DEL", "PEXPIREAT", "PERSIST",
+        "SET", "DEL", "PERSIST",
         "SCAN", "EXISTS", "PEXPIRETIME", "GETRANGE", "HMGET", "HLEN", "LRANGE", "LLEN", "SMISMEMBER", "SCARD", "ZMSCORE", "ZCARD",
     ];
 
     private readonly List<RedisLink> _links = [];
+    private readonly KeyWriter _writer;
     private readonly bool _hasDefaultExpiry;
+    private volatile bool _hasType;
 
-    private RedisTarget(bool hasDefaultExpiry) => _hasDefaultExpiry = hasDefaultExpiry;
+    private RedisTarget(KeyWriter writer, bool hasDefaultExpiry) => (_writer, _hasDefaultExpiry) = (writer, hasDefaultExpiry);
 
     public static CommandArgument Address { get; } =
         new(RedisPort.Option, "HOST:PORT at which the cluster serves Redis clients, if ports are mapped. [default: what the node says]");
 
     /// <summary>Connects to the port that <paramref name="node"/> names, or to <paramref name="address"/>.</summary>
     /// <exception cref="CommandException">The node has no such port, or another server answers there.</exception>
-    public static Task<RedisTarget> ConnectAsync(GossipClusterClient node, string? address, CancellationToken cancel) =>
-        ConnectAsync(node, address, RetryTimes.Default, cancel);
-
-    /// <inheritdoc cref="ConnectAsync(GossipClusterClient, string?, CancellationToken)"/>
     public static async Task<RedisTarget> ConnectAsync(
-        GossipClusterClient node, string? address, RetryTimes times, CancellationToken cancel)
+        GossipClusterClient node, KeyWriter writer, string? address, RetryTimes times, CancellationToken cancel)
     {
         var port = await RedisPort.FindAsync(node, address, cancel);
-        var (target, place) = (new RedisTarget(port.HasDefaultExpiry), EndPointCollection.ToString(port.Options.EndPoints[0]));
+        var (target, place) = (new RedisTarget(writer, port.HasDefaultExpiry), EndPointCollection.ToString(port.Options.EndPoints[0]));
         try
         {
             while (target._links.Count < Connections)
@@ -76,24 +77,28 @@ internal sealed class RedisTarget : IAsyncDisposable
         }
     }
 
-    /// <summary>Replaces a key, so a repetition changes nothing. An expiry time in the past deletes it.</summary>
+    /// <summary>Replaces a key in one write, so a repetition changes nothing. An expiry time in the past deletes it.</summary>
     /// <returns>Null, or why the key was refused.</returns>
     /// <exception cref="CommandException">The cluster takes no writes.</exception>
     public async Task<string?> WriteAsync(RedisEntry entry, CancellationToken cancel)
     {
         if (entry.Problem is { } problem) return problem;
-        var link = LinkOf(entry.Name);
         try
         {
-            return await link.RepeatAsync(() => ReplaceAsync(link, entry, cancel), cancel);
+            if (entry.Value is not RedisData.Text) return await ReplaceCollectionAsync(entry, cancel);
+            var link = LinkOf(entry.Name);
+            await link.RepeatAsync(
+                () => Task.WhenAll(CommandsOf(entry).Select(call => link.SendAsync(entry.Database, call.Command, call.Args))), cancel);
+            return null;
         }
-        catch (Exception refused) when (refused is RedisServerException or KeyRefusedException)
+        catch (RedisServerException refused)
         {
             ThrowIfForbidden(refused);
-
-            // A part of a collection would look like the whole.
-            if (entry.Value is not RedisData.Text) await DeleteAsync(entry.Database, entry.Name, cancel);
-            return refused is KeyRefusedException ? refused.Message : $"The cluster refuses it: {refused.Message}";
+            return $"The cluster refuses it: {refused.Message}";
+        }
+        catch (KeyRefusedException refused)
+        {
+            return refused.Message;
         }
     }
 
@@ -119,7 +124,7 @@ internal sealed class RedisTarget : IAsyncDisposable
 
     /// <summary>Writes many strings of one database at once, without repeating anything.</summary>
     public Task<(RedisEntry Entry, bool IsWritten)[]> TryWriteStringsAsync(IEnumerable<RedisEntry> entries) =>
-        TryEachAsync(entries, entry => CommandsOf(entry, entry.Value, isFirst: true), (_, replies) => !replies.Contains(null));
+        TryEachAsync(entries, CommandsOf, (_, replies) => !replies.Contains(null));
 
     /// <summary>The names of the keys, page by page. There are none if the token may not read the database.</summary>
     public async IAsyncEnumerable<byte[][]> ScanAsync(int database, string? match, [EnumeratorCancellation] CancellationToken cancel)
@@ -157,10 +162,10 @@ internal sealed class RedisTarget : IAsyncDisposable
         _ => RedisPort.Advice,
     };
 
-    private static void ThrowIfForbidden(Exception refused)
+    private static void ThrowIfForbidden(RedisServerException refused)
     {
-        if (refused is RedisServerException error && RedisLink.CodeOf(error) is "NOPERM" or "NOAUTH")
-            throw new CommandException($"The cluster refuses the import: {error.Message}");
+        if (RedisLink.CodeOf(refused) is "NOPERM" or "NOAUTH")
+            throw new CommandException($"The cluster refuses the import: {refused.Message}");
     }
 
     private static long? ExpiryOf(RedisEntry entry) =>
@@ -174,21 +179,6 @@ internal sealed class RedisTarget : IAsyncDisposable
         var endsAlike = ExpiryOf(entry) is { } time ? end >= 0 && Math.Abs(end - time) <= tolerance.TotalMilliseconds : end == -1;
         return endsAlike && hasValue ? KeyState.Equal : KeyState.Different;
     }
-
-    private static (string Command, object[] Args) CommandOf(RedisKey key, RedisData part, long? expires) => part switch
-    {
-        RedisData.Text text => ("SET", expires is { } end ? [key, text.Bytes, "PXAT", end] : [key, text.Bytes]),
-        RedisData.Hash hash => ("HSET", [key, .. hash.Fields.SelectMany(pair => new[] { pair.Name, pair.Value })]),
-        RedisData.List list => ("RPUSH", [key, .. list.Elements]),
-        RedisData.Set set => ("SADD", [key, .. set.Members]),
-        RedisData.SortedSet sorted =>
-            ("ZADD", [key, .. sorted.Members.SelectMany(member => new object[] { TextOf(member.Score), member.Name })]),
-        RedisData.HyperLogLog hll => ("PFIMPORT", [key, hll.HashFunction, hll.Registers]),
-        _ => throw new UnreachableException(part.GetType().Name),
-    };
-
-    private static string TextOf(double score) =>
-        double.IsInfinity(score) ? score > 0 ? "inf" : "-inf" : score.ToString("R", CultureInfo.InvariantCulture);
 
     /// <summary>Looks up the items of the entry, part by part, and then counts. A node cannot scan a large key in pages.</summary>
     private static async Task<bool> HasValueAsync(RedisLink link, RedisEntry entry, CancellationToken cancel)
@@ -247,29 +237,23 @@ internal sealed class RedisTarget : IAsyncDisposable
     private async Task<long> AskAsync(int database, string command, byte[] name, CancellationToken cancel) =>
         (long)await LinkOf(name).AskAsync(database, command, [(RedisKey)name], cancel);
 
-    private async Task<string?> ReplaceAsync(RedisLink link, RedisEntry entry, CancellationToken cancel)
+    private async Task<string?> ReplaceCollectionAsync(RedisEntry entry, CancellationToken cancel)
     {
-        var isFirst = true;
-        await foreach (var part in entry.PartsAsync())
-        {
-            cancel.ThrowIfCancellationRequested();
-            await Task.WhenAll(CommandsOf(entry, part, isFirst).Select(call => link.SendAsync(entry.Database, call.Command, call.Args)));
-            isFirst = false;
-        }
-
-        return null;
+        // Only a Redis command creates the bucket type.
+        if (!_hasType) await ExistsAsync(entry.Database, entry.Name, cancel);
+        _hasType = true;
+        var key = new DataKey("redis", $"{entry.Database}", RedisName.TextOf(entry.Name));
+        var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
+        var refusal = await _writer.TryReplaceAsync(key, expires, entry.PartsAsync().Select(RedisOperations.Of), cancel);
+        return refusal is null ? null : $"The cluster refuses it: {refusal}";
     }
 
-    private List<(string Command, object[] Args)> CommandsOf(RedisEntry entry, RedisData part, bool isFirst)
+    private List<(string Command, object[] Args)> CommandsOf(RedisEntry text)
     {
-        var (key, expires, isText) = ((RedisKey)entry.Name, ExpiryOf(entry), part is RedisData.Text);
-        List<(string, object[])> commands = [CommandOf(key, part, expires)];
-        if (isFirst && !isText) commands.Insert(0, ("DEL", [key]));
-
-        // After each part, so that neither an interruption nor an expiry in between leaves a key that stays forever.
-        if (expires is { } end && !isText) commands.Add(("PEXPIREAT", [key, end]));
-        if (expires is null && _hasDefaultExpiry) commands.Add(("PERSIST", [key]));
-        return commands;
+        RedisKey key = text.Name;
+        var bytes = ((RedisData.Text)text.Value).Bytes;
+        if (ExpiryOf(text) is { } end) return [("SET", [key, bytes, "PXAT", end])];
+        return _hasDefaultExpiry ? [("SET", [key, bytes]), ("PERSIST", [key])] : [("SET", [key, bytes])];
     }
 
     /// <summary>Sends the commands of all entries, in one piece on each connection, and gives each entry its replies.</summary>

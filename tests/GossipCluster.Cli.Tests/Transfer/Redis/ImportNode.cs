@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;

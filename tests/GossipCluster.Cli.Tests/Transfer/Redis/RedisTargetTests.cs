@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
@@ -10,25 +11,26 @@ namespace GossipCluster.Cli.Tests.Transfer.Redis;
 [Collection(ImportNodeTests.Name)]
 public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
 {
+    private const string Full = """{"results":[{"status":503,"error":"This node is short of memory."}]}""";
+
     [Theory]
-    [InlineData("-TRYAGAIN no copy\r\n", false)]
-    [InlineData("-UNAVAILABLE no copy\r\n", false)]
-    [InlineData("-OOM short of memory\r\n", false)]
-    [InlineData("-UNCERTAIN no quorum\r\n", true)]
+    [InlineData(Full, false)]
+    [InlineData("""{"results":[{"status":503,"error":"no quorum"}]}""", true)]
     [InlineData(null, true)]
-    public async Task A_write_that_fails_in_the_middle_of_a_list_is_repeated_without_appending_twice(string? error, bool takesEffect)
+    public async Task The_write_of_a_list_that_fails_is_repeated_without_appending_twice(string? error, bool takesEffect)
     {
         await Source.FillAsync($"RPUSH list {Words(4100, i => $"{i}")}");
-        var pushes = 0;
-        using var relay = new RedisRelay(Node.RedisPort, async (command, forward) =>
+        var writes = 0;
+        using var relay = InterceptBatches(async forward =>
         {
-            if (!command.StartsWith("RPUSH", StringComparison.Ordinal) || ++pushes != 2) return await forward();
+            if (++writes != 1) return await forward();
             if (takesEffect) await forward();
             return error ?? throw new IOException("The connection breaks.");
         });
 
-        var output = await ImportAllAsync(1, null, $"--redis={relay.Address}");
+        var output = await ImportAllAsync(1);
 
+        Assert.Equal(2, writes);
         Assert.DoesNotContain("changed", output, StringComparison.Ordinal);
         await AssertSameAsync("LRANGE list 0 -1");
     }
@@ -54,30 +56,32 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     public async Task A_full_cluster_ends_the_import_and_the_next_run_completes_it()
     {
         await Source.FillAsync($"RPUSH list {Words(4100, i => $"{i}")}; EXPIREAT list 5000000000");
-        using var full = new RedisRelay(Node.RedisPort, async (command, forward) =>
-            command.StartsWith("RPUSH list 2000", StringComparison.Ordinal) ? "-OOM This node is short of memory.\r\n" : await forward());
+        await Ours.RunAsync("RPUSH list old");
+        var isFull = true;
+        using var relay = InterceptBatches(forward => isFull ? Task.FromResult(Full) : forward());
         var patient = Times;
         Times = Times with { Patience = TimeSpan.Zero };
 
-        Assert.Matches("OOM This node is short of memory.*run it again.\nexit 1$", await ImportAsync(null, $"--redis={full.Address}"));
-        Assert.Equal(":2000; :5000000000", await Ours.RunAsync("LLEN list; EXPIRETIME list"));
+        Assert.Matches("This node is short of memory.*\nexit 1$", await ImportAsync());
+        Assert.Equal("*[old]; :-1", await Ours.RunAsync("LRANGE list 0 -1; EXPIRETIME list"));
         Times = patient;
+        isFull = false;
         await ImportAllAsync(1);
 
-        await AssertSameAsync("LRANGE list 0 -1");
+        await AssertSameAsync("LRANGE list 0 -1; EXPIRETIME list");
     }
 
     [Fact]
-    public async Task A_collection_that_the_cluster_refuses_is_listed_and_no_part_of_it_stays()
+    public async Task A_collection_that_the_cluster_refuses_is_listed_and_the_old_value_stays()
     {
         await Source.FillAsync($"RPUSH list {Words(4100, i => $"{i}")}; SET other 1");
-        using var relay = new RedisRelay(Node.RedisPort, async (command, forward) =>
-            command.StartsWith("RPUSH list 2000", StringComparison.Ordinal) ? "-ERR The key is too large.\r\n" : await forward());
+        await Ours.RunAsync("RPUSH list old");
+        using var relay = InterceptBatches(_ => Task.FromResult("""{"results":[{"status":413,"error":"The key is too large."}]}"""));
 
-        var output = await ImportAsync(null, $"--redis={relay.Address}");
+        var output = await ImportAsync();
 
-        Assert.Matches("^Not copied: 'list' in database 0. The cluster refuses it: ERR The key is too large.(?s).*exit 3$", output);
-        Assert.Equal("*[other]", await Ours.RunAsync("KEYS *"));
+        Assert.Matches("^Not copied: 'list' in database 0. The cluster refuses it: The key is too large.(?s).*exit 3$", output);
+        Assert.Equal("*[old]; 1", await Ours.RunAsync("LRANGE list 0 -1; GET other"));
     }
 
     [Fact]
@@ -92,8 +96,9 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
             return await forward();
         });
 
-        var output = await ImportAllAsync(3, relay.Address, "--delete");
+        var output = await ImportAsync(relay.Address, "--delete");
 
+        Assert.EndsWith("3 equal, 0 different, 0 not copied.\nexit 3", output, StringComparison.Ordinal);
         Assert.Contains(
             "Deleted 1 key that the source does not have.\n2 keys changed during the import.", output, StringComparison.Ordinal);
         await AssertSameAsync("MGET same counter new gone");
@@ -154,9 +159,10 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
-    public async Task The_writer_divides_a_value_with_more_members_than_a_command_may_have_and_replaces_it()
+    public async Task The_writer_takes_a_value_with_more_members_than_a_command_may_have_and_replaces_it()
     {
-        await using var target = await RedisTarget.ConnectAsync(Node.Client, null, Cancel);
+        using var writer = new KeyWriter(Node.Client, Times, _ => { });
+        await using var target = await RedisTarget.ConnectAsync(Node.Client, writer, null, Times, Cancel);
         var members = Enumerable.Range(0, 100_001).Select(i => Encoding.ASCII.GetBytes($"{i}")).ToArray();
 
         Assert.Null(await target.WriteAsync(new RedisEntry(0, "k"u8.ToArray(), new RedisData.Set(members)), Cancel));
@@ -171,6 +177,15 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     public async Task RESTORE_and_REPLICAOF_name_the_import() => Assert.All(
         (await Ours.RunAsync("RESTORE k 0 x; REPLICAOF NO ONE; SLAVEOF NO ONE")).Split("; "),
         reply => Assert.Matches("^-ERR [A-Z]+ is refused.* gossip import redis", reply));
+
+    /// <summary>Lets the import reach the node's HTTP API through a relay.</summary>
+    private HttpRelay InterceptBatches(Func<Func<Task<string>>, Task<string>> intercept)
+    {
+        var relay = new HttpRelay(
+            Node, (request, forward) => request.StartsWith("POST /batch", StringComparison.Ordinal) ? intercept(forward) : forward());
+        Client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url] });
+        return relay;
+    }
 
     /// <summary>Replaces the node's answer to the question for its port.</summary>
     private void Answer(HttpStatusCode status, string json, string? token)

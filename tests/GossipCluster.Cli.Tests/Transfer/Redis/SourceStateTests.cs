@@ -76,6 +76,32 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
+    public async Task With_delete_so_is_one_that_is_connected_because_it_may_lag()
+    {
+        await FillBothAsync();
+        using var primary = await RedisServer.StartAsync("--repl-diskless-sync-delay", "0");
+        await primary.FillAsync("SET a 1");
+        await Source.FillAsync($"REPLICAOF 127.0.0.1 {primary.Port}");
+        await Eventually.TrueAsync(
+            async _ => await Source.Client.RunAsync("INFO replication") is var info
+                && info.Contains("master_link_status:up", StringComparison.Ordinal) ? null : info,
+            Times.Patience,
+            Cancel);
+
+        await AssertStopsAsync(Source.Url, "may lack the last writes");
+        await ImportAllAsync(1);
+    }
+
+    [Fact]
+    public async Task A_primary_that_becomes_a_replica_stops_the_import()
+    {
+        using var silent = new RedisRelay(Source.Port, (_, _) => throw new IOException());
+        using var relay = await BeforeFirstAsync("SCAN", () => Source.Client.RunAsync($"REPLICAOF {silent.Address.Replace(':', ' ')}"));
+
+        await AssertStopsAsync($"redis://{relay.Address}", "not in sync with its primary");
+    }
+
+    [Fact]
     public async Task The_run_with_delete_does_not_exit_with_0_if_a_client_still_writes()
     {
         var scans = 0;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace GossipCluster.Cli.Transfer;
+namespace GossipCluster.Cli.Backup;
 
 /// <summary>Counts keys, and reports their number every few seconds. Several threads may add.</summary>
 internal sealed class KeyProgress(string done, Action<string> report)
@@ -12,6 +12,11 @@ internal sealed class KeyProgress(string done, Action<string> report)
 
     public long Count { get; private set; }
 
+    /// <summary>How many keys there are to do; null while that is unknown.</summary>
+    public long? Total { get; set; }
+
+    public static string KeysOf(long count) => count == 1 ? "1 key" : $"{count} keys";
+
     public void Add(int keys)
     {
         lock (_gate)
@@ -19,7 +24,7 @@ internal sealed class KeyProgress(string done, Action<string> report)
             Count += keys;
             if (_silent.Elapsed < Interval) return;
             _silent.Restart();
-            report($"{Count} keys {done}");
+            report(Total is null ? $"{Count} keys {done}" : $"{Count} of {Total} keys {done}");
         }
     }
 }

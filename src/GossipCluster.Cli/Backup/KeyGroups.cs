@@ -1,0 +1,24 @@
+using System.Runtime.InteropServices;
+
+namespace GossipCluster.Cli.Backup;
+
+/// <summary>Divides keys into groups that fit into one request, so that only one group at a time is in memory.</summary>
+internal static class KeyGroups
+{
+    public static async IAsyncEnumerable<List<BackupKey>> InGroupsAsync(this IAsyncEnumerable<BackupKey> keys)
+    {
+        var group = new List<BackupKey>();
+        var bytes = 0L;
+        await foreach (var key in keys)
+        {
+            group.Add(key);
+            bytes += JsonMarshal.GetRawUtf8Value(key.Value).Length + (key.Registers?.Length ?? 0);
+            if (group.Count < BatchSender.WritesMax && bytes < BatchSender.LengthMax) continue;
+            yield return group;
+            group = [];
+            bytes = 0;
+        }
+
+        if (group.Count > 0) yield return group;
+    }
+}

@@ -1,0 +1,126 @@
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using GossipCluster.Client;
+
+namespace GossipCluster.Cli.Backup;
+
+/// <summary>Makes sure that a cluster holds nothing but what an interrupted restore of the same backup has written.</summary>
+/// <param name="node">A node of the cluster.</param>
+/// <param name="backup">The backup to restore.</param>
+/// <param name="times">How long a read is repeated.</param>
+internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest backup, RetryTimes times)
+{
+    /// <summary>A set that exists from before the first key of a restore until its end. Its element names the backup.</summary>
+    public static readonly DataKey Marker = new("sets", "gossip-restore", "running");
+
+    // The restored properties of the type may ask for more nodes than this cluster has.
+    private static readonly ReadOptions Reads = new() { R = Quorum.All, PR = Quorum.TryParse("0")!.Value };
+    private static readonly WriteOptions Writes = new() { W = Quorum.All, PW = Quorum.TryParse("0")!.Value };
+
+    // Hashes, because the names of a whole cluster may not fit into memory.
+    private readonly HashSet<UInt128> _restored = [];
+
+    private string Claim => $"{backup.Id} {backup.Cluster}";
+
+    /// <summary>True if <see cref="CheckAsync"/> has found the key with the value of the backup.</summary>
+    public bool Has(BackupKey key) => _restored.Count > 0 && _restored.Contains(HashOf(key.Name));
+
+    /// <param name="keys">The keys of the backup. They are read only after an interruption.</param>
+    /// <param name="progress">Receives sentences about the progress.</param>
+    /// <param name="cancel">Ends the check.</param>
+    /// <exception cref="CommandException">The cluster holds other data.</exception>
+    public async Task CheckAsync(IAsyncEnumerable<BackupKey> keys, Action<string> progress, CancellationToken cancel)
+    {
+        var claims = await ClaimsAsync(cancel);
+        if (claims.FirstOrDefault(claim => claim != Claim) is { } other) throw OtherRestore(other);
+        if (claims.Count == 0)
+        {
+            await foreach (var (type, bucket) in BucketsAsync(cancel))
+            {
+                if (await KeysAsync(type, bucket, cancel).AnyAsync(cancel)) throw HoldsData($"the bucket {type}/{bucket}");
+            }
+
+            return;
+        }
+
+        progress("Continuing an interrupted restore. First the keys of the cluster are compared with the backup.");
+        var unknown = await KeysAsync(cancel).Select(HashOf).ToHashSetAsync(cancellationToken: cancel);
+        await foreach (var group in keys.Where(key => unknown.Remove(HashOf(key.Name))).InGroupsAsync()) await CompareAsync(group, cancel);
+        if (unknown.Count == 0) return;
+        await foreach (var key in KeysAsync(cancel))
+        {
+            if (unknown.Contains(HashOf(key))) throw HoldsData($"{KeyWriter.NameOf(key)} is not in the backup");
+        }
+    }
+
+    /// <summary>Two restores at once would mix their backups. Each one adds itself to the marker, and ends if it is not alone.</summary>
+    public async Task ClaimAsync(CancellationToken cancel)
+    {
+        await node.Sets.AddAsync(Marker.Bucket, Marker.Key, Claim, Writes, cancel);
+        if ((await ClaimsAsync(cancel)).FirstOrDefault(claim => claim != Claim) is not { } other) return;
+        await node.Sets.RemoveAsync(Marker.Bucket, Marker.Key!, Claim, Writes, cancel);
+        throw OtherRestore(other);
+    }
+
+    /// <summary>Ends the restore. Afterwards it cannot be continued.</summary>
+    public async Task ReleaseAsync(CancellationToken cancel)
+    {
+        var delete = new { type = Marker.BucketType, bucket = Marker.Bucket, key = Marker.Key, delete = true };
+        await times.RepeatAsync(() => RunAsync("w=all&pw=0&node_confirms=0", [delete], cancel), cancel);
+    }
+
+    private static UInt128 HashOf(DataKey key) =>
+        XxHash128.HashToUInt128(JsonSerializer.SerializeToUtf8Bytes<string?[]>([key.BucketType, key.Bucket, key.Key]));
+
+    private static CommandException HoldsData(string example) => new($"This cluster holds data already ({example}), so nothing was "
+        + "restored. Restore into a new cluster, or write single keys back: gossip backup show DIR TYPE BUCKET KEY --put");
+
+    private static CommandException OtherRestore(string claim) => new("This cluster has an unfinished restore of another backup, "
+        + $"{claim.Split(' ')[0]}. Continue that one with --backup, or start again with empty data directories.");
+
+    private async Task<IReadOnlyCollection<string>> ClaimsAsync(CancellationToken cancel) =>
+        [.. (await node.Sets.ReadAsync(Marker.Bucket, Marker.Key!, Reads, cancel)).Value ?? Enumerable.Empty<string>()];
+
+    private async IAsyncEnumerable<(string Type, string Bucket)> BucketsAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        foreach (var type in (await node.GetAsync("/types", cancel)).GetProperty("types").EnumerateArray())
+        {
+            await foreach (var bucket in node.BucketsAsync(type.TextOf("name"), cancel)) yield return (type.TextOf("name"), bucket);
+        }
+    }
+
+    private IAsyncEnumerable<DataKey> KeysAsync(CancellationToken cancel) =>
+        BucketsAsync(cancel).SelectMany(place => KeysAsync(place.Type, place.Bucket, cancel));
+
+    private IAsyncEnumerable<DataKey> KeysAsync(string type, string bucket, CancellationToken cancel) =>
+        node.KeysAsync(type, bucket, cancel).Select(key => new DataKey(type, bucket, key)).Where(key => key != Marker);
+
+    private async Task CompareAsync(List<BackupKey> keys, CancellationToken cancel)
+    {
+        object[] reads = [.. keys.Select(key => new { type = key.Type, bucket = key.Bucket, key = key.Key, read = true })];
+        foreach (var (key, result) in keys.Zip(await times.RepeatAsync(() => RunAsync("r=all&pr=0", reads, cancel), cancel)))
+        {
+            if (!result.TryGetProperty("value", out var value)) continue;
+            if (JsonElement.DeepEquals(key.Value, value)) _restored.Add(HashOf(key.Name));
+            else if (KeyWriter.FitsOneWrite(key)) throw HoldsData($"{KeyWriter.NameOf(key.Name)} has changed since it was restored");
+        }
+    }
+
+    /// <summary>Runs a batch, and throws if an operation fails. A missing key is no failure.</summary>
+    private async Task<JsonElement[]> RunAsync(string query, object[] operations, CancellationToken cancel)
+    {
+        var body = JsonSerializer.Serialize(new { operations });
+        using var answer = await node.SendAsync(HttpMethod.Post, $"/batch?include_context=false&{query}", body, cancel: cancel);
+        var json = JsonSerializer.Deserialize<JsonElement>(await answer.Content.ReadAsByteArrayAsync(cancel), BackupReader.Json);
+        JsonElement[] results = [.. json.GetProperty("results").EnumerateArray()];
+        foreach (var result in results)
+        {
+            var status = result.GetProperty("status").GetInt32();
+            if (status < 400 || result.TextOf("title") == "not-found") continue;
+            throw new GossipClusterException(status < 500 ? Failure.Refused : Failure.Unavailable, result.TextOf("error"));
+        }
+
+        return results;
+    }
+}

@@ -1,0 +1,98 @@
+using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Palettes;
+
+namespace GossipCluster.Cli.Transfer;
+
+/// <summary>Lets <c>gossip delete</c> take a bucket or a prefix. That asks on this machine's terminal, so a node cannot run it.</summary>
+internal static class DeleteCommand
+{
+    private const string KeyName = "KEY";
+
+    private static readonly CommandArgument All =
+        new("--all", "Instead of KEY: all keys of the bucket or Redis database.", ArgumentKind.Flag);
+
+    private static readonly CommandArgument Prefix = new("--prefix", "Instead of KEY: all keys that start with this text.");
+    private static readonly CommandArgument Yes =
+        new("--yes", "Do not ask. Without a terminal, --all and --prefix need it.", ArgumentKind.Flag);
+
+    private static readonly CommandArgument DryRun = new("--dry-run", "Only count the keys of --all or --prefix.", ArgumentKind.Flag);
+    private static readonly CommandArgument[] ForMany = [All, Prefix, Yes, DryRun];
+
+    /// <summary>Extends the command <c>delete</c> if the palette has it.</summary>
+    public static CommandPalette AddTo(CommandPalette palette) => palette.Commands.FirstOrDefault(one => one.Name == "delete") is { } delete
+        ? Commands.Catalog.Palettes.WithAdvice(palette with { Commands = palette.Commands.Replace(delete, Extend(delete, AskAsync)) })
+        : palette;
+
+    /// <param name="one">The command that deletes one key.</param>
+    /// <param name="ask">Returns the user's answer to a question; null if there is no terminal.</param>
+    public static CommandDefinition Extend(CommandDefinition one, Func<string, CancellationToken, Task<string?>> ask) => one with
+    {
+        Description = $"{one.Description} With --all or --prefix, it counts the keys, asks, and deletes them; no keys are no error.",
+        Arguments = [.. one.Arguments.Select(given => given.Name == KeyName ? given with { IsRequired = false } : given), .. ForMany],
+        Handler = (run, cancel) => IsForOneKey(run, one) ? one.Handler(run, cancel) : DeleteManyAsync(run, one, ask, cancel),
+    };
+
+    /// <summary>A variable without a value leaves a word out or makes it empty. Neither may select more keys.</summary>
+    private static bool IsForOneKey(CommandRun run, CommandDefinition one)
+    {
+        var key = one.Arguments.Single(argument => argument.Name == KeyName);
+        if (new[] { key, All, Prefix }.Count(run.Has) != 1) throw Usage($"Name exactly one of {KeyName}, {Prefix.Name} and {All.Name}.");
+        if (run.Has(Prefix) && string.IsNullOrEmpty(run.TextOf(Prefix)))
+            throw Usage($"{Prefix.Name} must not be empty. To delete all keys of the bucket, use {All.Name}.");
+        var others = run.Has(key) ? ForMany : one.Arguments.Where(argument => argument.HasSwitch);
+        return others.FirstOrDefault(run.Has) is not { } wrong ? run.Has(key)
+            : throw Usage($"{wrong.Name} works only with {(run.Has(key) ? $"{All.Name} or {Prefix.Name}" : $"a {KeyName}")}.");
+    }
+
+    private static Task<int> DeleteManyAsync(
+        CommandRun run, CommandDefinition one, Func<string, CancellationToken, Task<string?>> ask, CancellationToken cancel)
+    {
+        var typeName = run.TextOf(one.Arguments[0])!;
+        var bucket = run.TextOf(one.Arguments[1])!;
+        var prefix = run.TextOf(Prefix);
+        var scope = prefix is null ? $"in {typeName}/{bucket}" : $"with the prefix '{prefix}' in {typeName}/{bucket}";
+        var deleted = new KeyProgress("deleted", run.Output.Progress);
+        return Interruption.RunAsync(run.Output, State, RunAsync, cancel);
+
+        string? State() => deleted.Total is not { } total ? null
+            : $"At least {deleted.Count} of {total} keys are deleted. To delete the others, run the same command again.";
+
+        async Task<int> RunAsync(CancellationToken stop)
+        {
+            var type = await StoredType.FindAsync(run.Node, typeName, bucket, stop)
+                ?? throw new CommandException($"There is no bucket type '{typeName}'. To list the bucket types: gossip types list");
+            var delete = new DeleteRun(run.Node, type, bucket, prefix ?? string.Empty, deleted);
+            var count = await delete.CountAsync(stop);
+            if (count > 0 && !run.Has(DryRun))
+            {
+                run.Output.Progress($"Found {KeyProgress.KeysOf(count)} {scope}.");
+                if (!run.Has(Yes)) RequireYes(await ask("Type yes to delete them: ", stop));
+                deleted.Total = count;
+                await delete.RunAsync(stop);
+                count = deleted.Count;
+            }
+
+            if (run.IsJson) run.JsonLine(new { type = typeName, bucket, prefix, keys = count, dry_run = run.Has(DryRun) });
+            else run.Output.Line($"{(run.Has(DryRun) ? "Would delete" : "Deleted")} {KeyProgress.KeysOf(count)} {scope}.");
+            return ExitCode.Done;
+        }
+    }
+
+    private static void RequireYes(string? answer)
+    {
+        if (answer is null) throw Usage($"Nothing was deleted. There is no terminal to ask on, so add {Yes.Name}.");
+        if (!answer.Trim().Equals("yes", StringComparison.OrdinalIgnoreCase)) throw new CommandException("Nothing was deleted.");
+    }
+
+    private static async Task<string?> AskAsync(string question, CancellationToken cancel)
+    {
+        if (Console.IsInputRedirected || Console.IsErrorRedirected) return null;
+        await Console.Error.WriteAsync(question);
+
+        // A read cannot be cancelled, so it begins only with the first key. Otherwise it would take the next command of the shell.
+        while (!Console.KeyAvailable) await Task.Delay(TimeSpan.FromMilliseconds(20), cancel);
+        return await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(cancel) ?? string.Empty;
+    }
+
+    private static CommandException Usage(string sentence) => new(sentence, ExitCode.Usage);
+}

@@ -1,0 +1,104 @@
+using System.Text.Json;
+using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Tests.Transfer;
+using GossipCluster.Client;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Cli.Tests.Backup;
+
+public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFixture<FileTransferTests.OneNode>
+{
+    private static readonly RetryTimes Quick = RetryTimes.Default with { Pause = TimeSpan.FromMilliseconds(10) };
+
+    private readonly List<string> _notices = [];
+    private readonly string _bucket = $"b{Guid.NewGuid():n}";
+    private int _requests;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private ClusterNode Node => shared.Cluster[0];
+
+    [Fact]
+    public async Task A_value_with_more_elements_than_an_operation_is_one_write()
+    {
+        var key = KeyOf("maps", "map", new { n_counter = 5, s_set = Enumerable.Range(100_000, 100_001).Select(number => $"{number}") });
+
+        await ReplaceAsync(key, (_, forward) => forward());
+
+        Assert.Equal(1, _requests);
+        await AssertHasAsync(key);
+    }
+
+    [Fact]
+    public async Task The_parts_of_a_value_that_is_too_large_count_once_although_answers_are_lost()
+    {
+        var key = KeyOf("lists", "list", Enumerable.Range(0, 19).Select(number => new string((char)('a' + number), 1_000_000)));
+        await ReplaceAsync(KeyOf("lists", "list", new[] { "old" }), (_, forward) => forward());
+
+        await ReplaceAsync(key, LoseEveryOtherAnswerAsync);
+
+        Assert.Contains("too large for one write", Assert.Single(_notices), StringComparison.Ordinal);
+        Assert.False(KeyWriter.FitsOneWrite(key));
+        await AssertHasAsync(key);
+    }
+
+    [Theory]
+    [InlineData("9223372036854775807")]
+    [InlineData("-36893488147419103232")]
+    public async Task A_count_at_or_beyond_64_bits_counts_once(string count)
+    {
+        var key = KeyOf("counters", "counter", JsonElement.Parse(count));
+
+        await ReplaceAsync(key, LoseEveryOtherAnswerAsync);
+        await ReplaceAsync(key, LoseEveryOtherAnswerAsync);
+
+        await AssertHasAsync(key);
+    }
+
+    [Fact]
+    public async Task An_expiry_beyond_ten_years_stays_to_the_millisecond()
+    {
+        var key = KeyOf("counters", "counter", 1) with { Expires = new DateTimeOffset(2100, 1, 1, 0, 0, 0, 7, TimeSpan.Zero) };
+
+        await ReplaceAsync(key, (_, forward) => forward());
+
+        var read = await Node.Client.JsonAsync(HttpMethod.Get, $"/types/counters/buckets/{_bucket}/datatypes/k?view=full", cancel: Cancel);
+        Assert.Equal(key.Expires, read.GetProperty("expires").GetDateTimeOffset());
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_know_replacements_is_named_as_the_cause()
+    {
+        const string Answer = """{"results":[{"status":400,"error":"Each operation must…","title":"bad-batch-operation"}]}""";
+
+        var refused = await Assert.ThrowsAsync<CommandException>(
+            () => ReplaceAsync(KeyOf("counters", "counter", 1), (_, _) => Task.FromResult(Answer)));
+
+        Assert.Contains("too old", refused.Message, StringComparison.Ordinal);
+    }
+
+    private BackupKey KeyOf(string type, string datatype, object value) =>
+        new(0, type, _bucket, "k", datatype, JsonSerializer.SerializeToElement(value));
+
+    private async Task<string> LoseEveryOtherAnswerAsync(string request, Func<Task<string>> forward)
+    {
+        var answer = await forward();
+        return _requests % 2 == 0 ? answer : throw new IOException();
+    }
+
+    private async Task ReplaceAsync(BackupKey key, HttpRelay.Intercept intercept)
+    {
+        _requests = 0;
+        using var relay = new HttpRelay(Node, (request, forward) =>
+        {
+            _requests++;
+            return intercept(request, forward);
+        });
+        using var client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url] });
+        using var writer = new KeyWriter(client, Quick, _notices.Add);
+        await writer.ReplaceAsync(key, Cancel);
+    }
+
+    private async Task AssertHasAsync(BackupKey key) =>
+        Assert.True(JsonElement.DeepEquals(key.Value, (await Node.Client.ReadJsonAsync(key.Name, cancel: Cancel)).Value));
+}
