@@ -90,6 +90,13 @@ public static class Platform
         process.Kill();
     }
 
+    /// <summary>Lets the processes that start from now on receive SIGINT. They would inherit that a background job ignores it.</summary>
+    public static void AllowInterrupts()
+    {
+        RequireUnix("signals");
+        _ = SetAction(signal: 2, action: 0);
+    }
+
     /// <summary>Sends SIGINT, like Ctrl-C.</summary>
     public static void Interrupt(int processId) => Send(processId, 2);
 
@@ -174,6 +181,10 @@ public static class Platform
     [DllImport("libc", EntryPoint = "kill")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SendSignal(int processId, int signal);
+
+    [DllImport("libc", EntryPoint = "signal")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint SetAction(int signal, nint action);
 
     [DllImport("libc", EntryPoint = "prlimit")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -19,7 +19,9 @@ namespace GossipCluster.Cli.Backup;
 /// <param name="Expires">When the key expires: the end of the year 9999 for never, null if keys of its type do not.</param>
 /// <param name="End">True for the last line of a file, which is no key.</param>
 /// <param name="Initial">For a limit: its initial stock.</param>
-internal sealed record BackupKey(int Leaf, string Type, string Bucket, string Key, string Datatype, JsonElement Value, string? Registers = null, DateTimeOffset? Expires = null, bool End = false, long? Initial = null)
+internal sealed record BackupKey(
+    int Leaf, string Type, string Bucket, string Key, string Datatype, JsonElement Value, string? Registers = null,
+    DateTimeOffset? Expires = null, bool End = false, long? Initial = null)
 {
     [JsonIgnore]
     public DataKey Name => new(Type, Bucket, Key);

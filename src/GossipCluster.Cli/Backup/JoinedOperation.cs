@@ -6,13 +6,11 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>Joins the steps that build a value into one operation, as far as a replacement can hold them.</summary>
-internal sealed class JoinedOperation
+/// <summary>Joins the steps that build a value into one operation, as far as its limits allow.</summary>
+internal sealed class JoinedOperation(OperationLimits limits)
 {
     /// <summary>For the JSON of operations.</summary>
     public static readonly JsonSerializerOptions Relaxed = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 128 };
-
-    private static readonly OperationLimits Limits = OperationLimits.Default.ForReplacement();
 
     // Both are never less than what a node counts.
     private long _bytes;
@@ -33,7 +31,7 @@ internal sealed class JoinedOperation
         // Most values have one step, and are never measured.
         if (_items == 0) Measure(Json);
         Measure(step);
-        if (_bytes > Limits.OperationBytesMax || _items > Limits.OperationItemsMax || !CanJoin(Json, step)) return false;
+        if (_bytes > limits.OperationBytesMax || _items > limits.OperationItemsMax || !CanJoin(Json, step)) return false;
         Join(Json, step);
         return true;
     }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -12,11 +13,14 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     // Ten years, the most that ttl can be. Redis clients can set more. Older nodes know only ttl.
     private const int TimeToLiveSecondsMax = 315_360_000;
 
+    private static readonly OperationLimits FirstPart = OperationLimits.Default.ForReplacement();
+
     private readonly BatchSender _writes = new(cluster, times);
     private readonly BatchSender _decisions = new(cluster, times, decides: true);
 
     /// <summary>True if one write can hold the value, so that the key never has a part of it.</summary>
-    public static bool FitsOneWrite(BackupKey key) => Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation().TryAdd);
+    public static bool FitsOneWrite(BackupKey key) =>
+        Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation(FirstPart).TryAdd);
 
     /// <summary>Gives a key a value and an expiry, whatever it had before. So it can be repeated.</summary>
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
@@ -34,12 +38,9 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     public async Task<string?> TryReplaceAsync(
         DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
     {
-        var first = new JoinedOperation();
         await using var rest = steps.GetAsyncEnumerator(cancel);
         var hasMore = await rest.MoveNextAsync();
-        while (hasMore && first.TryAdd(rest.Current)) hasMore = await rest.MoveNextAsync();
-
-        var replacement = EntryOf(key, first.Json!);
+        var replacement = EntryOf(key, await NextPartAsync(FirstPart));
         replacement["replace"] = true;
         if (IsNever(expires)) replacement["ttl"] = 0;
         else if (expires is not null) replacement["expires"] = expires;
@@ -48,14 +49,20 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         progress($"{NameOf(key)} is too large for one write. Until its last part is written, readers see only the first ones.");
         var refusal = await _writes.SendAsync(WithNewId(replacement), cancel);
         if (refusal is not null) return refusal;
-        do refusal = await AppendAsync(key, rest.Current, cancel);
-        while (refusal is null && await rest.MoveNextAsync());
+        while (refusal is null && hasMore) refusal = await AppendAsync(key, await NextPartAsync(OperationLimits.Default), cancel);
 
         // A part would look like the whole value. And a part that came after the expiry would stay forever.
         if (refusal is null && !(expires <= DateTimeOffset.UtcNow)) return null;
         var delete = new JsonObject { ["type"] = key.BucketType, ["bucket"] = key.Bucket, ["key"] = key.Key, ["delete"] = true };
         await _decisions.SendAsync(TextOf(delete), cancel);
         return refusal;
+
+        async Task<JsonNode> NextPartAsync(OperationLimits limits)
+        {
+            var part = new JoinedOperation(limits);
+            while (hasMore && part.TryAdd(rest.Current)) hasMore = await rest.MoveNextAsync();
+            return part.Json!;
+        }
     }
 
     /// <summary>Adds what a key lacks, except for counts and lists, and keeps what it has. An expired key is left out.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Cli.Backup;
+using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Cli.Tests.Backup;
 
@@ -15,7 +16,7 @@ public sealed class JoinedOperationTests
     [InlineData("1", "2", null)]
     public void Steps_are_joined_unless_they_add_to_the_same_counter(string first, string next, string? expected)
     {
-        var joined = new JoinedOperation();
+        var joined = new JoinedOperation(OperationLimits.Default);
         var step = JsonNode.Parse(next)!;
         Assert.True(joined.TryAdd(JsonNode.Parse(first)!));
 

@@ -33,7 +33,7 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
     public async Task The_parts_of_a_value_that_is_too_large_count_once_although_answers_are_lost()
     {
         var key = KeyOf("lists", "list", Enumerable.Range(0, 19).Select(number => new string((char)('a' + number), 1_000_000)));
-        await ReplaceAsync(KeyOf("lists", "list", new[] { "old" }), (_, forward) => forward());
+        await ReplaceAsync(KeyOf("lists", "list", JsonElement.Parse("""["old"]""")), (_, forward) => forward());
 
         await ReplaceAsync(key, LoseEveryOtherAnswerAsync);
 

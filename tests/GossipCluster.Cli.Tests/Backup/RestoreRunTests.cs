@@ -132,6 +132,34 @@ public sealed class RestoreRunTests : ClusterTest
         foreach (var node in cluster) Assert.Equal(LinesOf(7).Order(StringComparer.Ordinal), await ExportAsync(node));
     }
 
+    [Fact]
+    public async Task A_restore_that_loses_its_node_continues_through_another_one()
+    {
+        TakesLong();
+        var old = (await StartCompleteAsync(1, Plan))[0];
+        await RunAsync(old, ExitCode.Done, "import", SaveKeys(5));
+        await RunAsync(old, ExitCode.Done, "backup", "create", Folder);
+        await old.KillAsync();
+        var cluster = await StartCompleteAsync(3, Plan);
+        var batches = 0;
+        using var relay = new HttpRelay(cluster[0], async (request, forward) =>
+        {
+            var answer = forward();
+            var isWrite = request.Contains("\"replace\"", StringComparison.Ordinal);
+            if (isWrite && Interlocked.Increment(ref batches) == 2) await cluster[0].KillAsync();
+            return await answer;
+        });
+
+        using var gossip = new GossipProcess(Restore, ("GOSSIPCLUSTER_NODE", relay.Url.AbsoluteUri));
+        Assert.Contains("The restore is incomplete", (await gossip.EndAsync(Cancel)).Errors, StringComparison.Ordinal);
+        await RunAsync(cluster[1], ExitCode.Done, Restore);
+
+        await cluster[0].RestartAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+        await RunAsync(cluster[0], ExitCode.Done, "sync", "now");
+        Assert.Equal(LinesOf(5).Order(StringComparer.Ordinal), await ExportAsync(cluster[0]));
+    }
+
     protected override ValueTask CleanUpAsync()
     {
         _scratch.Dispose();

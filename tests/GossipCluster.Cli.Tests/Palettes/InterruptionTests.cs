@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GossipCluster.Cli.Processes;
 using GossipCluster.Cli.Tests.Transfer;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
@@ -132,7 +131,7 @@ public sealed class InterruptionTests(FileTransferTests.OneNode shared) : IClass
 
         var ended = await InterruptAsync(Node, ["import", "redis", source.Url], request => Writes(request, "list"), kills: false);
 
-        Assert.Matches("\nInterrupted. The import is incomplete: it has copied at least 1 key.*Run it again", ended.Errors);
+        Assert.Matches("\nInterrupted. The import is incomplete: it has copied at least [01] key.*Run it again", ended.Errors);
         Assert.Equal("*[old]", await ours.RunAsync("LRANGE list 0 -1"));
         await RunAsync("import", "redis", source.Url);
         Assert.Equal("*[new newer]", await ours.RunAsync("LRANGE list 0 -1"));
@@ -144,7 +143,7 @@ public sealed class InterruptionTests(FileTransferTests.OneNode shared) : IClass
     internal static async Task<(int Code, string Output, string Errors)> InterruptAsync(
         ClusterNode node, string[] arguments, Func<string, bool> isHeld, bool kills)
     {
-        Platform.RequireUnix("signals");
+        Platform.AllowInterrupts();
         var holding = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var relay = new HttpRelay(node, (request, forward) =>
         {
@@ -152,9 +151,6 @@ public sealed class InterruptionTests(FileTransferTests.OneNode shared) : IClass
             holding.TrySetResult();
             return new TaskCompletionSource<string>().Task;
         });
-
-        // The command would inherit that a background job ignores SIGINT.
-        Signal.ReceiveInterrupt();
         using var gossip = new GossipProcess(arguments, ("GOSSIPCLUSTER_NODE", relay.Url.AbsoluteUri));
         var ending = gossip.EndAsync(Cancel);
         if (await Task.WhenAny(holding.Task, ending) == ending) Assert.Fail($"The command has ended by itself: {await ending}");

@@ -58,7 +58,8 @@ internal sealed partial class WholeFile : IDisposable
     /// <summary>Deletes what killed exports to this path have left.</summary>
     private void DeleteLeftovers(string folder)
     {
-        foreach (var left in Directory.EnumerateFiles(folder, "*.incomplete", new EnumerationOptions { AttributesToSkip = 0 }))
+        var withHidden = new EnumerationOptions { AttributesToSkip = FileAttributes.None };
+        foreach (var left in Directory.EnumerateFiles(folder, "*.incomplete", withHidden))
         {
             if (!IsIncomplete(left) || IncompleteSuffix().Replace(left, string.Empty) != _path) continue;
             try

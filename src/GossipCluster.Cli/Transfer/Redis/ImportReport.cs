@@ -35,7 +35,7 @@ internal sealed class ImportReport(CommandRun run)
     /// <summary>What is done and what to do, if the import ends now; null before it has begun.</summary>
     public string? State => _step.Title is null ? null
         : $"The import is incomplete: it has copied at least {Keys(this[Outcome.Created] + this[Outcome.Replaced])} and deleted "
-            + $"{this[Outcome.Deleted]:N0}. The others have their old or their new value. Run it again before you switch to the cluster.";
+            + $"{this[Outcome.Deleted]:N0}. The others have their old or their new value. Run it again before you switch.";
 
     public void Begin(string title, long? total)
     {

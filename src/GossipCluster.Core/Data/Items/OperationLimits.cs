@@ -42,6 +42,7 @@ public sealed record OperationLimits
     public int IncrementIdsMax { get; init; } = 250_000;
 
     /// <summary>The limits of an <see cref="Operation.Replace"/>. They are higher, because it carries a whole value.</summary>
+    /// <remarks>A million elements would exhaust a node with 512 MB while it stages them.</remarks>
     public OperationLimits ForReplacement() =>
-        this with { OperationItemsMax = 10 * OperationItemsMax, OperationBytesMax = 2 * OperationBytesMax };
+        this with { OperationItemsMax = 3 * OperationItemsMax, OperationBytesMax = 2 * OperationBytesMax };
 }

@@ -104,14 +104,14 @@ public sealed class ReplaceTests
     }
 
     [Fact]
-    public void It_holds_ten_times_the_elements_of_an_operation_and_shrinks_a_key_that_is_too_large()
+    public void It_holds_three_times_the_elements_of_an_operation_and_shrinks_a_key_that_is_too_large()
     {
         var replica = New(0, new ReplicaOptions { Limits = new OperationLimits { OperationItemsMax = 2, KeyBytesMax = 10 } });
         static Operation ReplaceWith(int count) =>
             new Operation.Replace(Operation.AddToSet([.. Enumerable.Range(0, count).Select(number => $"{number}")]));
 
-        Assert.Equal(OperationProblem.TooLarge, replica.Stage(DataType.Set, Key, ReplaceWith(21), Now).Error?.Problem);
-        replica.Write(DataType.Set, Key, ReplaceWith(20));
+        Assert.Equal(OperationProblem.TooLarge, replica.Stage(DataType.Set, Key, ReplaceWith(7), Now).Error?.Problem);
+        replica.Write(DataType.Set, Key, ReplaceWith(6));
         replica.Write(DataType.Set, Key, ReplaceWith(1));
 
         Assert.Equal("[30]", replica.Value(Key));
