@@ -20,6 +20,7 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
 
     // Hashes, because the names of a whole cluster may not fit into memory.
     private readonly HashSet<UInt128> _restored = [];
+    private bool _isClaimed;
 
     private string Claim => $"{backup.Id} {backup.Cluster}";
 
@@ -34,7 +35,8 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     {
         var claims = await ClaimsAsync(cancel);
         if (claims.FirstOrDefault(claim => claim != Claim) is { } other) throw OtherRestore(other);
-        if (claims.Count == 0)
+        _isClaimed = claims.Count > 0;
+        if (!_isClaimed)
         {
             await foreach (var (type, bucket) in BucketsAsync(cancel))
             {
@@ -57,6 +59,8 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     /// <summary>Two restores at once would mix their backups. Each one adds itself to the marker, and ends if it is not alone.</summary>
     public async Task ClaimAsync(CancellationToken cancel)
     {
+        // An interrupted restore may have retired the type of the marker.
+        if (_isClaimed) return;
         await node.Sets.AddAsync(Marker.Bucket, Marker.Key, Claim, Writes, cancel);
         if ((await ClaimsAsync(cancel)).FirstOrDefault(claim => claim != Claim) is not { } other) return;
         await node.Sets.RemoveAsync(Marker.Bucket, Marker.Key!, Claim, Writes, cancel);
