@@ -72,20 +72,20 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     }
 
     [Fact]
-    public async Task A_file_that_is_cut_during_the_import_writes_no_cut_value()
+    public async Task A_file_that_changes_after_its_check_writes_nothing_of_the_change()
     {
-        var rows = string.Concat(Enumerable.Range(0, Batches.KeysMax).Select(key => $"k{key},120\n"));
-        var path = _scratch.Save("cut.csv", $"key,value\n{rows}last,120\n");
+        var rows = string.Concat(Enumerable.Range(0, 10 * Batches.KeysMax).Select(key => $"k{key},12\n"));
+        var path = _scratch.Save("cut.csv", "key,value\nk0,120\n");
         using var relay = new HttpRelay(Node, (request, forward) =>
         {
-            if (request.StartsWith("POST /cluster/loads", StringComparison.Ordinal)) _scratch.Save("cut.csv", $"key,value\n{rows[..^2]}");
+            if (request.StartsWith("POST /cluster/loads", StringComparison.Ordinal)) _scratch.Save("cut.csv", $"key,value\n{rows}");
             return forward();
         });
 
         string[] import = ["import", path, "--type", "counters", "--bucket", "cut"];
         using var gossip = new GossipProcess(import, ("GOSSIPCLUSTER_NODE", relay.Url.AbsoluteUri));
 
-        Assert.Matches("at least 0 of 501 keys(?s).*has changed during the import", (await gossip.EndAsync(Cancel)).Errors);
+        Assert.Matches("at least 0 of 1 keys(?s).*has changed during the import", (await gossip.EndAsync(Cancel)).Errors);
         Assert.Empty(await Node.Client.KeysAsync("counters", "cut", Cancel).ToListAsync(Cancel));
     }
 
