@@ -133,13 +133,23 @@ internal static class PostgresAddress
             throw new FormatException($"has the parameter '{name}', which must be one of {string.Join(", ", known.Values)}.");
         try
         {
-            settings[known.Keyword] = name is "sslmode" or "require_auth" ? value.Replace("-", null, StringComparison.Ordinal) : value;
+            settings[known.Keyword] = InWordsOfNpgsql(name, value);
         }
         catch (Exception wrong) when (wrong is ArgumentException or KeyNotFoundException or FormatException or OverflowException)
         {
             throw new FormatException($"has the parameter '{name}', and Npgsql does not accept its value.", wrong);
         }
     }
+
+    private static string InWordsOfNpgsql(string name, string value) => (name, value.ToLowerInvariant()) switch
+    {
+        ("sslmode", _) => value.Replace("-", null, StringComparison.Ordinal),
+        ("require_auth", "scram-sha-256") => "ScramSHA256",
+        ("require_auth", "password") => "Password",
+        ("require_auth", "none") => "None",
+        ("require_auth", _) => value.ToUpperInvariant(),
+        _ => value,
+    };
 
     private static (string, string) Split(string text, char sign) =>
         text.Split(sign, 2) is [var head, var tail] ? (head, tail) : (text, "");

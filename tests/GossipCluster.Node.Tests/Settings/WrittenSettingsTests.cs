@@ -171,7 +171,10 @@ public sealed class WrittenSettingsTests : IDisposable
     [InlineData("postgres://db?ssl=true&sslrootcert=/ca.crt", "Host=db;SSL Mode=VerifyCA;Root Certificate=/ca.crt")]
     [InlineData("Host=db;SSL Mode=Require;Root Certificate=/ca.crt", "Host=db;SSL Mode=VerifyCA;Root Certificate=/ca.crt")]
     [InlineData("postgres://db?sslrootcert=system", "Host=db;SSL Mode=VerifyFull")]
-    [InlineData("postgres://db?require_auth=scram-sha-256", "Host=db;Require Auth=scramsha256")]
+    [InlineData("postgres://db?require_auth=scram-sha-256", "Host=db;Require Auth=ScramSHA256")]
+    [InlineData("postgres://db?require_auth=md5", "Host=db;Require Auth=MD5")]
+    [InlineData("postgres://db?require_auth=password", "Host=db;Require Auth=Password")]
+    [InlineData("postgres://db?require_auth=none", "Host=db;Require Auth=None")]
     [InlineData("Server=db;User Id=ann", "Host=db;Username=ann")]
     public void The_address_of_PostgreSQL_may_be_a_URL(string text, string meaning)
     {

@@ -22,6 +22,7 @@ public sealed partial class RecipeTests
     [InlineData("docs/operating.md")]
     [InlineData("docs/production.md")]
     [InlineData("docs/upgrading.md")]
+    [InlineData("docs/backup.md")]
     [InlineData("docs/regions.md")]
     [InlineData("docs/security.md")]
     [InlineData("docker/compose.yaml")]

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Simulation.Tests.Checks;
 
@@ -20,13 +21,17 @@ internal static class CoverChecks
         // An item that has expired stays with the cover that hides it.
         var replaced = oracle.Present(write.Superseded);
         var left = others.Where(other => !replaced.Contains(oracle.Present(other.Dot))).Append(cover).ToList();
-        foreach (var item in ItemsAtWrite(oracle, attempt, write))
+        foreach (var item in ItemsAtWrite(oracle, attempt, write).Where(item => Needs(item, cover)))
         {
             Check.That(
                 left.Exists(each => each.Covers(item, oracle)),
                 $"the cover of op {attempt.Op.Number} does not name {item.Dot}, which {attempt.At.Name} has");
         }
     }
+
+    /// <summary>An item with a time of its own needs the cover only if it would outlive the key.</summary>
+    private static bool Needs(Oracle.LiveItem item, Oracle.LiveItem cover) => !ItemPath.IsTimed(item.Path[0])
+        || (item.Lifespan.From >= cover.Lifespan.Until && item.Lifespan.Until > item.Lifespan.From);
 
     /// <summary>The items of the value that the coordinator certainly had once it had staged the write.</summary>
     private static IEnumerable<Oracle.LiveItem> ItemsAtWrite(Oracle oracle, WriteAttempt attempt, Write write)
