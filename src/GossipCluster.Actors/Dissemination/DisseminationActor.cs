@@ -15,7 +15,7 @@ namespace GossipCluster.Actors.Dissemination;
 /// <code>
 ///   Publish --> | Disseminator | -- Send --> links ... links -- Delivered --> | Disseminator | -- Deliver --> Received, to listeners
 /// </code>
-/// With the route "pub-sub" a broadcast goes through the mediator of DistributedPubSub, and over links only to nodes that it does not reach.
+/// With the route "pub-sub" a broadcast goes through the mediator of DistributedPubSub, and over links to nodes that it does not reach.
 /// The members are the nodes whose facts are known. A node is suspected as soon as its link is down. The state of <see cref="Disseminator"/> survives a restart of the actor,
 /// because its message ids must not start again.
 /// </remarks>

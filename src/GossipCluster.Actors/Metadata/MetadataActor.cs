@@ -312,7 +312,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         if (_node.Cluster.Refuse(envelope.Cluster, $"Node '{envelope.From}'") is { } refusal)
         {
             ReceiveFromOtherCluster(refusal, envelope, contact);
-            if (envelope.Message is not MetadataMessage.Refused) answer(new MetadataMessage.Refused(envelope.Cluster.Refuse(_node.Cluster, $"Node '{_node.Name}'")!));
+            var forSender = envelope.Cluster.Refuse(_node.Cluster, $"Node '{_node.Name}'")!;
+            if (envelope.Message is not MetadataMessage.Refused) answer(new MetadataMessage.Refused(forSender));
             return;
         }
 

@@ -45,8 +45,21 @@ internal sealed class ShardContext(
     /// <summary>For register timestamps, expired ids, daily windows and reports only.</summary>
     public DateTimeOffset WallClock => wallClock();
 
-    /// <summary>Writes with ids from before then are refused. Never decreases, whatever happens to the clock or to the time for retries. In milliseconds since 1970 UTC.</summary>
-    public long RefusedUpTo => _refusedUpTo = Math.Max(_refusedUpTo, (WallClock - View.RetryWindow).ToUnixTimeMilliseconds());
+    /// <summary>Writes with ids from before then are refused. In milliseconds since 1970 UTC.</summary>
+    /// <remarks>
+    /// Nodes rely on it, so it never decreases, whatever happens to the clock or to the time for retries. But a node that has met no peer
+    /// has told nobody, and its clock may still be corrected.
+    /// </remarks>
+    public long RefusedUpTo
+    {
+        get
+        {
+            var upTo = Math.Max(_refusedUpTo, (WallClock - View.RetryWindow).ToUnixTimeMilliseconds());
+            var isBinding = _refusedUpTo > 0 || Reachable.Count > 0 || View.Ring.Members.Length == 1;
+            if (isBinding) _refusedUpTo = upTo;
+            return upTo;
+        }
+    }
 
     /// <summary>The rules of coordination. Only the simulator replaces them.</summary>
     public ShardRules Rules { get; init; } = ShardRules.Default;

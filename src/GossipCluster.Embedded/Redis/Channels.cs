@@ -28,7 +28,7 @@ internal sealed class Subscriber(ReplyBuffer output)
 }
 
 /// <summary>Delivers published messages to the subscribers of this node, and to all other nodes. Thread-safe.</summary>
-/// <remarks>Every message goes to every node, so a new subscription works at once. Older nodes use one topic of DistributedPubSub.</remarks>
+/// <remarks>Every message goes to every node, so a new subscription works at once. Older nodes use DistributedPubSub.</remarks>
 internal sealed class Channels
 {
     private const string AkkaTopic = "redis";

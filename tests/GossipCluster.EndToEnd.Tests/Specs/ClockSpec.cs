@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Http.Json;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
@@ -120,6 +121,35 @@ public sealed class ClockSpec : MultiNodeSpec
         await Doctor.FindsAsync(cluster[0], [], Cancel);
         foreach (var key in Keys) Assert.Equal(":1", await healthy.RunAsync($"PEXPIRE a{key} 1"));
         foreach (var key in Keys) await Eventually.EqualAsync(":0", _ => healthy.RunAsync($"EXISTS a{key}"), Patience, Cancel);
+    }
+
+    [Fact(DisplayName = "A node that starts alone with a fast clock accepts idempotency keys once it has met the others")]
+    public async Task A_start_alone()
+    {
+        OwnClock.Require();
+        TakesLong();
+        using var clock = new OwnClock(TimeSpan.Zero);
+        var cluster = await StartCompleteAsync(2, new ClusterPlan
+        {
+            IsPatient = true,
+            LinkFaults = true,
+            Extra = ["--partitions", "8"],
+            EnvironmentOf = name => name == "n2" ? clock.Environment : new Dictionary<string, string>(StringComparer.Ordinal),
+        });
+        await cluster.Links.CutAsync(cluster[0], cluster[1]);
+        await cluster[1].KillAsync();
+        clock.Set(TimeSpan.FromDays(1));
+        await cluster[1].RestartAsync();
+        await cluster[1].WaitReadyAsync(Patience, Cancel);
+        await cluster[1].Client.Counters.IncrementAsync("b", "k", 1, cancel: Cancel);
+
+        await cluster.Links.HealAllAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+
+        using var http = new HttpClient { BaseAddress = cluster[1].Url };
+        http.DefaultRequestHeaders.Add("Idempotency-Key", Guid.CreateVersion7().ToString());
+        using var answer = await http.PostAsJsonAsync("/types/counters/buckets/b/datatypes/k", 1, Cancel);
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync(Cancel));
     }
 
     [Fact(DisplayName = "A single node follows its clock, and keys that it wrote before the clock was set back can expire")]

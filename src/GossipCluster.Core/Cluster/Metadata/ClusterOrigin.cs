@@ -96,6 +96,7 @@ public sealed class Lineage
     private static List<ClusterOrigin> OriginsIn(MetadataTable table)
     {
         ArgumentNullException.ThrowIfNull(table);
-        return [.. table.Under(MetadataName.OriginPrefix).Select(entry => ClusterOrigin.FromBytes(entry.Value.Span)).OfType<ClusterOrigin>()];
+        var entries = table.Under(MetadataName.OriginPrefix);
+        return [.. entries.Select(entry => ClusterOrigin.FromBytes(entry.Value.Span)).OfType<ClusterOrigin>()];
     }
 }
