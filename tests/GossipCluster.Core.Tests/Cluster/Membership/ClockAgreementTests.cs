@@ -122,6 +122,32 @@ public sealed class ClockAgreementTests
         Assert.Equal(TimeSpan.Zero, own.Used);
     }
 
+    [Fact]
+    public void While_most_clocks_are_right_a_confirmed_time_is_right_through_jumps_cuts_and_restarts()
+    {
+        for (var seed = 0; seed < 200; seed++)
+        {
+            var random = new Random(seed);
+            var count = random.Next(3, 8);
+            var cluster = new Machines(count).Settle();
+            for (var step = 0; step < 200; step++)
+            {
+                var node = random.Next(count);
+                var fault = random.Next(10);
+                if (fault < 2 && node < (count - 1) / 2) cluster.Clocks[node] = random.Next(-1, 2) * Day;
+                if (fault == 2 && !cluster.CutOff.Remove(node)) cluster.CutOff.Add(node);
+                if (fault == 3) cluster.Restart(node);
+
+                var reading = cluster.Step(node);
+
+                Assert.True(reading.ConfirmedAt is null || reading.Used == TimeSpan.Zero, $"seed {seed}, step {step}: {reading}");
+            }
+
+            cluster.CutOff.Clear();
+            Assert.All(cluster.Settle().Used, used => Assert.Equal(0, used));
+        }
+    }
+
     private sealed class Machines(int count)
     {
         private readonly NodeName[] _names = NamesOf(count);
@@ -152,7 +178,7 @@ public sealed class ClockAgreementTests
             return this;
         }
 
-        private void Step(int node)
+        public ClockReading Step(int node)
         {
             _now += TimeSpan.FromMilliseconds(100);
             var reading = _nodes[node].Judge(_names[node], TimeSpan.FromSeconds(Clocks[node]), _names, _now);
@@ -161,6 +187,8 @@ public sealed class ClockAgreementTests
                 if (CutOff.Contains(node) || CutOff.Contains(peer)) _nodes[peer].Forget(_names[node]);
                 else _nodes[peer].Receive(_names[node], reading);
             }
+
+            return reading;
         }
     }
 }
