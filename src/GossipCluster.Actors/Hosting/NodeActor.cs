@@ -144,6 +144,8 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _log.Info("Recovered {Replicas} replicas and {Facts} facts from disk", recovered.Replicas.Count, recovered.Facts.Count);
         _readiness.Progress = string.Empty;
         var incarnation = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        _parts.Clock.NotePassed(ConfirmedTimeActor.TimeIn(recovered.Facts));
+        StartPart(ConfirmedTimeActor.CreateProps(_parts.Clock, _storage), "confirmed-time");
         var lineage = MetadataActor.LineageOf(recovered.Facts);
         var links = LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames, _parts.Store.Traffic, lineage, _parts.Clock);
         _links = StartPart(links, "links", loop: 0);

@@ -123,6 +123,35 @@ public sealed class ClockSpec : MultiNodeSpec
         foreach (var key in Keys) await Eventually.EqualAsync(":0", _ => healthy.RunAsync($"EXISTS a{key}"), Patience, Cancel);
     }
 
+    [Theory(DisplayName = "If two of three nodes start again and one of their clocks is wrong, both use the right one")]
+    [InlineData(24)]
+    [InlineData(-24)]
+    public async Task A_start_without_a_majority_of_clocks(int hours)
+    {
+        OwnClock.Require();
+        TakesLong();
+        using var clock = new OwnClock(TimeSpan.Zero);
+        var cluster = await StartCompleteAsync(3, new ClusterPlan
+        {
+            Redis = true,
+            Extra = ["--partitions", "8"],
+            EnvironmentOf = name => name == "n3" ? clock.Environment : new Dictionary<string, string>(StringComparer.Ordinal),
+        });
+        await Eventually.TrueAsync(_ => Task.FromResult(HasTimeOnDisk(cluster[0]) ? null : "n1 has written no time"), Patience, Cancel);
+        await cluster[0].StopAsync();
+        await cluster[1].KillAsync();
+        await cluster[2].KillAsync();
+        clock.Set(TimeSpan.FromHours(hours));
+
+        await cluster[0].RestartAsync();
+        await cluster[2].RestartAsync();
+        await cluster[0].WaitReadyAsync(Patience, Cancel);
+        await cluster[2].WaitReadyAsync(Patience, Cancel);
+
+        await Eventually.TrueAsync(async _ => IsNear(await TimeOfAsync(cluster[2])) ? null : "n3 uses its own clock", Patience, Cancel);
+        Assert.True(IsNear(await TimeOfAsync(cluster[0])));
+    }
+
     [Fact(DisplayName = "A node that starts alone with a fast clock accepts idempotency keys once it has met the others")]
     public async Task A_start_alone()
     {
@@ -193,6 +222,9 @@ public sealed class ClockSpec : MultiNodeSpec
         using var answer = await http.GetAsync(new Uri(cluster[2].Url, "/ping"), Cancel);
         Assert.True(IsNear(answer.Headers.Date!.Value), $"Date: {answer.Headers.Date}");
     }
+
+    private static bool HasTimeOnDisk(ClusterNode node) => Directory.EnumerateFiles(node.DataFolder, "*-wal", SearchOption.AllDirectories)
+        .Any(log => File.ReadAllBytes(log).AsSpan().IndexOf("confirmed-time"u8) >= 0);
 
     private static bool IsNear(DateTimeOffset time) => (time - DateTimeOffset.UtcNow).Duration() < TimeSpan.FromHours(1);
 

@@ -8,7 +8,11 @@ namespace GossipCluster.Core.Cluster.Membership;
 /// <param name="Used">The time that it uses.</param>
 /// <param name="ConfirmedAt">The monotonic time at which a majority last agreed with <paramref name="Used"/>; null if none has.</param>
 /// <param name="Error">How far the two offsets can be wrong, because the message took some time.</param>
-public readonly record struct ClockReading(TimeSpan Machine, TimeSpan Used, TimeSpan? ConfirmedAt, TimeSpan Error = default);
+public readonly record struct ClockReading(TimeSpan Machine, TimeSpan Used, TimeSpan? ConfirmedAt, TimeSpan Error = default)
+{
+    /// <summary>A time that has certainly passed, since 1970 UTC: the confirmed time on the node's disk.</summary>
+    public TimeSpan Passed { get; init; }
+}
 
 /// <summary>Decides which time of day a node uses: that of its machine, unless other clocks show that it is wrong.</summary>
 /// <remarks>
@@ -24,6 +28,9 @@ public sealed class ClockAgreement
 
     /// <summary>The reading of this node; null before the first <see cref="Judge"/>.</summary>
     public ClockReading? Own { get; private set; }
+
+    /// <summary>See <see cref="ClockReading.Passed"/>.</summary>
+    public TimeSpan Passed { get; set; }
 
     /// <summary>False while the node does not use the clock of its machine.</summary>
     public bool TrustsMachine { get; private set; } = true;
@@ -44,20 +51,20 @@ public sealed class ClockAgreement
     /// <param name="now">The monotonic time.</param>
     public ClockReading Judge(NodeName self, TimeSpan machine, IReadOnlyCollection<NodeName> members, TimeSpan now)
     {
-        var own = new ClockReading(machine, Own?.Used ?? machine, Own?.ConfirmedAt);
+        var own = new ClockReading(machine, Own?.Used ?? machine, Own?.ConfirmedAt) { Passed = Passed };
         var others = members.Where(_peers.ContainsKey).Select(member => _peers[member]).ToList();
         List<ClockReading> voters = members.Contains(self) ? [own, .. others] : others;
         var right = MajorityOf(voters, members.Count, confirmedAt: now)
             ?? LastConfirmedOf([own, .. others])
             ?? MajorityOf(voters, voters.Count, confirmedAt: null)
-            ?? own with { Used = machine };
+            ?? LeastHarmfulOf([own, .. others], now);
 
         // A clock must be closer to be trusted again than to stay trusted. Otherwise the time would jump back and forth at the limit.
         var allowed = TrustsMachine ? Tolerance + right.Error : Tolerance / 2;
         TrustsMachine = (machine - right.Used).Duration() <= allowed;
         var isStillRight = (own.Used - right.Used).Duration() <= (Tolerance / 4) + right.Error;
         var used = TrustsMachine ? machine : isStillRight ? own.Used : right.Used;
-        Own = new ClockReading(machine, used, right.ConfirmedAt);
+        Own = own with { Used = used, ConfirmedAt = right.ConfirmedAt };
         return Own.Value;
     }
 
@@ -68,6 +75,14 @@ public sealed class ClockAgreement
         var median = readings.OrderBy(reading => reading.Machine).ElementAt(readings.Count / 2);
         var near = readings.Count(reading => (reading.Machine - median.Machine).Duration() <= Tolerance + reading.Error + median.Error);
         return near * 2 > count ? median with { Used = median.Machine, ConfirmedAt = confirmedAt } : null;
+    }
+
+    /// <summary>The earliest clock that is not known to be behind. A later one would delete data that has not expired.</summary>
+    private static ClockReading LeastHarmfulOf(List<ClockReading> readings, TimeSpan now)
+    {
+        var passed = readings.Max(reading => reading.Passed) - Tolerance;
+        var earliest = readings.MinBy(reading => (IsBehind: reading.Machine + now + reading.Error < passed, reading.Machine));
+        return earliest with { Used = earliest.Machine };
     }
 
     private static ClockReading? LastConfirmedOf(List<ClockReading> readings) =>

@@ -80,6 +80,21 @@ public sealed class ClockAgreementTests
         Assert.Equal([2], cluster.Distrusted);
     }
 
+    [Theory]
+    [InlineData(Day)]
+    [InlineData(-Day)]
+    public void Two_nodes_that_start_with_different_clocks_find_the_right_one_by_the_time_on_either_disk(int offset)
+    {
+        var cluster = new Machines(3) { CutOff = { 2 } };
+        cluster.Clocks[1] = offset;
+        cluster.NotePassed(node: 0, TimeSpan.FromMinutes(-5));
+        cluster.NotePassed(node: 1, TimeSpan.FromDays(-30));
+
+        cluster.Settle();
+
+        Assert.Equal([0, 0, 0], cluster.Used);
+    }
+
     [Fact]
     public void A_node_that_starts_alone_follows_the_correction_of_its_clock()
     {
@@ -163,6 +178,8 @@ public sealed class ClockAgreementTests
         public IEnumerable<int> Distrusted => Enumerable.Range(0, count).Where(node => !_nodes[node].TrustsMachine);
 
         public static NodeName[] NamesOf(int count) => [.. Enumerable.Range(0, count).Select(index => NodeName.Of($"n{index}"))];
+
+        public void NotePassed(int node, TimeSpan time) => _nodes[node].Passed = time;
 
         public void Restart(int node) => _nodes[node] = new ClockAgreement();
 
