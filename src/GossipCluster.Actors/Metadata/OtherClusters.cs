@@ -9,7 +9,9 @@ namespace GossipCluster.Actors.Metadata;
 internal sealed class OtherClusters(LocalNode node, StagedTable table, ILoggingAdapter log)
 {
     private const int ComplaintsMax = 100;
-    private const string Reason = "A restore or an import has filled one of them. If they merged, data that both have would count twice.";
+    private const string Reason = "A restore or an import has filled one of them. If they merged, data that both have would count twice. "
+        + "Find out which cluster has the data that you need, and stop the nodes of the other one. Keep their disks. "
+        + "They can join on empty data directories.";
 
     private readonly HashSet<string> _complaints = [];
 
@@ -27,11 +29,10 @@ internal sealed class OtherClusters(LocalNode node, StagedTable table, ILoggingA
         // The answer of a loaded cluster has its origin, and the answer to that has the origin of the other node.
         if (contact.Origin is null) return new MetadataMessage.Digest(table.Durable.Digest, WantsAnswer: true);
 
-        Complain($"Node '{contact.From}' belongs to another cluster with the same name, and is kept out. {Reason} Stop that node.");
+        Complain($"Node '{contact.From}' belongs to another cluster with the same name, and is kept out. {Reason}");
         if (contact.Message is MetadataMessage.Refused) return null;
         return new MetadataMessage.Refused(
-            $"Node '{node.Name}' belongs to another cluster with the same name, and refuses this node. {Reason} "
-            + "To join that cluster, start on an empty data directory. Otherwise, use other seeds.");
+            $"Node '{node.Name}' belongs to another cluster with the same name, and refuses this node. {Reason}");
     }
 
     /// <summary>Nodes ask their seeds every few seconds, so a sentence is not repeated.</summary>

@@ -36,7 +36,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             .Select(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))
             .Select(keys => keys.Where(key => key.Name != RestoreTarget.Marker));
         await target.CheckAsync(partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
-        if (await LoadNotice.SendAsync(node, cancel) is { } warning) progress(warning);
+        await LoadNotice.SendAsync(node, cancel);
         await target.ClaimAsync(cancel);
 
         _hasBegun = true;

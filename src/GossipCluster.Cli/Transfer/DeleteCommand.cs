@@ -39,6 +39,9 @@ internal static class DeleteCommand
         if (new[] { key, All, Prefix }.Count(run.Has) != 1) throw Usage($"Name exactly one of {KeyName}, {Prefix.Name} and {All.Name}.");
         if (run.Has(Prefix) && string.IsNullOrEmpty(run.TextOf(Prefix)))
             throw Usage($"{Prefix.Name} must not be empty. To delete all keys of the bucket, use {All.Name}.");
+
+        // Without quotes, an empty variable leaves the next option as the prefix.
+        if (run.TextOf(Prefix) is ['-', '-', _, ..] option) throw Usage($"{Prefix.Name} needs a value, but is followed by {option}.");
         var others = run.Has(key) ? ForMany : one.Arguments.Where(argument => argument.HasSwitch);
         return others.FirstOrDefault(run.Has) is not { } wrong ? run.Has(key)
             : throw Usage($"{wrong.Name} works only with {(run.Has(key) ? $"{All.Name} or {Prefix.Name}" : $"a {KeyName}")}.");

@@ -61,6 +61,36 @@ public sealed class RestoredClusterTests : ClusterTest
         Assert.InRange(expires, Year2100, Year2100 + (long)Patience.TotalSeconds);
     }
 
+    [Fact]
+    public async Task An_import_on_a_first_seed_that_is_alone_is_refused_and_leaves_it_free_to_merge()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(2, Plan);
+        await RedisAsync(cluster[1], "INCRBY balance 100");
+        foreach (var node in cluster) await node.KillAsync();
+        await cluster[0].RestartAsync(emptyDisk: true);
+        await cluster[0].WaitReadyAsync(Patience, Cancel);
+
+        Assert.Contains("never reached its other seeds", await FailedImportAsync(cluster[0]), StringComparison.Ordinal);
+
+        await cluster[1].RestartAsync();
+        await Eventually.EqualAsync("100", _ => RedisAsync(cluster[0], "GET balance"), Patience, Cancel);
+    }
+
+    [Fact]
+    public async Task With_an_older_member_an_import_stops_before_its_first_write()
+    {
+        TakesLong();
+        var older = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["GOSSIPCLUSTER_TESTING"] = "1",
+            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "origins,replacing",
+        };
+        var cluster = await StartCompleteAsync(2, Plan with { EnvironmentOf = name => name == "n2" ? older : [] });
+
+        Assert.Contains("Nothing was written. Some nodes do not support", await FailedImportAsync(cluster[0]), StringComparison.Ordinal);
+    }
+
     protected override ValueTask CleanUpAsync()
     {
         Directory.Delete(_folder, recursive: true);
@@ -71,6 +101,17 @@ public sealed class RestoredClusterTests : ClusterTest
     {
         using var client = await RedisClient.ConnectAsync(node.RedisPort);
         return await client.RunAsync(commands);
+    }
+
+    private async Task<string> FailedImportAsync(ClusterNode node)
+    {
+        var file = Path.Combine(_folder, "stock.csv");
+        await File.WriteAllTextAsync(file, "key,value\ntea,1\n", Cancel);
+        string[] args = ["import", file, "--type", "counters", "--bucket", "stock"];
+        using var gossip = new GossipProcess(args, ("GOSSIPCLUSTER_NODE", node.Url.AbsoluteUri));
+        var ended = await gossip.EndAsync(Cancel);
+        Assert.NotEqual(ExitCode.Done, ended.Code);
+        return ended.Errors;
     }
 
     private static async Task RunAsync(ClusterNode node, params string[] args)

@@ -47,6 +47,7 @@ public sealed class DeleteCommandTests(FileTransferTests.OneNode shared) : IClas
     [InlineData("KEY must not be empty", "", "--all", "--yes")]
     [InlineData("--prefix must not be empty", "--prefix", "", "--yes")]
     [InlineData("--prefix", "--yes", "--prefix")]
+    [InlineData("needs a value", "--prefix", "--dry-run", "--yes")]
     [InlineData("exactly one of", "--prefix", "", "--all", "--yes")]
     [InlineData("exactly one of", "b", "--all", "--yes")]
     [InlineData("--dry-run works only with", "b", "--dry-run")]

@@ -66,6 +66,9 @@ internal sealed class ImportReport(CommandRun run)
         }
     }
 
+    /// <summary>True if the source says that clients may have written during the run.</summary>
+    public bool IsSourceWritten { get; set; }
+
     /// <summary>Writes the result, and returns the exit code.</summary>
     public int End(ImportScope scope)
     {
@@ -94,7 +97,10 @@ internal sealed class ImportReport(CommandRun run)
 
         // The run with --delete is the last before a switch. If clients still write, their later changes would be lost.
         var unsettled = scope.Deletes ? this[Outcome.Changed] : 0;
-        return this[Outcome.Different] + this[Outcome.NotCopied] + unsettled == 0 ? ExitCode.Done : ExitCode.WithFailures;
+        if (this[Outcome.Different] + this[Outcome.NotCopied] + unsettled > 0) return ExitCode.WithFailures;
+        if (!IsSourceWritten) return ExitCode.Done;
+        run.Output.Progress("The source was written to or saved during the import. Stop its writers, and run the import again.");
+        return ExitCode.WithFailures;
     }
 
     private static string Keys(long count) => count == 1 ? "1 key" : $"{count:N0} keys";

@@ -55,6 +55,10 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
                 report.Advance(names.Length);
             }
         }
+
+        // The comparison misses a write to a key that it has passed. The source counts writes, but only for all its keys together.
+        if (scope is { Deletes: true, IsDryRun: false, Database: null, Match: null })
+            report.IsSourceWritten = await source.RequireIntactAsync(cancel);
     }
 
     public void Dispose() => _memory.Dispose();

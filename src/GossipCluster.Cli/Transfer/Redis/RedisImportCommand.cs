@@ -61,7 +61,7 @@ internal static class RedisImportCommand
         var lag = $"The source {address} is a replica, so it may lack the last writes.";
         if (source.IsReplica && scope.Deletes) throw new CommandException($"{lag} Nothing was imported. With --delete, name its primary.");
         if (source.IsReplica) run.Output.Progress($"{lag} Before you switch, import from its primary.");
-        if (!scope.IsDryRun && await LoadNotice.SendAsync(run.Node, cancel) is { } warning) run.Output.Progress(warning);
+        if (!scope.IsDryRun) await LoadNotice.SendAsync(run.Node, cancel);
         using var import = new RedisImport(source, target, scope, report);
         try
         {

@@ -64,13 +64,14 @@ internal sealed class RedisSource : IAsyncDisposable
     }
 
     /// <summary>Ends the import unless the source has been the same, complete and up to date since the connection was made.</summary>
+    /// <returns>True if a client may have written to any of its keys in that time.</returns>
     /// <exception cref="CommandException">What was read of it cannot be trusted.</exception>
-    public async Task RequireIntactAsync(CancellationToken cancel)
+    public async Task<bool> RequireIntactAsync(CancellationToken cancel)
     {
         var states = await StatesAsync(cancel);
         var trouble = states.Zip(_statesAtStart, (now, start) => now.TroubleSince(start)).FirstOrDefault(one => one is not null)
             ?? (await SlotsAsync(cancel) == _slotsAtStart ? null : "has moved slots between its nodes");
-        if (trouble is null) return;
+        if (trouble is null) return states.Zip(_statesAtStart).Any(both => both.First.MayBeWrittenSince(both.Second));
         throw new CommandException($"The import has stopped, because the source {_address} {trouble}. Do not switch to the cluster yet. "
             + "Check that the source has all its data before you run the import again.");
     }

@@ -10,6 +10,7 @@ namespace GossipCluster.Cli.Transfer.Redis;
 internal sealed record SourceState(IReadOnlyDictionary<string, string> Info, bool IsReplica, long Keys, int Disconnects)
 {
     private static readonly string[] Emptying = ["flushall", "flushdb", "swapdb"];
+    private static readonly string[] ChangeCounts = ["rdb_changes_since_last_save", "rdb_last_save_time"];
 
     /// <summary>Why the server may lack keys or changes now; null if nothing says so.</summary>
     public string? Trouble =>
@@ -35,6 +36,9 @@ internal sealed record SourceState(IReadOnlyDictionary<string, string> Info, boo
         var expired = Number("expired_keys") - start.Number("expired_keys");
         return !hasStatistics && 2 * (Keys + expired) < start.Keys ? "has lost more than half of its keys" : null;
     }
+
+    /// <summary>True if a client may have written since an earlier state. A save resets the count, and so may hide writes.</summary>
+    public bool MayBeWrittenSince(SourceState start) => Array.Exists(ChangeCounts, name => Field(name) != start.Field(name));
 
     private string? Field(string name) => Info.GetValueOrDefault(name);
 

@@ -20,6 +20,13 @@ internal static class LoadEndpoints
     internal static async Task<IResult> NoteAsync(HttpContext http, ICluster cluster, TimeProvider clock, AuditLog log)
     {
         if (http.User is not Caller { MayWriteSome: true }) return AccessRequirement.Refuse(new Permission(Access.Write).ToString());
+        if (cluster.State.IsProvisional)
+        {
+            return Refusal.Unavailable(
+                "This node has never reached its other seeds, and could not merge with them after a restore or import. "
+                + "Start them, or start this node without other seeds if it is the only one.");
+        }
+
         var reply = await cluster.ChangeAsync(new MetadataProtocol.NoteLoad(clock.GetUtcNow()), http.RequestAborted);
         var refusal = reply is ChangeReply.Refused { Error: MetadataError.OlderNodes older }
             ? new Refusal(StatusCodes.Status409Conflict, "older-nodes", older.Sentence)

@@ -146,7 +146,7 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
-    public async Task A_node_without_a_Redis_port_is_explained_and_an_older_node_needs_the_address()
+    public async Task A_node_without_a_Redis_port_is_explained_and_an_older_node_is_refused_before_any_write()
     {
         await Source.FillAsync("SET k 1");
         Answer(HttpStatusCode.OK, """{"address":null,"cluster":null,"ttl":0}""", Node.Token);
@@ -155,7 +155,12 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
         Answer(HttpStatusCode.NotFound, "{}", Node.Token);
         Assert.EndsWith("Set --redis HOST:PORT.\nexit 1", await ImportAsync(), StringComparison.Ordinal);
         Assert.EndsWith("such as 127.0.0.1:6379.\nexit 2", await ImportAsync(null, "--redis=6379"), StringComparison.Ordinal);
-        await ImportAllAsync(1, null, $"--redis=127.0.0.1:{Node.RedisPort}");
+        var mapped = $"--redis=127.0.0.1:{Node.RedisPort}";
+        Assert.Matches("Nothing was written. The node is too old.*\nexit 1$", await ImportAsync(null, mapped));
+        Assert.Equal(":0", await Ours.RunAsync("DBSIZE"));
+
+        Answer(HttpStatusCode.OK, """{"address":"0.0.0.0:1","cluster":null,"ttl":0}""", Node.Token);
+        await ImportAllAsync(1, null, mapped);
     }
 
     [Fact]

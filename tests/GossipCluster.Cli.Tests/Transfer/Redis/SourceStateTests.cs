@@ -22,7 +22,19 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
-    public async Task So_does_another_server_at_the_same_address()
+    public async Task A_write_after_the_comparison_of_its_key_is_not_safe_to_switch()
+    {
+        await FillBothAsync();
+        using var relay = await BeforeFirstAsync("EXISTS", () => Source.Client.RunAsync("SET a late"));
+
+        var output = await ImportAsync(relay.Address, "--delete");
+
+        Assert.EndsWith("exit 3", output, StringComparison.Ordinal);
+        Assert.EndsWith("exit 0", await ImportAsync(relay.Address, "--delete"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Another_server_at_the_same_address_stops_the_import()
     {
         using var other = await RedisServer.StartAsync();
         await other.FillAsync("SET a 1");
