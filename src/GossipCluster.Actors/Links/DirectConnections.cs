@@ -14,6 +14,8 @@ internal sealed class DirectConnections(IFrameTransport? transport, TimeSpan res
     private readonly Dictionary<string, TimeSpan> _triedAt = new(StringComparer.Ordinal);
     private readonly SilentConnections _silent = new(resetAfter);
 
+    public bool HasTransport => transport is not null;
+
     /// <summary>The connection on which to send; null if there is none.</summary>
     public IFrameConnection? To(string address) => _open.TryGetValue(address, out var all) ? all[0] : null;
 

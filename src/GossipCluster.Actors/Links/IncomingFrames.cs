@@ -1,0 +1,85 @@
+using Akka.Event;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Actors.Links;
+
+/// <summary>Checks the frames that arrive, and takes them apart into messages.</summary>
+internal sealed class IncomingFrames(
+    NodeName self, long incarnation, LinkState state, PeerLinks links, LinkDelivery delivery, ILoggingAdapter log)
+{
+    private static TimeSpan Now => NodeClock.Now;
+
+    /// <summary>Reads a frame and releases it. Returns true if a link has accepted it, and so may have something to send.</summary>
+    public bool Receive(PooledBytes frame, bool usesRemote)
+    {
+        var expanded = FrameCompression.Expand(frame.Memory.Span);
+        var isAccepted = TakeApart(expanded ?? frame, usesRemote);
+        expanded?.Release();
+        frame.Release();
+        return isAccepted;
+    }
+
+    private static ClusterOrigin? OriginIn(ReadOnlyMemory<byte> messages) =>
+        MessageRun.TryNext(ref messages, out var kind, out var body) && kind == (byte)MessageKind.Origin
+            ? ClusterOrigin.FromBytes(body.Span)
+            : null;
+
+    private bool TakeApart(PooledBytes frame, bool usesRemote)
+    {
+        var reader = new WireReader(frame.Memory.Span);
+        var head = FrameHead.Read(ref reader);
+        if (reader.Failed || head.To != self || head.From == self)
+        {
+            var reason = reader.Failed ? reader.Error.ToString() : $"it is for {head.To}";
+            log.Debug("Ignored a frame that is not for this node: {Reason}", reason);
+            return false;
+        }
+
+        var messages = frame.Memory[reader.Position..];
+        if (Admit(head, messages) is not { } link || !link.Receive(head, Now)) return false;
+        link.UsesRemote = usesRemote;
+        if (!link.IsReachable && head.AckedIncarnation == incarnation) ReadClock(head, messages);
+        links.Judge(link);
+
+        // Messages for an earlier incarnation of this node must not be carried out by this one: some may be carried out only once.
+        if (head.AckedIncarnation != incarnation) return true;
+        while (!messages.IsEmpty && MessageRun.TryNext(ref messages, out var kind, out var body))
+        {
+            if (kind == (byte)MessageKind.Clock) state.Clock.Receive(head, body.Span, Now);
+            else if (kind != MessageRun.Fragment || link.TakeFragment(body.Span, out kind, out body))
+                delivery.Deliver(head.From, (MessageKind)kind, body);
+        }
+
+        delivery.EndFrame(head, frame);
+        return true;
+    }
+
+    /// <summary>The link to the sender; null if this node does not read its frames.</summary>
+    private PeerLink? Admit(in FrameHead head, ReadOnlyMemory<byte> messages)
+    {
+        if (!links.HasRoomFor(head.From))
+        {
+            log.Warning("Ignored a message from {Node}: too many nodes that are not in the ring have connected", head.From);
+            return null;
+        }
+
+        var link = links.To(head.From);
+        if (head.Incarnation != link.PeerIncarnation && !state.Lineage.Admits(OriginIn(messages))) return null;
+        if (!link.IsOfSecondProcess(head)) return link;
+        delivery.Report(new LinkProtocol.SecondProcess(head.From, head.Address, link.Address!));
+        return null;
+    }
+
+    /// <summary>A node is ready once it reaches its peers. By then it must know whether its clock is wrong.</summary>
+    private void ReadClock(in FrameHead head, ReadOnlyMemory<byte> messages)
+    {
+        while (!messages.IsEmpty && MessageRun.TryNext(ref messages, out var kind, out var body))
+        {
+            if (kind == (byte)MessageKind.Clock) state.Clock.Receive(head, body.Span, Now);
+        }
+
+        links.JudgeClock();
+    }
+}

@@ -1,0 +1,58 @@
+using Akka.Actor;
+using Akka.Event;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+
+namespace GossipCluster.Actors.Metadata;
+
+/// <summary>Carries out what <see cref="ChangeDecision"/> and <see cref="PendingChanges"/> decide, and answers the callers.</summary>
+internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
+{
+    private readonly PendingChanges _pending = new(parts.Node.Name, spreadWait);
+
+    public void Change(MetadataProtocol.ICommand command, IActorRef caller)
+    {
+        var (entry, error) = parts.Start.IsRefused
+            ? (null, new MetadataError.NoRing())
+            : ChangeDecision.Decide(parts.Table.Staged, command, parts.Directory.View);
+        if (error is not null)
+        {
+            parts.Log.Warning("A change of the metadata was refused: {Reason}", error.Sentence);
+            caller.Tell(new ChangeReply.Refused(error));
+        }
+        else if ((entry ?? parts.Table.Staged.Find(command.EntryName)) is not { } wanted)
+        {
+            caller.Tell(new ChangeReply.Done(1));
+        }
+        else
+        {
+            _pending.Add(wanted, caller, HasLeft(parts.Node.Name));
+            if (entry is not null) parts.Writer.Stage(entry);
+            else if (!parts.Table.IsWriting(command.EntryName)) Spread(wanted);
+        }
+    }
+
+    /// <summary>The entry is on this node's disk.</summary>
+    public void Saved(MetadataEntry entry) => Reply(_pending.Saved(entry, parts.Peers.Reachable, parts.Now));
+
+    public void Confirmed(NodeName peer, MetadataMessage.Has has) => Reply(_pending.Confirmed(peer, has.Known, HasLeft(peer)));
+
+    public void Lost(NodeName peer) => Reply(_pending.Lost(peer));
+
+    public void Expire() => Reply(_pending.Expire(parts.Now));
+
+    private bool HasLeft(NodeName node) => parts.Table.Durable.StandingOf(node) == RingStanding.Left;
+
+    /// <summary>The change is on disk here already. Other nodes may lack it.</summary>
+    private void Spread(MetadataEntry entry)
+    {
+        foreach (var peer in parts.Peers.Reachable) parts.Sender.Send(peer, new MetadataMessage.Entries([entry]));
+        Saved(entry);
+    }
+
+    private void Reply(IReadOnlyList<PendingChanges.Answer> answers)
+    {
+        foreach (var (caller, reply) in answers) caller.Tell(reply);
+        if (_pending.NextDeadline is { } deadline) parts.Timers.ExpireChangesAfter(deadline - parts.Now);
+    }
+}
