@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using GossipCluster.Cli.Palettes;
 
@@ -44,7 +43,7 @@ internal static class BackupPalette
             var backup = await copy.RunAsync(run.Has(Full), stop);
             var since = backup.Parent is { } parent ? $" that may have changed since {parent}" : string.Empty;
             if (run.IsJson) run.JsonLine(Describe(backup));
-            else run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"{backup.Id}: {backup.KeyCount} keys{since}"));
+            else run.Output.Line($"{backup.Id}: {KeyProgress.KeysOf(backup.KeyCount)}{since}");
             return ExitCode.Done;
         }, cancel);
     }
@@ -75,8 +74,9 @@ internal static class BackupPalette
         return Interruption.RunAsync(run.Output, () => restore.State, async stop =>
         {
             var (keys, expired) = await restore.RunAsync(ChainOf(run), stop);
+            var leftOut = expired > 0 ? $" {expired} more {(expired == 1 ? "has" : "have")} expired since the backup." : string.Empty;
             if (run.IsJson) run.JsonLine(new { keys, expired });
-            else run.Output.Line($"{keys} keys are restored.{(expired > 0 ? $" {expired} more have expired since the backup." : "")}");
+            else run.Output.Line($"{KeyProgress.KeysAre(keys)} restored.{leftOut}");
             return ExitCode.Done;
         }, cancel);
     }
@@ -87,7 +87,8 @@ internal static class BackupPalette
         var hasBegun = false;
         return run.Has(Put) ? Interruption.RunAsync(run.Output, State, RunAsync, cancel) : RunAsync(cancel);
 
-        string? State() => hasBegun ? $"At least {written.Count} keys are written back. For the others, run the same command again." : null;
+        string? State() => !hasBegun ? null
+            : $"At least {KeyProgress.KeysAre(written.Count)} written back. For the others, run the same command again.";
 
         async Task<int> RunAsync(CancellationToken stop)
         {

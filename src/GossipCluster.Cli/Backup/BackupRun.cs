@@ -94,7 +94,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
             done++;
             if (DateTime.UtcNow < next) continue;
             next = DateTime.UtcNow + ProgressInterval;
-            progress($"{done} of {partitions.Length} partitions, {files.Sum(one => one.Keys)} keys");
+            progress($"{done} of {partitions.Length} partitions, {KeyProgress.KeysOf(files.Sum(one => one.Keys))}");
         }
 
         return [.. files.OrderBy(file => (file.NVal, file.Partition))];

@@ -17,6 +17,11 @@ internal sealed class KeyProgress(string done, Action<string> report)
 
     public static string KeysOf(long count) => count == 1 ? "1 key" : $"{count} keys";
 
+    public static string KeysAre(long count) => count == 1 ? "1 key is" : $"{count} keys are";
+
+    /// <summary>Such as "1 of 5 keys is".</summary>
+    public static string KeysAre(long count, long total) => $"{count} of {KeysOf(total)} {(count == 1 || total == 1 ? "is" : "are")}";
+
     public void Add(int keys)
     {
         lock (_gate)
@@ -24,7 +29,7 @@ internal sealed class KeyProgress(string done, Action<string> report)
             Count += keys;
             if (_silent.Elapsed < Interval) return;
             _silent.Restart();
-            report(Total is null ? $"{Count} keys {done}" : $"{Count} of {Total} keys {done}");
+            report(Total is null ? $"{KeysOf(Count)} {done}" : $"{Count} of {KeysOf(Total.Value)} {done}");
         }
     }
 }

@@ -7,100 +7,102 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Writes values into a cluster. Calls for different keys may run at the same time, and then share requests.</summary>
 /// <param name="cluster">One or more nodes.</param>
 /// <param name="times">How long a write is repeated.</param>
-/// <param name="progress">Receives a sentence for each key that is too large for one write.</param>
+/// <param name="progress">Receives a sentence for each key that is too large for one write, and one about older nodes.</param>
 internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, Action<string> progress) : IDisposable
 {
-    // Ten years, the most that ttl can be. Redis clients can set more. Older nodes know only ttl.
-    private const int TimeToLiveSecondsMax = 315_360_000;
+    // A large value needs more than the default timeout. The client waits for 30 s.
+    private const string Query = "include_context=false&timeout=25000";
 
     private static readonly OperationLimits FirstPart = OperationLimits.Default.ForReplacement();
 
-    private readonly BatchSender _writes = new(cluster, times);
-    private readonly BatchSender _decisions = new(cluster, times, decides: true);
+    private readonly BatchSender _writes = new(cluster, times, Query);
+    private readonly BatchSender _decisions = new(cluster, times, $"{Query}&w=decide");
+    private readonly Lock _gate = new();
+    private volatile OlderWrites? _older;
+
+    /// <summary>True if keys are deleted and then written, and get their expiry only in whole seconds.</summary>
+    public bool HasOlderNodes => _older is not null;
+
+    /// <summary>What an interruption leaves of the keys that are not done.</summary>
+    public string OtherKeys => HasOlderNodes ? "Some of the others may be missing." : "The others have their old or their new value.";
 
     /// <summary>True if one write can hold the value, so that the key never has a part of it.</summary>
     public static bool FitsOneWrite(BackupKey key) =>
         Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation(FirstPart).TryAdd);
 
+    public static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
+
+    /// <summary>Replaces keys with <see cref="OlderWrites"/> from now on, and says so once.</summary>
+    /// <param name="isEmpty">True if the cluster has none of the keys.</param>
+    public void UseOlderWrites(bool isEmpty = false)
+    {
+        lock (_gate)
+        {
+            if (_older is not null) return;
+            _older = new OlderWrites(cluster, _writes, times, isEmpty);
+            progress(_older.Warning);
+        }
+    }
+
     /// <summary>Gives a key a value and an expiry, whatever it had before. So it can be repeated.</summary>
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task ReplaceAsync(BackupKey key, CancellationToken cancel)
     {
-        var steps = Rebuild.OperationsOf(key, withCounters: true).ToAsyncEnumerable();
-        ThrowIfRefused(key.Name, await TryReplaceAsync(key.Name, key.Expires, steps, cancel));
+        ThrowIfRefused(key.Name, await TryReplaceAsync(key.Name, key.Expires, Steps().ToAsyncEnumerable(), cancel));
+
+        IEnumerable<JsonNode> Steps()
+        {
+            foreach (var step in Rebuild.OperationsOf(key, withCounters: true)) yield return step;
+        }
     }
 
     /// <summary>Like <see cref="ReplaceAsync"/>. Returns null, or why the cluster refuses the value.</summary>
     /// <param name="key">The key.</param>
     /// <param name="expires">As in <see cref="BackupKey"/>.</param>
-    /// <param name="steps">The operations that build the value in a new key; at least one.</param>
+    /// <param name="steps">The operations that build the value in a new key; at least one. Each enumeration must create them anew.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<string?> TryReplaceAsync(
         DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
     {
-        await using var rest = steps.GetAsyncEnumerator(cancel);
-        var hasMore = await rest.MoveNextAsync();
-        var replacement = EntryOf(key, await NextPartAsync(FirstPart));
+        if (_older is { } older) return await older.TryReplaceAsync(key, expires, steps, cancel);
+
+        await using var parts = await ValueParts.OfAsync(steps, cancel);
+        var replacement = BatchEntry.Of(key, "op", await parts.NextAsync(FirstPart));
         replacement["replace"] = true;
-        if (IsNever(expires)) replacement["ttl"] = 0;
+        if (BatchEntry.IsNever(expires)) replacement["ttl"] = 0;
         else if (expires is not null) replacement["expires"] = expires;
-        if (!hasMore) return await _writes.SendAsync(TextOf(replacement), cancel);
+        if (parts.HasMore)
+            progress($"{NameOf(key)} is too large for one write. Until its last part is written, readers see only the first ones.");
 
-        progress($"{NameOf(key)} is too large for one write. Until its last part is written, readers see only the first ones.");
-        var refusal = await _writes.SendAsync(WithNewId(replacement), cancel);
-        if (refusal is not null) return refusal;
-        while (refusal is null && hasMore) refusal = await AppendAsync(key, await NextPartAsync(OperationLimits.Default), cancel);
-
-        // A part would look like the whole value. And a part that came after the expiry would stay forever.
-        if (refusal is null && !(expires <= DateTimeOffset.UtcNow)) return null;
-        var delete = new JsonObject { ["type"] = key.BucketType, ["bucket"] = key.Bucket, ["key"] = key.Key, ["delete"] = true };
-        await _decisions.SendAsync(TextOf(delete), cancel);
-        return refusal;
-
-        async Task<JsonNode> NextPartAsync(OperationLimits limits)
+        var result = await _writes.ResultAsync(parts.HasMore ? BatchEntry.WithNewId(replacement) : replacement, cancel);
+        if (result.TextOf("title") == OlderWrites.Refusal)
         {
-            var part = new JoinedOperation(limits);
-            while (hasMore && part.TryAdd(rest.Current)) hasMore = await rest.MoveNextAsync();
-            return part.Json!;
+            UseOlderWrites();
+            return await TryReplaceAsync(key, expires, steps, cancel);
         }
+
+        return BatchSender.RefusalOf(result) ?? (parts.HasMore ? await AppendAsync(key, expires, parts, cancel) : null);
     }
 
     /// <summary>Adds what a key lacks, except for counts and lists, and keeps what it has. An expired key is left out.</summary>
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task MergeAsync(BackupKey key, CancellationToken cancel)
     {
+        var longest = DateTimeOffset.UtcNow.AddSeconds(BatchEntry.TimeToLiveSecondsMax);
         foreach (var operation in Rebuild.OperationsOf(key, withCounters: false))
         {
-            var entry = EntryOf(key.Name, operation);
-            var secondsLeft = (key.Expires - DateTimeOffset.UtcNow)?.TotalSeconds;
-            if (secondsLeft <= 0) return;
-            if (IsNever(key.Expires)) entry["ttl"] = 0;
-            else if (secondsLeft > TimeToLiveSecondsMax) entry["expires"] = key.Expires;
-            else if (secondsLeft is { } seconds) entry["ttl"] = (int)Math.Ceiling(seconds);
-            ThrowIfRefused(key.Name, await _writes.SendAsync(TextOf(entry), cancel));
+            var entry = BatchEntry.Of(key.Name, "op", operation);
+            if (key.Expires > longest && !BatchEntry.IsNever(key.Expires)) entry["expires"] = key.Expires;
+            else if (!BatchEntry.TrySetTimeToLive(entry, key.Expires)) return;
+            ThrowIfRefused(key.Name, await _writes.SendAsync(entry, cancel));
         }
     }
 
     public void Dispose()
     {
+        _older?.Dispose();
         _writes.Dispose();
         _decisions.Dispose();
-    }
-
-    public static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
-
-    private static bool IsNever(DateTimeOffset? expires) => expires?.Year == DateTimeOffset.MaxValue.Year;
-
-    private static JsonObject EntryOf(DataKey key, JsonNode operation) =>
-        new() { ["type"] = key.BucketType, ["bucket"] = key.Bucket, ["key"] = key.Key, ["op"] = operation };
-
-    private static string TextOf(JsonObject entry) => entry.ToJsonString(JoinedOperation.Relaxed);
-
-    /// <summary>With an id, a part takes effect once, although it is repeated or arrives late.</summary>
-    private static string WithNewId(JsonObject entry)
-    {
-        entry["idempotency_key"] = Guid.CreateVersion7();
-        return TextOf(entry);
     }
 
     private static void ThrowIfRefused(DataKey key, string? refusal)
@@ -108,7 +110,20 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         if (refusal is not null) throw new CommandException($"{NameOf(key)} was refused: {refusal}");
     }
 
-    /// <summary>A part decides, so that the next replacement sees it. Only a plain write can take a count beyond 64 bits.</summary>
-    private Task<string?> AppendAsync(DataKey key, JsonNode step, CancellationToken cancel) =>
-        (step is JsonValue ? _writes : _decisions).SendAsync(WithNewId(EntryOf(key, step)), cancel);
+    /// <summary>Writes the later parts of a large value.</summary>
+    private async Task<string?> AppendAsync(DataKey key, DateTimeOffset? expires, ValueParts parts, CancellationToken cancel)
+    {
+        string? refusal = null;
+        while (refusal is null && parts.HasMore)
+        {
+            // A part decides, so that the next replacement sees it. Only a plain write can take a count beyond 64 bits.
+            var part = await parts.NextAsync(OperationLimits.Default);
+            var sender = part is JsonValue ? _writes : _decisions;
+            refusal = await sender.SendAsync(BatchEntry.WithNewId(BatchEntry.Of(key, "op", part)), cancel);
+        }
+
+        // A part would look like the whole value. And a part that came after the expiry would stay forever.
+        if (refusal is not null || expires <= DateTimeOffset.UtcNow) await _decisions.SendAsync(BatchEntry.Of(key, "delete", true), cancel);
+        return refusal;
+    }
 }

@@ -14,13 +14,17 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     /// <summary>A set that exists from before the first key of a restore until its end. Its element names the backup.</summary>
     public static readonly DataKey Marker = new("sets", "gossip-restore", "running");
 
+    private const string Exclusive = "exclusive ";
+
     // The restored properties of the type may ask for more nodes than this cluster has.
     private static readonly ReadOptions Reads = new() { R = Quorum.All, PR = Quorum.TryParse("0")!.Value };
     private static readonly WriteOptions Writes = new() { W = Quorum.All, PW = Quorum.TryParse("0")!.Value };
 
     // Hashes, because the names of a whole cluster may not fit into memory.
     private readonly HashSet<UInt128> _restored = [];
-    private bool _isClaimed;
+
+    /// <summary>True if <see cref="CheckAsync"/> has found an interrupted restore of the same backup.</summary>
+    public bool IsContinued { get; private set; }
 
     private string Claim => $"{backup.Id} {backup.Cluster}";
 
@@ -35,8 +39,8 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     {
         var claims = await ClaimsAsync(cancel);
         if (claims.FirstOrDefault(claim => claim != Claim) is { } other) throw OtherRestore(other);
-        _isClaimed = claims.Count > 0;
-        if (!_isClaimed)
+        IsContinued = claims.Count > 0;
+        if (!IsContinued)
         {
             await foreach (var (type, bucket) in BucketsAsync(cancel))
             {
@@ -57,13 +61,16 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     }
 
     /// <summary>Two restores at once would mix their backups. Each one adds itself to the marker, and ends if it is not alone.</summary>
-    public async Task ClaimAsync(CancellationToken cancel)
+    /// <param name="isExclusive">True to keep out all other runs, also of the same backup. With older nodes, they would add up.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    public async Task ClaimAsync(bool isExclusive, CancellationToken cancel)
     {
         // An interrupted restore may have retired the type of the marker.
-        if (_isClaimed) return;
-        await node.Sets.AddAsync(Marker.Bucket, Marker.Key, Claim, Writes, cancel);
-        if ((await ClaimsAsync(cancel)).FirstOrDefault(claim => claim != Claim) is not { } other) return;
-        await node.Sets.RemoveAsync(Marker.Bucket, Marker.Key!, Claim, Writes, cancel);
+        if (IsContinued) return;
+        var own = isExclusive ? $"{Exclusive}{Guid.NewGuid()}" : Claim;
+        await node.Sets.AddAsync(Marker.Bucket, Marker.Key, own, Writes, cancel);
+        if ((await ClaimsAsync(cancel)).FirstOrDefault(claim => claim != own) is not { } other) return;
+        await node.Sets.RemoveAsync(Marker.Bucket, Marker.Key!, own, Writes, cancel);
         throw OtherRestore(other);
     }
 
@@ -80,8 +87,11 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     private static CommandException HoldsData(string example) => new($"This cluster holds data already ({example}), so nothing was "
         + "restored. Restore into a new cluster, or write single keys back: gossip backup show DIR TYPE BUCKET KEY --put");
 
-    private static CommandException OtherRestore(string claim) => new("This cluster has an unfinished restore of another backup, "
-        + $"{claim.Split(' ')[0]}. Continue that one with --backup, or start again with empty data directories.");
+    private static CommandException OtherRestore(string claim) => new(claim.StartsWith(Exclusive, StringComparison.Ordinal)
+        ? "This cluster has an unfinished restore that began with older nodes, and cannot be continued. "
+            + "If it no longer runs, start again with empty data directories."
+        : $"This cluster has an unfinished restore of another backup, {claim.Split(' ')[0]}. "
+            + "Continue that one with --backup, or start again with empty data directories.");
 
     private async Task<IReadOnlyCollection<string>> ClaimsAsync(CancellationToken cancel) =>
         [.. (await node.Sets.ReadAsync(Marker.Bucket, Marker.Key!, Reads, cancel)).Value ?? Enumerable.Empty<string>()];

@@ -58,7 +58,7 @@ internal static class DeleteCommand
         return Interruption.RunAsync(run.Output, State, RunAsync, cancel);
 
         string? State() => deleted.Total is not { } total ? null
-            : $"At least {deleted.Count} of {total} keys are deleted. To delete the others, run the same command again.";
+            : $"At least {KeyProgress.KeysAre(deleted.Count, total)} deleted. To delete the others, run the same command again.";
 
         async Task<int> RunAsync(CancellationToken stop)
         {
@@ -69,7 +69,7 @@ internal static class DeleteCommand
             if (count > 0 && !run.Has(DryRun))
             {
                 run.Output.Progress($"Found {KeyProgress.KeysOf(count)} {scope}.");
-                if (!run.Has(Yes)) RequireYes(await ask("Type yes to delete them: ", stop));
+                if (!run.Has(Yes)) RequireYes(await ask($"Type yes to delete {(count == 1 ? "it" : "them")}: ", stop));
                 deleted.Total = count;
                 await delete.RunAsync(stop);
                 count = deleted.Count;

@@ -15,6 +15,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
     private const int ParallelMax = 4;
 
     private readonly KeyProgress _written = new("imported", progress);
+    private KeyWriter? _writer;
     private long _expired;
 
     /// <summary>True to write nothing.</summary>
@@ -27,7 +28,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
 
     /// <summary>What is done and what to do, if the run ends now; null before the first write.</summary>
     public string? State => _written.Total is not { } total ? null
-        : $"The import is incomplete: at least {_written.Count} of {total} keys are done. The others have their old or their new value. "
+        : $"The import is incomplete: at least {KeyProgress.KeysAre(_written.Count, total)} done. {_writer!.OtherKeys} "
             + "Run it again; nothing counts twice.";
 
     /// <summary>Returns how many keys have the values of the file now, and how many were left out because they have expired.</summary>
@@ -43,10 +44,11 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
         }, cancel);
         foreach (var note in file.Notes) progress(note);
         using var writer = new KeyWriter(node, Times, progress);
+        _writer = writer;
         await using var redis = file.HasRedisKeys ? await RedisTarget.ConnectAsync(node, writer, RedisAddress, Times, cancel) : null;
         if (IsDryRun) return (checkedKeys.Count - expired, expired);
 
-        await LoadNotice.SendAsync(node, cancel);
+        if (!await LoadNotice.TrySendAsync(node, cancel)) writer.UseOlderWrites();
         foreach (var type in file.NewTypes.Where(NeedsCreation)) await type.CreateAsync(node, cancel);
         _written.Total = checkedKeys.Count - expired;
         var replacer = new KeyReplacer(node, writer, Times, _written);

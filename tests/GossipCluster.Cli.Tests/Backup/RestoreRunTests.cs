@@ -35,7 +35,7 @@ public sealed class RestoreRunTests : ClusterTest
         await node.WaitReadyAsync(Patience, Cancel);
 
         var ended = await InterruptionTests.InterruptAsync(node, Restore, request => InterruptionTests.Writes(request, "k7"), kills: false);
-        Assert.Matches("^Interrupted. The restore is incomplete: at least [0-9]+ keys are restored.*same command", ended.Errors);
+        Assert.Matches("^Interrupted. The restore is incomplete: at least [0-9]+ (key is|keys are) restored.*same command", ended.Errors);
         await InterruptionTests.InterruptAsync(node, Restore, request => InterruptionTests.Writes(request, "running"), kills: true);
 
         Assert.Contains("another backup", await RunAsync(node, ExitCode.Failed, [.. Restore, "--backup", other]), StringComparison.Ordinal);

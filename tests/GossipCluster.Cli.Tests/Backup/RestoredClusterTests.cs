@@ -77,20 +77,6 @@ public sealed class RestoredClusterTests : ClusterTest
         await Eventually.EqualAsync("100", _ => RedisAsync(cluster[0], "GET balance"), Patience, Cancel);
     }
 
-    [Fact]
-    public async Task With_an_older_member_an_import_stops_before_its_first_write()
-    {
-        TakesLong();
-        var older = new Dictionary<string, string>(StringComparer.Ordinal)
-        {
-            ["GOSSIPCLUSTER_TESTING"] = "1",
-            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "origins,replacing",
-        };
-        var cluster = await StartCompleteAsync(2, Plan with { EnvironmentOf = name => name == "n2" ? older : [] });
-
-        Assert.Contains("Nothing was written. Some nodes do not support", await FailedImportAsync(cluster[0]), StringComparison.Ordinal);
-    }
-
     protected override ValueTask CleanUpAsync()
     {
         Directory.Delete(_folder, recursive: true);

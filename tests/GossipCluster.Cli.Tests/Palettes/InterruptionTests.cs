@@ -115,7 +115,7 @@ public sealed class InterruptionTests(FileTransferTests.OneNode shared) : IClass
 
         var ended = await InterruptAsync(Node, delete, request => Writes(request, "k700"), kills);
 
-        if (!kills) Assert.Matches($"\nInterrupted. At least [0-9]+ of {Keys} keys are deleted.*again", ended.Errors);
+        if (!kills) Assert.Matches($"\nInterrupted. At least [0-9]+ of {Keys} keys (is|are) deleted.*again", ended.Errors);
         Assert.NotEmpty(await ValuesAsync());
         await RunAsync(delete);
         Assert.Empty(await ValuesAsync());

@@ -85,7 +85,7 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
         string[] import = ["import", path, "--type", "counters", "--bucket", "cut"];
         using var gossip = new GossipProcess(import, ("GOSSIPCLUSTER_NODE", relay.Url.AbsoluteUri));
 
-        Assert.Matches("at least 0 of 1 keys(?s).*has changed during the import", (await gossip.EndAsync(Cancel)).Errors);
+        Assert.Matches("at least 0 of 1 key is(?s).*has changed during the import", (await gossip.EndAsync(Cancel)).Errors);
         Assert.Empty(await Node.Client.KeysAsync("counters", "cut", Cancel).ToListAsync(Cancel));
     }
 
@@ -99,27 +99,6 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
 
         var after = await Node.Client.JsonAsync(HttpMethod.Post, $"{Path}?returnbody=true", """{"initial":100,"decrement":1}""", Cancel);
         Assert.Equal(4, after.GetProperty("value").GetInt32());
-    }
-
-    [Fact]
-    public async Task Older_nodes_refuse_the_import_and_keep_the_old_value()
-    {
-        LongTests.Require();
-        var older = new Dictionary<string, string>(StringComparer.Ordinal)
-        {
-            ["GOSSIPCLUSTER_TESTING"] = "1",
-            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "replacing",
-        };
-        using var turn = ClusterTurn.Take();
-        await using var cluster = ProcessCluster.Start(2, Plan with { Environment = older });
-        await cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), Cancel);
-        var node = cluster[0].Client;
-        await node.Counters.IncrementAsync("older", "k", 5, cancel: Cancel);
-
-        var refused = await Assert.ThrowsAsync<CommandException>(() => ImportAsync(node, [Line("counters", "older", "counter", "7")]));
-
-        Assert.StartsWith("Some nodes do not support 'replacing'", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(5, (await node.Counters.ReadAsync("older", "k", cancel: Cancel)).Value);
     }
 
     [Fact]

@@ -33,9 +33,9 @@ internal sealed class ImportReport(CommandRun run)
     public long this[Outcome outcome] => Interlocked.Read(ref _counts[(int)outcome]);
 
     /// <summary>What is done and what to do, if the import ends now; null before it has begun.</summary>
-    public string? State => _step.Title is null ? null
+    public string? StateWith(string otherKeys) => _step.Title is null ? null
         : $"The import is incomplete: it has copied at least {Keys(this[Outcome.Created] + this[Outcome.Replaced])} and deleted "
-            + $"{this[Outcome.Deleted]:N0}. The others have their old or their new value. Run it again before you switch.";
+            + $"{this[Outcome.Deleted]:N0}. {otherKeys} Run it again before you switch.";
 
     public void Begin(string title, long? total)
     {
@@ -48,10 +48,13 @@ internal sealed class ImportReport(CommandRun run)
         _step.Done += keys;
         if (Stopwatch.GetElapsedTime(_step.ShownAt) < ProgressInterval) return;
         _step.ShownAt = Stopwatch.GetTimestamp();
-        run.Output.Progress($"{_step.Title}: {_step.Done:N0} {(_step.Total is { } total ? $"of {total:N0} " : string.Empty)}keys done");
+        run.Output.Progress($"{_step.Title}: {(_step.Total is { } total ? $"{_step.Done:N0} of {Keys(total)}" : Keys(_step.Done))} done");
     }
 
     public void Add(Outcome outcome, int keys = 1) => Interlocked.Add(ref _counts[(int)outcome], keys);
+
+    /// <summary>Starts a count again, for a pass that is repeated.</summary>
+    public void Reset(Outcome outcome) => Interlocked.Exchange(ref _counts[(int)outcome], 0);
 
     /// <summary>Counts a key that is not in the cluster as in the source, and lists it at once.</summary>
     public void Add(Outcome outcome, int database, byte[] name, string reason)
@@ -68,6 +71,12 @@ internal sealed class ImportReport(CommandRun run)
 
     /// <summary>True if the source says that clients may have written during the run.</summary>
     public bool IsSourceWritten { get; set; }
+
+    /// <summary>True if the source lacks a key that it had at the start.</summary>
+    public bool HasSourceLostKeys { get; set; }
+
+    /// <summary>True if the passes so far have found all keys equal, and no change in the source.</summary>
+    public bool IsSettled => this[Outcome.Different] + this[Outcome.NotCopied] + this[Outcome.Changed] == 0 && !HasSourceLostKeys;
 
     /// <summary>Writes the result, and returns the exit code.</summary>
     public int End(ImportScope scope)
@@ -95,6 +104,13 @@ internal sealed class ImportReport(CommandRun run)
             foreach (var line in Summary(isDryRun)) run.Output.Line(line);
         }
 
+        if (HasSourceLostKeys)
+        {
+            run.Output.Progress("Keys have disappeared from the source during the import, so it has stopped deleting. "
+                + "Stop the writers of the source, check that it has all its data, and run the import again.");
+            return ExitCode.WithFailures;
+        }
+
         // The run with --delete is the last before a switch. If clients still write, their later changes would be lost.
         var unsettled = scope.Deletes ? this[Outcome.Changed] : 0;
         if (this[Outcome.Different] + this[Outcome.NotCopied] + unsettled > 0) return ExitCode.WithFailures;
@@ -113,7 +129,11 @@ internal sealed class ImportReport(CommandRun run)
         if (this[Outcome.Deleted] is > 0 and var deleted)
             yield return $"{(isDryRun ? "Would delete" : "Deleted")} {Keys(deleted)} that the source does not have.";
         if (this[Outcome.OnlyInCluster] is > 0 and var extra)
-            yield return $"The cluster also has {Keys(extra)} that the source does not have. To delete them, add --delete.";
+        {
+            yield return $"The cluster also has {Keys(extra)} that the source does not have. "
+                + $"To delete {(extra == 1 ? "it" : "them")}, add --delete.";
+        }
+
         if (this[Outcome.Changed] is > 0 and var changed)
             yield return $"{Keys(changed)} changed during the import. Before you switch, stop all writes and run it again.";
         yield return isDryRun

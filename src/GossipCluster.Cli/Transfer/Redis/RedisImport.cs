@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Threading.RateLimiting;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -8,15 +7,18 @@ namespace GossipCluster.Cli.Transfer.Redis;
 /// <param name="Match">A pattern for the names, as in SCAN; null for all.</param>
 /// <param name="IsDryRun">True to write nothing.</param>
 /// <param name="Deletes">True to delete the keys that only the cluster has.</param>
-internal sealed record ImportScope(int? Database, string? Match, bool IsDryRun, bool Deletes);
+internal sealed record ImportScope(int? Database, string? Match, bool IsDryRun, bool Deletes)
+{
+    /// <summary>True for the run before a switch. Its exit code 0 says that the source has not changed.</summary>
+    public bool IsLastRun => Deletes && !IsDryRun;
+}
 
 /// <summary>Makes the Redis keys of the cluster equal to those of the source.</summary>
 /// <remarks>
 /// The first pass replaces each key that differs. The second compares all keys, and copies again what has changed. The third finds the keys
-/// that only the cluster has. Nothing is kept between keys or between runs, so memory is constant and a second run needs no state.
+/// that only the cluster has. No value is kept between keys, and nothing between runs, so a second run needs no state.
 /// One page of names runs at a time: SCAN can repeat a name, and two writes of one list must not overlap. Short strings are handled in
 /// bulk, which takes far less CPU time. All other keys, and all that fail in bulk, are handled one by one.
-/// A key that the source lacks is deleted only if the source is found intact after it has said so.
 /// </remarks>
 internal sealed class RedisImport(RedisSource source, RedisTarget target, ImportScope scope, ImportReport report) : IDisposable
 {
@@ -28,6 +30,7 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
     private const int HeldUnitsMax = 16 << 10;
 
     private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = HeldUnitsMax, QueueLimit = int.MaxValue });
+    private readonly ExtraKeys _extras = new(source, target, scope, report);
 
     public async Task RunAsync(CancellationToken cancel)
     {
@@ -38,54 +41,51 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
         var used = await databases.ToAsyncEnumerable()
             .Where((int number, CancellationToken stop) => target.ScanAsync(number, null, stop).AnyAsync(stop)).ToListAsync(cancel);
 
+        // A comparison misses a write to a key that it has passed. The source counts writes, but only for all its keys together.
+        var isCountExact = source.CountsWrites && scope is { Database: null, Match: null };
+        if (scope.IsLastRun && !isCountExact) await _extras.NoteStartAsync(used, sizes, cancel);
+
         var verb = scope.IsDryRun ? "Reading" : "Copying";
         await PassAsync(verb, sizes, (database, names, stop) => CopyAsync(database, names, used.Contains(database), stop), cancel);
-        if (!scope.IsDryRun) await PassAsync("Comparing", sizes = await source.SizesAsync(cancel), CompareAsync, cancel);
-        await source.RequireIntactAsync(cancel);
+        await CheckAsync(databases, used, cancel);
+        if (!scope.IsLastRun) return;
 
-        // A database that was empty has only what was just written. If the comparison has found all of that, no key is left.
-        var hasFoundAll = scope.IsDryRun || (report[Outcome.Changed] == 0 && report[Outcome.Equal] == report[Outcome.Created]);
-        var others = hasFoundAll ? used : databases;
-        if (others.Count > 0) report.Begin("Looking for keys that only the cluster has", total: null);
-        foreach (var database in others)
+        var isWritten = await source.RequireIntactAsync(cancel);
+        if (isCountExact)
         {
-            await foreach (var names in target.ScanAsync(database, scope.Match, cancel))
-            {
-                await RemoveExtrasAsync(database, names, sizes.ContainsKey(database), cancel);
-                report.Advance(names.Length);
-            }
+            report.IsSourceWritten = isWritten;
         }
-
-        // The comparison misses a write to a key that it has passed. The source counts writes, but only for all its keys together.
-        if (scope is { Deletes: true, IsDryRun: false, Database: null, Match: null })
-            report.IsSourceWritten = await source.RequireIntactAsync(cancel);
+        else if (report.IsSettled && (isWritten || !source.CountsWrites))
+        {
+            // If this finds no change either, all keys were equal at one moment: at the end of the first comparison.
+            report.Reset(Outcome.Equal);
+            await CheckAsync(databases, used, cancel);
+            await source.RequireIntactAsync(cancel);
+        }
     }
 
     public void Dispose() => _memory.Dispose();
-
-    /// <summary>Visits all at the same time. The first failure ends the other visits.</summary>
-    private static async Task EachAsync<T>(IEnumerable<T> all, Func<T, CancellationToken, Task> visit, CancellationToken cancel)
-    {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        await Task.WhenAll(all.Select(async one =>
-        {
-            try
-            {
-                await visit(one, stop.Token);
-            }
-            catch
-            {
-                await stop.CancelAsync();
-                throw;
-            }
-        }));
-    }
 
     private static Outcome OutcomeOf(KeyState before) =>
         before switch { KeyState.Missing => Outcome.Created, KeyState.Equal => Outcome.Unchanged, _ => Outcome.Replaced };
 
     private static IEnumerable<byte[]> Without(byte[][] names, List<RedisEntry> done) =>
         done.Count == names.Length ? [] : names.Except(done.Select(entry => entry.Name), RedisName.ByContent);
+
+    /// <summary>The second and the third pass.</summary>
+    /// <param name="databases">All databases of the scope.</param>
+    /// <param name="used">Those in which the cluster had keys at the start.</param>
+    /// <param name="cancel">Ends the passes.</param>
+    private async Task CheckAsync(List<int> databases, List<int> used, CancellationToken cancel)
+    {
+        var sizes = await source.SizesAsync(cancel);
+        if (!scope.IsDryRun) await PassAsync("Comparing", sizes, CompareAsync, cancel);
+        await source.RequireIntactAsync(cancel);
+
+        // A database that was empty has only what was just written. If the comparison has found all of that, no key is left.
+        var hasFoundAll = scope.IsDryRun || (report[Outcome.Changed] == 0 && report[Outcome.Equal] == report[Outcome.Created]);
+        await _extras.RemoveAsync(hasFoundAll ? used : databases, sizes, cancel);
+    }
 
     private async Task PassAsync(
         string verb, SortedDictionary<int, long> sizes, Func<int, byte[][], CancellationToken, Task> visit, CancellationToken cancel)
@@ -96,7 +96,7 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
             await foreach (var names in source.ScanAsync(database, scope.Match, cancel))
             {
                 // In groups, so that the cluster works on one while the next is read.
-                await EachAsync(names.Chunk(GroupKeys), (group, stop) => visit(database, group, stop), cancel);
+                await names.Chunk(GroupKeys).EachAsync((group, stop) => visit(database, group, stop), cancel);
                 report.Advance(names.Length);
             }
         }
@@ -116,7 +116,7 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
             done.AddRange(entries);
         }
 
-        await EachAsync(Without(names, done), (name, stop) => CopyOneAsync(database, name, mayExist, stop), cancel);
+        await Without(names, done).EachAsync((name, stop) => CopyOneAsync(database, name, mayExist, stop), cancel);
     }
 
     private async Task CompareAsync(int database, byte[][] names, CancellationToken cancel)
@@ -125,7 +125,7 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
         var states = await target.TryCompareStringsAsync(strings, source.Keys.ExpiryTolerance);
         var equal = states.Where(key => key.State == KeyState.Equal).Select(key => key.Entry).ToList();
         report.Add(Outcome.Equal, equal.Count);
-        await EachAsync(Without(names, equal), (name, stop) => CompareOneAsync(database, name, stop), cancel);
+        await Without(names, equal).EachAsync((name, stop) => CompareOneAsync(database, name, stop), cancel);
     }
 
     private async Task CopyOneAsync(int database, byte[] name, bool mayExist, CancellationToken cancel)
@@ -177,25 +177,5 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
         // Each page is checked as it is read. A key that does not fit must not replace one that the cluster has.
         if (entry.Rest is not null) await entry.Rest.CountAsync(cancel);
         return writes && await target.WriteAsync(entry, cancel) is { } refusal ? throw new KeyRefusedException(refusal) : state;
-    }
-
-    private async Task RemoveExtrasAsync(int database, byte[][] names, bool hasSourceKeys, CancellationToken cancel)
-    {
-        var extras = new ConcurrentQueue<byte[]>();
-        await EachAsync(names, FindAsync, cancel);
-        if (extras.IsEmpty) return;
-
-        await source.RequireIntactAsync(cancel);
-        if (scope is { Deletes: true, IsDryRun: false })
-            await EachAsync(extras, (name, stop) => target.DeleteAsync(database, name, stop), cancel);
-        report.Add(scope.Deletes ? Outcome.Deleted : Outcome.OnlyInCluster, extras.Count);
-
-        async Task FindAsync(byte[] name, CancellationToken stop)
-        {
-            if (hasSourceKeys && await source.MayHaveAsync(database, name, stop)) return;
-
-            // The key may have expired on both sides since the scan.
-            if (await target.ExistsAsync(database, name, stop)) extras.Enqueue(name);
-        }
     }
 }

@@ -46,14 +46,16 @@ internal static class RedisImportCommand
         if (scope.Match?.Length == 0) throw new CommandException($"{Match.Name} must not be empty.", ExitCode.Usage);
 
         var report = new ImportReport(run);
-        return await Interruption.RunAsync(
-            run.Output, () => scope.IsDryRun ? null : report.State, stop => CopyAsync(run, address, scope, report, times, stop), cancel);
+        using var writer = new KeyWriter(run.Node, times, run.Output.Progress);
+        return await Interruption.RunAsync(run.Output, State, stop => CopyAsync(run, address, scope, report, writer, times, stop), cancel);
+
+        string? State() => scope.IsDryRun ? null : report.StateWith(writer.OtherKeys);
     }
 
     private static async Task<int> CopyAsync(
-        CommandRun run, SourceAddress address, ImportScope scope, ImportReport report, RetryTimes times, CancellationToken cancel)
+        CommandRun run, SourceAddress address, ImportScope scope, ImportReport report, KeyWriter writer, RetryTimes times,
+        CancellationToken cancel)
     {
-        using var writer = new KeyWriter(run.Node, times, run.Output.Progress);
         await using var target = await RedisTarget.ConnectAsync(run.Node, writer, run.TextOf(RedisTarget.Address), times, cancel);
         await using var source = await RedisSource.ConnectAsync(address, times, cancel);
 
@@ -61,7 +63,7 @@ internal static class RedisImportCommand
         var lag = $"The source {address} is a replica, so it may lack the last writes.";
         if (source.IsReplica && scope.Deletes) throw new CommandException($"{lag} Nothing was imported. With --delete, name its primary.");
         if (source.IsReplica) run.Output.Progress($"{lag} Before you switch, import from its primary.");
-        if (!scope.IsDryRun) await LoadNotice.SendAsync(run.Node, cancel);
+        if (!scope.IsDryRun && !await LoadNotice.TrySendAsync(run.Node, cancel)) writer.UseOlderWrites();
         using var import = new RedisImport(source, target, scope, report);
         try
         {

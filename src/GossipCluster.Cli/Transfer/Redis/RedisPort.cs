@@ -59,7 +59,11 @@ internal sealed record RedisPort(ConfigurationOptions Options, string? Cluster, 
     private static EndPoint EndPointOf(Uri http, Answer? answer)
     {
         if (answer is null)
-            throw new CommandException($"{http.Authority} does not say its port for Redis clients. Set {Option} HOST:PORT.");
+        {
+            throw new CommandException($"{http.Authority} runs an older version, which does not say whether it serves Redis clients. "
+                + $"Upgrade it, or if it has a port for them, set {Option} HOST:PORT.");
+        }
+
         if (!IPEndPoint.TryParse(answer.Address ?? string.Empty, out var listens))
         {
             throw new CommandException($"The node at {http.Authority} has no port for Redis clients. "

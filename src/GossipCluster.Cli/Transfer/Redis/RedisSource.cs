@@ -29,6 +29,9 @@ internal sealed class RedisSource : IAsyncDisposable
 
     public bool IsReplica => Array.Exists(_statesAtStart, state => state.IsReplica);
 
+    /// <summary>True if the source counts the writes to all its keys together, and the user may read that count.</summary>
+    public bool CountsWrites => Array.TrueForAll(_statesAtStart, state => state.CountsWrites);
+
     /// <exception cref="CommandException">There is no connection, or the server cannot be copied.</exception>
     public static async Task<RedisSource> ConnectAsync(SourceAddress address, RetryTimes times, CancellationToken cancel)
     {
@@ -64,7 +67,7 @@ internal sealed class RedisSource : IAsyncDisposable
     }
 
     /// <summary>Ends the import unless the source has been the same, complete and up to date since the connection was made.</summary>
-    /// <returns>True if a client may have written to any of its keys in that time.</returns>
+    /// <returns>True if its count of writes has changed in that time.</returns>
     /// <exception cref="CommandException">What was read of it cannot be trusted.</exception>
     public async Task<bool> RequireIntactAsync(CancellationToken cancel)
     {

@@ -33,7 +33,7 @@ internal sealed class RedisTarget : IAsyncDisposable
 
     private static readonly string[] Commands =
     [
-        "SET", "DEL", "PERSIST",
+        "SET", "DEL", "PERSIST", "PEXPIREAT",
         "SCAN", "EXISTS", "PEXPIRETIME", "GETRANGE", "HMGET", "HLEN", "LRANGE", "LLEN", "SMISMEMBER", "SCARD", "ZMSCORE", "ZCARD",
     ];
 
@@ -148,6 +148,13 @@ internal sealed class RedisTarget : IAsyncDisposable
     public async Task<bool> ExistsAsync(int database, byte[] name, CancellationToken cancel) =>
         await AskAsync(database, "EXISTS", name, cancel) > 0;
 
+    /// <summary>True if the key exists, and does not expire within a time.</summary>
+    public async Task<bool> OutlivesAsync(int database, byte[] name, TimeSpan time, CancellationToken cancel)
+    {
+        var end = await AskAsync(database, "PEXPIRETIME", name, cancel);
+        return end == -1 || end > (DateTimeOffset.UtcNow + time).ToUnixTimeMilliseconds();
+    }
+
     public Task DeleteAsync(int database, byte[] name, CancellationToken cancel) => AskAsync(database, "DEL", name, cancel);
 
     public async ValueTask DisposeAsync()
@@ -245,7 +252,12 @@ internal sealed class RedisTarget : IAsyncDisposable
         var key = new DataKey("redis", $"{entry.Database}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
         var refusal = await _writer.TryReplaceAsync(key, expires, entry.PartsAsync().Select(RedisOperations.Of), cancel);
-        return refusal is null ? null : $"The cluster refuses it: {refusal}";
+        if (refusal is not null) return $"The cluster refuses it: {refusal}";
+
+        // Older nodes take an exact time only from Redis clients.
+        if (_writer.HasOlderNodes && ExpiryOf(entry) is { } exact)
+            await LinkOf(entry.Name).AskAsync(entry.Database, "PEXPIREAT", [(RedisKey)entry.Name, exact], cancel);
+        return null;
     }
 
     private List<(string Command, object[] Args)> CommandsOf(RedisEntry text)

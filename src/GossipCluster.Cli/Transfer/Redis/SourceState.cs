@@ -20,6 +20,9 @@ internal sealed record SourceState(IReadOnlyDictionary<string, string> Info, boo
             ? "is a replica that is not in sync with its primary"
             : null;
 
+    /// <summary>True if <see cref="MayBeWrittenSince"/> notices every write.</summary>
+    public bool CountsWrites => Array.TrueForAll(ChangeCounts, Info.ContainsKey);
+
     /// <summary>Why what was read since an earlier state cannot be trusted; null if it can.</summary>
     public string? TroubleSince(SourceState start)
     {

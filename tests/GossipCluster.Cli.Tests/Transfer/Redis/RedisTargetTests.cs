@@ -146,21 +146,32 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
-    public async Task A_node_without_a_Redis_port_is_explained_and_an_older_node_is_refused_before_any_write()
+    public async Task A_node_without_a_Redis_port_is_explained_and_an_older_node_needs_the_address()
     {
         await Source.FillAsync("SET k 1");
         Answer(HttpStatusCode.OK, """{"address":null,"cluster":null,"ttl":0}""", Node.Token);
         Assert.Matches("has no port for Redis clients. Start it with --redis.*\nexit 1$", await ImportAsync());
 
         Answer(HttpStatusCode.NotFound, "{}", Node.Token);
-        Assert.EndsWith("Set --redis HOST:PORT.\nexit 1", await ImportAsync(), StringComparison.Ordinal);
+        Assert.Matches("^[0-9.:]+ runs an older version, .*set --redis HOST:PORT.\nexit 1$", await ImportAsync());
         Assert.EndsWith("such as 127.0.0.1:6379.\nexit 2", await ImportAsync(null, "--redis=6379"), StringComparison.Ordinal);
-        var mapped = $"--redis=127.0.0.1:{Node.RedisPort}";
-        Assert.Matches("Nothing was written. The node is too old.*\nexit 1$", await ImportAsync(null, mapped));
-        Assert.Equal(":0", await Ours.RunAsync("DBSIZE"));
+        await ImportAllAsync(1, null, $"--redis=127.0.0.1:{Node.RedisPort}");
+    }
 
-        Answer(HttpStatusCode.OK, """{"address":"0.0.0.0:1","cluster":null,"ttl":0}""", Node.Token);
-        await ImportAllAsync(1, null, mapped);
+    [Fact]
+    public async Task A_node_that_knows_neither_loads_nor_replacements_gets_collections_with_their_exact_expiry()
+    {
+        var end = DateTimeOffset.UtcNow.AddYears(20).ToUnixTimeMilliseconds();
+        await Source.FillAsync($"RPUSH list a b; PEXPIREAT list {end}; HSET hash f 1; SADD set x; ZADD scores 1.5 m; PFADD hll a");
+        await Ours.RunAsync("RPUSH list old; HSET hash old 1; EXPIRE hash 1000; SET set text");
+        using var relay = new HttpRelay(Node, (request, forward) =>
+            request.Contains("\"replace\"", StringComparison.Ordinal) ? throw new IOException() : forward());
+        Client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url], Handler = () => new WithoutLoads() });
+
+        var output = await ImportAllAsync(5);
+
+        Assert.DoesNotContain("changed", output, StringComparison.Ordinal);
+        await AssertSameAsync("LRANGE list 0 -1; PEXPIRETIME list; HGETALL hash; TTL hash; SMEMBERS set; ZSCORE scores m; PFCOUNT hll");
     }
 
     [Fact]
@@ -197,6 +208,14 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     {
         Client?.Dispose();
         Client = new GossipClusterClient(Node.Client.Options with { Token = token, Handler = () => new FixedAnswer(status, json) });
+    }
+
+    private sealed class WithoutLoads() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath == "/cluster/loads"
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound))
+                : base.SendAsync(request, cancellationToken);
     }
 
     private sealed class FixedAnswer(HttpStatusCode status, string json) : HttpMessageHandler

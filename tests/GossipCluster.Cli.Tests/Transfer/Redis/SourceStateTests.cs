@@ -33,6 +33,47 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
         Assert.EndsWith("exit 0", await ImportAsync(relay.Address, "--delete"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", "/0", "--delete", "SET a late")]
+    [InlineData("", "", "--match=*", "SET new 1")]
+    [InlineData("reader:pw@", "", "--delete", "SET a late")]
+    [InlineData("reader:pw@", "", "--delete", "SELECT 1; SET new 1; SELECT 0")]
+    [InlineData("reader:pw@", "", "--delete", "DEL a")]
+    public async Task Where_the_source_cannot_count_writes_a_second_comparison_finds_a_late_one(
+        string user, string database, string option, string write)
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await AfterComparisonAsync(() => Source.Client.RunAsync(write));
+        var url = $"redis://{user}{relay.Address}{database}";
+        string[] options = [.. new[] { "--delete", option }.Distinct(StringComparer.Ordinal)];
+
+        Assert.EndsWith("exit 3", await ImportAsync(url, options), StringComparison.Ordinal);
+
+        Assert.EndsWith("exit 0", await ImportAsync(url, options), StringComparison.Ordinal);
+        await AssertSameAsync("MGET a b c d new extra");
+    }
+
+    [Fact]
+    public async Task A_write_to_another_database_is_no_change()
+    {
+        using var relay = await AfterComparisonAsync(() => Source.Client.RunAsync("SELECT 1; SET other 1; SELECT 0"));
+
+        await ImportAllAsync(4, $"redis://{relay.Address}/0", "--delete");
+
+        Assert.Equal(":0", await Ours.RunAsync("EXISTS extra"));
+    }
+
+    [Fact]
+    public async Task Without_INFO_a_source_that_loses_a_few_keys_deletes_nothing()
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await BeforeFirstAsync("SCAN", () => Source.Client.RunAsync("DEL d"));
+
+        Assert.EndsWith("exit 3", await ImportAsync($"redis://reader:pw@{relay.Address}", "--delete"), StringComparison.Ordinal);
+
+        Assert.Equal("*[1 2 3 4 5]", await Ours.RunAsync("MGET a b c d extra"));
+    }
+
     [Fact]
     public async Task Another_server_at_the_same_address_stops_the_import()
     {
@@ -142,6 +183,21 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
         {
             if (command.StartsWith(name, StringComparison.Ordinal) && Interlocked.Increment(ref count) == 1) await act();
             return await forward();
+        });
+    }
+
+    /// <summary>Fills both sides, and returns a relay that does something once, after the first comparison has read the key a.</summary>
+    private async Task<RedisRelay> AfterComparisonAsync(Func<Task> act)
+    {
+        await FillBothAsync();
+        var reads = 0;
+        return new RedisRelay(Source.Port, async (command, forward) =>
+        {
+            var reply = await forward();
+
+            // The expiry is the last that the copy and the comparison read of a string.
+            if (command == "PEXPIRETIME a" && Interlocked.Increment(ref reads) == 2) await act();
+            return reply;
         });
     }
 
