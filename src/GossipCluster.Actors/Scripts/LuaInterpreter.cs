@@ -7,8 +7,10 @@ namespace GossipCluster.Actors.Scripts;
 /// <summary>A Lua state whose coroutine in sandbox.lua runs one script after another. The finalizer frees an abandoned run.</summary>
 internal sealed unsafe class LuaInterpreter : SafeHandle
 {
-    // What the state has with its library, and what a string in a table costs beside its bytes.
+    // The memory that a new state uses once its libraries are loaded.
     private const int LibraryBytes = 384 << 10;
+
+    // The memory that each key or argument needs in addition to its own bytes.
     private const int WordBytes = 48;
 
     private static readonly string[] Modules =

@@ -3,10 +3,10 @@ using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Actors.Scripts;
 
-/// <summary>Parses Lua 5.1, and writes Lua 5.4 that does the same. Each token stays in its line.</summary>
+/// <summary>Translates a script from Lua 5.1 to Lua 5.4. Every token stays on its line, so errors have the right line numbers.</summary>
 /// <remarks>
-/// What differs between the versions becomes a call of a function in operators.lua. The result is a chunk that takes the globals and these
-/// functions, and returns the script as a function. This file has the statements.
+/// Where the two versions behave differently, the translation calls a function in operators.lua. The output is a chunk that receives the
+/// globals and those functions, and returns the script as a function. This file translates statements.
 /// </remarks>
 internal sealed partial class LuaTranslator
 {

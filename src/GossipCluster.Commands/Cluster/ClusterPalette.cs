@@ -69,7 +69,7 @@ public static class ClusterPalette
                 ["node", "ring", "weight", .. region, "zone", "reachable", "akka", "to hand off", "keys", "to receive"],
                 [.. cluster.All.Select(node => RowOf(node, progress.Answers.GetValueOrDefault(node.Name), hasRegions: region.Length > 0))]);
             var isUnknown = progress.IsDone && reachable < cluster.Members.Length;
-            var sentence = isUnknown ? "These have all their data. What the others hold or lack is unknown." : progress.Sentence;
+            var sentence = isUnknown ? "They have all their data. The state of the other members is unknown." : progress.Sentence;
             run.Output.Line($"{reachable} of {cluster.Members.Length} members are reachable. {sentence}");
             if (shortage is not null) run.Output.Line(shortage);
         }

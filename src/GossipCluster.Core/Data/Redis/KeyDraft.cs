@@ -80,7 +80,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     /// <summary>Ends a request. Forgets its key and its arguments, which may be large.</summary>
     public KeyDraft Release()
     {
-        (_view, _index, Guard) = (null, null, null);
+        _view = null;
+        _index = null;
+        Guard = null;
         Args.Start([]);
         return this;
     }
