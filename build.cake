@@ -124,7 +124,7 @@ Task("Pack")
     .Does(() =>
     {
         CleanDirectory(packages);
-        foreach (var library in new[] { "Core", "Actors", "Client", "Commands", "Embedded", "Node", "Extensions", "Aspire" })
+        foreach (var library in new[] { "Core", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire" })
             Run("dotnet", $"pack src/GossipCluster.{library} {common} -o {packages}");
     });
 

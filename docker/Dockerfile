@@ -20,6 +20,7 @@ COPY src/GossipCluster.Core/GossipCluster.Core.csproj src/GossipCluster.Core/pac
 COPY src/GossipCluster.Actors/GossipCluster.Actors.csproj src/GossipCluster.Actors/packages.lock.json src/GossipCluster.Actors/
 COPY src/GossipCluster.Client/GossipCluster.Client.csproj src/GossipCluster.Client/packages.lock.json src/GossipCluster.Client/
 COPY src/GossipCluster.Commands/GossipCluster.Commands.csproj src/GossipCluster.Commands/packages.lock.json src/GossipCluster.Commands/
+COPY src/GossipCluster.Server/GossipCluster.Server.csproj src/GossipCluster.Server/packages.lock.json src/GossipCluster.Server/
 COPY src/GossipCluster.Embedded/GossipCluster.Embedded.csproj src/GossipCluster.Embedded/packages.lock.json src/GossipCluster.Embedded/
 COPY src/GossipCluster.Node/GossipCluster.Node.csproj src/GossipCluster.Node/packages.lock.json src/GossipCluster.Node/
 COPY src/GossipCluster.Cli/GossipCluster.Cli.csproj src/GossipCluster.Cli/packages.lock.json src/GossipCluster.Cli/

@@ -6,7 +6,7 @@ namespace GossipCluster.Node.Tests;
 
 public sealed partial class ArchitectureTests
 {
-    [Fact(DisplayName = "Each folder of Embedded uses only those before it")]
+    [Fact(DisplayName = "Each folder of Server uses only those before it")]
     public void Folders_are_in_order() =>
         Assert.Empty(FolderOrder.ViolationsIn(
             "GossipCluster.Node",
@@ -29,6 +29,9 @@ public sealed partial class ArchitectureTests
             "Redis",
             "Http",
             "."));
+
+    [Fact(DisplayName = "Server has no public types, because no list of the released API covers it")]
+    public void Server_has_no_public_types() => Assert.Empty(typeof(NodeHost).Assembly.GetExportedTypes());
 
     [Fact(DisplayName = "A switch over data types throws for a type that it does not name")]
     public void No_switch_forgets_a_data_type()

@@ -6,7 +6,7 @@ namespace GossipCluster.Node.Embedding;
 /// <summary>What an application takes over from a node's host: logs, signals, and the export of telemetry.</summary>
 /// <param name="loggers">The application's loggers.</param>
 /// <param name="received">Receives the node's request pipeline when the node starts.</param>
-internal sealed class Embedder(ILoggerFactory loggers, Action<RequestDelegate> received)
+internal sealed class Embedder(ILoggerFactory loggers, Action<RequestDelegate> received) : IEmbedder
 {
     public void Configure(WebApplicationBuilder node)
     {

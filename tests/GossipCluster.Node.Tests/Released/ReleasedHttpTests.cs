@@ -18,7 +18,7 @@ public sealed partial class ReleasedHttpTests(WatchedServer server) : IClassFixt
 
     private static readonly string Source = string.Concat(Directory
         .EnumerateDirectories(Path.Combine(ReferencePages.Repository, "src")).SelectMany(Directory.EnumerateDirectories)
-        .Where(folder => Path.GetExtension(Path.GetDirectoryName(folder)) is ".Embedded" or ".Node")
+        .Where(folder => Path.GetExtension(Path.GetDirectoryName(folder)) is ".Server" or ".Node")
         .Where(folder => Path.GetFileName(folder) is "Http" or "Security" or "Extras")
         .SelectMany(folder => Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)).Select(File.ReadAllText));
 

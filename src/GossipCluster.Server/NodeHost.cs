@@ -36,7 +36,7 @@ internal static partial class NodeHost
     /// <param name="settings">Validated settings.</param>
     /// <param name="exit">Receives the exit code if it is not 0.</param>
     /// <param name="embedder">The application in which the node runs; null if the node has its own process.</param>
-    public static WebApplication Build(NodeSettings settings, ExitCode exit, Embedding.Embedder? embedder = null)
+    public static WebApplication Build(NodeSettings settings, ExitCode exit, IEmbedder? embedder = null)
     {
         var options = settings.Options;
         var http = WithPort(new Uri(options.Http));
