@@ -20,9 +20,25 @@ void Run(string command, string arguments, IDictionary<string, string> environme
     if (code != 0) throw new CakeException($"{command} {arguments} ended with {code}.");
 }
 
-// The callback gets a temporary folder with the files of the commit.
-void WithSourceOf(string commit, Action<string> use)
+// The commits of earlier releases.
+var releases = new Dictionary<string, string> { ["0.0"] = "6db27b2", ["0.1"] = "c8cb42f", ["0.2"] = "3072a2a", ["0.3"] = "cab719bd" };
+
+// Accepts a release, as 0.3 or 0.3.0, or any name that git has for a commit.
+string CommitOf(string name)
 {
+    foreach (var (release, commit) in releases)
+    {
+        if (name == release || name == $"{release}.0") return commit;
+    }
+
+    if (!System.Version.TryParse(name, out _)) return name;
+    throw new CakeException($"{name} is not an earlier release. Use {string.Join(", ", releases.Keys)} or a commit.");
+}
+
+// The callback gets a temporary folder with the files of the release or commit.
+void WithSourceOf(string name, Action<string> use)
+{
+    var commit = CommitOf(name);
     var source = System.IO.Directory.CreateTempSubdirectory("gossip-base-").FullName;
     try
     {
@@ -88,7 +104,7 @@ Task("Healing")
     .Does(() => Run("dotnet", "run -c Release --project tests/GossipCluster.EndToEnd.Tests -- -explicit only -diagnostics -class *.HealingFigures"));
 
 Task("Upgrade")
-    .Description("Upgrades a cluster of the real program of a commit to this tree, node by node under load: --from=COMMIT.")
+    .Description("Upgrades a cluster of the real program of a release to this tree, node by node under load: --from=0.3, or a commit.")
     .Does(() => WithSourceOf(Argument<string>("from"), source =>
     {
         Run("dotnet", $"publish \"{source}/src/GossipCluster.Node\" -c Release -p:RunAnalyzers=false -o \"{source}/node\"");

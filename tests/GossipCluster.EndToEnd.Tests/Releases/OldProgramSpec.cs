@@ -4,7 +4,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>Runs with the real program of an earlier commit: <c>dotnet cake --target=Upgrade --from=COMMIT</c>.</summary>
+/// <summary>Runs with the real program of an earlier release or commit: <c>dotnet cake --target=Upgrade --from=0.3</c>.</summary>
 public sealed class OldProgramSpec : ClusterTest
 {
     private const string Variable = "GOSSIPCLUSTER_OLD_NODE";
