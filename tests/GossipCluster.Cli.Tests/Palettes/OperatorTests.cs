@@ -46,7 +46,11 @@ public sealed class OperatorTests(OperatedCluster cluster)
         await HearAsync(tail, "leader-changed");
 
         await dead.KillAsync();
-        Assert.EndsWith($"| member-unreachable | akka.tcp://gossip-cluster@{dead.Remote} | [node:n3] | up | unreachable | 0.1.0", await HearAsync(tail, "member-unreachable"), StringComparison.Ordinal);
+        var version = typeof(GossipCommand).Assembly.GetName().Version!.ToString(3);
+        Assert.EndsWith(
+            $"| member-unreachable | akka.tcp://gossip-cluster@{dead.Remote} | [node:n3] | up | unreachable | {version}",
+            await HearAsync(tail, "member-unreachable"),
+            StringComparison.Ordinal);
         var downed = await cluster.JsonAsync("cluster", "down", "n3");
         Assert.Equal("n3", Assert.Single(downed.GetProperty("members").EnumerateArray()).GetProperty("node").GetString());
         await HearAsync(tail, "member-removed");

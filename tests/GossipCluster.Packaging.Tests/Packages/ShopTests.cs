@@ -41,6 +41,7 @@ public sealed class ShopTests : ClusterTest
         {
             await Command.SucceedAsync(["dotnet", "pack", $"src/GossipCluster.{name}", "--no-build", "--disable-build-servers", "-c", Repository.BuildOutput.Split('/')[1], "-o", $"{_folder}/feed"]);
             var file = Assert.Single(Directory.GetFiles($"{_folder}/feed", $"GossipCluster.{name}.*.nupkg"));
+            Assert.Equal($"GossipCluster.{name}.{VersionTests.OfPackages}.nupkg", Path.GetFileName(file));
             Assert.True(File.Exists(Path.ChangeExtension(file, "snupkg")));
             await using var package = await ZipFile.OpenReadAsync(file, Cancel);
             using var description = new StreamReader(await package.GetEntry($"GossipCluster.{name}.nuspec")!.OpenAsync(Cancel));
@@ -53,7 +54,7 @@ public sealed class ShopTests : ClusterTest
     private async Task BuildAsync(string package)
     {
         var project = Directory.CreateDirectory($"{_folder}/{package}/Shop").FullName;
-        var version = typeof(Client.IGossipCluster).Assembly.GetName().Version!.ToString(3);
+        var version = VersionTests.OfPackages;
         var cache = (await Command.SucceedAsync(["dotnet", "nuget", "locals", "global-packages", "--list"])).Split(':', 2)[1].Trim();
         foreach (var file in Directory.GetFiles(Repository.PathOf("docs", "samples", "Shop"), "*.cs")) File.Copy(file, Path.Combine(project, Path.GetFileName(file)));
         await File.WriteAllTextAsync($"{project}/Shop.csproj", $"""

@@ -27,6 +27,7 @@ public sealed class ToolTests : IDisposable
         LongTests.Require();
         Platform.RequireUnix("signals");
         await InstallAsync();
+        Assert.Equal(VersionTests.OfPackages, (await Command.SucceedAsync([Gossip, "--version"], _folder)).Trim());
 
         using var turn = ClusterTurn.Take();
         await RunClusterAsync();
