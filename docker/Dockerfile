@@ -20,6 +20,7 @@ COPY src/GossipCluster.Core/GossipCluster.Core.csproj src/GossipCluster.Core/pac
 COPY src/GossipCluster.Actors/GossipCluster.Actors.csproj src/GossipCluster.Actors/packages.lock.json src/GossipCluster.Actors/
 COPY src/GossipCluster.Client/GossipCluster.Client.csproj src/GossipCluster.Client/packages.lock.json src/GossipCluster.Client/
 COPY src/GossipCluster.Commands/GossipCluster.Commands.csproj src/GossipCluster.Commands/packages.lock.json src/GossipCluster.Commands/
+COPY src/GossipCluster.Server/GossipCluster.Server.csproj src/GossipCluster.Server/packages.lock.json src/GossipCluster.Server/
 COPY src/GossipCluster.Embedded/GossipCluster.Embedded.csproj src/GossipCluster.Embedded/packages.lock.json src/GossipCluster.Embedded/
 COPY src/GossipCluster.Node/GossipCluster.Node.csproj src/GossipCluster.Node/packages.lock.json src/GossipCluster.Node/
 COPY src/GossipCluster.Cli/GossipCluster.Cli.csproj src/GossipCluster.Cli/packages.lock.json src/GossipCluster.Cli/
@@ -38,6 +39,7 @@ RUN dotnet publish src/GossipCluster.Node -c Release -a $TARGETARCH --no-restore
 # It has no ICU and no time zones. The node needs neither: cultures are invariant, times are UTC.
 FROM mcr.microsoft.com/dotnet/aspnet:10.0.15-noble-chiseled@sha256:7c625e44e5d588b4d7b2a913e94ca4bd5098ce47442da404829e4c7936a764e1
 LABEL org.opencontainers.image.title="GossipCluster" \
+      org.opencontainers.image.version="0.4.0" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.description="A leaderless, always-writable, self-healing store of conflict-free replicated data types"
 WORKDIR /app
