@@ -2,8 +2,8 @@ namespace GossipCluster.Actors.Links;
 
 /// <summary>The direct connections of a node, by the address of the peer.</summary>
 /// <remarks>
-/// Either side connects if it has no connection, so there can be two. Each side sends on the one that it got first, which keeps frames in order. If one closes, all are
-/// closed, because the others may be half open.
+/// Either side connects if it has no connection, so there can be two. Each side sends on the one that it got first, which keeps
+/// frames in order. If one closes, all are closed, because the others may be half open.
 /// </remarks>
 internal sealed class DirectConnections(IFrameTransport? transport, TimeSpan resetAfter)
 {

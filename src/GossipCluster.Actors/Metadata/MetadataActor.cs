@@ -223,7 +223,11 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void Ended(IActorRef actor)
     {
         if (actor.Equals(_bridge))
-            throw new InvalidOperationException("The bridge to Akka.DistributedData has ended. This actor restarts, and with it the bridge.");
+        {
+            throw new InvalidOperationException(
+                "The bridge to Akka.DistributedData has ended. This actor restarts, and with it the bridge.");
+        }
+
         _parts.Subscribers.Remove(actor);
     }
 }

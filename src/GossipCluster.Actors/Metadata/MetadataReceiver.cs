@@ -99,7 +99,7 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
         return parts.Peers.Reachable.Contains(name) && holder != address ? holder : null;
     }
 
-    /// <summary>A starting node gives up if one of its seeds belongs to another cluster. Nodes that it did not ask do not stop it.</summary>
+    /// <summary>A starting node gives up if one of its seeds belongs to another cluster. Other nodes do not stop it.</summary>
     private void ReceiveFromOtherCluster(string refusal, MetadataEnvelope envelope, Address? contact)
     {
         parts.Log.Error("{Sentence}", refusal);
