@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Diagnostics;
 using System.Text.Json;
 using GossipCluster.Cli.Processes;
@@ -16,17 +17,26 @@ public sealed class GossipDev : IAsyncDisposable
     /// <summary>Starts the command.</summary>
     /// <param name="more">More arguments, for at most three nodes.</param>
     public GossipDev(params string[] more)
+        : this(ReadOnlyDictionary<string, string>.Empty, more)
+    {
+    }
+
+    /// <summary>Starts the command.</summary>
+    /// <param name="environment">Variables for the command. Its nodes inherit them.</param>
+    /// <param name="more">More arguments, for at most three nodes.</param>
+    public GossipDev(IReadOnlyDictionary<string, string> environment, params string[] more)
     {
         string[] arguments =
         [
-            typeof(NodeBinary).Assembly.Location, "dev", "--output", "json", "--data", _data.FullName,
+            typeof(NodeBinary).Assembly.Location, "dev", "--output", "json", "--data", DataFolder,
             "--port", $"{HttpPort}", "--remote-port", $"{HttpPort + 3}", "--redis-port", $"{RedisPort}",
-            "--dashboard-port", $"{HttpPort + 6}", "--ready-timeout", $"{ClusterTest.StartPatience.TotalSeconds}s",
+            "--dashboard-port", $"{DashboardPort}", "--ready-timeout", $"{ClusterTest.StartPatience.TotalSeconds}s",
             .. more,
         ];
         var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
         start.Environment[NodeBinary.Variable] = ProcessCluster.BuiltAlong;
         start.Environment[ProcessCluster.TimeoutVariable] = "60s";
+        foreach (var (name, value) in environment) start.Environment[name] = value;
         _process = Platform.Start(start);
     }
 
@@ -35,6 +45,12 @@ public sealed class GossipDev : IAsyncDisposable
 
     /// <summary>The same for Redis clients.</summary>
     public int RedisPort => _redisPorts.First;
+
+    /// <summary>The port of the dashboard and of its buttons for faults.</summary>
+    public int DashboardPort => HttpPort + 6;
+
+    /// <summary>The folder that has a folder for each node.</summary>
+    public string DataFolder => _data.FullName;
 
     /// <summary>Waits until the cluster is ready. Returns the address of the dashboard.</summary>
     public async Task<Uri> ReadyAsync(CancellationToken cancel)

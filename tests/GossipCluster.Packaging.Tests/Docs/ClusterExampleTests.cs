@@ -5,9 +5,12 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Packaging.Tests.Docs;
 
-/// <summary>Runs examples against <c>gossip dev</c>. They share one cluster, because its start takes longer than most pages.</summary>
+/// <summary>Runs examples against <c>gossip dev</c>. Most share one cluster, because its start takes longer than a page.</summary>
 public sealed class ClusterExampleTests
 {
+    // Its examples cut a node off and delete a disk, so they get a cluster of their own.
+    private const string Healing = "docs/healing.md";
+
     // The comments of these pages show values that the examples of other pages would change.
     private static readonly string[] First = ["docs/http.md", "docs/moving-from-redis.md", "README.md"];
 
@@ -17,19 +20,42 @@ public sealed class ClusterExampleTests
     public async Task The_shell_examples_of_all_pages_do_what_they_say_and_the_rate_limit_answers_429()
     {
         LongTests.Require();
-        Platform.RequireLinux("the shell examples");
-        foreach (var program in (string[])["bash", "curl", "jq", "redis-cli"]) Platform.Require(program);
+        RequireShell();
+        Platform.Require("redis-cli");
         await using var cluster = new GossipDev();
         await cluster.ReadyAsync(Cancel);
 
         List<string> problems = [];
-        foreach (var page in First.Select(Page.Of).Union(Page.All).Where(page => page.BlocksIn("bash").Count > 0))
+        var pages = First.Select(Page.Of).Union(Page.All);
+        foreach (var page in pages.Where(page => page.Name != Healing && page.BlocksIn("bash").Count > 0))
         {
             problems.AddRange(await ShellExample.RunAsync(page, cluster));
         }
 
         Assert.True(problems.Count == 0, string.Join('\n', problems));
         Assert.Equal(HttpStatusCode.TooManyRequests, await FirstRefusalAsync(Page.Of("src/GossipCluster.Extensions/README.md"), cluster));
+    }
+
+    [Fact]
+    public async Task The_cluster_heals_as_its_page_shows()
+    {
+        LongTests.Require();
+        RequireShell();
+        const string route = "GOSSIPCLUSTER__DISSEMINATION__ROUTE";
+        var page = Page.Of(Healing);
+        await using var cluster = new GossipDev(new Dictionary<string, string>(StringComparer.Ordinal) { [route] = "cooperative" });
+        await cluster.ReadyAsync(Cancel);
+
+        var problems = await ShellExample.RunAsync(page, cluster);
+
+        Assert.Equal($"{route}=cooperative gossip dev --data {ShellExample.DataFolder} --fresh", page.BlocksIn("sh").Single().Trim());
+        Assert.True(problems.Count == 0, string.Join('\n', problems));
+    }
+
+    private static void RequireShell()
+    {
+        Platform.RequireLinux("the shell examples");
+        foreach (var program in (string[])["bash", "curl", "jq"]) Platform.Require(program);
     }
 
     /// <summary>Runs the page's application, and sends more requests than the windows of that time allow.</summary>

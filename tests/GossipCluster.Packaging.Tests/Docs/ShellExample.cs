@@ -11,6 +11,9 @@ namespace GossipCluster.Packaging.Tests.Docs;
 /// </remarks>
 internal static partial class ShellExample
 {
+    /// <summary>The data folder in examples that delete the disk of a node.</summary>
+    public const string DataFolder = "~/gossip-healing";
+
     // The functions save each answer in a file that is named after the line of the page.
     private const string Prelude = """
         set -eo pipefail
@@ -72,12 +75,16 @@ internal static partial class ShellExample
     }
 
     private static string ForTest(string script, GossipDev cluster) => UsualPort()
-        .Replace(script, match =>
-        {
-            var port = int.Parse(match.Value, CultureInfo.InvariantCulture);
-            return (port >= 8091 ? port - 8091 + cluster.HttpPort : port - 6379 + cluster.RedisPort).ToString(CultureInfo.InvariantCulture);
-        })
+        .Replace(script, match => PortOf(cluster, match.Value).ToString(CultureInfo.InvariantCulture))
+        .Replace(DataFolder, $"'{cluster.DataFolder}'", StringComparison.Ordinal)
         .Replace("--duration 10s", "--duration 1s", StringComparison.Ordinal);
+
+    private static int PortOf(GossipDev cluster, string usual) => int.Parse(usual, CultureInfo.InvariantCulture) switch
+    {
+        8090 => cluster.DashboardPort,
+        >= 8091 and var http => cluster.HttpPort + (http - 8091),
+        var redis => cluster.RedisPort + (redis - 6379),
+    };
 
     private static Dictionary<string, string> EnvironmentOf(GossipDev cluster) => new(StringComparer.Ordinal)
     {
@@ -102,11 +109,11 @@ internal static partial class ShellExample
         return isRight ? null : $"the answer is {status} {body}";
     }
 
-    [GeneratedRegex(@"(?<=:|-p )(809[1-3]|6379|638[01])\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"(?<=:|-p )(809[0-3]|6379|638[01])\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex UsualPort();
 
     [GeneratedRegex(
-        @"^[^#]*(://(?!127\.0\.0\.1:)|(?<=\.\d+:|-p )(?!(809[1-3]|6379|638[01])\b)\d)",
+        @"^[^#]*(://(?!127\.0\.0\.1:)|(?<=\.\d+:|-p )(?!(809[0-3]|6379|638[01])\b)\d)",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 10_000)]
     private static partial Regex OtherAddress();
