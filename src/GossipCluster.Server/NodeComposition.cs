@@ -6,7 +6,7 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Node.Settings;
 

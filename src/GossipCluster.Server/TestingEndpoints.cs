@@ -1,3 +1,4 @@
+using Akka.Actor;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
@@ -17,6 +18,7 @@ internal static class TestingEndpoints
     {
         routes.MapPost("/testing/links", SetLinkAsync).ExcludeFromDescription();
         routes.MapGet("/testing/membership", Membership).ExcludeFromDescription();
+        routes.MapPost("/testing/failure", Fail).ExcludeFromDescription();
     }
 
     public static void MapDamage(this IEndpointRouteBuilder routes) => routes.MapPost("/testing/damage", DamageAsync).ExcludeFromDescription();
@@ -32,6 +34,13 @@ internal static class TestingEndpoints
             "throttle" => faults.ApplyAsync(address, way, rate!.Value),
             _ => faults.DisconnectAsync(address),
         });
+        return Results.NoContent();
+    }
+
+    /// <summary>Makes an actor below <c>/user/gossip</c> throw: <c>?actor=pairwise-sync</c></summary>
+    private static IResult Fail(string actor, NodeRuntime runtime)
+    {
+        runtime.System?.ActorSelection($"/user/gossip/{actor}").Tell(Kill.Instance);
         return Results.NoContent();
     }
 

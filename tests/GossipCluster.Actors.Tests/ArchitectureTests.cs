@@ -25,6 +25,7 @@ public sealed class ArchitectureTests
             "Storage.Service",
             "Feeds",
             "Shards",
+            "AntiEntropy",
             "Store",
             "Metadata",
             "Load",

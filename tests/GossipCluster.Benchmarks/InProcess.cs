@@ -14,8 +14,8 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Network;
 using Microsoft.Extensions.Logging.Abstractions;
 

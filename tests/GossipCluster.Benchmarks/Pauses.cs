@@ -116,7 +116,7 @@ internal static class Pauses
 
     private static IEnumerable<int> Audit(AuditView view)
     {
-        while (!view.IsWalked) yield return view.Walk(new Core.Shards.AuditOptions().KeysPerStep);
+        while (!view.IsWalked) yield return view.Walk(new Core.Shards.Hosting.AuditOptions().KeysPerStep);
     }
 
     private static async Sliced Join(Replica[] replicas, Slicer slicer)

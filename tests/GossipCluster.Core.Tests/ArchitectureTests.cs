@@ -56,11 +56,21 @@ public sealed class ArchitectureTests
             "Data.Types",
             "Data.Redis",
             "Data.Replicas",
+            "Shards.Rounds",
             "Shards.Replication",
             "Shards.Coordination",
             "Shards.Feeds",
             "Shards.Invariants",
             "Shards.Audit",
+            "Shards.Hosting",
+            "Shards.Regions",
+            "Shards.AntiEntropy",
+            "Shards.Requests",
+            "Shards.Limits",
+            "Shards.Consensus",
+            "Shards.Watching",
+            "Shards.Upkeep",
+            "Shards.Operations",
             "Shards"));
 
     private static string NameOf(MetadataReader metadata, TypeReferenceHandle handle)

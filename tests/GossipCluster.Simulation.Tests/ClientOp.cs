@@ -1,8 +1,8 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests;
 

@@ -443,12 +443,12 @@ public sealed class DirectedTests
         world.AddOnce(b, "p", again: world.AddOnce(a, "p"));
         Assert.True(world.Remove(c, "p", world.Read(a)).IsAcknowledged);
 
-        Assert.IsType<Core.Shards.ReadReply.Unsatisfied>(world.ReadBy(b, world.Set, pr: 2));
-        Assert.IsType<Core.Shards.ReadReply.Found>(world.ReadBy(b, world.Set));
+        Assert.IsType<Core.Shards.Requests.ReadReply.Unsatisfied>(world.ReadBy(b, world.Set, pr: 2));
+        Assert.IsType<Core.Shards.Requests.ReadReply.Found>(world.ReadBy(b, world.Set));
 
         world.Heal();
         world.Settle();
-        Assert.Equal("{}", Simulation.Render(Assert.IsType<Core.Shards.ReadReply.Found>(world.ReadBy(b, world.Set, pr: 2)).Value));
+        Assert.Equal("{}", Simulation.Render(Assert.IsType<Core.Shards.Requests.ReadReply.Found>(world.ReadBy(b, world.Set, pr: 2)).Value));
         world.End();
     }
 

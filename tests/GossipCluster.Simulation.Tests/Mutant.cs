@@ -165,6 +165,12 @@ public enum Mutant
     /// <summary>The schedule: no replica ever starts a sync with one of the nodes.</summary>
     PeerStarved,
 
+    /// <summary>The schedule: summaries leave out the clocks, so replicas that differ count as equal.</summary>
+    SummariesAlike,
+
+    /// <summary>Hinted handoff: an offer that is lost is not repeated.</summary>
+    HintsOfferedOnce,
+
     /// <summary>A stop: the node does not wait until others have its data.</summary>
     StopsUndrained,
 

@@ -44,6 +44,8 @@ public sealed class MutantTests(ITestOutputHelper output)
         [Mutant.FeedResumesAtPresent] = 41,
         [Mutant.PaceForgets] = 60,
         [Mutant.PeerStarved] = 1,
+        [Mutant.SummariesAlike] = 0,
+        [Mutant.HintsOfferedOnce] = 0,
         [Mutant.StopsUndrained] = 11,
         [Mutant.HintsUnlimited] = 147,
         [Mutant.IdsIgnored] = 0,

@@ -4,7 +4,7 @@ using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;

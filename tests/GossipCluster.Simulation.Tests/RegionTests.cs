@@ -2,8 +2,8 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;

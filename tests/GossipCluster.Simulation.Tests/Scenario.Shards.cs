@@ -7,6 +7,9 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests;
 

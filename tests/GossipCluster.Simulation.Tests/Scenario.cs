@@ -3,9 +3,9 @@ using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests;
 

@@ -1,9 +1,10 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Audit;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Invariants;
+using GossipCluster.Core.Shards.Operations;
 
 namespace GossipCluster.Simulation.Tests;
 

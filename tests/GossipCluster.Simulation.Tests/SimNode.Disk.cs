@@ -1,8 +1,8 @@
-using Record = GossipCluster.Core.Data.Items.Record;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using Record = GossipCluster.Core.Data.Items.Record;
 
 namespace GossipCluster.Simulation.Tests;
 

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Consensus;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -14,8 +16,9 @@ internal sealed partial class SimNode
         Incarnation++;
         Forget();
         _context = new ShardContext(Name, 0, 1, world.Plan.Shard, this, () =>
-            world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world) };
-        Shard = new Shard(_context, Journal);
+            world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world, this) };
+        Shard = new Shard(_context, Journal, new Decisions.SimDecidingRules(world.Plan.Deciding.GetValueOrDefault()));
+        RestartAntiEntropy();
         IsAlive = true;
         world.Trace($"{Name} starts, was {Disk.Id}");
         var replicas = Enumerable.Range(0, world.Plan.Partitions).Select(partition => KeyValuePair.Create(AddressOf(partition), Disk.Recover(partition, world.Plan.Replica)));
@@ -73,6 +76,8 @@ internal sealed partial class SimNode
         _reads.Clear();
         _unreachable.Clear();
         _looks.Clear();
+        _local.Clear();
+        _isDeliveringLocal = false;
         (_isDying, _endsTurnLater, _isTicking, _isSlicing) = (false, false, false, false);
     }
 }

@@ -1,9 +1,10 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Simulation.Tests;
@@ -60,7 +61,7 @@ internal sealed partial class SimNode : IShardEffects
     {
         if (Dies) return 0;
         var (sent, bytes) = Encoded(message, AuditWire.Write, AuditWire.TryRead);
-        world.Net.Send(new SimMessage(Name, to, sent, node => node.Do(shard => shard.Messages.Receive(Name, replica, sent, bytes))));
+        world.Net.Send(new SimMessage(Name, to, sent, node => node.Do(shard => shard.Receive(Name, replica, sent, bytes))));
         return bytes;
     }
 
@@ -96,7 +97,7 @@ internal sealed partial class SimNode : IShardEffects
         if (Mutant is Mutant.JoinedWithoutSuperseded or Mutant.JoinedWithoutEvents or Mutant.JoinedWithoutPlaces) message = BrokenJoins.In(message, Mutant, world.Oracles[partition]);
         var isIdleFallback = !protocol.IsPrimary && !protocol.Replica.HasPending;
         IsReceivingRepair = message is PeerMessage.Repair;
-        Do(shard => shard.Messages.Receive(from, AddressOf(partition), message, bytes));
+        Do(shard => shard.Receive(from, AddressOf(partition), message, bytes));
         IsReceivingRepair = false;
         Check.That(
             !(isIdleFallback && message is PeerMessage.Repair && protocol.Replica.HasPending),
@@ -108,7 +109,7 @@ internal sealed partial class SimNode : IShardEffects
         if (Mutant == Mutant.FeedResumesAtPresent && message is CoordinationMessage.FeedRequest { Known: not null } resume) message = resume with { Known = ClockOf(partition) };
         if (message is CoordinationMessage.CondensedRead && _reads.TryGetValue(message.Call, out var read)) read.IsCondensed = true;
         var attempt = origin is null ? null : new WriteAttempt(world, origin.Op, this, origin, isChosen: false) { Asked = asked };
-        Do(shard => shard.Messages.Receive(from, AddressOf(partition), message, TimeSpan.Zero, attempt));
+        Do(shard => shard.Receive(from, AddressOf(partition), message, TimeSpan.Zero, attempt));
         if (Mutant == Mutant.FallbackIsEvidence) PretendEvidence(partition, from, message);
     }
 
@@ -119,7 +120,7 @@ internal sealed partial class SimNode : IShardEffects
         if (!_reads.TryGetValue(message.Call, out var read) || read.Primaries.Contains(from)) return;
         foreach (var silent in read.Primaries.Except(read.Answers.Select(answer => answer.Node)).ToList())
         {
-            Do(shard => shard.Messages.Receive(silent, AddressOf(partition), message, TimeSpan.Zero, null));
+            Do(shard => shard.Receive(silent, AddressOf(partition), message, TimeSpan.Zero, null));
         }
     }
 
@@ -140,7 +141,7 @@ internal sealed partial class SimNode : IShardEffects
         world.After(TimeSpan.Zero, () =>
         {
             if (Incarnation == incarnation)
-                Do(shard => shard.Messages.Receive(from, AddressOf(partition), new PeerMessage.Replicated(op, true, stamp), 0));
+                Do(shard => shard.Receive(from, AddressOf(partition), new PeerMessage.Replicated(op, true, stamp), 0));
         });
     }
 

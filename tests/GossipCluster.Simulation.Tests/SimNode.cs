@@ -4,7 +4,10 @@ using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -50,6 +53,8 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
     /// <summary>The shard of the current or last incarnation. Inputs go through <see cref="Do"/>.</summary>
     public Shard Shard { get; private set; } = null!;
+
+    public IReadOnlyList<ShardPart> Parts => _context.Parts;
 
     public DamageInjection Damage { get; } = new();
 
@@ -101,7 +106,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         {
             var other = world.Nodes.First(node => node != this || world.Nodes.Count == 1).Name;
             var forward = new CoordinationMessage.Forward(ulong.MaxValue - op.Number, op.Key, op.Type, op.Operation, op.Quorum, op.Timeout, TimeSpan.MaxValue, op.Observed, false, op.Id, op.TimeToLive);
-            Do(shard => shard.Messages.Receive(other, address, forward, TimeSpan.Zero, attempt));
+            Do(shard => shard.Receive(other, address, forward, TimeSpan.Zero, attempt));
             return;
         }
 
@@ -153,6 +158,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         if (_isDying) Crash("crashes between two effects");
         else TickSoon();
         if (IsAlive) SliceSoon();
+        if (IsAlive) DeliverLocalSoon();
     }
 
     private static void Answer<T>(Dictionary<ulong, T> open, ulong request, Action answered)
@@ -204,7 +210,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         });
     }
 
-    /// <summary>From now on the shard's own schedule starts all repairs.</summary>
+    /// <summary>From now on the node's own schedule starts all repairs.</summary>
     public void FollowSchedule()
     {
         Do(shard => shard.PauseHandoff(false));
@@ -212,6 +218,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         {
             Do(shard => shard.Check());
             if (IsAlive) CheckHints();
+            if (IsAlive) StartPeriod();
         });
     }
 
@@ -260,6 +267,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     {
         public override bool Can(NodeName peer, Capability capability) =>
             capability == Capability.Decisions ? World.Plan.Deciding is not null
+            : capability == Capability.Summaries ? !World.Plan.IsUpgrade || !World.Node(peer).IsOld
             : capability == Capability.ExactCounts ? !World.Plan.HasOlderCounters
             : capability is not (Capability.JoinedDeltas or Capability.JoinedCopies) || !World.Plan.IsUpgrade || !World.Node(peer).IsOld;
     }

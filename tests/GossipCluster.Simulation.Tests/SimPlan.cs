@@ -2,8 +2,11 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Feeds;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -57,6 +60,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
 
     /// <summary>True if the shard's own schedule starts repairs. Otherwise the run starts each conversation until the faults end.</summary>
     public bool IsAutomatic { get; init; }
+
+    /// <summary>True if the actors of anti-entropy get their messages late, and restart now and then.</summary>
+    public bool RestartsActors { get; init; }
 
     /// <summary>True if nodes encode their messages. Otherwise they pass objects, which is faster.</summary>
     public bool IsEncoded { get; init; }
@@ -230,6 +236,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             SliceInterval = seed % 10 == 7 ? TimeSpan.FromMilliseconds(1) : null,
             Expires = seed / 16 % 4 < 2 && seed / 64 % 2 == 1,
             UsesCovers = seed / 128 % 2 == 1,
+            RestartsActors = seed % 13 < 4,
             IsEncoded = seed % 3 == 0,
             ComparesOften = random.Next(4) == 0,
             BusyType = new DataType?[] { DataType.Counter, DataType.Set, DataType.Set, DataType.Hll, null, null }[random.Next(6)],

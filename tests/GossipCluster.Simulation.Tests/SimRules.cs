@@ -2,22 +2,20 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests;
 
 /// <summary>The shard's rules, with one broken if the run asks for it.</summary>
-internal sealed class SimRules(Simulation world) : ShardRules
+internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 {
-    public override DecidingRules Deciding { get; } = new Decisions.SimDecidingRules(world.Plan.Deciding.GetValueOrDefault());
-
     public override ReplicaProtocol ProtocolFor(
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options)
     {
         if (world.Mutant == Mutant.NothingExpires) replica = replica.WithTime(() => 0);
-        var node = world.Node(self);
         return new ReplicaProtocol(
             self, replica, host, random, options with { JoinsDeltas = !(world.Plan.IsUpgrade && node.IsOld) },
             new SimReplicaRules(world, node, replica));
@@ -31,6 +29,9 @@ internal sealed class SimRules(Simulation world) : ShardRules
     public override bool Relays => world.Mutant != Mutant.NoRelay;
 
     public override bool FetchesFromRegions => world.Mutant != Mutant.RelayIsEnough;
+
+    public override bool AwaitsRegion(bool isOutsideHome, bool isDecided) => base.AwaitsRegion(isOutsideHome, isDecided)
+        && world.Plan.Deciding != (isDecided ? DecidingMutant.AnswerOvertakesChange : DecidingMutant.NoRegionClock);
 
     public override WriteOptions OptionsFor(in WriteOptions options) => options with
     {
@@ -47,13 +48,14 @@ internal sealed class SimRules(Simulation world) : ShardRules
 
     public override bool GivesIds => world.Mutant != Mutant.NodesGiveNoIds;
 
-    public override DotSet? ContextOf(KeyRequest write)
+    public override DotSet? ContextOf(HostedReplica hosted, ulong request, DotSet? observed)
     {
+        var write = node.Shard.Parts.Running[request]!;
         (write.Trace as WriteAttempt)?.Staging(write);
         if (world.Mutant == Mutant.AnswersFirst) ((WriteAttempt)write.Trace!).At.PretendCommitted(write);
         if (world.Mutant == Mutant.SettledAtOnce) write.Hosted.Replica.Settled.UpTo = long.MaxValue;
-        return world.Mutant == Mutant.NoPull ? write.Observed?.Intersect(write.Hosted.Replica.Pending.Clock.ToSet())
-            : base.ContextOf(write);
+        return world.Mutant == Mutant.NoPull ? observed?.Intersect(write.Hosted.Replica.Pending.Clock.ToSet())
+            : base.ContextOf(hosted, request, observed);
     }
 
     public override bool Counts(bool hasPast) => base.Counts(hasPast) || world.Mutant == Mutant.UncountedCounts;
@@ -86,6 +88,10 @@ internal sealed class SimRules(Simulation world) : ShardRules
 
     public override bool SyncsWith(NodeName peer) =>
         world.IsScheduled && !(world.Mutant == Mutant.PeerStarved && peer == world.Nodes[0].Name);
+
+    public override DotSet Summarized(DotSet clock) => world.Mutant == Mutant.SummariesAlike ? DotSet.Empty : base.Summarized(clock);
+
+    public override bool RepeatsOffers => world.Mutant != Mutant.HintsOfferedOnce;
 
     public override bool IsMadeLater => world.Mutant != Mutant.PaceForgets;
 

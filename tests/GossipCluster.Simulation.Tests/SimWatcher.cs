@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Feeds;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Simulation.Tests;
 

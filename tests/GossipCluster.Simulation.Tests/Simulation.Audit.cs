@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Rounds;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;

@@ -1,8 +1,9 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
@@ -123,13 +124,13 @@ internal sealed class WriteAttempt : IWriteTrace
             origin.LastBegun = Asked;
         }
 
-        if (write.AcceptsUnseen) _world.Count("write: a remove of something that has not arrived");
+        if (write.Prerequisite.IsWaived) _world.Count("write: a remove of something that has not arrived");
         if (write.Id is not null && Op.Attempts.Any(other => other != this && other.IsStaged)) _world.Count("write: coordinated by several nodes");
         Number = write.Number;
         _world.Attempts[Number] = this;
         _timeout = write.EndsAt - write.StartedAt;
         WasDeferred = write.Hosted.Protocol.Commit.MustDefer;
-        (Before, Observed, IsStaged, StagedAt) = (write.Hosted.Replica.Pending.Clock.ToSet(), write.Observed, true, _world.Now);
+        (Before, Observed, IsStaged, StagedAt) = (write.Hosted.Replica.Pending.Clock.ToSet(), write.Prerequisite.Clock, true, _world.Now);
     }
 
     public void Call(string name, NodeName node, ulong number)

@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Feeds;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Watching;
 
 namespace GossipCluster.Actors.Feeds;
 

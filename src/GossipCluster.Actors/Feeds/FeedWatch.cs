@@ -1,8 +1,8 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Feeds;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Feeds;
 

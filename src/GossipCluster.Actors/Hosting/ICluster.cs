@@ -18,7 +18,7 @@ public interface ICluster
     /// <summary>What this node knows now. It asks no other node.</summary>
     ClusterState State { get; }
 
-    /// <inheritdoc cref="Core.Shards.ShardView.HomeOf"/>
+    /// <summary>The region whose primaries decide for a bucket type.</summary>
     string HomeOf(string type);
 
     /// <summary>Changes the metadata. When the task ends, the change is durable on this node and on its way to the others.</summary>
@@ -35,7 +35,7 @@ public interface ICluster
 /// <param name="Nodes">Members of the ring and those that have left it, by name.</param>
 public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> NVals, ImmutableArray<NodeState> Nodes)
 {
-    /// <inheritdoc cref="Core.Shards.ShardView.IsProvisional"/>
+    /// <inheritdoc cref="Core.Shards.Hosting.ShardView.IsProvisional"/>
     public bool IsProvisional { get; init; }
 
     /// <summary>The node of that name; null if it was never in the ring.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
+using GossipCluster.Actors.AntiEntropy;
 using GossipCluster.Actors.Dissemination;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Load;
@@ -21,7 +22,7 @@ namespace GossipCluster.Actors.Hosting;
 /// <summary>The root of a node's actors, <c>/user/gossip</c>. It starts the parts of the node in order, supervises them, and stops them in order.</summary>
 /// <remarks>
 /// <code>
-///   start: storage recovers --> links, metadata, membership, shards --> ring known --> ready for requests
+///   start: storage recovers --> links, metadata, membership, shards, anti-entropy --> ring known --> ready for requests
 ///   stop:  no more requests --> shards drained, their data handed off --> storage closed
 /// </code>
 /// A part that fails restarts alone: links lose the messages on the way, shards recover from disk, metadata continues from the directory. Where a part stops, by itself or
@@ -48,6 +49,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private IActorRef _links = ActorRefs.Nobody;
     private IActorRef _metadata = ActorRefs.Nobody;
     private ImmutableArray<IActorRef> _shards = [];
+    private ShardProtocol.ReportTo _antiEntropy = new(ActorRefs.Nobody, ActorRefs.Nobody);
     private NodeReadiness _readiness;
     private ReplicaId? _identity;
     private IActorRef? _stopper;
@@ -191,15 +193,25 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
                 return shard;
             }),
         ];
+        BeginAntiEntropy();
         _links.Tell(new LinkProtocol.RouteToShards(_shards));
         foreach (var shard in _shards) Inform(shard);
         _parts.Health.Watch([Self, .. Context.GetChildren().Except(_shards)], _shards);
         Publish();
     }
 
+    private void BeginAntiEntropy()
+    {
+        var options = _parts.Shards.Repair;
+        var pairwiseSync = StartPart(PairwiseSyncActor.CreateProps(options, _shards, _links, _parts.Clock), "pairwise-sync");
+        var hintedHandoff = StartPart(HintedHandoffActor.CreateProps(options, _shards), "hinted-handoff");
+        _antiEntropy = new ShardProtocol.ReportTo(pairwiseSync, hintedHandoff);
+    }
+
     /// <summary>Sends a new or restarted shard the present state of the node.</summary>
     private void Inform(IActorRef shard)
     {
+        shard.Tell(_antiEntropy);
         if (_readiness.View is { } view) shard.Tell(new ViewChanged(view));
         foreach (var node in _readiness.Reachable) shard.Tell(new LinkProtocol.ReachabilityChanged(node, true));
         if (_identity is { } identity) shard.Tell(new ShardProtocol.Assume(identity));

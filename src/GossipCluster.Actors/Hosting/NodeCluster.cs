@@ -8,6 +8,7 @@ using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Actors.Hosting;
 

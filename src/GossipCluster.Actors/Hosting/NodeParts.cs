@@ -8,7 +8,7 @@ using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Hosting;
 

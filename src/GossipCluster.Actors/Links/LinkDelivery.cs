@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Links;

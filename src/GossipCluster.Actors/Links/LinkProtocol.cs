@@ -37,6 +37,9 @@ public enum MessageKind : byte
 
     /// <summary>See <see cref="ClusterClock"/>. It ends a frame, once in each heartbeat interval.</summary>
     Clock = 10,
+
+    /// <summary>Between the sync schedules of two nodes: a summary of the replicas that they share, or its reply.</summary>
+    Summary = 11,
 }
 
 /// <summary>The priority of a message.</summary>
@@ -83,7 +86,7 @@ public static class LinkProtocol
     /// <param name="Kind">Replica, Coordination, Audit or Trace.</param>
     /// <param name="Replica">The replica.</param>
     /// <param name="Body">The message.</param>
-    public readonly record struct Envelope(MessageKind Kind, Core.Shards.ReplicaAddress Replica, ReadOnlyMemory<byte> Body);
+    public readonly record struct Envelope(MessageKind Kind, Core.Shards.Hosting.ReplicaAddress Replica, ReadOnlyMemory<byte> Body);
 
     /// <summary>To the links: send me messages of this kind, as <see cref="Delivered"/>, and each <see cref="ReachabilityChanged"/>. One for each reachable node comes at once.</summary>
     public sealed record Subscribe(MessageKind Kind, IActorRef Subscriber) : INoSerializationVerificationNeeded;

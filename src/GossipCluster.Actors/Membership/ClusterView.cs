@@ -3,7 +3,7 @@ using Akka.Actor;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Membership;
 

@@ -57,7 +57,7 @@ public sealed class ClusterDirectory : ISchema
     /// <summary>See <see cref="NodeStart.IsNew"/>; null until the disk has been read.</summary>
     internal bool? IsNew { get; set; }
 
-    /// <inheritdoc cref="Core.Shards.ShardView.HasOtherSeeds"/>
+    /// <inheritdoc cref="Core.Shards.Hosting.ShardView.HasOtherSeeds"/>
     internal bool HasOtherSeeds { get; set; }
 
     internal ConcurrentDictionary<IActorRef, MembershipProtocol.Subscribe> Subscriptions { get; } = [];

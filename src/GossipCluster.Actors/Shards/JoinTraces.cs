@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Actors.Shards;

@@ -6,9 +6,9 @@ using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Wire;
 
@@ -21,9 +21,10 @@ internal sealed class Outbox : IShardEffects
     private readonly Dictionary<(NodeName To, Lane Lane), PooledBytes> _runs = [];
     private readonly ImmutableArray<StagedBatch>.Builder _batches = ImmutableArray.CreateBuilder<StagedBatch>(64);
     private readonly List<StorageProtocol.PutFact> _facts = [];
+    private readonly List<RepairReport> _reports = [];
     private readonly Dictionary<(NodeName To, ulong Call), ActivityContext> _traces = [];
 
-    public bool IsEmpty => _runs.Count == 0 && _batches.Count == 0 && _facts.Count == 0;
+    public bool IsEmpty => _runs.Count == 0 && _batches.Count == 0 && _facts.Count == 0 && _reports.Count == 0;
 
     public JoinTraces Joins { get; } = new();
 
@@ -39,6 +40,8 @@ internal sealed class Outbox : IShardEffects
     public void Persist(ReplicaAddress replica, Batch batch) => _batches.Add(new StagedBatch(replica, batch));
 
     public void PutFact(string name, ReadOnlyMemory<byte> value) => _facts.Add(new StorageProtocol.PutFact(name, value));
+
+    public void Report(RepairReport report) => _reports.Add(report);
 
     public void Notify(in FeedNotice notice) => ((FeedHub)notice.Reader).Post(notice);
 
@@ -66,6 +69,8 @@ internal sealed class Outbox : IShardEffects
         _facts.Clear();
         foreach (var ((to, lane), run) in _runs) sink.Send(to, lane, run);
         _runs.Clear();
+        foreach (var report in _reports) sink.Report(report);
+        _reports.Clear();
         _requests.RemoveAll(request => request.IsAnswered);
     }
 
@@ -112,4 +117,7 @@ internal interface IOutboxSink
 
     /// <summary>Messages for the links, which then own the bytes.</summary>
     void Send(NodeName to, Lane lane, PooledBytes run);
+
+    /// <summary>A report for the actors of anti-entropy.</summary>
+    void Report(RepairReport report);
 }

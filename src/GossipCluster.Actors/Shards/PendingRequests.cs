@@ -3,6 +3,8 @@ using System.Threading.Channels;
 using Akka.Actor;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Shards;
 

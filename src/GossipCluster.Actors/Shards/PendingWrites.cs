@@ -4,6 +4,8 @@ using Akka.Actor;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Shards;
 

@@ -9,6 +9,8 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Upkeep;
 
 namespace GossipCluster.Actors.Shards;
 
@@ -45,6 +47,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private long _evictedWhenWarned;
     private TimeSpan _nextWarningAt;
     private int _notDurableSeen;
+    private ShardProtocol.ReportTo _reportTo = new(ActorRefs.Nobody, ActorRefs.Nobody);
     private IActorRef? _drainer;
     private ReplicaId? _ownIdentity;
 
@@ -148,6 +151,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         });
         On<StorageProtocol.Durable>(Durable);
         On<Due>(Run);
+        On<ShardProtocol.Ordered>(ordered => _shard.Follow(ordered.Order));
         On<ShardCommand>(command => command.Run(_shard));
         On<FeedCommand>(command => command.Run(_shard.Parts.Subscriptions));
         On<StorageProtocol.NotDurable>(NotDurable);
@@ -160,6 +164,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
             _drainer = Sender;
             _shard.Parts.Draining.Begin(drain.Handoff);
         });
+        Receive<ShardProtocol.ReportTo>(actors => _reportTo = actors);
         Receive<ShardProtocol.Probe>(probe => Sender.Tell(probe));
 
         var snapshots = _shard.Parts.Snapshots;
@@ -280,6 +285,12 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     void IOutboxSink.Put(StorageProtocol.PutFact fact) => _storage.Tell(fact);
 
     void IOutboxSink.Send(NodeName to, Lane lane, PooledBytes run) => _links.Tell(new LinkProtocol.SendRun(to, lane, run));
+
+    void IOutboxSink.Report(RepairReport report)
+    {
+        var actor = report is HintReport ? _reportTo.HintedHandoff : _reportTo.PairwiseSync;
+        actor.Tell(new ShardProtocol.Reported(report));
+    }
 
     /// <summary>A message of the actor to itself.</summary>
     private sealed class Due : INoSerializationVerificationNeeded, IDeadLetterSuppression

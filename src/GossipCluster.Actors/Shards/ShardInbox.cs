@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Actors.Shards;
@@ -15,7 +16,7 @@ internal sealed class ShardInbox(Shard shard, Outbox outbox)
     {
         foreach (var envelope in arrived.MessageRun)
         {
-            if (!TryReceive(arrived.From, envelope, arrived.ClockAhead)) shard.Messages.Malformed++;
+            if (!TryReceive(arrived.From, envelope, arrived.ClockAhead)) shard.Malformed++;
             if (envelope.Kind != MessageKind.Trace) outbox.Joins.ForgetContexts();
             shard.RunEffects();
         }
@@ -32,13 +33,13 @@ internal sealed class ShardInbox(Shard shard, Outbox outbox)
         {
             case MessageKind.Replica when PeerMessageWire.TryRead(body, out var message, out _):
                 if (message is PeerMessage.Copies copies) outbox.Joins.Begin(from, copies, replica);
-                shard.Messages.Receive(from, replica, message, body.Length);
+                shard.Receive(from, replica, message, body.Length);
                 return true;
             case MessageKind.Coordination when CoordinationWire.TryRead(body, out var message, out _):
-                shard.Messages.Receive(from, replica, message, clockAhead, TraceOf(from, replica, message));
+                shard.Receive(from, replica, message, clockAhead, TraceOf(from, replica, message));
                 return true;
             case MessageKind.Audit when AuditWire.TryRead(body, out var message, out _):
-                shard.Messages.Receive(from, replica, message, body.Length);
+                shard.Receive(from, replica, message, body.Length);
                 return true;
             case MessageKind.Trace:
                 return outbox.Joins.TryReceive(from, body);

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using GossipCluster.Actors.Telemetry;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Actors.Shards;
 
@@ -30,7 +31,9 @@ internal sealed class ShardMetrics : IDisposable
         Count("replicas.refused", "{message}", counts => counts.RecordsRefused + counts.Malformed, "Messages and records from peers that were malformed or refused.");
         Count("replicas.overflowed", "{input}", counts => counts.Overflowed, "Inputs that were dropped because a replica was busy and its queue was full.");
         Gauge("repair.running", "{sync}", counts => counts.Sessions, "Syncs in progress.");
-        Gauge("repair.pace", "By/s", counts => counts.PaceBytesPerSecond, "Current limit on the data that repairs receive.");
+        Gauge(
+            "repair.pace", "By/s", counts => counts.PaceBytesPerSecond,
+            "The shard's share of the node's current limit on the data that repairs receive.");
         Count("repair.received", "By", counts => counts.RepairedBytes, "Data that repairs have received.");
         Count("repair.completed", "{sync}", counts => counts.SyncsCompleted, "Syncs that ended with both replicas up to date.");
         Count("repair.broken", "{sync}", counts => counts.SyncsBroken, "Syncs that ended because the peer stopped answering.");

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Event;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Shards;
 
@@ -15,6 +16,15 @@ internal static class ShardProtocol
 
     /// <summary>From the node: the replica id to use for new changes.</summary>
     public sealed record Assume(ReplicaId Identity) : INoSerializationVerificationNeeded;
+
+    /// <summary>From the node: the actors that get the shard's reports.</summary>
+    public sealed record ReportTo(IActorRef PairwiseSync, IActorRef HintedHandoff) : INoSerializationVerificationNeeded;
+
+    /// <summary>From a shard to one of these actors.</summary>
+    public sealed record Reported(RepairReport Report) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    /// <summary>From one of these actors to a shard.</summary>
+    public sealed record Ordered(RepairOrder Order) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     /// <summary>From a shard that has restarted and read its replicas back. It needs the current state of the node.</summary>
     public sealed record Restarted(int Shard) : INoSerializationVerificationNeeded;

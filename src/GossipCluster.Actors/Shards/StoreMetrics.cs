@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Shards;
 

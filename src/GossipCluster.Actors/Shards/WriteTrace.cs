@@ -2,8 +2,8 @@ using System.Diagnostics;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Shards;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Operations;
 
 namespace GossipCluster.Actors.Store;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
 
 namespace GossipCluster.Actors.Store;
 

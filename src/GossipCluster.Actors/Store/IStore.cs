@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
 

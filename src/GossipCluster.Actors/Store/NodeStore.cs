@@ -4,7 +4,7 @@ using Akka.Actor;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Shards;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
 

@@ -4,6 +4,7 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Store;
 

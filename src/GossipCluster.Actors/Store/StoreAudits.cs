@@ -1,6 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Operations;
 
 namespace GossipCluster.Actors.Store;
 

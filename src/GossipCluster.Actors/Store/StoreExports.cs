@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
 
 namespace GossipCluster.Actors.Store;
 

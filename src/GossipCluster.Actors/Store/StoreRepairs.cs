@@ -2,7 +2,11 @@ using GossipCluster.Actors.Links;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
 
@@ -63,7 +67,7 @@ internal sealed class StoreRepairs(RunningShards shards, RegionTraffic traffic) 
         }
     }
 
-    public void SyncNow() => shards.TellAll(shard => shard.SyncAll());
+    public void SyncNow() => shards.TellAll(shard => shard.Parts.Syncs.RequestAll());
 
     public void PauseHandoff(bool isPaused) => shards.TellAll(shard => shard.PauseHandoff(isPaused));
 

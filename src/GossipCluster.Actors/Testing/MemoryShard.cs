@@ -8,6 +8,7 @@ using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Testing;
 
@@ -79,6 +80,11 @@ internal sealed class MemoryShard : MinimalActorRef, IOutboxSink
     void IOutboxSink.Put(StorageProtocol.PutFact fact)
     {
         // Facts matter only after a restart.
+    }
+
+    void IOutboxSink.Report(RepairReport report)
+    {
+        // A node without peers has nothing to repair.
     }
 
     void IOutboxSink.Send(NodeName to, Lane lane, PooledBytes run) =>

@@ -1,82 +1,117 @@
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Limits;
+using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Shards.Upkeep;
+using GossipCluster.Core.Shards.Watching;
 
 namespace GossipCluster.Core.Shards;
 
-/// <summary>The parts of a shard. Each is one idea with its own state, and calls only parts that are created before it.</summary>
+/// <summary>Creates the parts of a shard in their order (see <see cref="ShardPart"/>), and names those that its owner calls.</summary>
 internal sealed class ShardParts
 {
-    public ShardParts(ShardContext shard, IAuditJournal journal)
+    public ShardParts(ShardContext shard, IAuditJournal journal, DecidingRules deciding)
     {
         var latency = new LatencyEstimate();
-        var relay = new RegionRelay(shard);
-        Work = new SlicedWork(shard);
-        Pacing = new RepairPacing(shard);
-        HintRoom = new HintRoom(shard);
-        Replicas = new HostedReplicas(shard, Running, HintRoom, Pacing);
+        var hintRoom = new HintRoom(shard);
+        var droppedIds = new DroppedIds();
 
-        Census = new Census(shard, Replicas);
-        Escrow = new Escrow(shard, Census);
-        Voters = new VoterCensus(shard, Census);
-        Decisions = new Decisions(shard, Replicas, Voters, relay);
-        Barriers = new ReadBarriers(shard, latency);
-        Pulls = new ContextPulls(shard);
-        Admissions = [Decisions, Barriers, Pulls, new LimitAdmission(shard, Census, Escrow)];
-        Copies = new OutgoingCopies(shard);
-        EarlyCopies = new EarlyCopies(shard, Running);
-        Requests = new KeyRequests(
-            shard, Replicas, Decisions, new(shard, Running, Admissions, Copies, relay, latency, HintRoom, Pacing.Pace, Work));
-        Waits = new ConvergenceWaits(shard, Replicas);
-        Reads = new Reads(shard, Replicas, Waits, Pacing, Work);
-        ReadAnswers = new ReadAnswers(shard, Replicas, Work);
-        Listing = new Listing(shard, Replicas, Work);
+        // The relay reads a durable batch before its replica applies it.
+        var relay = Add(new RegionRelay(shard));
+        var pacing = Add(new RepairPacing(shard));
+        Replicas = Add(new HostedReplicas(shard, hintRoom, pacing));
+        Work = Add(new SlicedWork(shard, Replicas));
+        var regionWaits = Add(new RegionWaits(shard));
 
-        Syncs = new SyncSchedule(shard, Replicas, Pacing, new RegionSync(shard), Voters);
-        Hints = new Hints(shard, Replicas, HintRoom);
-        Handoff = new Handoff(shard, Replicas, Hints);
-        Draining = new Draining(shard, Replicas, Hints);
-        Divergence = new Divergence(shard, Replicas, Syncs, Pacing, Hints, HintRoom, Voters);
-        Invariants = new InvariantChecks(shard, Replicas, journal);
-        Audits = new Audits(shard, Replicas, Work, Invariants, journal);
+        Syncs = Add(new Syncs(shard, Replicas, pacing));
+        Handoff = Add(new Handoff(shard, Replicas));
+        Hints = Add(new Hints(shard, Replicas, hintRoom, Handoff));
+        Draining = Add(new Draining(shard, Replicas, Handoff));
+        var census = Add(new Census(shard, Replicas));
 
-        Reclaiming = new Reclaiming(shard, Replicas, relay);
+        Running = Add(new RunningRequests());
+        Escrow = Add(new Escrow(shard, Replicas, census, relay));
+        var acceptors = Add(new AcceptorCensus(shard, Replicas, census, deciding));
+        Admission[] admissions =
+        [
+            Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, Syncs, regionWaits), Replicas)),
+            Add(new ReadBarriers(shard, Replicas, latency)),
+            Add(new ContextPulls(shard)),
+            Add(new LimitAdmission(shard, census, Escrow)),
+        ];
+        var copies = Add(new OutgoingCopies(shard));
+        Add(new EarlyCopies(shard, Replicas, Running));
+        var requestParts = new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds);
+        Requests = Add(new KeyRequests(shard, Replicas, requestParts));
+        Waits = Add(new ConvergenceWaits(shard, Replicas));
+        Reads = Add(new Reads(shard, Replicas, Waits, pacing, Work));
+        Add(new ReadAnswers(shard, Replicas, Work));
+        Listing = Add(new Listing(shard, Replicas, Work));
+
+        FeedSources = Add(new FeedSources(shard, Replicas, Work));
+        Subscriptions = Add(new FeedSubscriptions(shard, Replicas));
+
+        Add(new IdUpkeep(shard, Replicas, acceptors));
+        Reclaiming = Add(new Reclaiming(shard, Replicas, Syncs));
         Snapshots = new Snapshots(Replicas);
-        Exports = new Exports(shard, Replicas, Work);
-        FeedSources = new FeedSources(shard, Replicas, Work);
-        Subscriptions = new FeedSubscriptions(shard, Replicas);
+
+        Invariants = Add(new InvariantChecks(shard, Replicas, journal));
+        Audits = Add(new Audits(shard, Replicas, Work, Invariants, journal));
+        Exports = Add(new Exports(shard, Replicas, Work, Syncs));
+        Divergence = new Divergence(shard, Replicas, Syncs, pacing, Hints, acceptors, Audits, droppedIds);
+
+        // All other parts see a peer's message before the replica does.
+        Add(new PeerMessages(shard, Replicas, hintRoom));
+
+        T Add<T>(T part)
+            where T : ShardPart
+        {
+            shard.Parts.Add(part);
+            return part;
+        }
     }
 
-    public RunningRequests Running { get; } = new();
-    public SlicedWork Work { get; }
-    public RepairPacing Pacing { get; }
-    public HintRoom HintRoom { get; }
     public HostedReplicas Replicas { get; }
-    public Census Census { get; }
+
+    public SlicedWork Work { get; }
+
+    public Syncs Syncs { get; }
+
+    public Handoff Handoff { get; }
+
+    public Hints Hints { get; }
+
+    public Draining Draining { get; }
+
+    public RunningRequests Running { get; }
+
     public Escrow Escrow { get; }
-    public VoterCensus Voters { get; }
 
-    public Decisions Decisions { get; }
-
-    public ReadBarriers Barriers { get; }
-    public ContextPulls Pulls { get; }
-    public Admission[] Admissions { get; }
-    public OutgoingCopies Copies { get; }
-    public EarlyCopies EarlyCopies { get; }
     public KeyRequests Requests { get; }
+
     public ConvergenceWaits Waits { get; }
+
     public Reads Reads { get; }
 
-    public ReadAnswers ReadAnswers { get; }
     public Listing Listing { get; }
-    public SyncSchedule Syncs { get; }
-    public Hints Hints { get; }
-    public Handoff Handoff { get; }
-    public Draining Draining { get; }
-    public Divergence Divergence { get; }
-    public InvariantChecks Invariants { get; }
-    public Audits Audits { get; }
-    public Reclaiming Reclaiming { get; }
-    public Snapshots Snapshots { get; }
-    public Exports Exports { get; }
+
     public FeedSources FeedSources { get; }
+
     public FeedSubscriptions Subscriptions { get; }
+
+    public Reclaiming Reclaiming { get; }
+
+    public Snapshots Snapshots { get; }
+
+    public InvariantChecks Invariants { get; }
+
+    public Audits Audits { get; }
+
+    public Exports Exports { get; }
+
+    public Divergence Divergence { get; }
 }

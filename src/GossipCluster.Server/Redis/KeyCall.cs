@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Text;
 using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Redis;
 

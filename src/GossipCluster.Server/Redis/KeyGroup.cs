@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Redis;
 

@@ -7,8 +7,8 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Settings;
 

@@ -8,7 +8,7 @@ using GossipCluster.Actors.Testing;
 using GossipCluster.Commands;
 using GossipCluster.Commands.Security;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Node.Settings;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Akka.Configuration;
 using GossipCluster.Actors.Configuration;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Configuration;
 

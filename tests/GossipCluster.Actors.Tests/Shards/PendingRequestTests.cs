@@ -4,8 +4,9 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Tests.Shards;
 

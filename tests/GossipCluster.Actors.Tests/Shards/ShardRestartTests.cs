@@ -5,7 +5,7 @@ using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Shards;
 

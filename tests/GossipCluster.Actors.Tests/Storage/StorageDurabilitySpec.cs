@@ -3,7 +3,7 @@ using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Actors.Storage.Sqlite;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using Microsoft.Data.Sqlite;
 
 namespace GossipCluster.Actors.Tests.Storage;

@@ -1,12 +1,12 @@
-using DataType = GossipCluster.Core.Data.Items.DataType;
 using System.Data.Common;
 using Akka.Actor;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.AkkaPersistence;
 using GossipCluster.Actors.Storage.Sqlite;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using Microsoft.Data.Sqlite;
+using DataType = GossipCluster.Core.Data.Items.DataType;
 
 namespace GossipCluster.Actors.Tests.Storage;
 

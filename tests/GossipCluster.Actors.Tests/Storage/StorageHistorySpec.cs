@@ -1,10 +1,10 @@
-using Record = GossipCluster.Core.Data.Items.Record;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using Record = GossipCluster.Core.Data.Items.Record;
 
 namespace GossipCluster.Actors.Tests.Storage;
 

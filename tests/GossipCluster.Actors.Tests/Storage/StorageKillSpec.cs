@@ -3,7 +3,7 @@ using System.Globalization;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Actors.Tests.Storage;

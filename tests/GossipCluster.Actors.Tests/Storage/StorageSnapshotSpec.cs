@@ -2,7 +2,7 @@ using System.Text;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage;
 

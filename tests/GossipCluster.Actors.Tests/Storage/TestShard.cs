@@ -1,4 +1,3 @@
-using Record = GossipCluster.Core.Data.Items.Record;
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using Akka.Actor;
@@ -7,7 +6,8 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using Record = GossipCluster.Core.Data.Items.Record;
 
 namespace GossipCluster.Actors.Tests.Storage;
 

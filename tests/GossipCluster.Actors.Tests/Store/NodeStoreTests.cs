@@ -9,10 +9,10 @@ using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Feeds;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Tests.Store;
 
@@ -60,6 +60,7 @@ public sealed class NodeStoreTests
         foreach (var name in (string[])["k1", "k2", "k3", "k4"]) await IncrementAsync(stores, 1, name);
         Assert.Equal(["k1=1", "k2=1", "k3=1", "k4=1"], await first.ReadAsync(4));
 
+        await stores.WaitSyncedAsync(TestContext.Current.CancellationToken);
         await IncrementAsync(stores, 1, "k2");
         await WriteAsync(stores, 2, KeyOf("k3"), Operation.Delete.Instance);
         await IncrementAsync(stores, 2, "k5");

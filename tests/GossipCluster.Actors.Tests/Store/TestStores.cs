@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using GossipCluster.Actors.AntiEntropy;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Membership;
@@ -11,7 +12,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Tests.Store;
@@ -32,6 +33,8 @@ internal sealed class TestStores : IAsyncDisposable
         {
             var outside = _system.ActorOf(Props.Create(() => new DiskAndLinks(name, shards)));
             shards.Add(name, _system.ActorOf(ShardActor.CreateProps(name, 0, 1, options, storage: outside, links: outside)));
+            var sync = PairwiseSyncActor.CreateProps(options.Repair, [shards[name]], links: outside, TimeProvider.System);
+            shards[name].Tell(new ShardProtocol.ReportTo(_system.ActorOf(sync, $"sync-{name}"), HintedHandoff: ActorRefs.Nobody));
         }
 
         Nodes = [.. names.Select(name =>
@@ -49,6 +52,18 @@ internal sealed class TestStores : IAsyncDisposable
 
     public ImmutableArray<NodeStore> Nodes { get; }
 
+    /// <summary>Until then, a delete without a context is refused.</summary>
+    public async Task WaitSyncedAsync(CancellationToken cancel)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        patience.CancelAfter(TimeSpan.FromMinutes(1));
+        foreach (var node in Nodes)
+        {
+            while (await node.HandoffAsync(TimeSpan.FromSeconds(10), patience.Token) is not { IsDone: true })
+                await Task.Delay(10, patience.Token);
+        }
+    }
+
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     /// <summary>Writes at once, and delivers what a shard sends to the shard of the other node.</summary>
@@ -59,6 +74,8 @@ internal sealed class TestStores : IAsyncDisposable
         public DiskAndLinks(NodeName self, Dictionary<NodeName, IActorRef> shards)
         {
             Receive<StorageProtocol.Append>(append => Sender.Tell(new StorageProtocol.Durable(append.Batches, ++_position)));
+            Receive<LinkProtocol.Send>(sent =>
+                Context.ActorSelection($"/user/sync-{sent.To}").Tell(new LinkProtocol.Delivered(self, sent.Kind, sent.Body)));
             Receive<LinkProtocol.SendRun>(sent =>
             {
                 var (run, arrived) = (sent.Run.Memory, new List<LinkProtocol.Envelope>());

@@ -20,6 +20,8 @@ public sealed class OperatorTests(OperatedCluster cluster)
         var actors = (await cluster.RunAsync(ExitCode.Done, "actor", "hierarchy", "-s", "/user/gossip", "-d", "1")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal("/user/gossip", actors[0]);
         Assert.Contains("/user/gossip/links", actors);
+        Assert.Contains("/user/gossip/pairwise-sync", actors);
+        Assert.Contains("/user/gossip/hinted-handoff", actors);
         Assert.DoesNotContain("/user/gossip/metadata/replicator-bridge", actors);
         Assert.StartsWith("Not listed: ", actors[^1], StringComparison.Ordinal);
         Assert.Contains((await cluster.JsonAsync("actor", "hierarchy")).GetProperty("actors").EnumerateArray(), actor => actor.GetString() == "/user/gossip/metadata/replicator-bridge");

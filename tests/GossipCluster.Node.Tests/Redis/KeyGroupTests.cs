@@ -1,7 +1,7 @@
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Redis;
 
 namespace GossipCluster.Node.Tests.Redis;

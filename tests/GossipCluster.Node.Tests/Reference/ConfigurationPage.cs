@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text;
 using GossipCluster.Actors.Configuration;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Tests.Reference;

@@ -1,8 +1,8 @@
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -130,7 +130,7 @@ public sealed class AvailabilityTests
         var s = new Story();
         s.Begin(s.A, "SET small");
         s.Wait(3);
-        var slow = s.Hold(s.A, VoteStep.Propose);
+        var slow = s.Hold(s.A, VoteStep.Accept);
 
         s.Begin(s.A, $"SET {new string('x', 1_000_000)}");
         s.Wait(.4);

@@ -2,8 +2,9 @@ using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 

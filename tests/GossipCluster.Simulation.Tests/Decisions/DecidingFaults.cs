@@ -48,7 +48,7 @@ internal sealed class DecidingFaults
         if (_lostOfRound.TryGetValue(request.Call, out var isLost)) return isLost(message);
 
         var (deaf, until) = (PickNode().Name, _world.Now + _world.Delay(200));
-        var isAmbush = request.Step >= VoteStep.Propose && _world.Chance(_ambushes);
+        var isAmbush = request.Step >= VoteStep.Accept && _world.Chance(_ambushes);
         var isMute = isAmbush && _random.Next(2) == 0;
         var holder = _world.Node(message.From);
         if (isAmbush) Later(2 * _world.Plan.DelayMax, () => Pick<Action<SimNode>>([CutOff, CutOff, Suspect, Crash])(holder));

@@ -1,5 +1,5 @@
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
@@ -76,9 +76,9 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
 
     public override int VotesNeeded(VoteRequest request, int majority) => (mutant, request) switch
     {
-        (DecidingMutant.JoinsAtOnce, { Step: VoteStep.Propose, Ballot.Slot.Sequence: > 0 }) => 1,
+        (DecidingMutant.JoinsAtOnce, { Step: VoteStep.Accept, Ballot.Slot.Sequence: > 0 }) => 1,
         (DecidingMutant.NoOpening, { Ballot.Slot: { Sequence: 0, Records: [] } }) => 1,
-        (DecidingMutant.EarlyAnswer, { Step: VoteStep.Write }) => 1,
+        (DecidingMutant.EarlyAnswer, { Step: VoteStep.Commit }) => 1,
         _ => base.VotesNeeded(request, majority),
     };
 
@@ -93,12 +93,9 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
     };
 
     public override bool IsDeposed(VoteRequest request, Term promise) =>
-        base.IsDeposed(request, promise) && !(mutant == DecidingMutant.PromiseIgnored && request.Step == VoteStep.Propose);
+        base.IsDeposed(request, promise) && !(mutant == DecidingMutant.PromiseIgnored && request.Step == VoteStep.Accept);
 
     public override bool MayVoteOn(bool hasBasis) => base.MayVoteOn(hasBasis) || mutant == DecidingMutant.NoPast;
-
-    public override bool AwaitsRegion(bool isOutsideHome, bool isDecided) => base.AwaitsRegion(isOutsideHome, isDecided)
-        && mutant != (isDecided ? DecidingMutant.AnswerOvertakesChange : DecidingMutant.NoRegionClock);
 
     public override Ballot Adopted(Ballot ballot) =>
         mutant == DecidingMutant.CensusWithoutSlot ? ballot with { Slot = null } : base.Adopted(ballot);

@@ -1,7 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Requests;
 using Record = GossipCluster.Core.Data.Items.Record;
 
 namespace GossipCluster.Simulation.Tests.Decisions;

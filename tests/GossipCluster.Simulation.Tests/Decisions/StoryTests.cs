@@ -1,8 +1,8 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -77,7 +77,7 @@ public sealed class StoryTests
     private static bool LostVoteRemovesNothing(Story s)
     {
         s.Begin(s.A, "SET mine");
-        var lost = s.Hold(s.A, VoteStep.Propose);
+        var lost = s.Hold(s.A, VoteStep.Accept);
         s.Begin(s.A, "DEL");
         s.CutOff(s.A);
         var renewal = s.Run(s.B, "PEXPIRE 60000");
@@ -123,7 +123,7 @@ public sealed class StoryTests
 
     private static bool PlainCommandSeesDecision(Story s)
     {
-        var slow = s.Hold(s.A, VoteStep.Write);
+        var slow = s.Hold(s.A, VoteStep.Commit);
         var set = s.Begin(s.A, "SET 1");
         slow.Close();
         s.Await(set);
@@ -144,12 +144,12 @@ public sealed class StoryTests
     {
         s.Run(s.A, "SET 1");
         s.Wait(3);
-        var ghost = s.Hold(s.A, VoteStep.Propose);
+        var ghost = s.Hold(s.A, VoteStep.Accept);
         s.Begin(s.A, "SET 2");
         s.CutOff(s.A);
         ghost.Close();
 
-        var opening = s.Hold(s.B, VoteStep.Propose);
+        var opening = s.Hold(s.B, VoteStep.Accept);
         var read = s.Begin(s.B, "GET");
         opening.Close();
         s.Await(read);
@@ -161,8 +161,8 @@ public sealed class StoryTests
     private static bool SlotOutlastsRestart(Story s)
     {
         s.Run(s.A, "SET 1");
-        s.Hold(s.A, VoteStep.Propose, to: s.C);
-        s.Hold(s.A, VoteStep.Write);
+        s.Hold(s.A, VoteStep.Accept, to: s.C);
+        s.Hold(s.A, VoteStep.Commit);
         s.Begin(s.A, "SET 2");
         s.CutOff(s.A);
         s.Restart(s.B);
@@ -174,13 +174,13 @@ public sealed class StoryTests
     {
         s.Run(s.A, "SET 1");
         s.Cut(s.A, s.B);
-        var (old, opening) = (s.Hold(s.A, VoteStep.Propose), s.Hold(s.B, VoteStep.Propose));
+        var (old, opening) = (s.Hold(s.A, VoteStep.Accept), s.Hold(s.B, VoteStep.Accept));
         s.Begin(s.A, "SET 2");
         s.Begin(s.B, "GET");
         s.World.Net.Cut(s.B.Name, s.C.Name);
         s.Restart(s.C);
 
-        s.World.Net.Hold(message => message.Content is VoteRequest { Step: VoteStep.TakeOver });
+        s.World.Net.Hold(message => message.Content is VoteRequest { Step: VoteStep.Prepare });
         old.Close();
         s.Wait(2);
         return opening.Count > 0 && s.Run(s.A, "GET", Deciding.Never).Text == "1";
@@ -190,8 +190,8 @@ public sealed class StoryTests
     private static bool VoteOutlastsItsDisk(Story s)
     {
         s.Run(s.A, "SET 1");
-        s.Hold(s.A, VoteStep.Propose, to: s.C);
-        var proposal = s.Hold(s.A, VoteStep.Propose, to: s.B);
+        s.Hold(s.A, VoteStep.Accept, to: s.C);
+        var proposal = s.Hold(s.A, VoteStep.Accept, to: s.B);
         s.Begin(s.A, "SET 2");
         var vote = s.World.Net.Hold(message => message.Content is Vote);
         proposal.Deliver();
@@ -236,7 +236,7 @@ public sealed class StoryTests
     private static bool LateIncrementCountsOnce(Story s)
     {
         s.Run(s.A, "INCRBY 100");
-        var proposal = s.Hold(s.A, VoteStep.Propose);
+        var proposal = s.Hold(s.A, VoteStep.Accept);
         s.Begin(s.A, "INCRBY 10");
         s.A.Crash("is killed");
         proposal.Release();
@@ -253,7 +253,7 @@ public sealed class StoryTests
     private static bool SlowRenewalKeepsItsKey(Story s)
     {
         s.Run(s.A, "SET mine PX 200");
-        var slow = s.Hold(s.A, VoteStep.Propose);
+        var slow = s.Hold(s.A, VoteStep.Accept);
         var renewal = s.Begin(s.A, "PEXPIRE 60000");
         for (var round = 0; round < 3; round++)
         {

@@ -1,6 +1,6 @@
-using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 

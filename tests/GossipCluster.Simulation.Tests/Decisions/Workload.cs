@@ -1,5 +1,5 @@
 using System.Globalization;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Decisions;

@@ -1,5 +1,5 @@
 using System.Text;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Storage.Format;

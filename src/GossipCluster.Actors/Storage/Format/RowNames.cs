@@ -1,4 +1,4 @@
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Storage.Format;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
 

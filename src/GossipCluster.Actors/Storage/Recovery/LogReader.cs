@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using GossipCluster.Actors.Storage.Format;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Storage.Recovery;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Storage.Recovery;
 

@@ -1,5 +1,5 @@
 using GossipCluster.Actors.Storage.Format;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Storage.Service;
 

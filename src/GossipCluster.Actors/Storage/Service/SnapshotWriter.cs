@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Recovery;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Storage.Service;
 

@@ -72,6 +72,9 @@ public enum Capability : byte
 
     /// <summary>Coordinates writes that replace the whole value of a key.</summary>
     Replacing = 21,
+
+    /// <summary>Compares all replicas that it shares with another node in one message.</summary>
+    Summaries = 22,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -82,7 +85,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
-        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing",
+        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -7,24 +7,24 @@ namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>A time in which one node decides. A higher term ends all lower ones.</summary>
 /// <param name="Number">From 1.</param>
-/// <param name="Holder">The id under which that node assigns dots to its decisions. It orders terms with equal numbers.</param>
-internal readonly record struct Term(long Number, ReplicaId Holder)
+/// <param name="Proposer">The id under which that node assigns dots to its decisions. It orders terms with equal numbers.</param>
+internal readonly record struct Term(long Number, ReplicaId Proposer)
 {
     public static readonly Form<Term> Form = Fields(
         Long, new Form<ReplicaId>(ReplicaId.Read, (writer, id) => id.Write(writer)),
-        (number, holder) => new Term(number, holder), term => (term.Number, term.Holder));
+        (number, proposer) => new Term(number, proposer), term => (term.Number, term.Proposer));
 
-    public bool IsAbove(Term other) => (Number, Holder).CompareTo((other.Number, other.Holder)) > 0;
+    public bool IsAbove(Term other) => (Number, Proposer).CompareTo((other.Number, other.Proposer)) > 0;
 }
 
-/// <summary>Changes that a holder puts to the vote. No replica joins them before a majority has stored the proposal.</summary>
-/// <param name="Term">The holder's term.</param>
+/// <summary>Changes that a proposer puts to the vote. No replica joins them before a majority has stored the proposal.</summary>
+/// <param name="Term">The proposer's term.</param>
 /// <param name="Sequence">
 /// Its place in the term. Proposal 0 opens the term. A later one shows that all earlier proposals are written or can never be.
 /// </param>
 /// <param name="Records">The deltas, and the compactions of ids that they use.</param>
 /// <param name="Dots">The new dots of the deltas.</param>
-/// <param name="RefusedUpTo">The holder then refused ids up to this time. Nothing later may settle before the deltas are joined.</param>
+/// <param name="RefusedUpTo">The proposer then refused ids up to this time. Nothing later may settle before the deltas are joined.</param>
 internal sealed record Proposal(Term Term, long Sequence, IReadOnlyList<Record> Records, DotSet Dots, long RefusedUpTo)
 {
     public static readonly Form<Proposal?> Form = Optional(Fields(
@@ -32,7 +32,7 @@ internal sealed record Proposal(Term Term, long Sequence, IReadOnlyList<Record> 
         (term, sequence, records, dots, refusedUpTo) => new Proposal(term, sequence, records, dots, refusedUpTo),
         p => (p.Term, p.Sequence, p.Records, p.Dots, p.RefusedUpTo)));
 
-    public (long, ReplicaId, long) Rank => (Term.Number, Term.Holder, Sequence);
+    public (long, ReplicaId, long) Rank => (Term.Number, Term.Proposer, Sequence);
 
     public static Proposal Empty(Term term, long sequence) => new(term, sequence, [], DotSet.Empty, 0);
 }

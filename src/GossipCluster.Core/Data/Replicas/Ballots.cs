@@ -11,11 +11,11 @@ internal sealed class Ballots(DurableState durable, PendingChanges pending)
     public Dictionary<string, Ballot>.ValueCollection All => durable.Ballots.Values;
 
     /// <summary>The ids with which this node decides now, each with <see cref="Proposal.RefusedUpTo"/> of its running batch.</summary>
-    public Dictionary<ReplicaId, long?> Holders { get; } = [];
+    public Dictionary<ReplicaId, long?> Proposers { get; } = [];
 
     /// <summary>Nothing after this time may settle or be deleted as expired, because a proposal may still repeat or renew it.</summary>
     public long SettlesUpTo =>
-        All.Select(ballot => Of(ballot.Type)!.Slot).Where(IsUnwritten).Select(slot => slot?.RefusedUpTo).Concat(Holders.Values).Min()
+        All.Select(ballot => Of(ballot.Type)!.Slot).Where(IsUnwritten).Select(slot => slot?.RefusedUpTo).Concat(Proposers.Values).Min()
         ?? long.MaxValue;
 
     /// <summary>The ballot of a bucket type, including what is staged; null if the replica has never voted.</summary>
@@ -25,8 +25,8 @@ internal sealed class Ballots(DurableState durable, PendingChanges pending)
     public bool IsUnwritten(Proposal? slot) => slot is not null && !durable.Clock.Dominates(durable.Table.Resolve(slot.Dots));
 
     /// <summary>True if a retired id of this node may still get more dots, through a proposal that no later term has ended.</summary>
-    public bool KeepsIdOpen(Ballot ballot) => ballot.Slot is { Term.Holder: var holder } slot
-        && (slot.Sequence == 0 || (holder.Node == pending.Own.Id.Node && !Holders.ContainsKey(holder)));
+    public bool KeepsIdOpen(Ballot ballot) => ballot.Slot is { Term.Proposer: var proposer } slot
+        && (slot.Sequence == 0 || (proposer.Node == pending.Own.Id.Node && !Proposers.ContainsKey(proposer)));
 
     /// <summary>Keeps the higher promise and the higher slot.</summary>
     public void Stage(Ballot ballot)

@@ -17,7 +17,7 @@ internal sealed class Compactions(DurableState durable, PendingChanges pending, 
     private ReplicaId Self => pending.Own.Id;
 
     /// <summary>True for an id of this node with which it neither writes nor decides any more.</summary>
-    public bool IsRetired(ReplicaId id) => id.Node == Self.Node && id != Self && !ballots.Holders.ContainsKey(id);
+    public bool IsRetired(ReplicaId id) => id.Node == Self.Node && id != Self && !ballots.Proposers.ContainsKey(id);
 
     /// <summary>Returns the record that gives the dots of the retired ids new names under the current id; null if there are none.</summary>
     /// <remarks>

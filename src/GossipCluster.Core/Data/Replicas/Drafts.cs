@@ -38,7 +38,7 @@ internal sealed class Drafts
         own.Void = own.Next > 1 ? _changes.Unseen(DotSet.Of(own.Id, 1, own.Next - 1)) : DotSet.Empty;
     }
 
-    /// <summary>Deletes a key that has expired. Otherwise a later holder with a slower clock would find it again.</summary>
+    /// <summary>Deletes a key that has expired. Otherwise a later proposer with a slower clock would find it again.</summary>
     public async Sliced DeleteIfExpired(Key key, long now, Slicer slicer)
     {
         var (tree, table) = (_writes.Start(key), _replica.Table);
@@ -71,7 +71,7 @@ internal sealed class Drafts
         }
 
         Discard();
-        var dots = deltas.Count > 0 ? DotSet.Of(term.Holder, deltas[0].First, deltas[^1].Last) : DotSet.Empty;
+        var dots = deltas.Count > 0 ? DotSet.Of(term.Proposer, deltas[0].First, deltas[^1].Last) : DotSet.Empty;
         return (new Proposal(term, sequence, records, dots, refusedUpTo), deltas);
     }
 

@@ -5,39 +5,39 @@ using static GossipCluster.Core.Wire.Forms;
 
 namespace GossipCluster.Core.Shards.Coordination;
 
-/// <summary>What a holder asks of the voters. The numbers are on the wire.</summary>
+/// <summary>What a proposer asks of the acceptors. The numbers are on the wire.</summary>
 internal enum VoteStep
 {
     /// <summary>Promise the term, and report clock and slot.</summary>
-    TakeOver = 0,
+    Prepare = 0,
 
     /// <summary>Confirm the term, and report the clock.</summary>
     Barrier = 1,
 
     /// <summary>Confirm the term, have the basis, and store the proposal if there is one.</summary>
-    Propose = 2,
+    Accept = 2,
 
-    /// <summary>Join the proposal, which a majority has stored.</summary>
-    Write = 3,
+    /// <summary>Join the proposal, which a majority has accepted.</summary>
+    Commit = 3,
 }
 
-/// <summary>From a holder. Answered by <see cref="Vote"/> when its effect is durable, or by a refusal.</summary>
-/// <param name="Call">The holder's number for the round.</param>
+/// <summary>From a proposer. Answered by <see cref="Vote"/> when its effect is durable, or by a refusal.</summary>
+/// <param name="Call">The proposer's number for the round.</param>
 /// <param name="Ring">The version of its ring.</param>
 /// <param name="Step">What it asks for.</param>
 /// <param name="Ballot">The bucket type, its term and its proposal.</param>
-/// <param name="Basis">The changes on which the commands have run. A voter must have them first.</param>
+/// <param name="Basis">The changes on which the commands have run. An acceptor must have them first.</param>
 internal sealed record VoteRequest(ulong Call, long Ring, VoteStep Step, Ballot Ballot, DotSet Basis) : CoordinationMessage(Call)
 {
     public static readonly Form<VoteRequest> Form = Fields(
-        Varint, Long, Number(0, (int)VoteStep.Write, "the step of a decision"), Ballot.Form, DotSet.Form,
+        Varint, Long, Number(0, (int)VoteStep.Commit, "the step of a decision"), Ballot.Form, DotSet.Form,
         (call, ring, step, ballot, basis) => new VoteRequest(call, ring, (VoteStep)step, ballot, basis),
         m => (m.Call, m.Ring, (int)m.Step, m.Ballot, m.Basis));
 }
 
-/// <summary>A voter's answer. It agrees unless its promise is above the holder's term.</summary>
+/// <summary>An acceptor's answer. It agrees unless its promise is above the proposer's term.</summary>
 /// <param name="Call">From the request.</param>
-/// <param name="Ballot">Its promise, and for <see cref="VoteStep.TakeOver"/> its slot.</param>
+/// <param name="Ballot">Its promise, and for <see cref="VoteStep.Prepare"/> its slot.</param>
 /// <param name="Clock">Its durable clock.</param>
 internal sealed record Vote(ulong Call, Ballot Ballot, DotSet Clock) : CoordinationMessage(Call)
 {

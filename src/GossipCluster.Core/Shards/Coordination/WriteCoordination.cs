@@ -19,7 +19,7 @@ internal sealed class WriteCoordination
 {
     private readonly Candidates _candidates;
     private readonly ReachableNodes _reachable;
-    private readonly RegionCopies[] _regions;
+    private readonly RemoteCopies _remote;
 
     // Structs, so that a write allocates less. Never copy them.
     private CoordinatorChoice _coordinator;
@@ -28,12 +28,14 @@ internal sealed class WriteCoordination
 
     /// <summary>Creates a write that has not started.</summary>
     /// <exception cref="ArgumentException">The candidates and the quorum have different n: a programming error.</exception>
-    public WriteCoordination(Candidates candidates, WriteQuorum quorum, WriteOptions options, RegionCopies[]? regions = null)
+    public WriteCoordination(Candidates candidates, WriteQuorum quorum, WriteOptions options, RemoteCopies? remote = null)
     {
         if (candidates.N != quorum.N) throw new ArgumentException("Candidates and quorum must have the same n.", nameof(quorum));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.HedgeDelay, TimeSpan.Zero, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.RequestTimeout, TimeSpan.Zero, nameof(options));
-        (_candidates, _reachable, _regions) = (candidates, new ReachableNodes(candidates), regions ?? []);
+        _candidates = candidates;
+        _reachable = new ReachableNodes(candidates);
+        _remote = remote ?? RemoteCopies.None;
         _coordinator = new CoordinatorChoice(candidates, _reachable, options);
         _copies = new WriteCopies(candidates, _reachable, quorum, options.HedgeDelay, options.Patience);
     }
@@ -57,24 +59,14 @@ internal sealed class WriteCoordination
         _ => _coordinator.NextDeadline,
     };
 
-    /// <summary>True if the write itself goes to the primaries of other regions, and needs no relay.</summary>
-    public bool WaitsForRegions => _regions.Length > 0;
+    /// <summary>True if the write itself goes to nodes beyond its candidates.</summary>
+    public bool HasRemoteCopies => _remote != RemoteCopies.None;
 
     /// <summary>The outcome if the reachable nodes cannot meet the strict parts of the quorum; otherwise null.</summary>
-    public WriteOutcome.Unsatisfied? OutOfReach => _copies.CheckStrictQuorums() ?? UnmetRegion;
-
-    private WriteOutcome.Unsatisfied? UnmetRegion => Array.Find(_regions, region => region.Unmet is not null)?.Unmet;
+    public WriteOutcome.Unsatisfied? OutOfReach => _copies.CheckStrictQuorums() ?? _remote.Unmet;
 
     /// <summary>True if the node was to get a copy, so that its answer counts.</summary>
-    public bool HasAsked(NodeName node)
-    {
-        foreach (var region in _regions)
-        {
-            if (region.HasAsked(node)) return true;
-        }
-
-        return _copies.HasAsked(_candidates.BitOf(node));
-    }
+    public bool HasAsked(NodeName node) => _copies.HasAsked(_candidates.BitOf(node)) || _remote.HasAsked(node);
 
     /// <summary>Processes one input and appends the effects, in order.</summary>
     /// <param name="input">The input. Duplicates, late inputs and inputs of nodes that were not asked have no effect.</param>
@@ -102,7 +94,7 @@ internal sealed class WriteCoordination
                 break;
         }
 
-        foreach (var region in _regions) region.Handle(input);
+        _remote.Handle(input);
         if (_phase != Phase.Replicating) Follow(_coordinator.Handle(input, now), effects);
         if (_phase == Phase.Replicating && Replicate(now, effects) is { } outcome) Answer(outcome, effects);
         if (_phase != Phase.Answered && now >= _coordinator.Deadline) Answer(new WriteOutcome.TimedOut(_copies.Count), effects);
@@ -111,8 +103,8 @@ internal sealed class WriteCoordination
     private WriteOutcome? Replicate(TimeSpan now, List<WriteEffect> effects)
     {
         var outcome = _copies.Advance(now, effects);
-        foreach (var region in _regions) region.Send(effects);
-        return outcome is not WriteOutcome.Written || Array.TrueForAll(_regions, region => region.IsMet) ? outcome : UnmetRegion;
+        _remote.Send(effects);
+        return outcome is not WriteOutcome.Written || _remote.IsMet ? outcome : _remote.Unmet;
     }
 
     private void Follow(WriteEffect? choice, List<WriteEffect> effects)

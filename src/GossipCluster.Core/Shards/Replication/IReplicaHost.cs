@@ -2,11 +2,12 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Rounds;
 
 namespace GossipCluster.Core.Shards.Replication;
 
 /// <summary>Takes the effects of a <see cref="ReplicaProtocol"/>, and answers its questions about the node. Never calls it back.</summary>
-internal interface IReplicaHost
+internal interface IReplicaHost : IRoundHost
 {
     /// <summary>This node refuses writes with ids from before then (<see cref="WriteId.MadeAt"/>). Never decreases.</summary>
     long RefusedUpTo { get; }

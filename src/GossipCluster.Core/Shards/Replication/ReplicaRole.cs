@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Replication;
 

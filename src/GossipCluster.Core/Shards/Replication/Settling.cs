@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Rounds;
 
 namespace GossipCluster.Core.Shards.Replication;
 
@@ -16,12 +17,11 @@ internal sealed class Settling(
     // Rounds can be 2 s apart, and a retry window can be hours long.
     private const int CommonClocksMax = 32;
 
-    // The current round: its number (0 if there is none), who has not answered, and what the others refuse and have.
-    private readonly HashSet<NodeName> _open = [];
-    private ulong _round;
+    // The current round, its number, and what the others refuse and have.
+    private Round? _round;
+    private ulong _number;
     private long _upTo;
     private long _startedAt;
-    private DotSet _theirClock = DotSet.Empty;
     private DotSet _clockAtStart = DotSet.Empty;
     private DotSet _commonClock = DotSet.Empty;
 
@@ -34,7 +34,7 @@ internal sealed class Settling(
     public bool Deletes { get; private set; }
 
     /// <summary>True while some node has not answered in the current round. A new round would discard its answer.</summary>
-    public bool IsWaiting => _round != 0 && _open.Count > 0;
+    public bool IsWaiting => _round is { IsWon: false };
 
     /// <summary>This node starts no more attempts of writes with ids up to then.</summary>
     private long FinishedUpTo => Math.Min(host.RefusedUpTo, Math.Max(0, host.OldestRunningId - 1));
@@ -53,17 +53,20 @@ internal sealed class Settling(
         var cleanup = replica.Cleanup;
         if (!cleanup.HasUnsettled && !cleanup.HasNotes && !cleanup.HasEnded && !replica.Settled.AwaitsAgreement) return;
         _startedAt = replica.Now();
-        (_round, _upTo, _theirClock, _clockAtStart) = (random(), FinishedUpTo, DotSet.Empty, replica.Clock);
+        _number = random();
+        _upTo = FinishedUpTo;
+        _clockAtStart = replica.Clock;
         _commonClock = _clockAtStart;
-        _open.Clear();
-        _open.UnionWith(role.OtherMembers);
-        _open.UnionWith(host.FindDeparted());
-        foreach (var member in _open) host.Send(member, new PeerMessage.StampRequest(_round));
+
+        var question = new PeerMessage.StampRequest(_number);
+        var nodes = role.OtherMembers.Union(host.FindDeparted());
+        _round = new Round(host, nodes, new RoundTerms { WaitsForUnreachable = true }, node => host.Send(node, question));
+        _round.Continue();
         Settle();
     }
 
     /// <summary>Ignores the answers of the current round, because the ring has changed.</summary>
-    public void CancelRound() => _round = 0;
+    public void CancelRound() => _round = null;
 
     /// <summary>Reports this replica's state once everything that has reached it is durable.</summary>
     public void Answer(NodeName from, PeerMessage.StampRequest request)
@@ -75,9 +78,10 @@ internal sealed class Settling(
 
     public void Receive(NodeName from, PeerMessage.StampReply reply)
     {
-        if (reply.Number != _round || reply.Stamp.RingVersion != role.Watermarks.RingVersion || !_open.Remove(from)) return;
+        if (reply.Number != _number || reply.Stamp.RingVersion != role.Watermarks.RingVersion) return;
+        if (_round?.Receive(from, reply.Stamp.Clock) != true) return;
+
         _upTo = Math.Min(_upTo, reply.RefusedUpTo);
-        _theirClock = _theirClock.Union(reply.Stamp.Clock);
         if (reply.Stamp.IsPrimary || !reply.Stamp.Clock.IsEmpty) _commonClock = _commonClock.Intersect(reply.Stamp.Clock);
         Settle();
     }
@@ -97,12 +101,12 @@ internal sealed class Settling(
     {
         // SettledUpTo must not change while work on a key is paused. That work could otherwise keep a removed item and delete the note that hides it.
         if (commit.IsPaused && commit.Defers(Settle)) return;
-        if (_round == 0 || !_open.All(host.IsLongAway) || !rules.MaySettle(replica.HasAll(_theirClock))) return;
-        Deletes = role.Primaries.FirstOrDefault(primary => !_open.Contains(primary)) == role.Self;
+        if (_round is not { } round || !round.Open.All(host.IsLongAway) || !rules.MaySettle(replica.HasAll(round.Clock))) return;
+        Deletes = role.Primaries.FirstOrDefault(primary => !round.Open.Contains(primary)) == role.Self;
         replica.Settled.ExpiredUpTo = Math.Max(replica.Settled.ExpiredUpTo, _upTo);
         _notesToCheck = replica.Cleanup.NoteCount;
-        if (_open.Count > 0) return;
-        _round = 0;
+        if (!round.IsWon) return;
+        _round = null;
         var passed = Math.Min(_startedAt, _upTo + (long)host.RetryWindow.TotalMilliseconds);
         replica.Settled.PassedUpTo = Math.Max(replica.Settled.PassedUpTo, rules.PassedUpTo(passed));
 

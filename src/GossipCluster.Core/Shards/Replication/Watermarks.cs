@@ -41,6 +41,9 @@ public sealed class Watermarks
         return true;
     }
 
+    /// <summary>Forgets what a peer was known to have.</summary>
+    public void Forget(NodeName peer) => _known.Remove(peer);
+
     /// <summary>Replaces old names of changes by their new names.</summary>
     public void Resolve(Func<DotSet, DotSet> resolve)
     {

@@ -8,7 +8,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;

@@ -1,5 +1,6 @@
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;

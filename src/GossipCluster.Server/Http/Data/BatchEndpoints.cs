@@ -1,5 +1,5 @@
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using Microsoft.Extensions.Primitives;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Logging;
 
 namespace GossipCluster.Node.Http.Messages;

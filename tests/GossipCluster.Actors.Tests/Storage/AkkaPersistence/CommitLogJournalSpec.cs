@@ -1,4 +1,3 @@
-using DataType = GossipCluster.Core.Data.Items.DataType;
 using System.Data.Common;
 using System.Globalization;
 using Akka.Actor;
@@ -8,9 +7,10 @@ using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.AkkaPersistence;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
+using DataType = GossipCluster.Core.Data.Items.DataType;
 
 namespace GossipCluster.Actors.Tests.Storage.AkkaPersistence;
 

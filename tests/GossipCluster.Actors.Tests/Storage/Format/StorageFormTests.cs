@@ -1,4 +1,3 @@
-using Record = GossipCluster.Core.Data.Items.Record;
 using System.Collections.Immutable;
 using System.Text;
 using GossipCluster.Actors.Storage;
@@ -6,7 +5,8 @@ using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
+using Record = GossipCluster.Core.Data.Items.Record;
 
 namespace GossipCluster.Actors.Tests.Storage.Format;
 

@@ -1,6 +1,6 @@
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Postgres;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Actors.Tests.Storage.Postgres;

@@ -1,7 +1,7 @@
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Recovery;
 using GossipCluster.Actors.Tests.Storage.Format;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage.Recovery;
 

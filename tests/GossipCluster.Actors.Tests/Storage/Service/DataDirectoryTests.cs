@@ -1,6 +1,6 @@
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage.Service;
 

@@ -4,7 +4,7 @@ using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage.Service;
 

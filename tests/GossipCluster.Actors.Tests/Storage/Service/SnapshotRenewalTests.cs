@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Service;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage.Service;
 

@@ -4,7 +4,7 @@ using Akka.Event;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Service;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage.Service;
 

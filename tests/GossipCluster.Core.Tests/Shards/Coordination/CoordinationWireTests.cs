@@ -36,7 +36,7 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.Forward(
             1, Key, DataType.Set, new Operation.Conditional(null), new WriteQuorum(3, 2, 2, 0, 0), TimeSpan.FromSeconds(5), TimeSpan.Zero,
             null, true, null, null) { Decides = true },
-        new VoteRequest(3, 17, VoteStep.Write, new Ballot("redis", Term, new Proposal(Term, 4, [State], Clock, 99)), Clock),
+        new VoteRequest(3, 17, VoteStep.Commit, new Ballot("redis", Term, new Proposal(Term, 4, [State], Clock, 99)), Clock),
         new Vote(3, new Ballot("redis", Term, Slot: null), Clock),
         new BallotsRequest(3, 17),
         new BallotsReply(3, [new Ballot("redis", Term, Proposal.Empty(Term, 0))], Clock),

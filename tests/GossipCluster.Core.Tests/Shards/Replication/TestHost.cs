@@ -34,6 +34,10 @@ internal sealed class TestHost : IReplicaHost
 
     public long OldestRunningId => long.MaxValue;
 
+    public TimeSpan Now => TimeSpan.Zero;
+
+    public bool Reaches(NodeName node) => true;
+
     public IEnumerable<NodeName> FindDeparted() => [];
 
     public bool IsLongAway(NodeName node) => false;

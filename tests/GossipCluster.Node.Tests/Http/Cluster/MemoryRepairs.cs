@@ -2,7 +2,9 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Tests.Http.Cluster;
 

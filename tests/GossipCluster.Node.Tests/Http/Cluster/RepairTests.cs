@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Tests.Http.Cluster;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Tests.Http.Data;
 

@@ -1,5 +1,5 @@
 using GossipCluster.Client;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
 

@@ -1,4 +1,4 @@
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Tests.Http.Data;
 

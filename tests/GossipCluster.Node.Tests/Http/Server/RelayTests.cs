@@ -1,5 +1,5 @@
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Server;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;

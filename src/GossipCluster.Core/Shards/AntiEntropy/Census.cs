@@ -1,0 +1,84 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.AntiEntropy;
+
+/// <summary>
+/// Finds out when a primary has everything that any member had after this node started and the ring last changed. Until then it may not
+/// use or confirm rights to limits: its disk may have been replaced, and members with an older ring may still take stock
+/// (docs/design.md#0037).
+/// </summary>
+internal sealed class Census(ShardContext shard, HostedReplicas replicas) : ShardPart
+{
+    private readonly Dictionary<HostedReplica, Progress> _progress = [];
+
+    /// <summary>False while a member is unreachable, or may be missing from the ring.</summary>
+    public bool CanFinish => !shard.IsProvisional && shard.View.Ring.Members.All(member => shard.Reaches(member.Name));
+
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<PeerMessage.StampReply>((at, reply) => Received(replicas[at.Replica], at.From, reply));
+        routes.On<ReplicaEffect.Synced>((at, _) => RingOf(replicas[at.Replica]));
+    }
+
+    /// <summary>Continues the census of all replicas that can vote or hold limits.</summary>
+    public override void Review()
+    {
+        foreach (var hosted in replicas.All) RingOf(hosted);
+    }
+
+    /// <summary>Continues the census of a replica. Returns the version of the ring if it has finished; otherwise null.</summary>
+    public long? RingOf(HostedReplica hosted)
+    {
+        var protocol = hosted.Protocol;
+        if (!shard.CanDecide && !shard.View.LimitNVals.Contains(hosted.Address.N)) return null;
+        if (shard.IsProvisional || !protocol.IsPrimary || !protocol.Ids.HasIdentity) return null;
+
+        var ring = protocol.Watermarks.RingVersion;
+        if (!_progress.TryGetValue(hosted, out var progress) || progress.Ring != ring)
+        {
+            progress = new Progress(ring) { Round = NewRound(hosted) };
+            _progress[hosted] = progress;
+        }
+
+        Continue(hosted, progress);
+        return shard.Rules.MayUseRights(progress.Round is null) ? ring : null;
+    }
+
+    private void Received(HostedReplica hosted, NodeName from, PeerMessage.StampReply reply)
+    {
+        if (!_progress.TryGetValue(hosted, out var progress) || reply.Stamp.RingVersion != progress.Ring) return;
+        if (progress.Round?.Receive(from, reply.Number, reply.Stamp.Clock) == true) RingOf(hosted);
+    }
+
+    private void Continue(HostedReplica hosted, Progress progress)
+    {
+        if (progress.Round is not { } round || !round.Continue()) return;
+        if (progress.FirstClock is null)
+        {
+            progress.FirstClock = round.Clock;
+            progress.Round = NewRound(hosted);
+            Continue(hosted, progress);
+            return;
+        }
+
+        var hasAll = hosted.Protocol.Commit.Stamp.IsPrimary && hosted.HasAll(progress.FirstClock.Union(round.Clock));
+        if (hasAll) progress.Round = null;
+        else if (round.IsOverdue && CanFinish) _progress.Remove(hosted);
+    }
+
+    private CensusRound NewRound(HostedReplica hosted) =>
+        new(shard, (node, call) => shard.Effects.Send(node, hosted.Address, new PeerMessage.StampRequest(call)));
+
+    private sealed record Progress(long Ring)
+    {
+        /// <summary>Null once the census has finished.</summary>
+        public required CensusRound? Round { get; set; }
+
+        /// <summary>
+        /// The result of the first of two rounds. During it, a hint may move from a node that has not answered to one that has.
+        /// </summary>
+        public DotSet? FirstClock { get; set; }
+    }
+}

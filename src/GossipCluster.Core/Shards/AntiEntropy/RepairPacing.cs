@@ -1,0 +1,196 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.AntiEntropy;
+
+/// <summary>Keeps a shard within its share of the <see cref="RepairBudget"/>: a replica requests more only if there is room.</summary>
+internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
+{
+    /// <summary>How long a client waits for a pull.</summary>
+    public static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly TokenBucket _bucket = new(Math.Max(1, shard.Options.Repair.BytesPerSecondMax / shard.Count));
+    private readonly Dictionary<(ReplicaAddress Replica, NodeName Peer), Flow> _flows = [];
+    private readonly Queue<Flow> _waiting = new();
+
+    // Since the last report.
+    private TimeSpan _reportedAt;
+    private bool _hasSpent;
+    private long _requests;
+    private TimeSpan _latency;
+
+    public override bool IsBusy => _waiting.Count > 0 || _hasSpent;
+
+    public long BytesPerSecond => _bucket.BytesPerSecond;
+
+    /// <summary>Requests that are held back.</summary>
+    public int WaitingCount => _waiting.Count;
+
+    /// <summary>Bytes that repairs received, since the start.</summary>
+    public long ReceivedBytes { get; private set; }
+
+    /// <summary>How often the rate was lowered because clients had to wait, since the start.</summary>
+    public long Slowdowns { get; private set; }
+
+    /// <summary>A client was answered after this time.</summary>
+    public void NoteAnswer(TimeSpan latency)
+    {
+        _requests++;
+        _latency += latency;
+    }
+
+    /// <summary>A sync starts. Its first answer is usually small, so nothing is reserved for it.</summary>
+    public void NoteStart(HostedReplica hosted, NodeName node)
+    {
+        var flow = FlowOf(hosted, node);
+        flow.HeardAt = shard.Now;
+        flow.ExpectsSmallAnswer = true;
+    }
+
+    /// <summary>What was requested from a peer will not arrive.</summary>
+    public void NoteBreak(HostedReplica hosted, NodeName node)
+    {
+        if (!_flows.TryGetValue((hosted.Address, node), out var flow)) return;
+        Refund(flow);
+        if (!flow.Waits) _flows.Remove((hosted.Address, node));
+    }
+
+    /// <summary>The peers that have sent nothing for <see cref="RepairOptions.SyncPatience"/>, although no request is held back.</summary>
+    public List<(HostedReplica Hosted, NodeName Peer)> FindSilent() =>
+    [
+        .. from flow in _flows.Values
+           where !flow.Waits && !IsAwaited(flow) && shard.Now - flow.HeardAt >= shard.Options.Repair.SyncPatience
+           select (flow.Hosted, flow.Peer),
+    ];
+
+    public void Pull(HostedReplica hosted, NodeName node)
+    {
+        FlowOf(hosted, node).AwaitedUntil = shard.Now + PullTimeout;
+        hosted.Protocol.Sync.StartNow(node);
+    }
+
+    public bool MayRequest(HostedReplica hosted, NodeName node, bool isTransfer)
+    {
+        var flow = FlowOf(hosted, node);
+        if (IsAwaited(flow)) return true;
+
+        flow.WantsChunk = isTransfer || (flow.Waits && flow.WantsChunk);
+        if (flow.Waits) return false;
+
+        flow.Waits = !_bucket.HasRoom(shard.Now);
+        if (flow.Waits) _waiting.Enqueue(flow);
+        else Reserve(flow);
+        return !flow.Waits;
+    }
+
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<PeerMessage.SyncPart>((at, _) => Received(at));
+        routes.On<PeerMessage.TransferPart>((at, _) => Received(at));
+        routes.On<PeerMessage.TransferNeeded>((at, _) => Received(at));
+        routes.On<RepairOrder.SetRate>((_, order) =>
+        {
+            _bucket.BytesPerSecond = order.BytesPerSecond;
+            if (order.IsSlowdown) Slowdowns++;
+        });
+    }
+
+    public override void Tick()
+    {
+        while (_waiting.Count > 0 && _bucket.HasRoom(shard.Now)) Release(_waiting.Dequeue());
+        if (IsBusy && shard.Now - _reportedAt >= RepairBudget.Step) ReportUse();
+    }
+
+    public override void Check()
+    {
+        if (shard.Now - _reportedAt >= RepairBudget.Step) ReportUse();
+    }
+
+    private void ReportUse()
+    {
+        shard.Effects.Report(new RepairUse(shard.Index, BytesPerSecond, IsRepairing: IsBusy, _requests, _latency));
+        _reportedAt = shard.Now;
+        _hasSpent = false;
+        _requests = 0;
+        _latency = TimeSpan.Zero;
+    }
+
+    /// <summary>Sends a request that was held back.</summary>
+    private void Release(Flow flow)
+    {
+        if (!shard.Rules.IsMadeLater) return;
+        var protocol = flow.Hosted.Protocol;
+        flow.Waits = false;
+        var isWanted = flow.WantsChunk ? protocol.Transfers.AcceptsFrom(flow.Peer) : protocol.Role.AcceptsData;
+        if (!isWanted) return;
+
+        // The peer was not silent while its request was held back. Otherwise a slow transfer would start again and again.
+        flow.HeardAt = shard.Now;
+        Reserve(flow);
+        if (flow.WantsChunk) protocol.Transfers.RequestNow(flow.Peer);
+        else protocol.Sync.StartNow(flow.Peer);
+    }
+
+    /// <summary>Counts the bytes that arrived, in place of those that were reserved for them.</summary>
+    private void Received(Arrival at)
+    {
+        ReceivedBytes += at.Bytes;
+        var flow = _flows.GetValueOrDefault((at.Replica, at.From));
+        if (flow is not null)
+        {
+            flow.HeardAt = shard.Now;
+            flow.ExpectsSmallAnswer = false;
+            Refund(flow);
+        }
+
+        // A pull can bring what the rate permits in minutes. All other repairs would stop until that debt is paid.
+        if (flow is not null && IsAwaited(flow)) return;
+        _bucket.Spend(at.Bytes);
+        _hasSpent = true;
+    }
+
+    private void Reserve(Flow flow)
+    {
+        if (flow.Reserved > 0 || flow.ExpectsSmallAnswer) return;
+        flow.Reserved = shard.Options.Replication.PartBytesMax;
+        _bucket.Spend(flow.Reserved);
+    }
+
+    private void Refund(Flow flow)
+    {
+        _bucket.Spend(-flow.Reserved);
+        flow.Reserved = 0;
+    }
+
+    private bool IsAwaited(Flow flow) => shard.Now < flow.AwaitedUntil;
+
+    private Flow FlowOf(HostedReplica hosted, NodeName node)
+    {
+        if (_flows.TryGetValue((hosted.Address, node), out var known)) return known;
+        var flow = new Flow(hosted, node) { HeardAt = shard.Now };
+        _flows.Add((hosted.Address, node), flow);
+        return flow;
+    }
+
+    /// <summary>What one replica receives from one peer, until that peer falls silent.</summary>
+    private sealed record Flow(HostedReplica Hosted, NodeName Peer)
+    {
+        /// <summary>When the peer last sent a part, or was asked for the first one.</summary>
+        public TimeSpan HeardAt { get; set; }
+
+        public bool ExpectsSmallAnswer { get; set; }
+
+        /// <summary>Bytes that were paid for and have not arrived yet.</summary>
+        public int Reserved { get; set; }
+
+        /// <summary>Until when a client may wait for what the peer sends. The rate does not apply until then.</summary>
+        public TimeSpan AwaitedUntil { get; set; }
+
+        /// <summary>True while a request is held back.</summary>
+        public bool Waits { get; set; }
+
+        /// <summary>True if that request is for a chunk. It replaces a sync request, which could only start the transfer again.</summary>
+        public bool WantsChunk { get; set; }
+    }
+}

@@ -1,0 +1,87 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>Answers the proposers of one bucket type in one replica, including the one on this node (docs/design.md#0048).</summary>
+internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
+{
+    private readonly ShardContext _shard = parts.Shard;
+
+    // The last request whose basis has not arrived. Usually the missing changes are in transit.
+    private (NodeName From, VoteRequest Request)? _waiting;
+
+    public void Answer(NodeName from, VoteRequest request)
+    {
+        var commit = hosted.Protocol.Commit;
+        var reason = request.Ring == _shard.View.Ring.Version ? parts.Census.Continue(hosted) : RefusalReason.NotSynced;
+        if (reason is null && !hosted.Protocol.Ids.TryLearn(request.Ballot.Slot?.Records ?? [])) reason = RefusalReason.Busy;
+
+        if (reason is not null) Refuse(from, request, reason.Value);
+        else if (commit.MustDefer) Defer(from, request);
+        else if (request.Step == VoteStep.Commit) Commit(from, request);
+        else Vote(from, request);
+    }
+
+    /// <summary>More changes are durable.</summary>
+    public void Continue()
+    {
+        if (_waiting is not var (from, request) || !HasBasis(request)) return;
+        _waiting = null;
+        Answer(from, request);
+    }
+
+    private void Defer(NodeName from, VoteRequest request)
+    {
+        if (!hosted.Protocol.Commit.TryDefer(() => Answer(from, request))) Refuse(from, request, RefusalReason.Busy);
+    }
+
+    private void Vote(NodeName from, VoteRequest request)
+    {
+        var ballots = hosted.Replica.Ballots;
+        if (ballots.Of(request.Ballot.Type) is { } own && parts.Rules.IsDeposed(request, own.Promise))
+        {
+            _shard.Send(from, hosted.Address, new Vote(request.Call, own with { Slot = null }, DotSet.Empty));
+        }
+        else if (HasBasis(request))
+        {
+            ballots.Stage(request.Ballot);
+            hosted.Protocol.Commit.PersistSoon();
+            Agree(from, request);
+        }
+        else Wait(from, request);
+    }
+
+    /// <summary>The changes are chosen, so a higher promise does not matter.</summary>
+    private void Commit(NodeName from, VoteRequest request)
+    {
+        var commit = hosted.Protocol.Commit;
+        var hasBasis = HasBasis(request);
+        commit.Then(commit.StageFromPeer(request.Ballot.Slot?.Records ?? [], hasBasis), staged =>
+        {
+            if (!hasBasis) Wait(from, request);
+            else if (staged.IsAccepted) Agree(from, request);
+        });
+    }
+
+    private void Agree(NodeName from, VoteRequest request)
+    {
+        var slot = request.Step == VoteStep.Prepare ? hosted.Replica.Ballots.Of(request.Ballot.Type)!.Slot : null;
+        hosted.Protocol.Commit.WhenDurable(() =>
+            _shard.Send(from, hosted.Address, new Vote(request.Call, request.Ballot with { Slot = slot }, hosted.Replica.Clock)));
+    }
+
+    /// <summary>A proposer repeats its request only if it needs this vote. Then the changes are fetched.</summary>
+    private void Wait(NodeName from, VoteRequest request)
+    {
+        if (_waiting?.Request.Call == request.Call) hosted.Pull(from);
+        _waiting = (from, request);
+    }
+
+    private bool HasBasis(VoteRequest request) =>
+        parts.Rules.MayVoteOn(hosted.Replica.Pending.Clock.Dominates(hosted.Replica.Resolve(request.Basis)));
+
+    private void Refuse(NodeName from, VoteRequest request, RefusalReason reason) =>
+        _shard.Send(from, hosted.Address, new CoordinationMessage.NotTaken(request.Call, reason));
+}

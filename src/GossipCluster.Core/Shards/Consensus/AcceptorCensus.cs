@@ -1,0 +1,145 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>Makes a primary an acceptor: after its <see cref="Census"/>, it adopts the ballots of all members.</summary>
+/// <remarks>The fact <c>voter/N-PARTITION</c> has the version of the ring in which that last happened, as a varint.</remarks>
+internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas, Census census, DecidingRules rules) : ShardPart
+{
+    private const string Prefix = "voter/";
+
+    // After a start, the links need this long to reach the members that are there.
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<string, long> _onDisk = new(StringComparer.Ordinal);
+    private readonly Dictionary<HostedReplica, Standing> _standings = [];
+
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<BallotsRequest>((at, request) => Answer(at.From, replicas[at.Replica], request));
+        routes.On<BallotsReply>((at, reply) => Received(at.From, replicas[at.Replica], reply));
+        routes.On<PeerMessage.StampReply>((at, _) => Continue(replicas[at.Replica]));
+        routes.On<ReplicaEffect.Synced>((at, _) => Continue(replicas[at.Replica]));
+    }
+
+    public override void Review()
+    {
+        foreach (var hosted in replicas.All) Continue(hosted);
+    }
+
+    public override void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
+    {
+        foreach (var (name, value) in facts)
+        {
+            if (name.StartsWith(Prefix, StringComparison.Ordinal) && Forms.Long.TryRead(value.Span, out var ring, out _))
+                _onDisk[name] = ring;
+        }
+    }
+
+    /// <summary>
+    /// Continues the census. Returns null for an acceptor, <see cref="RefusalReason.NotSynced"/> for a replica that may soon be one, and
+    /// otherwise why it cannot vote.
+    /// </summary>
+    public RefusalReason? Continue(HostedReplica hosted)
+    {
+        if (StandingOf(hosted) is not { } standing) return RefusalReason.NotAPrimary;
+        if (standing.Round is { } round && census.RingOf(hosted) is not null) Collect(hosted, standing, round);
+        if (!shard.DiskTakesWrites) return RefusalReason.StorageUnavailable;
+        if (standing.IsVoter) return null;
+
+        var isMemberAway = !census.CanFinish && shard.Now >= standing.Since + StartPatience;
+        standing.IsVoter = rules.VotesWithoutCensus(standing.Ring, RingOnDisk(hosted), isMemberAway);
+        return standing.IsVoter ? null : isMemberAway ? RefusalReason.NotAPrimary : RefusalReason.NotSynced;
+    }
+
+    public bool IsVoter(HostedReplica hosted) => StandingOf(hosted) is { IsVoter: true };
+
+    /// <summary>False while a proposal, here or on any member, may add dots to a retired id of this node.</summary>
+    public bool MayCompact(HostedReplica hosted) => rules.MayCompact(
+        StandingOf(hosted) is not { HasAllBallots: false } && !hosted.Replica.Ballots.All.Any(hosted.Replica.Ballots.KeepsIdOpen));
+
+    /// <summary>Asks all members again. A primary outside the home region learns of later proposals in no other way.</summary>
+    public void Repeat(HostedReplica hosted) => StandingOf(hosted)?.Round ??= NewRound(hosted);
+
+    /// <summary>A node that answers has stopped voting in earlier rings, and has stored everything that it voted for.</summary>
+    private void Answer(NodeName from, HostedReplica hosted, BallotsRequest request)
+    {
+        if (request.Ring != shard.View.Ring.Version || hosted.Protocol.Commit.Defers(() => Answer(from, hosted, request))) return;
+        hosted.Protocol.Commit.WhenDurable(() =>
+            shard.Send(from, hosted.Address, new BallotsReply(request.Call, [.. hosted.Replica.Ballots.All], hosted.Replica.Clock)));
+    }
+
+    private void Received(NodeName from, HostedReplica hosted, BallotsReply reply)
+    {
+        if (StandingOf(hosted) is not { Round: { } round } standing || !round.Receive(from, reply.Call, reply.Clock)) return;
+        standing.Ballots.AddRange(reply.Ballots.Select(rules.Adopted));
+        Continue(hosted);
+    }
+
+    private CensusRound NewRound(HostedReplica hosted)
+    {
+        var ring = shard.View.Ring.Version;
+        return new CensusRound(shard, (node, call) => shard.Send(node, hosted.Address, new BallotsRequest(call, ring)));
+    }
+
+    private void Collect(HostedReplica hosted, Standing standing, CensusRound round)
+    {
+        if (!round.Continue() || hosted.Protocol.Commit.MustDefer) return;
+        if (!hosted.HasAll(round.Clock))
+        {
+            if (!round.IsOverdue) return;
+            standing.Round = NewRound(hosted);
+            standing.Ballots.Clear();
+            return;
+        }
+
+        foreach (var ballot in standing.Ballots) hosted.Replica.Ballots.Stage(ballot);
+        hosted.Protocol.Commit.PersistSoon();
+        hosted.Protocol.Commit.WhenDurable(() => Finish(hosted, standing));
+    }
+
+    private void Finish(HostedReplica hosted, Standing standing)
+    {
+        standing.Round = null;
+        standing.Ballots.Clear();
+        standing.HasAllBallots = true;
+        standing.IsVoter = true;
+        if (RingOnDisk(hosted) == standing.Ring) return;
+
+        var value = new WireWriter(16);
+        Forms.Long.Write(value, standing.Ring);
+        _onDisk[Prefix + hosted.Address] = standing.Ring;
+        shard.Effects.PutFact(Prefix + hosted.Address, value.ToArray());
+    }
+
+    private long? RingOnDisk(HostedReplica hosted) => _onDisk.TryGetValue(Prefix + hosted.Address, out var ring) ? ring : null;
+
+    private Standing? StandingOf(HostedReplica hosted)
+    {
+        if (!shard.CanDecide || shard.IsProvisional || !hosted.Protocol.IsPrimary) return null;
+        var ring = shard.View.Ring.Version;
+        if (_standings.TryGetValue(hosted, out var standing) && standing.Ring == ring) return standing;
+
+        standing = new Standing(ring, shard.Now) { Round = NewRound(hosted) };
+        _standings[hosted] = standing;
+        return standing;
+    }
+
+    private sealed record Standing(long Ring, TimeSpan Since)
+    {
+        public CensusRound? Round { get; set; }
+
+        /// <summary>What the nodes have reported in that round.</summary>
+        public List<Ballot> Ballots { get; } = [];
+
+        public bool HasAllBallots { get; set; }
+
+        public bool IsVoter { get; set; }
+    }
+}

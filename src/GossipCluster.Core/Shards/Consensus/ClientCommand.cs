@@ -1,0 +1,43 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>What a client wants to have decided, as the <see cref="Proposer"/> of this node sees it.</summary>
+/// <param name="request">The number of the client's request.</param>
+/// <param name="write">The operation and its key.</param>
+/// <param name="context">The parts of its context that do not depend on when it runs.</param>
+internal sealed class ClientCommand(ulong request, WriteCommand write, WriteContext context)
+{
+    public ulong Request => request;
+
+    public WriteCommand Write => write;
+
+    public WriteContext Context => context;
+
+    /// <summary>The result of its last run on the drafts. It holds once the command is <see cref="Chosen"/>.</summary>
+    public DraftResult Result { get; set; }
+
+    /// <summary>True while a proposal has its changes, so that it may take effect.</summary>
+    public bool IsProposed { get; set; }
+}
+
+/// <summary>What a command has done to the drafts.</summary>
+/// <param name="Staged">Its changes and replies, or its error.</param>
+/// <param name="Clock">The clock of the drafts afterwards.</param>
+/// <param name="State">The key's state afterwards, if the client wants it.</param>
+internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Record? State);
+
+/// <summary>The command is decided, and so many acceptors have its result.</summary>
+internal sealed record Chosen(ClientCommand Command, int Copies) : ShardEffect;
+
+/// <summary>The command has changed nothing, and this node cannot decide it now.</summary>
+internal sealed record Returned(ClientCommand Command, RefusalReason Reason) : ShardEffect;
+
+/// <summary>This node cannot find out whether the proposal with the command was chosen.</summary>
+internal sealed record InDoubt(ClientCommand Command) : ShardEffect;

@@ -1,0 +1,165 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>Keeps a <see cref="Proposer"/> and an <see cref="Acceptor"/> for each replica and bucket type that has decisions.</summary>
+internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) : Admission
+{
+    // A proposer clears its slot at the second check. If it has not done so after this many, another node does.
+    private const int ChecksOfProposer = 4;
+
+    private readonly ShardContext _shard = parts.Shard;
+    private readonly Dictionary<HostedReplica, List<Seat>> _seats = [];
+    private readonly HashSet<Proposer> _busy = [];
+
+    public override bool IsBusy => _busy.Count > 0;
+
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<VoteRequest>((at, request) => SeatOf(replicas[at.Replica], request.Ballot.Type).Acceptor.Answer(at.From, request));
+        routes.On<Vote>((at, vote) => SeatOf(replicas[at.Replica], vote.Ballot.Type).Proposer.Received(at.From, vote));
+        routes.On<CoordinationMessage.NotTaken>((at, refusal) =>
+        {
+            foreach (var proposer in _busy) proposer.Refused(at.From, refusal);
+        });
+        routes.On<Chosen>((_, chosen) => RequestOf(chosen.Command.Request)?.Decided(chosen.Command.Result, chosen.Copies));
+        routes.On<Returned>((_, returned) => RequestOf(returned.Command.Request)?.Continue(returned.Reason));
+        routes.On<InDoubt>((_, doubt) => RequestOf(doubt.Command.Request)?.Abandon());
+        routes.On<RegionAnswered>((_, answer) => RequestOf(answer.Request)?.RegionAnswered(answer.Clock));
+    }
+
+    public override WriteReply? Refuse(WriteCommand command)
+    {
+        if (command.Deciding == Deciding.Never) return null;
+        if (command.Type == DataType.Limit) return Refusal(OperationProblem.WrongType, "Limits take no conditions. They never oversell.");
+        if (_shard.CanDecide || command.Deciding == Deciding.IfPossible) return null;
+
+        var older = new MetadataError.OlderNodes(Capability.Decisions, _shard.View.Lacking(Capability.Decisions));
+        return Refusal(OperationProblem.OlderNodes, older.Sentence);
+
+        WriteReply Refusal(OperationProblem problem, string sentence) => new WriteReply.Refused(new(problem, sentence, command.Type));
+    }
+
+    public override KeyRequest? Take(RequestParts requestParts, HostedReplica hosted, WriteCommand command)
+    {
+        var decides = command.Deciding == Deciding.Always || (command.Deciding == Deciding.IfPossible && _shard.CanDecide);
+        if (!decides) return null;
+        return new RunningDecision(requestParts, hosted, command, SeatOf(hosted, command.Key.Type).Acceptors, parts.RegionWaits);
+    }
+
+    /// <summary>Keeps every request that decides, until its proposer reports what has become of it.</summary>
+    public override bool Admits(KeyRequest request)
+    {
+        if (request is not RunningDecision decision) return true;
+        var proposer = SeatOf(request.Hosted, request.Key.Type).Proposer;
+        proposer.Add(decision.Submit());
+        _busy.Add(proposer);
+        return false;
+    }
+
+    public override long OldestRunningId(HostedReplica hosted) =>
+        hosted.Protocol.IsPrimary ? parts.Rules.SettlesUpTo(hosted.Replica.Ballots) : long.MaxValue;
+
+    /// <summary>A replica has more durable changes, for which votes may have waited.</summary>
+    public override void Durable(HostedReplica hosted, Batch batch)
+    {
+        if (!_seats.TryGetValue(hosted, out var seats)) return;
+        foreach (var seat in seats)
+        {
+            seat.Acceptor.Continue();
+            seat.Proposer.Continue();
+        }
+    }
+
+    /// <summary>The disk refused everything that was pending, including the own votes.</summary>
+    public override void Lost(HostedReplica hosted)
+    {
+        foreach (var seat in _seats.GetValueOrDefault(hosted, [])) seat.Proposer.EndTerm(RefusalReason.Busy);
+    }
+
+    public override void ViewChanged(ShardView before) => ReviewSeats();
+
+    public override void ReachabilityChanged(NodeName node, bool isReachable) => ReviewSeats();
+
+    public override void Tick()
+    {
+        foreach (var proposer in _busy) proposer.Continue();
+        _busy.RemoveWhere(proposer => !proposer.IsBusy);
+    }
+
+    /// <summary>Clears slots that stay unchanged. They keep deleted data, and hold up settling and the compaction of ids.</summary>
+    public override void Check()
+    {
+        foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol.IsPrimary))
+        {
+            foreach (var ballot in hosted.Replica.Ballots.All) ClearSlot(hosted, ballot);
+        }
+    }
+
+    private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;
+
+    private void ReviewSeats()
+    {
+        foreach (var seat in _seats.Values.SelectMany(seats => seats))
+        {
+            if (seat.Acceptors.FollowRing()) seat.Proposer.StartOver();
+            else if (!seat.Acceptors.HasMajority) seat.Proposer.EndTerm(RefusalReason.NotAPrimary);
+        }
+    }
+
+    private void ClearSlot(HostedReplica hosted, Ballot ballot)
+    {
+        var seat = SeatOf(hosted, ballot.Type);
+        seat.Checks = ReferenceEquals(seat.Ballot, ballot) ? seat.Checks + 1 : 0;
+        seat.Ballot = ballot;
+        seat.Proposer.ForgetIdle();
+        if (ballot.Slot is not { } slot || seat.Checks < (seat.Proposer.IsLeading ? 1 : ChecksOfProposer)) return;
+
+        var ballots = hosted.Replica.Ballots;
+        var acceptors = seat.Acceptors.Nodes;
+        if (!acceptors.Contains(_shard.Self))
+        {
+            if (ballots.IsUnwritten(slot) || ballots.KeepsIdOpen(ballot)) parts.Census.Repeat(hosted);
+        }
+        else if (slot.Records.Count > 0 || ballots.KeepsIdOpen(ballot) || !acceptors.Contains(slot.Term.Proposer.Node))
+        {
+            seat.Proposer.ClearSlot();
+            _busy.Add(seat.Proposer);
+        }
+    }
+
+    private Seat SeatOf(HostedReplica hosted, string type)
+    {
+        if (!_seats.TryGetValue(hosted, out var seats))
+        {
+            seats = [];
+            _seats.Add(hosted, seats);
+        }
+
+        foreach (var seat in seats)
+        {
+            if (seat.Type == type) return seat;
+        }
+
+        var acceptors = new Electorate(_shard, hosted.Address, type);
+        seats.Add(new Seat(type, acceptors, new Proposer(parts, hosted, type, acceptors), new Acceptor(parts, hosted)));
+        return seats[^1];
+    }
+
+    private sealed record Seat(string Type, Electorate Acceptors, Proposer Proposer, Acceptor Acceptor)
+    {
+        /// <summary>The ballot at the last check.</summary>
+        public Ballot? Ballot { get; set; }
+
+        /// <summary>For how many checks the ballot has not changed.</summary>
+        public int Checks { get; set; }
+    }
+}

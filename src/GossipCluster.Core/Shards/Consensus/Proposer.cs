@@ -1,0 +1,304 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>What a <see cref="Proposer"/> is waiting for.</summary>
+internal enum ProposerPhase
+{
+    /// <summary>For a command, or for the end of its pause after a lost term.</summary>
+    Idle,
+
+    /// <summary>For a majority to promise a new term: phase 1 of Paxos.</summary>
+    Preparing,
+
+    /// <summary>For a majority to confirm the term, and for the plain writes that it reports.</summary>
+    Confirming,
+
+    /// <summary>For the commands to run on the drafts.</summary>
+    Drafting,
+
+    /// <summary>For a majority to accept the proposal: phase 2 of Paxos.</summary>
+    Accepting,
+
+    /// <summary>For a majority to join the chosen changes.</summary>
+    Committing,
+}
+
+/// <summary>Decides the commands of one bucket type in one replica, one batch at a time (docs/design.md#0048).</summary>
+/// <remarks>
+/// <code>
+///   once for a term:  Preparing  ---------------> Accepting (the highest accepted proposal again, or nothing) -> Committing
+///   for each batch:   Confirming -> Drafting ---> Accepting -> Committing -> Chosen
+/// </code>
+/// A round that fails ends the term. The next term shows whether its batch was chosen. If not, the batch runs again. Each command leaves
+/// with one effect: <see cref="Chosen"/>, <see cref="Returned"/> or <see cref="InDoubt"/>.
+/// </remarks>
+internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, string type, Electorate acceptors) : ITurnEnd
+{
+    private const int BatchCommandsMax = 512;
+    private const int PauseMillisecondsMax = 50;
+
+    private readonly ShardContext _shard = parts.Shard;
+    private readonly List<ClientCommand> _waiting = [];
+    private ProposerPhase _phase;
+    private Drafter? _drafter;
+
+    // The round of the phase; null while idle. While drafting, it is the round that confirmed the term.
+    private VoteRound? _round;
+
+    // From its drafting until it is known whether it was chosen, which may be in a later term.
+    private DraftedBatch? _batch;
+
+    // The last term that this node has asked for, the number of its next proposal, and when it may ask for another.
+    private Term _term;
+    private long _sequence;
+    private TimeSpan _prepareAt;
+
+    // The other acceptors in the majority of the last round.
+    private NodeName[]? _fastest;
+    private TimeSpan _askAllAt;
+
+    // So many of the waiting commands came before the round that confirms the term.
+    private int _confirmedCount;
+
+    public bool IsBusy => _phase != ProposerPhase.Idle || _waiting.Count > 0 || _batch is not null;
+
+    /// <summary>True once the term's first proposal is chosen, until the term ends.</summary>
+    public bool IsLeading { get; private set; }
+
+    private Ballots Ballots => hosted.Replica.Ballots;
+
+    public void Add(ClientCommand command)
+    {
+        if (!IsBusy) _shard.AtEndOfTurn.Enqueue(this);
+        _waiting.Add(command);
+    }
+
+    public void EndTurn() => Continue();
+
+    /// <summary>Takes the next step, if an answer, the disk or the time has made it possible.</summary>
+    public void Continue()
+    {
+        if (_phase is not (ProposerPhase.Idle or ProposerPhase.Drafting)) ContinueRound(_round!);
+        if (_phase != ProposerPhase.Idle) return;
+
+        _waiting.RemoveAll(command => !parts.IsAwaited(command));
+        if (_batch?.Commands.Exists(parts.IsAwaited) == false) TakeBatch();
+        if (!IsBusy) return;
+
+        if (WhyNot() is { } reason) EndTerm(reason);
+        else if (IsLeading) Confirm();
+        else if (_shard.Now >= _prepareAt) Prepare();
+    }
+
+    /// <summary>Without a command: replaces the slot by an empty proposal, or begins the term that it needs.</summary>
+    public void ClearSlot()
+    {
+        if (IsBusy || WhyNot() is not null) return;
+        if (IsLeading) Accept(Proposal.Empty(_term, _sequence));
+        else Prepare();
+    }
+
+    public void ForgetIdle() => _drafter?.ForgetIdle();
+
+    public void Received(NodeName from, Vote vote)
+    {
+        if (_round?.Request.Call != vote.Call) return;
+        if (vote.Ballot.Promise == _term)
+        {
+            _round.Receive(from, vote);
+        }
+        else
+        {
+            _term = _term with { Number = Math.Max(_term.Number, vote.Ballot.Promise.Number) };
+            EndTerm(RefusalReason.Busy);
+        }
+
+        Continue();
+    }
+
+    public void Refused(NodeName from, CoordinationMessage.NotTaken refusal)
+    {
+        if (_round?.Request.Call != refusal.Call) return;
+        _round.Refused(from, refusal.Reason);
+        Continue();
+    }
+
+    /// <summary>The acceptors have changed with the ring.</summary>
+    public void StartOver()
+    {
+        // Nodes that were removed by force may still commit a proposal, so its dots must not be declared void.
+        Ballots.Proposers.Remove(_term.Proposer);
+        _drafter = null;
+        _fastest = null;
+        EndTerm(RefusalReason.NotSynced);
+    }
+
+    /// <summary>Returns the waiting commands. The random pause keeps two proposers from ending each other's terms forever.</summary>
+    public void EndTerm(RefusalReason reason)
+    {
+        BecomeIdle();
+        IsLeading = false;
+        _prepareAt = _shard.Now + TimeSpan.FromMilliseconds(_shard.Random() % PauseMillisecondsMax);
+
+        if (_batch is not { HasChanges: true }) RunBatchAgain();
+        else if (!Refusals.IsBrief(reason)) Report(TakeBatch(), command => new InDoubt(command));
+
+        Report(_waiting, command => new Returned(command, reason));
+        _waiting.Clear();
+    }
+
+    /// <summary>A node that has just come back leaves the decisions to the next one until it has caught up.</summary>
+    private RefusalReason? WhyNot()
+    {
+        if (!acceptors.Nodes.Contains(_shard.Self) || !acceptors.HasMajority) return RefusalReason.NotAPrimary;
+        if (parts.Census.Continue(hosted) is { } reason) return reason;
+        if (IsLeading) return null;
+
+        var caughtUp = acceptors.Reachable.Count(node => node == _shard.Self || !parts.Syncs.Of(hosted, node).IsCatchingUp);
+        return caughtUp >= acceptors.Majority ? null : RefusalReason.NotSynced;
+    }
+
+    private void ContinueRound(VoteRound round)
+    {
+        if (round.IsWon) Advance(round);
+        else if (round.Failure is { } failure) EndTerm(failure);
+        else round.Continue();
+    }
+
+    private void Advance(VoteRound won)
+    {
+        _fastest = won.Fastest;
+        switch (_phase)
+        {
+            case ProposerPhase.Preparing:
+                var accepted = parts.Rules.ToFinish(won.Votes.Select(vote => vote.Ballot.Slot).OfType<Proposal>());
+                Accept(accepted is null ? Proposal.Empty(_term, 0) : accepted with { Term = _term, Sequence = 0 });
+                break;
+
+            case ProposerPhase.Confirming:
+                _phase = ProposerPhase.Drafting;
+                Draft(won);
+                break;
+
+            case ProposerPhase.Accepting when won.Request.Ballot.Slot is { Records.Count: > 0 }:
+                Ask(ProposerPhase.Committing, won.Request with { Call = _shard.NextNumber(), Step = VoteStep.Commit }, preferred: null);
+                break;
+
+            default:
+                Finish();
+                break;
+        }
+    }
+
+    private void Prepare()
+    {
+        _drafter ??= new Drafter(parts, hosted, new ReplicaId(_shard.Self, _shard.Random() | 1));
+        Ballots.Proposers.TryAdd(_drafter.Id, null);
+
+        var highest = Math.Max(_term.Number, Ballots.Of(type)?.Promise.Number ?? 0);
+        _term = new Term(highest + 1, _drafter.Id);
+        _sequence = 0;
+        Ask(ProposerPhase.Preparing, RequestOf(VoteStep.Prepare, proposal: null, DotSet.Empty), preferred: null);
+    }
+
+    private void Confirm()
+    {
+        _confirmedCount = Math.Min(_waiting.Count, BatchCommandsMax);
+        Ask(ProposerPhase.Confirming, RequestOf(VoteStep.Barrier, proposal: null, DotSet.Empty), Preferred());
+    }
+
+    private void Draft(VoteRound confirmation)
+    {
+        if (_round != confirmation) return;
+        var commit = hosted.Protocol.Commit;
+        if (commit.MustDefer)
+        {
+            if (!commit.TryDefer(() => Draft(confirmation))) EndTerm(RefusalReason.Busy);
+            return;
+        }
+
+        var drafting = _drafter!.Run(_waiting[.._confirmedCount], _term, _sequence, commit.StartSlices());
+        commit.Then(drafting, batch => Propose(confirmation, batch));
+    }
+
+    private void Propose(VoteRound confirmation, DraftedBatch batch)
+    {
+        if (_round != confirmation) return;
+        _batch = batch;
+        _waiting.RemoveRange(0, batch.Commands.Count);
+        foreach (var command in batch.Commands) command.IsProposed = command.Result.Staged.Delta is not null;
+
+        // A client whose time ended during the drafting was told that nothing was changed.
+        if (batch.Commands.Exists(command => command.IsProposed && !parts.IsAwaited(command)))
+        {
+            BecomeIdle();
+            RunBatchAgain();
+            return;
+        }
+
+        // A batch that changes nothing needs no further round if the majority has all that it has read.
+        if (batch.HasChanges) Accept(batch.Proposal);
+        else if (confirmation.Votes.All(vote => vote.Clock.Dominates(hosted.Replica.Clock))) Finish();
+        else Accept(proposal: null);
+    }
+
+    /// <summary>Each acceptor gets a proposal now and then, or it would begin a term of its own to clear its slot.</summary>
+    private void Accept(Proposal? proposal)
+    {
+        var preferred = Preferred();
+        if (preferred is null && proposal is { Sequence: > 0 }) _askAllAt = _shard.Now + (_shard.Options.Repair.SyncInterval / 2);
+        Ask(ProposerPhase.Accepting, RequestOf(VoteStep.Accept, proposal, basis: hosted.Replica.Clock), preferred);
+    }
+
+    private void Finish()
+    {
+        BecomeIdle();
+        IsLeading = true;
+        _sequence++;
+        if (Ballots.IsUnwritten(_batch?.Proposal)) RunBatchAgain();
+        else Report(TakeBatch(), command => new Chosen(command, acceptors.Majority));
+    }
+
+    private void BecomeIdle()
+    {
+        _phase = ProposerPhase.Idle;
+        _round = null;
+    }
+
+    private void RunBatchAgain()
+    {
+        var commands = TakeBatch();
+        foreach (var command in commands) command.IsProposed = false;
+        _waiting.InsertRange(0, commands);
+    }
+
+    private List<ClientCommand> TakeBatch()
+    {
+        if (_drafter is not null) Ballots.Proposers[_drafter.Id] = null;
+        var commands = _batch?.Commands ?? [];
+        _batch = null;
+        return commands;
+    }
+
+    private void Report(List<ClientCommand> commands, Func<ClientCommand, ShardEffect> effectOf)
+    {
+        foreach (var command in commands) _shard.Enqueue(hosted.Address, effectOf(command));
+    }
+
+    private NodeName[]? Preferred() => IsLeading && _shard.Now < _askAllAt ? _fastest : null;
+
+    private VoteRequest RequestOf(VoteStep step, Proposal? proposal, DotSet basis) =>
+        new(_shard.NextNumber(), acceptors.Ring, step, new Ballot(type, _term, proposal), basis);
+
+    private void Ask(ProposerPhase phase, VoteRequest request, NodeName[]? preferred)
+    {
+        _phase = phase;
+        _round = new VoteRound(parts, hosted, acceptors, request, preferred);
+        _round.Begin();
+    }
+}

@@ -1,0 +1,257 @@
+using System.Diagnostics;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>A request that decides: find the first acceptor whose node can be the proposer, hand it the command, answer.</summary>
+/// <remarks>Only one node has the request at a time. It goes to another one only after a certain refusal.</remarks>
+internal sealed class RunningDecision(
+    RequestParts parts, HostedReplica hosted, WriteCommand command, Electorate acceptors, RegionWaits regionWaits)
+    : KeyRequest(parts, hosted, command), IReply<WriteReply>
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
+    private static readonly Operation Unchanged = new Operation.Conditional(null);
+
+    private Dictionary<NodeName, RefusalReason>? _refusals;
+    private NodeName? _asked;
+    private TimeSpan _retryAt = TimeSpan.MaxValue;
+
+    // Not null while the proposer of this node has the request.
+    private ClientCommand? _submitted;
+    private DraftResult _result;
+
+    // True while it waits for the own region: before it goes to the home, or before the client gets the result from there.
+    private bool _awaitsRegion;
+    private CoordinationMessage.Relayed? _resultOfHome;
+
+    public override bool Decides => true;
+
+    public override TimeSpan NextDeadline => _awaitsRegion ? TimeSpan.MaxValue : _retryAt < EndsAt ? _retryAt : EndsAt;
+
+    /// <summary>True while another node has the request, or a proposal has its changes.</summary>
+    private bool MayBeApplied => _submitted is { IsProposed: true } || (_asked is { } node && node != Shard.Self && !OnlyReads);
+
+    private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
+
+    /// <summary>A plain pop takes its element before others have a copy. If it must then fail without them, the element is lost.</summary>
+    private bool MayRunPlain => Command.Deciding == Deciding.IfPossible && !NeedsOtherCopies;
+
+    public override void Advance(in WriteInput input)
+    {
+        if (_awaitsRegion) return;
+        switch (input)
+        {
+            case { Kind: WriteInputKind.Start }: Start(); break;
+            case { Kind: WriteInputKind.Tick } when Shard.Now >= EndsAt: Abandon(); break;
+            case { Kind: WriteInputKind.Tick }: Route(); break;
+            case { Node: var node } when node != _asked: break;
+            case { Kind: WriteInputKind.Refused }: Refused(input.Reason); break;
+            case { Outcome: WriteOutcome.NoCoordinator none }: Refused(none.LastRefusal ?? RefusalReason.Busy); break;
+            case { Outcome: WriteOutcome.Written }: DecidedElsewhere(Relayed!); break;
+            case { Outcome: { } outcome }: Answer(outcome); break;
+            case { Kind: WriteInputKind.ReachabilityChanged, Yes: false }: Abandon(); break;
+        }
+    }
+
+    public override void Committed(ReplicaEffect.Committed committed) => throw new UnreachableException("A decision stages nothing.");
+
+    /// <summary>Creates the command for the proposer of this node.</summary>
+    public ClientCommand Submit()
+    {
+        _submitted = new ClientCommand(Number, Command, ContextNow() with { AcceptsUnseen = true });
+        return _submitted;
+    }
+
+    /// <summary>The result is on so many acceptors. If the client wants more copies, a write without effect brings the key there.</summary>
+    public void Decided(DraftResult result, int copies)
+    {
+        var quorum = Command.Quorum;
+        var wanted = Math.Max(Math.Max(quorum.W, quorum.Dw), Math.Max(quorum.Pw, quorum.NodeConfirms));
+        var wantsMore = wanted > copies || NeedsMoreThanMajority;
+
+        _result = result;
+        Replies = result.Staged.Replies;
+        if (result.Staged.Error is { } error) Refuse(error);
+        else if (wantsMore && MayBeApplied) MakePlain(new(Key, Command.Type, Unchanged, quorum) { TimeToLive = null }, this);
+        else Succeed(copies, isShort: false);
+    }
+
+    /// <summary>The wait for the own region has ended. <paramref name="clock"/> is what that region has seen.</summary>
+    public void RegionAnswered(DotSet clock)
+    {
+        _awaitsRegion = false;
+        if (_resultOfHome is { } result)
+        {
+            Prerequisite = new Prerequisite(Command.Observed);
+            Succeed(result);
+            return;
+        }
+
+        Prerequisite = new Prerequisite(clock);
+        Advance(WriteInput.Tick);
+    }
+
+    /// <summary>Answers without a result.</summary>
+    public void Abandon()
+    {
+        if (MayBeApplied) Answer(new WriteOutcome.TimedOut(0));
+        else GiveUp(RefusalReason.Busy);
+    }
+
+    void IReply<WriteReply>.Send(WriteReply reply)
+    {
+        if (Phase == RequestPhase.Ended) return;
+        if (reply is WriteReply.Written written) Succeed(written.Copies, written.IsShort);
+        else Answer(OutOfReach() ?? new WriteOutcome.Unsatisfied(UnmetQuorum.W, acceptors.Majority, Command.Quorum.W));
+    }
+
+    protected override void Coordinate()
+    {
+        if (Operation is Operation.RunCommands)
+        {
+            if (regionWaits.AreChangesCrossing(Hosted, Prerequisite.Clock, StartedAt, EndsAt))
+            {
+                _retryAt = Shard.Now;
+                return;
+            }
+
+            Prerequisite = default;
+        }
+
+        if (OutOfReach() is { } unmet) Answer(unmet with { IsUnapplied = !MayBeApplied });
+        else Admit(Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? EndsAt) ? null : RefusalReason.Busy);
+    }
+
+    private void Start()
+    {
+        if (Origin is null && OutOfReach() is { } unmet)
+        {
+            End(unmet);
+            Client!.Send(new WriteReply.Unavailable($"Nothing was changed. {unmet.Sentence}", WriteReplies.RetryAfter));
+            return;
+        }
+
+        _awaitsRegion = Operation is Operation.RunCommands && TryAwaitRegion(result: null);
+        if (!_awaitsRegion) Route();
+    }
+
+    private void DecidedElsewhere(CoordinationMessage.Relayed result)
+    {
+        _resultOfHome = result;
+        _awaitsRegion = TryAwaitRegion(result.Clock);
+        if (!_awaitsRegion) Succeed(result);
+    }
+
+    private bool TryAwaitRegion(DotSet? result) => Origin is null && regionWaits.TryBegin(Number, Hosted, acceptors.Nodes, result, EndsAt);
+
+    /// <summary>As for a plain write. Otherwise each request would take effect and then fail.</summary>
+    private WriteOutcome.Unsatisfied? OutOfReach()
+    {
+        var quorum = Command.Quorum;
+        if (OnlyReads || (quorum is { Pw: 0, NodeConfirms: 0 } && !NeedsMoreThanMajority)) return null;
+        var options = new WriteOptions { HedgeDelay = RetryPause, RequestTimeout = RetryPause };
+        return new WriteCoordination(Hosted.Candidates, quorum, options, RegionQuorums.RemoteCopiesOf(Hosted, quorum)).OutOfReach;
+    }
+
+    private void Route()
+    {
+        _retryAt = TimeSpan.MaxValue;
+        _asked = null;
+        if (!acceptors.HasMajority)
+        {
+            GiveUp(RefusalReason.NotAPrimary);
+            return;
+        }
+
+        var untried = acceptors.Reachable.Where(node => _refusals?.ContainsKey(node) != true);
+        _asked = Origin is not null ? Shard.Self : untried.Cast<NodeName?>().FirstOrDefault();
+        if (_asked is not { } next) RetryLater(_refusals!.Values.MinBy(Refusals.SeverityOf));
+        else if (next == Shard.Self) Coordinate();
+        else Forward(next, EndsAt);
+    }
+
+    /// <summary>A busy proposer is asked again, because the next one would end its term.</summary>
+    private void Refused(RefusalReason reason)
+    {
+        _refusals ??= [];
+        _refusals[_asked!.Value] = reason;
+        _asked = null;
+        _submitted = null;
+        if (Origin is not null) GiveUp(reason);
+        else if (reason == RefusalReason.Busy) RetryLater(reason);
+        else Route();
+    }
+
+    /// <summary>The second half of the client's time is for the vote.</summary>
+    private void RetryLater(RefusalReason reason)
+    {
+        _refusals = null;
+        _retryAt = Shard.Now + RetryPause;
+        if (!Refusals.IsBrief(reason) || Shard.Now >= (StartedAt + EndsAt) / 2) GiveUp(reason);
+    }
+
+    private void GiveUp(RefusalReason reason)
+    {
+        End(new WriteOutcome.NoCoordinator(NoCoordinatorReason.Refused, reason));
+        if (Origin is not null) Reply(new CoordinationMessage.NotTaken(Origin.Call, reason));
+        else if (MayRunPlain && !Refusals.IsBrief(reason)) MakePlain(Command, Client!);
+        else Client!.Send(Undecided(reason));
+    }
+
+    private WriteReply.Unavailable Undecided(RefusalReason reason)
+    {
+        var cause = reason switch
+        {
+            _ when !acceptors.HasMajority => $"only {acceptors.Reachable.Count()} can be reached",
+            _ when Shard.IsProvisional => "this node has never reached its other seeds",
+            RefusalReason.Busy => "they are too slow, or busy with other decisions such as long scripts",
+            RefusalReason.StorageUnavailable => "a disk accepts no writes",
+            _ => "too few can vote. After a change of the ring or a lost disk, they must first reach every member. Run gossip doctor",
+        };
+        var majority = $"{acceptors.Majority} of {string.Join(", ", acceptors.Nodes)}";
+        return new($"Nothing was changed: this request needs a majority ({majority}), but {cause}.", WriteReplies.RetryAfter);
+    }
+
+    private void MakePlain(WriteCommand plain, IReply<WriteReply> client)
+    {
+        var left = EndsAt - Shard.Now > RetryPause ? EndsAt - Shard.Now : RetryPause;
+        Shard.Enqueue(Hosted.Address, new MadePlain(plain with { Deciding = Deciding.Never, Timeout = left }, client));
+    }
+
+    private void Succeed(int copies, bool isShort)
+    {
+        WriteOutcome outcome = new WriteOutcome.Written(copies, copies, copies, isShort);
+        if (_result.Staged.IsIdDropped)
+        {
+            Parts.DroppedIds.Add(Key, Shard.Now);
+            outcome = WithDroppedId(outcome);
+        }
+
+        Succeed(new(Origin?.Call ?? Number, outcome, _result.Clock, _result.State));
+    }
+
+    private void Succeed(CoordinationMessage.Relayed result)
+    {
+        End(result.Outcome);
+        Relayed = result;
+        var written = (WriteReply.Written)WriteReplies.For(this, result.Outcome, Shard);
+        if (Origin is not null)
+            Reply(Replies is null ? result : new CoordinationMessage.RelayedReplies(Origin.Call, result.Outcome, result.Clock, Replies));
+        else if (result.State is { } state) Parts.Work.StartRead(slicer => ReplyWithValue(written, state, slicer), state.Bytes.Length);
+        else Reply(written);
+    }
+
+    private async Sliced ReplyWithValue(WriteReply.Written written, Record state, Slicer slicer)
+    {
+        var key = await WriteReplies.Read(state, slicer);
+        Reply(written with { Value = key.Value, ExpiresAt = key.ExpiresAt });
+    }
+}

@@ -1,0 +1,110 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Rounds;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>Where votes are counted: brings one request of a proposer to a majority of the acceptors, including the own one.</summary>
+internal sealed class VoteRound : IRoundReplica
+{
+    // A slow rate for network and disk. Repeating a large proposal sooner would only delay the first copy.
+    private const double BytesPerSecondMin = 2 << 20;
+
+    private static readonly TimeSpan ResendAfterMin = TimeSpan.FromMilliseconds(50);
+
+    // Changes that an acceptor has reported may have been lost with its disk.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    private readonly ConsensusParts _parts;
+    private readonly HostedReplica _hosted;
+    private readonly Electorate _acceptors;
+    private readonly Round _others;
+    private readonly Dictionary<NodeName, Vote> _votes = [];
+    private Dictionary<NodeName, RefusalReason>? _refusals;
+
+    /// <param name="parts">The parts of the shard.</param>
+    /// <param name="hosted">The replica.</param>
+    /// <param name="acceptors">The acceptors.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="preferred">The acceptors to ask at first; null for all. The others are asked if these do not answer soon.</param>
+    public VoteRound(ConsensusParts parts, HostedReplica hosted, Electorate acceptors, VoteRequest request, NodeName[]? preferred)
+    {
+        _parts = parts;
+        _hosted = hosted;
+        _acceptors = acceptors;
+        Request = request;
+
+        var shard = parts.Shard;
+        var transferTime = TimeSpan.FromSeconds(BytesOf(request, hosted) / BytesPerSecondMin);
+        var terms = new RoundTerms
+        {
+            Needed = parts.Rules.VotesNeeded(request, acceptors.Majority) - 1,
+            HedgeAfter = preferred is null ? TimeSpan.Zero : ResendAfterMin + transferTime,
+            ResendAfter = ResendAfterMin + transferTime,
+            BacksOff = true,
+            Patience = Patience + transferTime,
+            FetchesInto = request.Step is VoteStep.Prepare or VoteStep.Barrier ? this : null,
+        };
+        var others = (preferred ?? []).Union(acceptors.Nodes).Where(node => node != shard.Self);
+        _others = new Round(shard, others, terms, node => shard.Send(node, hosted.Address, request));
+    }
+
+    public VoteRequest Request { get; }
+
+    /// <summary>The other acceptors that have voted, the fastest first.</summary>
+    public NodeName[] Fastest => [.. _others.Answered];
+
+    /// <summary>The votes that count.</summary>
+    public IEnumerable<Vote> Votes => _votes.Where(vote => vote.Key == Self || _others.Counts(vote.Key)).Select(vote => vote.Value);
+
+    public bool IsWon => _votes.ContainsKey(Self) && _others.IsWon;
+
+    /// <summary>Why the round cannot be won; null while it can.</summary>
+    public RefusalReason? Failure
+    {
+        get
+        {
+            if (_refusals is { } refusals && IsLostBy(refusals)) return refusals.Values.MinBy(Refusals.SeverityOf);
+            return _others.IsOverdue ? RefusalReason.Busy : null;
+        }
+    }
+
+    private NodeName Self => _parts.Shard.Self;
+
+    /// <summary>The own acceptor is asked once and first, so a node that has lost its vote with its disk finds it here.</summary>
+    public void Begin()
+    {
+        _parts.Shard.Send(Self, _hosted.Address, Request);
+        _others.Continue();
+    }
+
+    /// <summary>Asks the acceptors that have not answered, and fetches what the others have, if it is time for that.</summary>
+    public void Continue() => _others.Continue();
+
+    public void Receive(NodeName from, Vote vote)
+    {
+        _votes.TryAdd(from, vote);
+        _others.Receive(from, vote.Clock);
+    }
+
+    public void Refused(NodeName from, RefusalReason reason)
+    {
+        _refusals ??= [];
+        _refusals[from] = reason;
+    }
+
+    bool IRoundReplica.HasAll(DotSet clock) => _parts.Rules.CountsClock(Request.Step, _hosted.HasAll(clock));
+
+    void IRoundReplica.Pull(NodeName peer) => _hosted.Pull(peer);
+
+    /// <summary>The size of the proposal that travels. To a prepare, the acceptors probably answer with the same slot as the own.</summary>
+    private static long BytesOf(VoteRequest request, HostedReplica hosted)
+    {
+        var ballot = request.Step == VoteStep.Prepare ? hosted.Replica.Ballots.Of(request.Ballot.Type) : request.Ballot;
+        return ballot?.Slot?.Records.Sum(record => (long)record.Bytes.Length) ?? 0;
+    }
+
+    private bool IsLostBy(Dictionary<NodeName, RefusalReason> refusals) =>
+        refusals.ContainsKey(Self) || _acceptors.Reachable.Except(refusals.Keys).Count() < _acceptors.Majority;
+}

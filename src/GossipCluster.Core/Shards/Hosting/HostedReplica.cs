@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Rounds;
+
+namespace GossipCluster.Core.Shards.Hosting;
+
+/// <summary>One replica of a shard: its address, its protocol, and the nodes that can serve its requests.</summary>
+/// <remarks>What a part records about a replica stays in that part.</remarks>
+internal sealed class HostedReplica : IReplicaHost, IRoundReplica
+{
+    private readonly ShardContext _shard;
+    private readonly HintRoom _hintRoom;
+    private readonly IRepairRate _rate;
+    private Candidates[]? _regions;
+
+    public HostedReplica(ShardContext shard, ReplicaAddress address, Replica replica, HintRoom hintRoom, IRepairRate rate)
+    {
+        _shard = shard;
+        _hintRoom = hintRoom;
+        _rate = rate;
+        Address = address;
+        Protocol = shard.Rules.ProtocolFor(shard.Self, replica, this, shard.Random, shard.Options.Replication);
+    }
+
+    public ReplicaAddress Address { get; }
+
+    public ReplicaProtocol Protocol { get; }
+
+    public Replica Replica => Protocol.Replica;
+
+    /// <summary>The ring for which the disk records the replica as synced.</summary>
+    public SyncedRing SyncedOnDisk { get; set; } = SyncedRing.None;
+
+    /// <summary>
+    /// True if this node was a primary and still holds the data from that time. The data is handed off as a whole and does not count as
+    /// hints.
+    /// </summary>
+    public bool WasPrimary => !Protocol.IsPrimary && SyncedOnDisk != SyncedRing.None;
+
+    /// <summary>True if the replica holds data, durable or still being written.</summary>
+    public bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending || Protocol.Commit.IsPaused;
+
+    /// <summary>True if the replica keeps writes for unreachable primaries, or data from when it was a primary.</summary>
+    public bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;
+
+    /// <summary>The nodes that can take part in a request. A member is unreachable until this node has a message from it.</summary>
+    public Candidates Candidates => Regions[0];
+
+    /// <summary>The <see cref="Candidates"/> of each region, beginning with the own one.</summary>
+    public Candidates[] Regions => _regions ??= [.. _shard.Rules.RegionsFor(_shard.Self, PreferenceList).Select(FindCandidates)];
+
+    long IReplicaHost.RefusedUpTo => _shard.RefusedUpTo;
+
+    TimeSpan IReplicaHost.RetryWindow => _shard.View.RetryWindow;
+
+    long IReplicaHost.OldestRunningId => _shard.Parts.Min(part => part.OldestRunningId(this));
+
+    bool IReplicaHost.SendsEarly => _shard.Options.SendEarly;
+
+    TimeSpan IRoundHost.Now => _shard.Now;
+
+    private PreferenceList PreferenceList => _shard.View.Ring.PreferenceList(Address.Partition);
+
+    public bool HasAll(DotSet clock) => Replica.HasAll(clock);
+
+    /// <inheritdoc cref="IRepairRate.Pull"/>
+    public void Pull(NodeName peer) => _rate.Pull(this, peer);
+
+    /// <summary>The ring or the reachable nodes have changed.</summary>
+    public void ForgetCandidates() => _regions = null;
+
+    bool IRoundHost.Reaches(NodeName node) => _shard.Reaches(node);
+
+    IEnumerable<NodeName> IReplicaHost.FindDeparted() => _shard.FindDeparted();
+
+    bool IReplicaHost.IsLongAway(NodeName node) => _shard.IsLongAway(node);
+
+    bool IReplicaHost.Can(NodeName peer, Capability capability) => _shard.View.Can(peer, capability);
+
+    bool IReplicaHost.RefusesHints() => _hintRoom.Refuses(this);
+
+    bool IReplicaHost.MayRequest(NodeName peer, bool isTransfer) => _rate.MayRequest(this, peer, isTransfer);
+
+    void IReplicaHost.Send(NodeName to, PeerMessage message) => _shard.Effects.Send(to, Address, message);
+
+    void IReplicaHost.Persist(Batch batch) => _shard.Effects.Persist(Address, batch);
+
+    void IReplicaHost.Report(ReplicaEffect effect) => _shard.Enqueue(Address, effect);
+
+    void IReplicaHost.AtEndOfTurn(ITurnEnd part) => _shard.AtEndOfTurn.Enqueue(part);
+
+    private Candidates FindCandidates(ImmutableArray<NodeName> members) =>
+        Candidates.Of(_shard.Self, members, Address.N, members.Where(member => !_shard.Reaches(member)).ToHashSet());
+}
+
+/// <summary>Limits the rate at which replicas request repairs.</summary>
+internal interface IRepairRate
+{
+    /// <inheritdoc cref="IReplicaHost.MayRequest"/>
+    bool MayRequest(HostedReplica hosted, NodeName node, bool isTransfer);
+
+    /// <summary>Starts a sync that a client waits for. For a short time, none of its parts waits for the rate.</summary>
+    void Pull(HostedReplica hosted, NodeName node);
+}

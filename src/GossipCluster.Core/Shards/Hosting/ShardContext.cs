@@ -1,0 +1,182 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Rounds;
+
+namespace GossipCluster.Core.Shards.Hosting;
+
+/// <summary>What all parts of a shard share: its identity, its view of the cluster, the time, and the queue of effects.</summary>
+/// <remarks>The wall clocks of nodes may differ. <paramref name="random"/> returns random 64-bit numbers.</remarks>
+internal sealed class ShardContext(
+    NodeName self, int index, int count, ShardOptions options, IShardEffects effects, Func<DateTimeOffset> wallClock, Func<ulong> random)
+    : IRoundHost
+{
+    /// <summary>While clients are busy, audits and invariant checks run one step in this many ticks.</summary>
+    public const int LoadedTicksPerStep = 8;
+
+    // With more requests than this, clients count as busy.
+    private const int SlackRequestsMax = 64;
+
+    // After this time, a removed node that cannot be reached counts as gone with its data.
+    private static readonly TimeSpan DepartedPatience = TimeSpan.FromMinutes(10);
+
+    // After this time, nobody waits for a member before expired data is deleted.
+    private static readonly TimeSpan AbsentPatience = TimeSpan.FromHours(1);
+
+    // Random, so that a late answer to an earlier incarnation of the node does not match a request of this one. The shift leaves room to
+    // count up.
+    private ulong _numbers = random() >> 2;
+    private readonly Dictionary<NodeName, TimeSpan> _reachedAt = [];
+    private long _refusedUpTo;
+
+    public NodeName Self { get; } = self;
+
+    /// <summary>This shard hosts the partitions whose number modulo <see cref="Count"/> equals this.</summary>
+    public int Index { get; } = index;
+
+    /// <summary>How many shards the node has.</summary>
+    public int Count { get; } = count;
+
+    public ShardOptions Options { get; } = options;
+
+    public IShardEffects Effects { get; } = effects;
+
+    /// <summary>All parts of the shard, in their order.</summary>
+    public List<ShardPart> Parts { get; } = [];
+
+    /// <inheritdoc cref="ShardPart.RequestCount"/>
+    public int RequestCount
+    {
+        get
+        {
+            var requests = 0;
+            foreach (var part in Parts) requests += part.RequestCount;
+            return requests;
+        }
+    }
+
+    /// <summary>True while clients are so busy that work in the background must slow down.</summary>
+    public bool IsLoaded => RequestCount > SlackRequestsMax;
+
+    /// <summary>Effects that wait until the current step has ended.</summary>
+    public Queue<(ReplicaAddress Replica, ShardEffect Effect)> Queue { get; } = new();
+
+    /// <summary>Parts that wait for the end of the turn.</summary>
+    public Queue<ITurnEnd> AtEndOfTurn { get; } = new();
+
+    public Func<ulong> Random { get; } = random;
+
+    /// <summary>For register timestamps, expired ids, daily windows and reports only.</summary>
+    public DateTimeOffset WallClock => wallClock();
+
+    /// <summary>Writes with ids from before then are refused. In milliseconds since 1970 UTC.</summary>
+    /// <remarks>
+    /// Nodes rely on it, so it never decreases, whatever happens to the clock or to the time for retries. But a node that has met no peer
+    /// has told nobody, and its clock may still be corrected.
+    /// </remarks>
+    public long RefusedUpTo
+    {
+        get
+        {
+            var upTo = Math.Max(_refusedUpTo, (WallClock - View.RetryWindow).ToUnixTimeMilliseconds());
+            var isBinding = _refusedUpTo > 0 || Reachable.Count > 0 || View.Ring.Members.Length == 1;
+            if (isBinding) _refusedUpTo = upTo;
+            return upTo;
+        }
+    }
+
+    /// <summary>The rules of coordination. Only the simulator replaces them.</summary>
+    public ShardRules Rules { get; init; } = ShardRules.Default;
+
+    /// <summary>The monotonic time of the current input.</summary>
+    public TimeSpan Now { get; set; }
+
+    public ShardView View
+    {
+        get;
+        set
+        {
+            field = value;
+            CanDecide = value.Lacking(Capability.Decisions).IsEmpty;
+            HasOlderCounters = value.HasOlderCounters();
+            LacksTimedCovers = value.HasMemberWithout(Capability.TimedCovers);
+        }
+    } = new UnknownCluster(self);
+
+    /// <summary>False while a member has a version that does not vote.</summary>
+    public bool CanDecide { get; private set; }
+
+    /// <inheritdoc cref="ShardView.HasOlderCounters"/>
+    public bool HasOlderCounters { get; private set; }
+
+    /// <summary>True while a member lacks <see cref="Capability.TimedCovers"/>.</summary>
+    public bool LacksTimedCovers { get; private set; }
+
+    /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
+    public ReplicaId? Identity { get; set; }
+
+    public bool HasIdentity => Identity is not null;
+
+    /// <inheritdoc cref="ShardView.IsProvisional"/>
+    public bool IsProvisional => Rules.IsProvisional(View);
+
+    /// <summary>Nodes that this node's links can reach.</summary>
+    public HashSet<NodeName> Reachable { get; } = [];
+
+    /// <summary>False while this node's disk accepts no writes. <see cref="DiskTrouble"/> then explains the reason to people.</summary>
+    public bool DiskTakesWrites { get; set; } = true;
+
+    public string DiskTrouble { get; set; } = string.Empty;
+
+    public bool Reaches(NodeName node) => node == Self || Reachable.Contains(node);
+
+    /// <summary>Adds to the context of a write what holds for all writes at this moment.</summary>
+    public WriteContext Complete(in WriteContext context) => context with
+    {
+        Now = WallClock,
+        HasOlderMembers = HasOlderCounters,
+        LacksTimedCovers = LacksTimedCovers,
+        RefusedUpTo = RefusedUpTo,
+    };
+
+    public void Enqueue(ReplicaAddress replica, ShardEffect effect) => Queue.Enqueue((replica, effect));
+
+    /// <summary>Sends a message to another node, or to this one.</summary>
+    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
+    {
+        if (to == Self) Enqueue(replica, new OwnMessage(message));
+        else Effects.Send(to, replica, message);
+    }
+
+    /// <summary>Returns the nodes that were removed from the ring, and from which data may still arrive.</summary>
+    public IEnumerable<NodeName> FindDeparted()
+    {
+        foreach (var node in View.Departed)
+        {
+            if (node != Self && AwayFor(node) < DepartedPatience) yield return node;
+        }
+    }
+
+    /// <summary>True if a node has not been reachable for an hour.</summary>
+    public bool IsLongAway(NodeName node) => AwayFor(node) >= AbsentPatience;
+
+    /// <summary>How long a node has not been reachable, as far as this was asked before.</summary>
+    public TimeSpan AwayFor(NodeName node)
+    {
+        if (Reachable.Contains(node)) _reachedAt[node] = Now;
+        else _reachedAt.TryAdd(node, Now);
+        return Now - _reachedAt[node];
+    }
+
+    /// <summary>Returns a number for a request or a call. It is unique across all incarnations of the node.</summary>
+    public ulong NextNumber() => ++_numbers;
+
+    public bool Owns(ReplicaAddress replica) => replica.Partition % Count == Index;
+
+    public bool IsPrimary(ReplicaAddress replica, NodeName node) => View.Ring.PreferenceList(replica.Partition).IsPrimary(node, replica.N);
+}
+
+/// <summary>A message that this node has sent to itself.</summary>
+internal sealed record OwnMessage(CoordinationMessage Message) : ShardEffect;

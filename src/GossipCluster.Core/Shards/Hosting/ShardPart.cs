@@ -1,0 +1,64 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Hosting;
+
+/// <summary>One feature of a shard, with its own state. The shard passes each event to all parts, in the order of their creation.</summary>
+/// <remarks>A part calls only parts that were created before it. It reaches later ones through effects: see <see cref="Routes"/>.</remarks>
+internal abstract class ShardPart
+{
+    /// <summary>True while the part needs <see cref="Tick"/>.</summary>
+    public virtual bool IsBusy => false;
+
+    /// <summary>How many requests of clients wait for this part. They count against the shard's limit.</summary>
+    public virtual int RequestCount => 0;
+
+    /// <summary>Names the messages and effects that the part handles.</summary>
+    public virtual void AddRoutes(Routes routes)
+    {
+    }
+
+    /// <summary>The facts that were on disk at the start.</summary>
+    public virtual void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
+    {
+    }
+
+    /// <summary><see cref="ShardContext.View"/> has changed.</summary>
+    public virtual void ViewChanged(ShardView before)
+    {
+    }
+
+    /// <summary><see cref="ShardContext.Reachable"/> has changed.</summary>
+    public virtual void ReachabilityChanged(NodeName node, bool isReachable)
+    {
+    }
+
+    /// <summary>A batch of a replica is on disk.</summary>
+    public virtual void Durable(HostedReplica hosted, Batch batch)
+    {
+    }
+
+    /// <summary>None of a replica's pending changes are on disk, for certain.</summary>
+    public virtual void Lost(HostedReplica hosted)
+    {
+    }
+
+    /// <summary>Called every 20 ms while any part is busy.</summary>
+    public virtual void Tick()
+    {
+    }
+
+    /// <summary>Called every <see cref="RepairOptions.SyncInterval"/>.</summary>
+    public virtual void Check()
+    {
+    }
+
+    /// <summary>Called with each check, and at once when the ring changes or a node returns. A ring is known.</summary>
+    public virtual void Review()
+    {
+    }
+
+    /// <inheritdoc cref="IReplicaHost.OldestRunningId"/>
+    public virtual long OldestRunningId(HostedReplica hosted) => long.MaxValue;
+}

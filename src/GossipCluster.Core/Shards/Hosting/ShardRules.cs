@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Hosting;
+
+/// <summary>The rules by which a shard coordinates reads and writes, each in one place.</summary>
+/// <remarks>Virtual only for the simulator, which breaks them one by one to prove that it detects each break.</remarks>
+internal class ShardRules
+{
+    /// <summary>The unbroken rules.</summary>
+    public static readonly ShardRules Default = new();
+
+    /// <summary>The protocol of a replica with its peers, which implements rules 1 to 8.</summary>
+    public virtual ReplicaProtocol ProtocolFor(
+        NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options) =>
+        new(self, replica, host, random, options, ReplicaRules.Default);
+
+    /// <summary>A request counts only the nodes of one region, and that is the own one if it can serve the request.</summary>
+    public virtual IEnumerable<ImmutableArray<NodeName>> RegionsFor(NodeName self, PreferenceList list) => list.RegionsFor(self);
+
+    /// <summary>Other regions get every write at once.</summary>
+    public virtual bool Relays => true;
+
+    /// <summary>A gateway fetches what its region lacks, because a relay may be lost.</summary>
+    public virtual bool FetchesFromRegions => true;
+
+    /// <summary>Outside the home, a request waits for its own region both before and after it is decided.</summary>
+    public virtual bool AwaitsRegion(bool isOutsideHome, bool isDecided) => isOutsideHome;
+
+    /// <summary>The options of a write's coordination.</summary>
+    public virtual WriteOptions OptionsFor(in WriteOptions options) => options;
+
+    /// <summary>The options of a read's coordination.</summary>
+    public virtual ReadOptions OptionsFor(in ReadOptions options) => options;
+
+    /// <summary>A forwarded write starts in time or not at all. Later, the sender may have asked another node.</summary>
+    public virtual bool MayBegin(TimeSpan now, TimeSpan beginBy) => now < beginBy;
+
+    /// <summary>A synced primary whose queue is full is only busy. Any other reason would let a fallback coordinate the write instead.</summary>
+    public virtual RefusalReason WhenQueueIsFull => RefusalReason.Busy;
+
+    /// <summary>A write that several nodes may coordinate has an id, so that it takes effect once.</summary>
+    public virtual bool GivesIds => true;
+
+    /// <summary>What the client has seen of the key. A remove waits until the replica has seen it too.</summary>
+    public virtual DotSet? ContextOf(HostedReplica hosted, ulong request, DotSet? observed) => observed;
+
+    /// <summary>
+    /// An answer counts as an acknowledgement only if the receiver also has the key's earlier writes: rule 8 (causal order).
+    /// </summary>
+    public virtual bool Counts(bool hasPast) => hasPast;
+
+    /// <summary>An early copy includes all changes of its key in the batch: rule 8 (causal order).</summary>
+    public virtual IEnumerable<LogEntry> SentEarly(List<LogEntry> ofKey) => ofKey;
+
+    /// <summary>While the ring changes, a copy counts as a primary's only if readers would ask that node.</summary>
+    public virtual bool IsContested(bool isRingConfirmed, long ringVersion, long requestRingVersion) => !isRingConfirmed || ringVersion != requestRingVersion;
+
+    /// <summary>What a replica lacks is evidence only if the replica is up to date and sees the reader's ring.</summary>
+    public virtual bool IsBehind(ReplicaProtocol protocol, long requestRingVersion) =>
+        !(protocol.IsPrimary && protocol.Role.IsUpToDate && protocol.Watermarks.RingVersion == requestRingVersion);
+
+    /// <summary>Redis commands run only on a replica that has everything that a read quorum has.</summary>
+    public virtual DotSet ClockBeforeCommands(DotSet ofQuorum) => ofQuorum;
+
+    /// <summary>A command shares only a barrier that has not asked yet. An earlier answer could miss an acknowledged write.</summary>
+    public virtual bool MayShareBarrier(bool hasAsked) => !hasAsked;
+
+    /// <summary>Replicas with equal digests have equal states of a key.</summary>
+    public virtual UInt128 DigestOf(in KeySnapshot snapshot) => snapshot.Digest;
+
+    /// <summary>A read with a context token must have seen everything that the token covers.</summary>
+    public virtual bool Covers(DotSet read, DotSet token) => read.Dominates(token);
+
+    /// <summary>Read repair fills only primaries that lack something.</summary>
+    public virtual bool MayRepair(bool isLackingPrimary) => isLackingPrimary;
+
+    /// <summary>A remove is applied although its node could not get everything that its context covers (docs/design.md#0035).</summary>
+    public virtual bool AcceptsUnseen => true;
+
+    /// <summary>
+    /// If the number of a feed part does not follow the previous one, a part was lost. The feed then resumes from its last position.
+    /// </summary>
+    public virtual bool IsNextPart(int last, int number) => number == last + 1;
+
+    /// <summary>The schedule syncs with every peer in its turn.</summary>
+    public virtual bool SyncsWith(NodeName peer) => true;
+
+    /// <summary>Summaries are equal only if the clocks are.</summary>
+    public virtual DotSet Summarized(DotSet clock) => clock;
+
+    /// <summary>An offer of hints may be lost, so it is repeated until they have arrived.</summary>
+    public virtual bool RepeatsOffers => true;
+
+    /// <summary>A request that had to wait for the pace is made when there is room.</summary>
+    public virtual bool IsMadeLater => true;
+
+    /// <summary>A node that stops has handed off a replica only when all reachable primaries have what it had.</summary>
+    public virtual bool IsDrained(int lackingCount) => lackingCount == 0;
+
+    /// <inheritdoc cref="ShardView.IsProvisional"/>
+    public virtual bool IsProvisional(ShardView view) => view.IsProvisional;
+
+    /// <summary>A primary uses and confirms rights to limits only after its census.</summary>
+    public virtual bool MayUseRights(bool hasFinishedCensus) => hasFinishedCensus;
+
+    /// <summary>So many other primaries must confirm new rights that they are a majority together with this one.</summary>
+    public virtual int VotesNeeded(int otherPrimaries) => (otherPrimaries + 1) / 2;
+
+    /// <summary>A confirmation counts once this replica has what the other primary had, including the requests of other nodes.</summary>
+    public virtual bool CountsVote(bool hasItsData) => hasItsData;
+
+    /// <summary>A decrement of a limit must survive the loss of a disk.</summary>
+    public virtual int CopiesOfDecrement => 2;
+
+    /// <summary>Rights end with their ring, so a node that sees another ring cannot acknowledge a decrement.</summary>
+    public virtual bool CountsForDecrement(long ringVersion, long? rightsRing) => ringVersion == rightsRing;
+
+    /// <summary>A fallback accepts no more hints beyond its limit.</summary>
+    public virtual bool AreHintsFull(long bytes, long bytesMax) => bytes >= bytesMax;
+}

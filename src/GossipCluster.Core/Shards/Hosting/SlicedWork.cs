@@ -1,0 +1,102 @@
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Hosting;
+
+/// <summary>Runs long work in slices, so that other requests are served in between.</summary>
+/// <remarks>
+/// Each kind of work has a queue, so that none waits for another kind. Rewrites and reads run one after another, so that the first ones
+/// end early. Changes take turns, so that a short one does not wait for a long one. So do walks, because each must show its peer that it is still running.
+/// </remarks>
+internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : ShardPart
+{
+    // A few seconds of work. In a longer queue, reads would time out before their turn.
+    private const long ReadBytesMax = 512 << 20;
+
+    private readonly Queue<Job> _rewrites = new();
+    private readonly Queue<Job> _changes = new();
+    private readonly Queue<Job> _walks = new();
+    private readonly Queue<Job> _reads = new();
+    private long _readBytes;
+
+    public override bool IsBusy => RequestCount + _rewrites.Count + _changes.Count > 0;
+
+    /// <summary>The number of jobs that a client is waiting for.</summary>
+    public override int RequestCount => _reads.Count + _walks.Count;
+
+    /// <summary>True if new reads of large keys must be refused.</summary>
+    public bool IsFull => _readBytes >= ReadBytesMax;
+
+    public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.RunSlices>((at, _) => AddChange(replicas[at.Replica]));
+
+    public override void Tick() => Step();
+
+    /// <summary>True if a state of this size is read in slices.</summary>
+    public bool IsLarge(long bytes) => bytes >= shard.Options.Replica.LargeKeyBytes;
+
+    /// <summary>Queues work on a large key of this size. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
+    public void AddRead(Func<Slicer, Sliced> work, long bytes, TimeSpan endsAt) => Add(_reads, new Job(Waiting(work), bytes, endsAt));
+
+    /// <summary>Starts work on a key that may be large, and queues what remains after the first slice.</summary>
+    public void StartRead(Func<Slicer, Sliced> work, long bytes) => Start(_reads, work, bytes, TimeSpan.MaxValue);
+
+    /// <summary>Queues work that reads all keys of a partition. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
+    public void AddWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Add(_walks, new Job(Waiting(work), 0, endsAt));
+
+    /// <summary>Starts work of a change feed or an audit. It takes turns with the changes, and does not count as a request.</summary>
+    public void StartBackground(Func<Slicer, Sliced> work) => Start(_changes, work, 0, TimeSpan.MaxValue);
+
+    /// <summary>Like <see cref="AddWalk"/>, but runs the first slice now.</summary>
+    public void StartWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Start(_walks, work, 0, endsAt);
+
+    /// <summary>Queues the paused work of a replica, for which its writes wait. A rewrite may change all of its keys.</summary>
+    public void AddChange(HostedReplica hosted)
+    {
+        Add(hosted.Replica.Pending.IsRewriting ? _rewrites : _changes, new Job(Waiting(Run), 0, TimeSpan.MaxValue));
+
+        async Sliced Run(Slicer slicer)
+        {
+            while (hosted.Protocol.Commit.RunSlice()) await slicer.EndSlice();
+        }
+    }
+
+    /// <summary>Runs one slice of each kind.</summary>
+    public void Step()
+    {
+        Step(_rewrites);
+        if (Step(_changes)) _changes.Enqueue(_changes.Dequeue());
+        if (Step(_walks)) _walks.Enqueue(_walks.Dequeue());
+        Step(_reads);
+    }
+
+    /// <summary>Runs a slice of the first job. Returns true if that job has more.</summary>
+    private bool Step(Queue<Job> jobs)
+    {
+        if (!jobs.TryPeek(out var first)) return false;
+        if (first.EndsAt > shard.Now && first.Slicer.RunSlice()) return true;
+        _readBytes -= jobs.Dequeue().Bytes;
+        return false;
+    }
+
+    private void Start(Queue<Job> jobs, Func<Slicer, Sliced> work, long bytes, TimeSpan endsAt)
+    {
+        var slicer = new Slicer(shard.Options.Replica.SliceBytes).Reset(shard.Options.Replica.LargeKeyBytes);
+        if (!work(slicer).IsCompleted) Add(jobs, new Job(slicer, bytes, endsAt));
+    }
+
+    private void Add(Queue<Job> jobs, Job job)
+    {
+        jobs.Enqueue(job);
+        _readBytes += job.Bytes;
+    }
+
+    /// <summary>Returns a slicer whose next slice starts the work.</summary>
+    private Slicer Waiting(Func<Slicer, Sliced> work)
+    {
+        var slicer = new Slicer(shard.Options.Replica.SliceBytes);
+        slicer.EndSlice().OnCompleted(() => _ = work(slicer));
+        return slicer;
+    }
+
+    private readonly record struct Job(Slicer Slicer, long Bytes, TimeSpan EndsAt);
+}

@@ -1,0 +1,84 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Core.Shards.Limits;
+
+/// <summary>Admits writes to limits. A decrement waits in the <see cref="Escrow"/> until this node has the rights.</summary>
+internal sealed class LimitAdmission(ShardContext shard, Census census, Escrow escrow) : Admission
+{
+    private static readonly WriteReply Provisional = new WriteReply.Unavailable(
+        "The limit was not changed: this node has never reached its other seeds, which may have sold the stock. "
+        + "Start them, or start this node without other seeds if it is the only one.", WriteReplies.RetryAfter);
+
+    // For each admitted write: the ring in which this node may use rights, or null if it may not.
+    private readonly Dictionary<KeyRequest, long?> _rightsRings = [];
+
+    public override WriteReply? Refuse(WriteCommand command) => NeedsState(command) && shard.IsProvisional ? Provisional : null;
+
+    /// <summary>A decrement needs two disks. A delete or a touch needs a majority, so that nobody gets rights to an ended limit.</summary>
+    public override void Plan(WriteCommand command, ref WriteQuorum quorum, ref WriteOptions options)
+    {
+        if (command.Type != DataType.Limit) return;
+        var list = shard.View.Ring.PreferenceList(shard.View.Ring.PartitionOf(command.Key.Hash));
+        options = options with { NeedsState = NeedsState(command) };
+        if (command.Operation is not Operation.ChangeLimit) quorum = RegionQuorums.WithMajorityOfAll(list, shard.Self, quorum);
+        else if (command.Operation.Takes > 0) quorum = RegionQuorums.WithDisks(list, shard.Self, quorum, shard.Rules.CopiesOfDecrement);
+    }
+
+    public override bool Admits(KeyRequest request)
+    {
+        if (request.Operation is not Operation.ChangeLimit change) return true;
+
+        // The quorum was chosen for the ring at the start of the write.
+        if (change.Takes > 0 && request.RingVersion != shard.View.Ring.Version)
+        {
+            request.Resume(RefusalReason.Busy);
+            return false;
+        }
+
+        _rightsRings[request] = census.RingOf(request.Hosted);
+        if (change.By > 0)
+            request.Id ??= WriteId.OfNode(Math.Max(shard.WallClock.ToUnixTimeMilliseconds(), shard.RefusedUpTo + 1), shard.Random());
+        return true;
+    }
+
+    public override void Amend(KeyRequest request, ref WriteContext context)
+    {
+        if (request.Operation is Operation.ChangeLimit) context = context with { RightsRing = RightsRingOf(request) };
+    }
+
+    public override OperationError? Refused(KeyRequest request, OperationError error)
+    {
+        if (error.Problem != OperationProblem.LimitReached) return error;
+        var shortage = escrow.ShortageOf(request);
+        if (shortage is null) escrow.Wait(request);
+        return shortage;
+    }
+
+    public override void Committed(KeyRequest write)
+    {
+        if (write.Operation.Takes > 0) escrow.Refill(write, RightsRingOf(write));
+        else if (write.Operation is Operation.ChangeLimit) escrow.Prefetch(write.Hosted, write.Key);
+    }
+
+    public override bool Counts(KeyRequest write, Stamp peer) =>
+        write.Operation.Takes == 0 || shard.Rules.CountsForDecrement(peer.RingVersion, RightsRingOf(write));
+
+    public override void Ended(KeyRequest request)
+    {
+        if (request.Operation is not Operation.ChangeLimit) return;
+        _rightsRings.Remove(request);
+        escrow.Forget(request);
+    }
+
+    private static bool NeedsState(WriteCommand command) =>
+        command.Type == DataType.Limit && command.Operation is not Operation.ChangeLimit { By: >= 0 };
+
+    private long? RightsRingOf(KeyRequest request) => _rightsRings.GetValueOrDefault(request);
+}

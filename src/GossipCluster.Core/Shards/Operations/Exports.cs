@@ -1,0 +1,158 @@
+using System.Collections.Immutable;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Rounds;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Operations;
+
+/// <summary>A part of an exported replica.</summary>
+/// <param name="Export">The number of the export, to ask for the next part.</param>
+/// <param name="Leaves">The hashes of all leaves of the replica's hash tree at that moment. Equal hashes mean equal keys and values.</param>
+/// <param name="Changed">The leaves whose keys the export contains.</param>
+/// <param name="KeyCount">How many keys the export contains.</param>
+/// <param name="Chunk">Some keys, for <see cref="FrozenReplica.ValuesOf"/>; null if the export has none.</param>
+/// <param name="Next">The index of the first key of the next part; <paramref name="KeyCount"/> in the last part.</param>
+public sealed record ExportPart(ulong Export, ImmutableArray<UInt128> Leaves, ImmutableArray<int> Changed, int KeyCount, Record? Chunk, int Next);
+
+/// <summary>Copies replicas for backups: as they are at one moment, with everything that was acknowledged before the export began and that a reachable node has.</summary>
+/// <remarks>
+/// An export first asks every reachable member what it has of the partition, and begins when this replica has all of it. The state is frozen then, and
+/// sent in parts while the replica continues to change.
+/// </remarks>
+internal sealed class Exports(ShardContext shard, HostedReplicas replicas, SlicedWork work, Syncs syncs) : ShardPart
+{
+    /// <summary>How many exports a shard runs at once, at most. Each keeps old items in memory.</summary>
+    public const int CountMax = 4;
+
+    private const int PartBytesMax = 16 << 10;
+    private static readonly RoundTerms ClockTerms = new() { ResendAfter = TimeSpan.FromMilliseconds(500) };
+    private static readonly TimeSpan CatchUpPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ReaderPatience = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<ulong, Export> _exports = [];
+
+    public override bool IsBusy => _exports.Count > 0;
+
+    /// <summary>Starts an export. Replies with its first part; null if this node is not an up-to-date primary, cannot catch up in time, or runs too many exports.</summary>
+    /// <param name="request">Gets the reply.</param>
+    /// <param name="address">The replica.</param>
+    /// <param name="known">The leaves of an earlier export, which are left out if they have not changed. Empty for everything.</param>
+    public void Begin(IReply<ExportPart?> request, ReplicaAddress address, ImmutableArray<UInt128> known)
+    {
+        if (replicas.Find(address) is not { Protocol.Role: { IsPrimary: true, IsUpToDate: true } } hosted || _exports.Count >= CountMax)
+        {
+            request.Send(null);
+            return;
+        }
+
+        var question = new CoordinationMessage.ClockRequest(shard.NextNumber());
+        var clocks = new Round(shard, hosted.Protocol.Role.OtherMembers, ClockTerms, node => shard.Effects.Send(node, address, question));
+        var export = new Export(question.Call, request, hosted, known, clocks) { EndsAt = shard.Now + CatchUpPatience };
+        foreach (var compaction in hosted.Replica.Compactions.All()) export.Names.TryLearn(compaction, out _);
+        _exports.Add(export.Number, export);
+        FreezeIfComplete(export);
+    }
+
+    /// <summary>Replies with the next part of an export; null if it has ended.</summary>
+    public void Continue(IReply<ExportPart?> request, ulong number, int from)
+    {
+        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.KeyCount) work.StartWalk(slicer => Reply(export, request, from, slicer), TimeSpan.MaxValue);
+        else request.Send(null);
+    }
+
+    public override void AddRoutes(Routes routes) => routes.On<CoordinationMessage.ClockReply>(Received);
+
+    public override void Tick()
+    {
+        foreach (var export in _exports.Values.ToArray())
+        {
+            FreezeIfComplete(export);
+            if (shard.Now < export.EndsAt) continue;
+            _exports.Remove(export.Number);
+            if (!export.HasReplied) export.Request.Send(null);
+        }
+    }
+
+    private void Received(Arrival at, CoordinationMessage.ClockReply answer)
+    {
+        if (_exports.GetValueOrDefault(answer.Call) is not { IsFreezing: false } export) return;
+        foreach (var compaction in answer.IdCompactions) export.Names.TryLearn(compaction, out _);
+        export.Clocks.Receive(at.From, answer.Clock);
+
+        // The next period of the schedule fetches what that node has more.
+        if (!export.IsCovered) syncs.Of(export.Hosted, at.From).IsRequested = true;
+        FreezeIfComplete(export);
+    }
+
+    private void FreezeIfComplete(Export export)
+    {
+        if (export.IsFreezing) return;
+        export.Clocks.Continue();
+        if (!export.Clocks.IsWon || !export.IsCovered) return;
+
+        export.EndsAt = shard.Now + ReaderPatience;
+        work.StartWalk(
+            async slicer =>
+            {
+                // No client waits for this, so its first slice is no longer than the others.
+                await export.Freeze(slicer.Reset());
+                await Reply(export, export.Request, from: 0, slicer);
+            },
+            export.EndsAt);
+    }
+
+    private async Sliced Reply(Export export, IReply<ExportPart?> request, int from, Slicer slicer)
+    {
+        var (frozen, chunk, next) = (export.Frozen!, default(Record?), from);
+        if (from < frozen.KeyCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
+        (export.EndsAt, export.HasReplied) = (shard.Now + ReaderPatience, true);
+        if (next == frozen.KeyCount) _exports.Remove(export.Number);
+        request.Send(new ExportPart(export.Number, export.Leaves, export.Changed, frozen.KeyCount, chunk, next));
+    }
+
+    private sealed class Export(
+        ulong number, IReply<ExportPart?> request, HostedReplica hosted, ImmutableArray<UInt128> known, Round clocks)
+    {
+        public ulong Number { get; } = number;
+
+        /// <summary>The request for the first part.</summary>
+        public IReply<ExportPart?> Request { get; } = request;
+
+        public HostedReplica Hosted { get; } = hosted;
+
+        /// <summary>Asks the other members what they have.</summary>
+        public Round Clocks { get; } = clocks;
+
+        /// <summary>Translates retired replica ids, with the compactions that this node and the nodes that answered know.</summary>
+        public KeyReader Names { get; } = new();
+
+        public bool IsCovered => Names.Covers(Hosted.Replica.Clock, Clocks.Clock);
+
+        public TimeSpan EndsAt { get; set; }
+
+        /// <summary>True once the first part was sent.</summary>
+        public bool HasReplied { get; set; }
+
+        /// <summary>True once the state has been captured.</summary>
+        public bool IsFreezing => !Leaves.IsDefault;
+
+        /// <summary>The state; null until its keys are selected.</summary>
+        public FrozenReplica? Frozen { get; private set; }
+
+        public ImmutableArray<UInt128> Leaves { get; private set; }
+
+        public ImmutableArray<int> Changed { get; private set; }
+
+        /// <summary>Captures the state now, and selects its keys in slices.</summary>
+        public async Sliced Freeze(Slicer slicer)
+        {
+            Leaves = [.. Hosted.Replica.HashTree.Leaves];
+            Changed = [.. Enumerable.Range(0, Leaves.Length).Where(leaf => known.IsEmpty ? Leaves[leaf] != 0 : Leaves[leaf] != known[leaf])];
+            Frozen = await Hosted.Replica.Snapshots.FreezeVisible(Number, Changed.ToHashSet(), slicer);
+        }
+    }
+}

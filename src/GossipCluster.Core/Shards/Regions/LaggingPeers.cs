@@ -1,0 +1,58 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Core.Shards.Regions;
+
+/// <summary>The primaries of the own region that must catch up before their copies of one write count: rule 8 (causal order).</summary>
+/// <remarks>
+/// After a long cut, the gateway gets states of keys or a whole partition, which it cannot send as the past of a write. No other node of
+/// its region has them yet. So the write brings these nodes up to date and asks them again, instead of failing.
+/// </remarks>
+internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key key, CatchUpOffers offers)
+{
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(320);
+
+    private readonly HashSet<NodeName> _peers = [];
+    private TimeSpan _pause = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>When to ask them again; <see cref="TimeSpan.MaxValue"/> if there are none.</summary>
+    public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
+
+    /// <summary>A peer lacks the past of the write. False if the write does not wait for it.</summary>
+    public bool TryAdd(NodeName peer, DotSet clock)
+    {
+        var protocol = hosted.Protocol;
+        if (hosted.Regions.Length == 1 || !protocol.IsPrimary || !protocol.Role.LocalPrimaries.Contains(peer)) return false;
+        if (!hosted.Replica.IsLarge(key)) protocol.RepairPeer(peer, key, clock);
+        offers.Offer(hosted, peer);
+
+        if (_peers.Count == 0) DueAt = shard.Now + _pause;
+        _peers.Add(peer);
+        return true;
+    }
+
+    /// <summary>Removes and returns the peers to ask again now.</summary>
+    public NodeName[] TakeDue()
+    {
+        if (shard.Now < DueAt) return [];
+        NodeName[] due = [.. _peers];
+        _peers.Clear();
+        DueAt = TimeSpan.MaxValue;
+        if (_pause < PauseMax) _pause *= 2;
+        return due;
+    }
+}
+
+/// <summary>Asks <see cref="LaggingPeers"/> to sync, at most once an interval, because many writes may wait for the same sync.</summary>
+internal sealed class CatchUpOffers(ShardContext shard)
+{
+    private readonly Dictionary<(HostedReplica Hosted, NodeName Peer), TimeSpan> _nextAt = [];
+
+    public void Offer(HostedReplica hosted, NodeName peer)
+    {
+        if (shard.Now < _nextAt.GetValueOrDefault((hosted, peer))) return;
+        _nextAt[(hosted, peer)] = shard.Now + shard.Options.Repair.SyncInterval;
+        hosted.Protocol.Sync.Offer(peer);
+    }
+}

@@ -1,0 +1,90 @@
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Requests;
+
+/// <summary>Redis commands that change nothing: admit, run on the durable state of one replica, answer.</summary>
+internal sealed class CommandRead : KeyRequest
+{
+    private static readonly WriteOutcome Done = new WriteOutcome.Written(0, 0, 0, Short: false);
+
+    private readonly ReachableNodes _reachable;
+    private CoordinatorChoice _coordinator;
+
+    public CommandRead(RequestParts parts, HostedReplica hosted, WriteCommand command, Candidates nodes, in WriteOptions options)
+        : base(parts, hosted, command)
+    {
+        _reachable = new ReachableNodes(nodes);
+        _coordinator = new CoordinatorChoice(nodes, _reachable, options);
+    }
+
+    public override TimeSpan NextDeadline => _coordinator.NextDeadline;
+
+    public override void Advance(in WriteInput input)
+    {
+        if (input.Kind == WriteInputKind.ReachabilityChanged) _reachable.See(input.Node, input.Yes);
+        switch (_coordinator.Handle(input, Shard.Now))
+        {
+            case { Kind: WriteEffectKind.ForwardTo } forward:
+                Forward(forward.Node, forward.BeginBy);
+                break;
+            case { Kind: WriteEffectKind.StageLocally }:
+                Coordinate();
+                break;
+            case { Outcome: { } outcome }:
+                Answer(outcome);
+                break;
+            case null when Shard.Now >= _coordinator.Deadline:
+                Answer(new WriteOutcome.TimedOut(0));
+                break;
+        }
+    }
+
+    public override void Committed(ReplicaEffect.Committed committed) => Run();
+
+    protected override void Coordinate()
+    {
+        if (!Admit(refusal: null)) return;
+        Phase = RequestPhase.Staging;
+        if (Prerequisite.IsWaived || Hosted.HasAll(Prerequisite.Clock!)) Run();
+        else Hosted.Protocol.AwaitDurable(Number, Prerequisite.Clock!);
+    }
+
+    private void Run()
+    {
+        Phase = RequestPhase.Completing;
+        if (!Hosted.Replica.IsLarge(Key))
+        {
+            Finish(Read(Slicer.Unlimited).GetResult());
+            return;
+        }
+
+        Parts.LargeReads.TryAdd(Hosted, new Queue<CommandRead>());
+        var reads = Parts.LargeReads[Hosted];
+        reads.Enqueue(this);
+        if (reads.Count == 1) Parts.Work.StartWalk(RunLargeReads, TimeSpan.MaxValue);
+    }
+
+    /// <summary>The reads of a replica's large keys run one after another. Otherwise each would build the same index.</summary>
+    private async Sliced RunLargeReads(Slicer slicer)
+    {
+        for (var reads = Parts.LargeReads[Hosted]; reads.TryPeek(out var read); reads.Dequeue())
+        {
+            var result = read.Phase == RequestPhase.Ended ? default : await read.Read(slicer);
+            if (read.Phase != RequestPhase.Ended) read.Finish(result);
+        }
+    }
+
+    private Sliced<StageResult> Read(Slicer slicer) => Hosted.Protocol.Read(Key, (Operation.RunCommands)Operation, ContextNow(), slicer);
+
+    private void Finish(StageResult result)
+    {
+        Replies = result.Replies;
+        if (result.Error is { } error) RefusedHere(error);
+        else Answer(Done);
+    }
+}

@@ -1,0 +1,70 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Rounds;
+
+namespace GossipCluster.Core.Shards.Requests;
+
+/// <summary>Admits a request once its replica has fetched what the client or a read quorum has seen.</summary>
+internal sealed class ContextPulls(ShardContext shard) : Admission
+{
+    private static readonly RoundTerms Terms = new() { Patience = RepairPacing.PullTimeout };
+
+    private readonly List<Pull> _pulls = [];
+
+    public override bool IsBusy => _pulls.Count > 0;
+
+    public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, synced) => _pulls.RemoveAll(pull =>
+    {
+        if (pull.Request.Hosted.Address != at.Replica || synced.Request <= pull.RequestsBefore) return false;
+        pull.Round.Receive(synced.Peer, DotSet.Empty);
+        return TryEnd(pull);
+    }));
+
+    /// <summary>Requests the changes of a client's context from every member, and those of a barrier from the primaries.</summary>
+    public override OperationError? Refused(KeyRequest request, OperationError error)
+    {
+        if (error.Problem != OperationProblem.ContextNotSeen) return error;
+        var protocol = request.Hosted.Protocol;
+        var holders = request.Prerequisite.IsOfBarrier ? protocol.Role.LocalPrimaries : protocol.Role.OtherMembers;
+
+        // A fallback accepts no data from peers.
+        var round = new Round(shard, protocol.IsPrimary ? holders : [], Terms, request.Hosted.Pull);
+        var pull = new Pull(request, round, protocol.Sync.RequestsSoFar);
+        round.Continue();
+        if (!TryEnd(pull)) _pulls.Add(pull);
+        return null;
+    }
+
+    public override void Tick() => _pulls.RemoveAll(pull =>
+    {
+        pull.Round.Continue();
+        return pull.Round.HasEnded && TryEnd(pull);
+    });
+
+    /// <summary>
+    /// Continues once the replica has the context, or once every reachable member has answered. Dots that are still missing are then noted
+    /// as removed (docs/design.md#0035).
+    /// </summary>
+    private bool TryEnd(Pull pull)
+    {
+        var request = pull.Request;
+        var isSeen = request.Hosted.HasAll(request.Prerequisite.Clock!);
+        if (!isSeen && !pull.Round.HasEnded) return false;
+        request.Prerequisite = request.Prerequisite with { IsWaived = !isSeen };
+
+        // Commands go to another primary instead. That one runs them on what it has, so that not all refuse them after a long split.
+        var forwards = request is { Prerequisite.IsOfBarrier: true, Origin: null }
+            && request.Hosted.Protocol.Role.LocalPrimaries.Any(shard.Reachable.Contains);
+        request.Resume(isSeen || (shard.Rules.AcceptsUnseen && !forwards) ? null : RefusalReason.NotSynced);
+        return true;
+    }
+
+    /// <param name="Request">The request that waits.</param>
+    /// <param name="Round">A node has answered when a sync with it is complete.</param>
+    /// <param name="RequestsBefore">Only answers to sync requests after this number count.</param>
+    private sealed record Pull(KeyRequest Request, Round Round, long RequestsBefore);
+}

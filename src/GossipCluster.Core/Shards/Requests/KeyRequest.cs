@@ -1,0 +1,276 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Requests;
+
+internal enum RequestPhase : byte
+{
+    /// <summary>A coordinator is being chosen, or another node coordinates.</summary>
+    Routing,
+
+    /// <summary>An <see cref="Admission"/> has it.</summary>
+    Admitting,
+
+    /// <summary>It waits for the own replica and its disk.</summary>
+    Staging,
+
+    /// <summary>The own replica has done its part.</summary>
+    Completing,
+
+    Ended,
+}
+
+/// <summary>The node that forwarded a request, and the number of its call. After <paramref name="BeginBy"/> it may ask another.</summary>
+internal sealed record RequestOrigin(NodeName Node, ulong Call, TimeSpan BeginBy);
+
+/// <summary>A request may go on. With a <paramref name="Refusal"/>, it must look for another coordinator.</summary>
+internal sealed record Resumed(KeyRequest Request, RefusalReason? Refusal) : ShardEffect;
+
+/// <summary>No node of a region has taken a request. The next one gets the rest of its time.</summary>
+internal sealed record PassedOn(KeyRequest Request, RegionRoute Region) : ShardEffect;
+
+/// <summary>A decision goes on as a plain request, with the rest of its time.</summary>
+internal sealed record MadePlain(WriteCommand Command, IReply<WriteReply> Client) : ShardEffect;
+
+/// <summary>What the replica must have before it runs a request: the client's context, or what a quorum has. Null for nothing.</summary>
+internal readonly record struct Prerequisite(DotSet? Clock)
+{
+    /// <summary>True if the clock is the result of a read barrier.</summary>
+    public bool IsOfBarrier { get; init; }
+
+    /// <summary>True if the request does not wait for it any longer.</summary>
+    public bool IsWaived { get; init; }
+}
+
+/// <summary>What a write, a read of Redis commands and a decision share: each runs on one replica, here or elsewhere.</summary>
+internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, WriteCommand command)
+{
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
+
+    public ulong Number { get; } = parts.Shard.NextNumber();
+
+    public HostedReplica Hosted => hosted;
+
+    public WriteCommand Command => command;
+
+    public Key Key => command.Key;
+
+    public Operation Operation => command.Operation;
+
+    /// <summary>Gets the reply; null if the request has an <see cref="Origin"/>.</summary>
+    public IReply<WriteReply>? Client { get; set; }
+
+    public RequestOrigin? Origin { get; set; }
+
+    public IWriteTrace? Trace { get; set; }
+
+    public TimeSpan StartedAt { get; } = parts.Shard.Now;
+
+    public TimeSpan EndsAt => StartedAt + command.Timeout;
+
+    /// <summary>The version of the ring from which its nodes were chosen.</summary>
+    public long RingVersion { get; } = parts.Shard.View.Ring.Version;
+
+    public RegionRoute Region { get; set; }
+
+    public RequestPhase Phase { get; protected set; }
+
+    /// <summary>When <see cref="WriteInput.Tick"/> is due.</summary>
+    public abstract TimeSpan NextDeadline { get; }
+
+    /// <summary>True if a majority must agree.</summary>
+    public virtual bool Decides => false;
+
+    public Prerequisite Prerequisite { get; set; } = new(command.Observed);
+
+    /// <summary>The id with which a write may be repeated; null if it has none.</summary>
+    public WriteId? Id { get; set; } = command.Id;
+
+    /// <summary>The replies to commands, once they have run.</summary>
+    public IReadOnlyList<RedisReply>? Replies { get; protected set; }
+
+    /// <summary>The answer of the node that coordinated in place of this one.</summary>
+    public CoordinationMessage.Relayed? Relayed { get; protected set; }
+
+    /// <summary>True if a strict part of the quorum needs more copies than a decision has when it takes effect.</summary>
+    public bool NeedsMoreThanMajority => RegionQuorums.ExceedsMajority(command.Quorum);
+
+    /// <summary>True if a strict part of the quorum needs more than the copy of the coordinator.</summary>
+    public bool NeedsOtherCopies => NeedsMoreThanMajority || Math.Max(command.Quorum.Pw, command.Quorum.NodeConfirms) > 1;
+
+    protected RequestParts Parts => parts;
+
+    protected ShardContext Shard => parts.Shard;
+
+    public abstract void Advance(in WriteInput input);
+
+    /// <summary>What the request has waited for is durable in the own replica.</summary>
+    public abstract void Committed(ReplicaEffect.Committed committed);
+
+    /// <summary>Lets the request go on after the current step. With a reason, another node must coordinate it.</summary>
+    public void Resume(RefusalReason? refusal = null) => Shard.Enqueue(hosted.Address, new Resumed(this, refusal));
+
+    public void Continue(RefusalReason? refusal)
+    {
+        if (Phase == RequestPhase.Ended) return;
+        if (refusal is null) Coordinate();
+        else Advance(WriteInput.Refused(Shard.Self, refusal.Value));
+    }
+
+    /// <summary>The own replica has refused the request. An admission may remove the cause.</summary>
+    public void RefusedHere(OperationError error)
+    {
+        Phase = RequestPhase.Admitting;
+        foreach (var admission in parts.Admissions)
+        {
+            if (admission.Refused(this, error) is not { } remaining) return;
+            error = remaining;
+        }
+
+        if (error.Problem != OperationProblem.NeedsState) Refuse(error);
+        else if (!hosted.Protocol.IsPrimary) Resume(RefusalReason.NotAPrimary);
+        else Resume(hosted.Protocol.Role.HasSynced ? Shard.Rules.WhenQueueIsFull : RefusalReason.NotSynced);
+    }
+
+    /// <summary>The own disk has refused what the request waited for.</summary>
+    public virtual void Lost() => Resume(RefusalReason.StorageUnavailable);
+
+    /// <summary>Another node has refused a call.</summary>
+    public virtual void RefusedBy(NodeName node, RefusalReason reason)
+    {
+        Trace?.Refused(node, reason);
+        Advance(WriteInput.Refused(node, reason));
+    }
+
+    /// <summary>The node that coordinates in place of this one reports the outcome.</summary>
+    public void Relay(NodeName from, CoordinationMessage.Relayed relayed, IReadOnlyList<RedisReply>? replies)
+    {
+        Trace?.Relayed(from, relayed.Outcome);
+        Relayed = relayed;
+        Replies = replies ?? Replies;
+        Advance(WriteInput.Relayed(from, relayed.ReportedOutcome));
+
+        // A late report of a node that did not coordinate the write in the end must not contribute its clock to a later answer.
+        Relayed = null;
+    }
+
+    /// <summary>The operation itself was refused and changed nothing.</summary>
+    public void Refuse(OperationError error)
+    {
+        var refusal = new WriteReply.Refused(error);
+        End(refusal);
+        if (Origin is null) Reply(refusal);
+        else Reply(new CoordinationMessage.RelayedRefusal(Origin.Call, error with { Problem = ProblemFor(Origin.Node, error.Problem) }));
+    }
+
+    /// <summary>This node is the coordinator. Called again after each wait for an admission.</summary>
+    protected abstract void Coordinate();
+
+    /// <summary>True if the request may run now. Otherwise it waits, or looks for another coordinator.</summary>
+    protected bool Admit(RefusalReason? refusal)
+    {
+        Phase = RequestPhase.Admitting;
+        if (!Shard.HasIdentity) refusal = RefusalReason.Busy;
+        if (refusal is not null)
+        {
+            Resume(refusal);
+            return false;
+        }
+
+        foreach (var admission in parts.Admissions)
+        {
+            if (!admission.Admits(this)) return false;
+        }
+
+        return true;
+    }
+
+    protected WriteContext ContextNow()
+    {
+        var context = new WriteContext
+        {
+            Observed = Shard.Rules.ContextOf(hosted, Number, Prerequisite.Clock),
+            MayRemove = true,
+            Id = Id,
+            AcceptsUnseen = Prerequisite.IsWaived,
+            TimeToLive = command.TimeToLive,
+            IsValidated = Origin is null,
+            NeedsMoreThanMajority = NeedsMoreThanMajority,
+        };
+        foreach (var admission in parts.Admissions) admission.Amend(this, ref context);
+        return Shard.Complete(context);
+    }
+
+    protected void Forward(NodeName to, TimeSpan beginBy)
+    {
+        // The other node must answer before the client's timeout.
+        var left = EndsAt - Shard.Now;
+        left -= left / 10 < AnswerTime ? left / 10 : AnswerTime;
+        if (left < TimeoutMin) left = TimeoutMin;
+        Phase = RequestPhase.Routing;
+        Trace?.Call("forward", to, Number);
+        Shard.Effects.Send(to, hosted.Address, new CoordinationMessage.Forward(
+            Number, Key, command.Type, Operation, command.Quorum, left, beginBy, Prerequisite.Clock, command.ReturnValue, Id,
+            command.TimeToLive)
+        {
+            Decides = Decides,
+        });
+    }
+
+    protected void Answer(WriteOutcome outcome)
+    {
+        if (outcome is WriteOutcome.NoCoordinator && Origin is null && Shard.Now < EndsAt && Region.Next(hosted) is { } next)
+        {
+            Retire();
+            Shard.Enqueue(hosted.Address, new PassedOn(this, next));
+            return;
+        }
+
+        End(outcome);
+        if (Origin is null) Reply(WriteReplies.For(this, outcome, Shard));
+        else if (Replies is null) Reply(CoordinationMessage.Relayed.Of(Origin.Call, outcome, hosted.Replica.Clock));
+        else Reply(new CoordinationMessage.RelayedReplies(Origin.Call, outcome, hosted.Replica.Clock, Replies));
+    }
+
+    /// <summary>Adds to the outcome that the key had no room for the id, unless an older node waits for the outcome.</summary>
+    protected WriteOutcome WithDroppedId(WriteOutcome outcome) =>
+        outcome is WriteOutcome.Written written && (Origin is null || Shard.View.Can(Origin.Node, Capability.ExactCounts))
+            ? written with { IsIdDropped = true }
+            : outcome;
+
+    protected void End(object outcome)
+    {
+        Retire();
+        Trace?.End(outcome);
+    }
+
+    protected void Reply(CoordinationMessage message) => Shard.Effects.Send(Origin!.Node, hosted.Address, message);
+
+    protected void Reply(WriteReply reply)
+    {
+        if (Region.IsOwn) parts.Pacing.NoteAnswer(Shard.Now - StartedAt);
+        Client!.Send(reply);
+    }
+
+    private void Retire()
+    {
+        Phase = RequestPhase.Ended;
+        parts.Running.Remove(this);
+        foreach (var admission in parts.Admissions) admission.Ended(this);
+    }
+
+    private OperationProblem ProblemFor(NodeName node, OperationProblem problem) => problem switch
+    {
+        OperationProblem.IdReused when !Shard.View.Can(node, Capability.ReusedIds) => OperationProblem.WrongType,
+        OperationProblem.SoldOut when !Shard.View.Can(node, Capability.SoldOut) => OperationProblem.LimitReached,
+        _ => problem,
+    };
+}

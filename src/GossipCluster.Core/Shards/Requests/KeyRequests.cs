@@ -1,0 +1,193 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Requests;
+
+/// <summary>Starts each <see cref="KeyRequest"/>, and passes on the inputs that concern many.</summary>
+internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, RequestParts parts) : ShardPart
+{
+    // Requests that other nodes forward; more are refused as busy.
+    private const int ForwardedMax = 16_384;
+
+    private static readonly WriteReply Overloaded = new WriteReply.Unavailable(
+        "This node is reading too many large keys. Try again later, or write without returnbody.", WriteReplies.RetryAfter);
+
+    /// <summary>Starts a request for a client of this node.</summary>
+    public void Begin(IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace)
+    {
+        if (Refuse(command, address) is { } refusal) client.Send(refusal);
+        else Begin(command, replicas[address], client, origin: null, trace);
+    }
+
+    public override void AddRoutes(Routes routes)
+    {
+        var running = parts.Running;
+        routes.On<CoordinationMessage.Forward>(Begin);
+        routes.On<CoordinationMessage.Relayed>((at, answer) => running[answer.Call]?.Relay(at.From, answer, replies: null));
+        routes.On<CoordinationMessage.RelayedReplies>((at, answer) =>
+            running[answer.Call]?.Relay(at.From, new(answer.Call, answer.Outcome, answer.Clock, null), answer.Replies));
+        routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(answer.Error));
+        routes.On<CoordinationMessage.NotTaken>((at, refusal) => running[refusal.Call]?.RefusedBy(at.From, refusal.Reason));
+        routes.On<ReplicaEffect.Committed>((_, committed) => running[committed.Op]?.Committed(committed));
+        routes.On<ReplicaEffect.Refused>((_, refused) => running[refused.Op]?.RefusedHere(refused.Error));
+        routes.On<ReplicaEffect.Acknowledged>((_, answer) => Acknowledged(answer));
+        routes.On<Resumed>((_, resumed) => resumed.Request.Continue(resumed.Refusal));
+        routes.On<PassedOn>((_, passed) => Begin(passed));
+        routes.On<MadePlain>((at, plain) => Begin(plain.Client, plain.Command, at.Replica, trace: null));
+    }
+
+    /// <summary>A replica's disk refused everything that was pending, for certain. None of it was applied.</summary>
+    public override void Lost(HostedReplica hosted)
+    {
+        foreach (var request in parts.Running.All)
+        {
+            if (request.Hosted == hosted && request.Phase == RequestPhase.Staging) request.Lost();
+        }
+    }
+
+    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    {
+        foreach (var request in parts.Running.All) request.Advance(WriteInput.ReachabilityChanged(node, isReachable));
+    }
+
+    public override void Tick()
+    {
+        foreach (var request in parts.Running.All)
+        {
+            if (request.NextDeadline <= shard.Now) request.Advance(WriteInput.Tick);
+        }
+    }
+
+    /// <summary>Another node forwards a request for which this node is to be the coordinator.</summary>
+    private void Begin(Arrival at, CoordinationMessage.Forward forward)
+    {
+        var (from, address) = at;
+        var command = new WriteCommand(forward.Key, forward.Type, forward.Operation, forward.Quorum)
+        {
+            Timeout = forward.Timeout,
+            Observed = forward.Observed,
+            Id = forward.Id,
+            TimeToLive = forward.TimeToLive,
+            ReturnValue = forward.ReturnsState,
+            Deciding = forward.Decides ? Deciding.Always : Deciding.Never,
+        };
+        if (parts.Running.ForwardedCount < ForwardedMax && shard.View.IsRingKnown && command.Quorum.N == address.N
+            && shard.View.Ring.PartitionOf(command.Key.Hash) == address.Partition && !HasExpired(command.Id, from)
+            && !Overloads(command, address))
+        {
+            var origin = new RequestOrigin(from, forward.Call, forward.BeginBy - at.ClockAhead);
+            Begin(command, replicas[address], client: null, origin, at.Trace);
+            return;
+        }
+
+        // Nodes that do not know yet that this one left the ring still ask it. After this refusal they ask the next node.
+        var reason = shard.View.HasLeft ? RefusalReason.NotAPrimary : RefusalReason.Busy;
+        shard.Effects.Send(from, address, new CoordinationMessage.NotTaken(forward.Call, reason));
+    }
+
+    /// <summary>Starts a request again in another region. Nothing of it was applied.</summary>
+    private void Begin(PassedOn passed)
+    {
+        var request = passed.Request;
+        var command = request.Command with { Timeout = request.EndsAt - shard.Now, Id = request.Id };
+        Begin(command, request.Hosted, request.Client, origin: null, request.Trace, passed.Region);
+    }
+
+    private void Acknowledged(ReplicaEffect.Acknowledged answer)
+    {
+        for (var i = 0; i < answer.Ops.Count; i++) (parts.Running[answer.Ops[i]] as RunningWrite)?.Acknowledged(answer);
+    }
+
+    /// <summary>
+    /// With an id, any operation takes effect once. But a remove without a context removes what the node has, and the next node may have
+    /// something newer. And if one node has taken the last stock of a limit, the next one would refuse.
+    /// </summary>
+    private static bool IsRepeatable(WriteCommand command) => command.Operation.IsRepeatable
+        || (command.Id is not null && command.Operation.Takes == 0 && (!command.Operation.Removes || command.Observed is not null));
+
+    private void Begin(
+        WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace,
+        RegionRoute region = default)
+    {
+        var quorum = RegionQuorums.InRingOf(hosted, command.Quorum);
+        if (quorum != command.Quorum) command = command with { Quorum = quorum };
+
+        var request = TakenByAdmission(command, hosted) ?? NewPlainRequest(command, hosted, isForwarded: origin is not null, region);
+        request.Client = client;
+        request.Origin = origin;
+        request.Trace = trace;
+        request.Region = region;
+        parts.Running.Add(request);
+        request.Advance(WriteInput.Start);
+    }
+
+    private KeyRequest? TakenByAdmission(WriteCommand command, HostedReplica hosted)
+    {
+        foreach (var admission in parts.Admissions)
+        {
+            if (admission.Take(parts, hosted, command) is { } request) return request;
+        }
+
+        return null;
+    }
+
+    private KeyRequest NewPlainRequest(WriteCommand command, HostedReplica hosted, bool isForwarded, RegionRoute region)
+    {
+        var quorum = command.Quorum;
+        var options = new WriteOptions
+        {
+            HedgeDelay = region.HedgeDelay(parts.Latency),
+            RequestTimeout = command.Timeout,
+            NeedsState = command.Operation.Removes && command.Observed is null,
+            Repeatable = IsRepeatable(command),
+            Forwarded = isForwarded,
+        };
+        foreach (var admission in parts.Admissions) admission.Plan(command, ref quorum, ref options);
+        options = shard.Rules.OptionsFor(options);
+
+        var nodes = region.NodesOf(hosted);
+        if (command.Operation is Operation.RunCommands { OnlyReads: true }) return new CommandRead(parts, hosted, command, nodes, options);
+        var coordination = new WriteCoordination(nodes, quorum, options, RegionQuorums.RemoteCopiesOf(hosted, quorum));
+        return new RunningWrite(parts, hosted, command, coordination);
+    }
+
+    private WriteReply? Refuse(WriteCommand command, ReplicaAddress address)
+    {
+        var invalid = OperationValidator.Check(command.Type, command.Operation, shard.Options.Replica.Limits) ?? ForOlderNodes(command);
+        if (invalid is not null) return new WriteReply.Refused(invalid);
+        foreach (var admission in parts.Admissions)
+        {
+            if (admission.Refuse(command) is { } refusal) return refusal;
+        }
+
+        return Overloads(command, address) ? Overloaded : null;
+    }
+
+    private bool Overloads(WriteCommand command, ReplicaAddress address) =>
+        command.ReturnValue && parts.Work.IsFull && replicas[address].Replica.IsLarge(command.Key);
+
+    /// <summary>A node that cannot read the expiry of a key would refuse every sync of its partition.</summary>
+    /// <remarks>And any member may have to coordinate a replacement.</remarks>
+    private OperationError? ForOlderNodes(WriteCommand command)
+    {
+        if (command.Operation.WithoutConditions() is Operation.Replace && Require(Capability.Replacing, command) is { } older) return older;
+        return command.TimeToLive is { Default: null } ? Require(Capability.ExpiryInAllTypes, command) : null;
+    }
+
+    private OperationError? Require(Capability need, WriteCommand command)
+    {
+        var older = shard.View.Lacking(need);
+        return older.IsEmpty ? null : new(OperationProblem.OlderNodes, new MetadataError.OlderNodes(need, older).Sentence, command.Type);
+    }
+
+    /// <summary>True if a node outside the ring forwards a write whose id is older than the time for retries.</summary>
+    /// <remarks><see cref="Settling"/> does not ask that node which of its writes still run, so it may have settled the id.</remarks>
+    private bool HasExpired(WriteId? id, NodeName from) => id is { IsOfNode: true } given && !shard.View.Ring.Contains(from)
+        && given.MadeAt <= shard.RefusedUpTo && !shard.FindDeparted().Contains(from);
+}

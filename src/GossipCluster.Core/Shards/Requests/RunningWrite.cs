@@ -1,0 +1,186 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Requests;
+
+/// <summary>One write: admit, stage, replicate, answer. Its <see cref="WriteCoordination"/> says which step is next.</summary>
+internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, WriteCommand command, WriteCoordination coordination)
+    : KeyRequest(parts, hosted, command)
+{
+    // Null if the requested state already existed. Then _found is the replica's clock when that state was durable.
+    private Delta? _delta;
+    private DotSet? _found;
+    private bool _isIdDropped;
+
+    // Peers whose acknowledgement did not count, and that were sent the write a second time.
+    private HashSet<NodeName>? _askedAgain;
+    private LaggingPeers? _lagging;
+
+    // Peers that got the write before it was durable here, and their answers until then.
+    private Dictionary<NodeName, ReplicaEffect.Acknowledged?>? _early;
+
+    public override TimeSpan NextDeadline => _lagging?.DueAt < coordination.NextDeadline ? _lagging.DueAt : coordination.NextDeadline;
+
+    /// <summary>Passes an input to the coordination, and takes the steps that follow from it.</summary>
+    public override void Advance(in WriteInput input)
+    {
+        foreach (var peer in _lagging?.TakeDue() ?? []) Replicate(peer, isFirst: false, isNeeded: true);
+        coordination.Handle(input, Shard.Now, Parts.Steps);
+        foreach (var step in Parts.Steps)
+        {
+            switch (step.Kind)
+            {
+                case WriteEffectKind.ForwardTo:
+                    ForwardWithId(step.Node, step.BeginBy);
+                    break;
+                case WriteEffectKind.StageLocally:
+                    Coordinate();
+                    break;
+                case WriteEffectKind.Replicate:
+                    Replicate(step.Node, isFirst: input.Kind == WriteInputKind.Committed);
+                    break;
+                case WriteEffectKind.Answer:
+                    Finish(step.Outcome!);
+                    break;
+            }
+        }
+
+        Parts.Steps.Clear();
+    }
+
+    /// <summary>Admits and stages the write. The replica reports when it is durable, or why it is refused.</summary>
+    protected override void Coordinate()
+    {
+        if (!Admit(ReasonNotToStage())) return;
+        Phase = RequestPhase.Staging;
+        Hosted.Protocol.Write(Number, Command.Type, Key, Operation, ContextNow(), Parts.Running.Contains);
+    }
+
+    public override void Committed(ReplicaEffect.Committed committed)
+    {
+        Phase = RequestPhase.Completing;
+        _delta = committed.Delta;
+        Replies = committed.Replies;
+        if (_delta is null) _found = Hosted.Replica.Clock;
+        _isIdDropped = committed.IsIdDropped;
+        if (_isIdDropped) Parts.DroppedIds.Add(Key, Shard.Now);
+        var protocol = Hosted.Protocol;
+        var isContested = Shard.Rules.IsContested(protocol.Role.IsRingConfirmed, protocol.Watermarks.RingVersion, RingVersion);
+        Trace?.Committed(_delta, isContested);
+        if (coordination.HasRemoteCopies) Parts.Relay.LeaveOut(_delta);
+        foreach (var admission in Parts.Admissions) admission.Committed(this);
+        Advance(WriteInput.Committed(isContested));
+        if (_early is null) return;
+        foreach (var answer in _early.Values)
+        {
+            if (answer is not null && Phase != RequestPhase.Ended) Acknowledged(answer);
+        }
+    }
+
+    /// <summary>The next message to a peer has the write, which is not durable yet.</summary>
+    public void SentEarly(NodeName peer)
+    {
+        (_early ??= [])[peer] = null;
+        Trace?.Call("replicate", peer, Number);
+    }
+
+    /// <summary>If peers may have the write, another coordinator would apply it twice.</summary>
+    public override void Lost()
+    {
+        if (_early is null) base.Lost();
+        else Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, 0, Command.Quorum.W));
+    }
+
+    /// <summary>A peer that refuses an early copy is asked again when the write is durable.</summary>
+    public override void RefusedBy(NodeName node, RefusalReason reason)
+    {
+        if (Phase != RequestPhase.Staging || _early?.Remove(node) != true) base.RefusedBy(node, reason);
+    }
+
+    private void Replicate(NodeName to, bool isFirst, bool isNeeded = false)
+    {
+        if (isFirst && _early?.ContainsKey(to) == true) return;
+        Trace?.Call("replicate", to, Number);
+        if (isFirst && _delta is not null) Parts.Copies.Add(Hosted, to, Number, _delta);
+        else Hosted.Protocol.ReplicateTo(to, Number, Key, _delta, isNeeded);
+    }
+
+    /// <summary>The write is durable on a peer.</summary>
+    public void Acknowledged(ReplicaEffect.Acknowledged answer)
+    {
+        var (peer, stamp) = (answer.Peer, answer.Stamp);
+        if (!coordination.HasAsked(peer))
+        {
+            _early?[peer] = answer;
+            return;
+        }
+
+        var hasPast = Shard.Rules.Counts(answer.Counts || HasWithPast(stamp.Clock));
+        var counts = hasPast;
+        foreach (var admission in Parts.Admissions) counts &= admission.Counts(this, stamp);
+        var isContested = Shard.Rules.IsContested(stamp.IsRingConfirmed, stamp.RingVersion, RingVersion);
+        Trace?.Acknowledged(peer, counts, isContested);
+        if (!counts && (_askedAgain ??= []).Add(peer))
+        {
+            // The peer lacks earlier writes, so it is sent all of them.
+            Replicate(peer, isFirst: false, isNeeded: true);
+            return;
+        }
+
+        if (!hasPast && (_lagging ??= new(Shard, Hosted, Key, Parts.CatchUpOffers)).TryAdd(peer, stamp.Clock)) return;
+        Parts.Latency.Record(Shard.Now - StartedAt);
+        Advance(WriteInput.Acked(peer, counts, isContested));
+    }
+
+    private RefusalReason? ReasonNotToStage() =>
+        !Shard.DiskTakesWrites ? RefusalReason.StorageUnavailable
+        : Shard.View.HasLeft ? RefusalReason.NotAPrimary
+        : !Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? TimeSpan.MaxValue) ? RefusalReason.Late
+        : Parts.HintRoom.Refuses(Hosted) ? RefusalReason.HintsFull
+        : null;
+
+    /// <summary>If the node is late, another one is asked. The id makes one write of both (docs/design.md#0023).</summary>
+    private void ForwardWithId(NodeName to, TimeSpan beginBy)
+    {
+        if (Operation.IsRepeatable && Shard.Rules.GivesIds) Id ??= WriteId.OfNode(Shard.WallClock.ToUnixTimeMilliseconds(), Shard.Random());
+        Forward(to, beginBy);
+    }
+
+    /// <summary>A peer can have the earlier writes although they were not sent with this one. It need not have later writes.</summary>
+    private bool HasWithPast(DotSet peer)
+    {
+        var replica = Hosted.Replica;
+        return replica.HasWithPast(Key, _delta, _found is null ? peer : peer.Union(replica.Clock.Except(replica.Resolve(_found))));
+    }
+
+    private void Finish(WriteOutcome outcome)
+    {
+        if (_isIdDropped) outcome = WithDroppedId(outcome);
+
+        // The write may have been waiting for the disk, so it is unknown whether it was stored.
+        if (outcome is WriteOutcome.TimedOut late && !Shard.DiskTakesWrites)
+            Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, late.Copies, Command.Quorum.W));
+        else if (Command.ReturnValue && Replies is null && outcome is WriteOutcome.Written) AnswerWithState(outcome);
+        else Answer(outcome);
+    }
+
+    /// <summary>The clock and the state are those of this moment, although a large key is read in slices.</summary>
+    private void AnswerWithState(WriteOutcome outcome)
+    {
+        End(outcome);
+        var replica = Hosted.Replica;
+        Parts.Work.StartRead(Origin is null ? ToClient : ToOrigin, Relayed?.State?.Bytes.Length ?? replica.SnapshotOf(Key).ByteCount);
+
+        async Sliced ToClient(Slicer slicer) =>
+            Reply((WriteReply.Written)WriteReplies.For(this, outcome, Shard) with { Value = await WriteReplies.ValueAfter(this, slicer) });
+
+        async Sliced ToOrigin(Slicer slicer) =>
+            Reply(new CoordinationMessage.Relayed(Origin!.Call, outcome, replica.Clock, await replica.Feed.ValueStateOf(Key, slicer)));
+    }
+}

@@ -1,0 +1,82 @@
+using System.Diagnostics;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Requests;
+
+/// <summary>Turns the outcome of a write into the reply for its client.</summary>
+internal static class WriteReplies
+{
+    /// <summary>When a client may try again.</summary>
+    public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>The reply, without the value of the key.</summary>
+    public static WriteReply For(KeyRequest write, WriteOutcome outcome, ShardContext shard) => outcome switch
+    {
+        WriteOutcome.Written written => new WriteReply.Written(written.Copies, SeenBy(write), null)
+        {
+            IsShort = written.Short,
+            IsIdDropped = written.IsIdDropped,
+            Replies = write.Replies,
+        },
+        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet => new WriteReply.Unsatisfied(unmet.Sentence) { IsUnapplied = true },
+        WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
+            new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
+        WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
+        WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
+        WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
+            "Nothing was taken: after a start or a change of the ring, a node must reach every member once. Try again, or start or remove the missing members.", RetryAfter),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
+            $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
+        WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
+        _ => throw new UnreachableException(outcome.GetType().Name),
+    };
+
+    /// <summary>The value of the key now, for a client that asked for it.</summary>
+    public static async Sliced<DataValue?> ValueAfter(RunningWrite write, Slicer slicer)
+    {
+        var replica = write.Hosted.Replica;
+        if (write.Relayed is null) return replica.IsLarge(write.Key) ? (await replica.SnapshotOf(write.Key).PrepareScan(withValue: true)(slicer)).Value : replica.Read(write.Key);
+        return write.Relayed.State is { } state ? (await Read(state, slicer)).Value : null;
+    }
+
+    public static async Sliced<KeyReader> Read(Record state, Slicer slicer)
+    {
+        var reader = new KeyReader();
+        await reader.Join(state, DotSet.Empty, slicer);
+        await reader.Scan(slicer);
+        return reader;
+    }
+
+    /// <summary>
+    /// True if commands have taken effect, their replies may be the only copy of what they removed, and only W or DW is unmet. These
+    /// are sloppy, so the write counts as short.
+    /// </summary>
+    private static bool MustDeliver(KeyRequest write) => write.Replies?.Any(HasData) == true && (write.Decides
+        ? !write.NeedsMoreThanMajority
+        : !write.NeedsOtherCopies && write.Operation is Operation.RunCommands run && run.Commands.Any(IsTaking));
+
+    private static bool IsTaking(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
+        words is [var name, ..] && KeyCommand.Find(name.Span)?.IsTaking(words) == true;
+
+    private static bool HasData(RedisReply reply) =>
+        reply is RedisReply.Bulk or RedisReply.Real || (reply is RedisReply.Aggregate many && many.Items.Any(HasData));
+
+    /// <summary>
+    /// The clock for the client's next token: the coordinator's, and the client's own. The coordinator need not have seen what the client has, but the client's next read must
+    /// find what it read and wrote before.
+    /// </summary>
+    private static DotSet SeenBy(KeyRequest write)
+    {
+        var clock = write.Relayed?.Clock ?? write.Hosted.Replica.Clock;
+        return write.Prerequisite.Clock is { } before ? clock.Union(write.Hosted.Replica.Resolve(before)) : clock;
+    }
+}

@@ -1,0 +1,53 @@
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Simulation.Tests.Shards.Requests;
+
+/// <summary>Writes that go to the other primaries while the own disk writes them (docs/design.md#0046).</summary>
+public sealed class EarlyCopiesTests
+{
+    [Fact]
+    public void Peers_get_a_write_at_once_but_the_client_waits_for_the_coordinators_disk()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);
+        world[0].DiskFault = DiskFault.Hangs;
+
+        var add = world.AddBy(world[0], "p");
+        world.Settle();
+
+        Assert.Equal(["nothing", "{p}", "{p}"], Enumerable.Range(0, 3).Select(place => world.Value(world[place])));
+        Assert.Null(add.Reply);
+    }
+
+    [Fact]
+    public void A_write_that_went_early_is_not_sent_again()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);
+        var copies = world.Hold<PeerMessage.Copies>(to: world[2]);
+
+        var add = world.AddBy(world[0], "p");
+        world.Settle();
+
+        Assert.IsType<PeerMessage.ReplicateAll>(Assert.Single(copies.Contents));
+        Assert.Equal(2, Assert.IsType<WriteReply.Written>(add.Reply).Copies);
+    }
+
+    [Fact]
+    public void If_the_disk_refuses_it_the_write_is_uncertain_counts_once_and_the_replica_takes_a_new_id()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);
+        var before = world[0].ReplicaOf(0).Self;
+        world[0].DiskFault = DiskFault.RefusesWrites;
+
+        var refused = world.IncrementBy(world[0]);
+        world.Settle();
+        world[0].DiskFault = DiskFault.None;
+        world.Settle();
+        world.Increment(world[0]);
+
+        Assert.IsType<WriteReply.Unsatisfied>(refused.Reply);
+        Assert.NotEqual(before, world[0].ReplicaOf(0).Self);
+        Assert.Equal("2", world.Value(world[1], world.Counter));
+        world.End();
+    }
+}
