@@ -28,7 +28,8 @@ internal sealed class HintTargets(int shardCount)
 
     public WaitingHints For(NodeName target)
     {
-        var reports = _reports.OfType<HintReport>().ToList();
+        // A shard without hints sends no further reports, so its last one may be from a pause that is over.
+        var reports = _reports.OfType<HintReport>().Where(report => !report.Hints.IsEmpty).ToList();
         var hints = reports.SelectMany(report => report.Hints).Where(held => held.Target == target);
         return new WaitingHints([.. hints], reports.Exists(report => report.IsPaused));
     }

@@ -79,6 +79,17 @@ public sealed class HintDeliveryTests
         Assert.Empty(targets.For(other).Hints);
     }
 
+    [Fact]
+    public void A_shard_that_became_empty_during_a_pause_does_not_keep_the_others_paused()
+    {
+        var targets = new HintTargets(shardCount: 2);
+        targets.Receive(new HintReport(0, IsPaused: true, []));
+
+        targets.Receive(new HintReport(1, IsPaused: false, [First]));
+
+        Assert.False(targets.For(Target).IsPaused);
+    }
+
     /// <summary>Returns the partitions that are offered.</summary>
     private List<int> Update(int second, params HeldHints[] hints) =>
         _delivery.Update(new WaitingHints([.. hints], IsPaused: false), TimeSpan.FromSeconds(second))
