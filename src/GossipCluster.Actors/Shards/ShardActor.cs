@@ -43,11 +43,12 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private readonly ShardMetrics _metrics;
     private readonly Shard _shard;
     private readonly HashSet<Due> _scheduled = [];
+    private readonly Queue<RepairReport> _unsent = new();
     private long _heldBytes;
     private long _evictedWhenWarned;
     private TimeSpan _nextWarningAt;
     private int _notDurableSeen;
-    private ShardProtocol.ReportTo _reportTo = new(ActorRefs.Nobody, ActorRefs.Nobody);
+    private ShardProtocol.ReportTo? _reportTo;
     private IActorRef? _drainer;
     private ReplicaId? _ownIdentity;
 
@@ -164,7 +165,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
             _drainer = Sender;
             _shard.Parts.Draining.Begin(drain.Handoff);
         });
-        Receive<ShardProtocol.ReportTo>(actors => _reportTo = actors);
+        Receive<ShardProtocol.ReportTo>(actors =>
+        {
+            _reportTo = actors;
+            SendReports();
+        });
         Receive<ShardProtocol.Probe>(probe => Sender.Tell(probe));
 
         var snapshots = _shard.Parts.Snapshots;
@@ -280,6 +285,16 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         else if (part is not null) _storage.Tell(new StorageProtocol.SnapshotChunk(replica, set, part.Index, part.Records, part.Position, part.IsLast));
     }
 
+    /// <summary>After a start, an order can arrive before the node has said where the answer goes.</summary>
+    private void SendReports()
+    {
+        while (_reportTo is { } actors && _unsent.TryDequeue(out var report))
+        {
+            var actor = report is HintReport ? actors.HintedHandoff : actors.PairwiseSync;
+            actor.Tell(new ShardProtocol.Reported(report));
+        }
+    }
+
     void IOutboxSink.Append(ImmutableArray<StagedBatch> batches) => _storage.Tell(new StorageProtocol.Append(batches, _notDurableSeen));
 
     void IOutboxSink.Put(StorageProtocol.PutFact fact) => _storage.Tell(fact);
@@ -288,8 +303,8 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     void IOutboxSink.Report(RepairReport report)
     {
-        var actor = report is HintReport ? _reportTo.HintedHandoff : _reportTo.PairwiseSync;
-        actor.Tell(new ShardProtocol.Reported(report));
+        _unsent.Enqueue(report);
+        SendReports();
     }
 
     /// <summary>A message of the actor to itself.</summary>

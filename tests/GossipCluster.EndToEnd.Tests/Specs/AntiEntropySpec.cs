@@ -9,10 +9,17 @@ public sealed class AntiEntropySpec : MultiNodeSpec
     private const int Counters = 300;
     private static readonly HttpClient Http = new();
 
+    // The simulator has one shard on each node.
+    private static readonly ClusterPlan TwoShards = new()
+    {
+        LinkFaults = true,
+        Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__SHARDS__SHARD_COUNT"] = "2" },
+    };
+
     [Fact(DisplayName = "If pairwise-sync fails on every node during a split, requests go on and the split heals")]
     public Task Pairwise_sync_fails()
     {
-        var three = MultiNodeConfig.Of(3);
+        var three = MultiNodeConfig.Of(3, TwoShards);
         var (writer, behind) = (three.Roles[0], three.Roles[2]);
         return PlayAsync(three, async play =>
         {
@@ -40,7 +47,7 @@ public sealed class AntiEntropySpec : MultiNodeSpec
     [Fact(DisplayName = "If hinted-handoff fails while hints wait, requests go on and the hints are delivered when their node returns")]
     public async Task Hinted_handoff_fails()
     {
-        var cluster = await StartCompleteAsync(4, new ClusterPlan { LinkFaults = true });
+        var cluster = await StartCompleteAsync(4, TwoShards);
         var (fallback, away) = (cluster[0], cluster[3]);
         var delivery = $"/user/gossip/hinted-handoff/{away.Name}";
         await Healing.WaitConvergedAsync(cluster, Patience, Cancel);

@@ -15,6 +15,9 @@ internal sealed class SyncQueue(int shard, RepairOptions options, ISyncEffects e
     /// <summary>True while the shard's survey is on its way. No sync starts then, so that the survey shows all that run.</summary>
     public bool AwaitsSurvey { get; set; }
 
+    /// <summary>True from a survey that took too long until the shard answers again. Nothing waits for it meanwhile.</summary>
+    public bool IsSilent { get; set; }
+
     public int RunningCount { get; set; }
 
     public void Clear() => _due.Clear();

@@ -53,8 +53,7 @@ internal sealed class SyncSchedule
     /// <summary>Call it at the start, and every <see cref="RepairOptions.SyncInterval"/>.</summary>
     public void StartPeriod(TimeSpan now)
     {
-        // A shard that has not answered for a period must not hold up the others.
-        if (_surveying is { IsLate: true }) EndSurvey(now);
+        if (_surveying is { IsLate: true }) EndSurveyWithoutLateShards(now);
         _surveying?.IsLate = true;
 
         // Without a reply, the syncs themselves show the differences.
@@ -72,16 +71,17 @@ internal sealed class SyncSchedule
         switch (report)
         {
             case SyncsChanged:
+                _shards[report.Shard].IsSilent = false;
                 _next ??= new Occasions();
                 _next.Plans = true;
                 break;
             case SyncSurvey survey:
                 Update(_shards[survey.Shard], survey);
-                if (_surveying is not null && !Array.Exists(_shards, shard => shard.AwaitsSurvey)) EndSurvey(now);
+                if (_surveying is not null && !Array.Exists(_shards, shard => shard.AwaitsSurvey && !shard.IsSilent)) EndSurvey(now);
                 break;
             case SyncEnded ended:
                 _shards[ended.Shard].NoteEnded(ended);
-                if (_surveying is null) _shards[ended.Shard].StartDue(now);
+                _shards[ended.Shard].StartDue(now);
                 break;
             case RepairUse use:
                 foreach (var (shard, order) in _budget.Receive(use, now)) _effects.Order(shard, order);
@@ -120,6 +120,7 @@ internal sealed class SyncSchedule
         _next = null;
         for (var shard = 0; shard < _shards.Length; shard++)
         {
+            if (_shards[shard].IsSilent && !_surveying.StartsPeriod) continue;
             _shards[shard].AwaitsSurvey = true;
             _effects.Order(shard, new RepairOrder.Survey());
         }
@@ -130,6 +131,7 @@ internal sealed class SyncSchedule
         var before = shard.Replicas;
         shard.Replicas = [];
         shard.AwaitsSurvey = false;
+        shard.IsSilent = false;
         shard.RunningCount = survey.Replicas.Sum(replica => replica.Peers.Count(peer => peer.IsRunning));
         foreach (var replica in survey.Replicas)
         {
@@ -137,6 +139,18 @@ internal sealed class SyncSchedule
             plan.Update(replica, startsPeriod: _surveying is { StartsPeriod: true });
             shard.Replicas.Add(replica.Address, plan);
         }
+    }
+
+    /// <summary>A shard that has not answered for a period must not hold up the others, and its clocks are outdated.</summary>
+    private void EndSurveyWithoutLateShards(TimeSpan now)
+    {
+        foreach (var shard in _shards.Where(shard => shard.AwaitsSurvey))
+        {
+            shard.IsSilent = true;
+            shard.Replicas = [];
+        }
+
+        EndSurvey(now);
     }
 
     private void EndSurvey(TimeSpan now)
@@ -147,7 +161,10 @@ internal sealed class SyncSchedule
         {
             _summarizedAt[peer] = now;
             List<ReplicaSurvey> shared = [.. SharedWith(peer).Select(pair => pair.Replica.Survey)];
-            foreach (var replica in _exchanges.Answer(peer, summary, shared)) Confirm(replica, peer, now);
+            var equal = _exchanges.Answer(peer, summary, shared);
+
+            // The summary may be older than an outage. After one, only the reply to an own summary shows that nothing was missed.
+            foreach (var replica in equal.Where(replica => PairOf(replica, peer) is { Peer.IsUntried: false })) Confirm(replica, peer, now);
         }
 
         if (occasions.Plans) SendSummaries(now);

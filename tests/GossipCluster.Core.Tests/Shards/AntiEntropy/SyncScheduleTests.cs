@@ -96,6 +96,50 @@ public sealed class SyncScheduleTests
         Assert.Equal([1, 3, 5, 7], _a.Started);
     }
 
+    [Fact]
+    public void With_a_silent_shard_summaries_are_answered_at_once_and_without_its_old_clocks()
+    {
+        Pass(periods: 1);
+        _b.SilentShard = 0;
+        Pass(periods: 3);
+
+        _a.Peer = _a.Peer with { IsUntried = true };
+        Pass(periods: 1);
+
+        Assert.Equal([0, 2, 4, 6], _a.Started);
+    }
+
+    [Fact]
+    public void The_next_sync_starts_when_one_ends_although_another_shard_has_not_answered_its_survey()
+    {
+        var node = new TestNode(NodeName.Of("a"), NodeName.Of("b"), new RepairOptions { SyncSessionsMax = 1 });
+        node.Peer = node.Peer with { IsRequested = true };
+        node.Schedule.StartPeriod(_now);
+        node.StepAlone(_now);
+        node.SilentShard = 0;
+        node.Schedule.StartPeriod(_now);
+        node.StepAlone(_now);
+        var running = node.Started.Single(partition => partition % 2 == 1);
+
+        node.Schedule.Receive(new SyncEnded(1, new ReplicaAddress(3, running), node.Peer.Node), _now);
+
+        Assert.Equal(2, node.Started.Count(partition => partition % 2 == 1));
+    }
+
+    [Fact]
+    public void The_summary_of_a_peer_does_not_replace_the_own_comparison_after_an_outage()
+    {
+        _a.Peer = _a.Peer with { IsUntried = true };
+        _b.Peer = _b.Peer with { IsUntried = true };
+
+        _a.Schedule.StartPeriod(_now);
+        Deliver();
+
+        // The summary may have waited in a buffer for the whole outage.
+        Assert.Single(_b.Sent.OfType<SummaryReply>());
+        Assert.Empty(_b.Orders.OfType<RepairOrder.ConfirmEqual>());
+    }
+
     private void Pass(int periods)
     {
         for (var period = 0; period < periods; period++)
@@ -120,11 +164,11 @@ public sealed class SyncScheduleTests
         private readonly Queue<int> _surveys = new();
         private int _delivered;
 
-        public TestNode(NodeName self, NodeName peer)
+        public TestNode(NodeName self, NodeName peer, RepairOptions? options = null)
         {
             _self = self;
             Peer = new PeerSurvey(peer) { IsReachable = true, IsPrimary = true, IsLocal = true, ReadsSummaries = true, SeemsEqual = true };
-            Schedule = new SyncSchedule(new RepairOptions(), 2, ShardRules.Default, this, () => DateTimeOffset.UnixEpoch, random: 0);
+            Schedule = new SyncSchedule(options ?? new(), 2, ShardRules.Default, this, () => DateTimeOffset.UnixEpoch, random: 0);
         }
 
         public SyncSchedule Schedule { get; }
@@ -150,6 +194,12 @@ public sealed class SyncScheduleTests
         }
 
         public void Send(NodeName to, SummaryMessage message) => Sent.Add(message);
+
+        public void StepAlone(TimeSpan now)
+        {
+            var hasMore = true;
+            while (hasMore) hasMore = TryStep(other: null, now);
+        }
 
         public bool TryStep(TestNode? other, TimeSpan now)
         {
