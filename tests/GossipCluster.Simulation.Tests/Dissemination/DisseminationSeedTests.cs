@@ -20,6 +20,9 @@ public sealed class DisseminationSeedTests
         Assert.True(failures.IsEmpty, string.Join('\n', failures));
     }
 
+    [Fact]
+    public void Two_overlays_join_although_the_first_request_for_a_link_is_lost() => Assert.Null(Run(seed: 14_026_946));
+
     private static string? Run(int seed)
     {
         var random = new Random(seed);

@@ -45,6 +45,9 @@ internal sealed partial class HyParView(PeerId self, Random random)
     private const int ShuffleActiveCount = 3;
     private const int ShufflePassiveCount = 4;
 
+    // A request that joins two overlays is repeated, because nothing else joins them before the next message.
+    private const int ConnectRepeatsMax = 5;
+
     private readonly List<Neighbor> _active = new(ActiveMax);
     private readonly List<PeerId> _passive = new(PassiveMax);
     private readonly List<Request> _requests = [];
@@ -128,7 +131,8 @@ internal sealed partial class HyParView(PeerId self, Random random)
             var request = _requests[i];
             if (request.Deadline > now) continue;
             _requests.RemoveAt(i);
-            _passive.Remove(request.Peer);
+            if (request.RepeatsLeft > 0) Ask(request.Peer, isHigh: true, now, outbox, request.RepeatsLeft - 1);
+            else _passive.Remove(request.Peer);
         }
 
         if (now >= _keepaliveDue)
@@ -170,7 +174,7 @@ internal sealed partial class HyParView(PeerId self, Random random)
     /// <summary>Asks a peer for a link that it cannot refuse, unless it is a neighbour.</summary>
     public void Connect(PeerId peer, TimeSpan now, Outbox outbox)
     {
-        if (IndexOf(peer) < 0 && !IsRequested(peer) && _requests.Count < ActiveMax) Ask(peer, isHigh: true, now, outbox);
+        if (IndexOf(peer) < 0 && !IsRequested(peer) && _requests.Count < ActiveMax) Ask(peer, isHigh: true, now, outbox, ConnectRepeatsMax);
     }
 
     // Requests neighbours from the passive view until there are enough, or no candidate is left.
@@ -205,9 +209,9 @@ internal sealed partial class HyParView(PeerId self, Random random)
         return null;
     }
 
-    private void Ask(PeerId peer, bool isHigh, TimeSpan now, Outbox outbox)
+    private void Ask(PeerId peer, bool isHigh, TimeSpan now, Outbox outbox, int repeats = 0)
     {
-        _requests.Add(new Request(peer, now + RequestTimeout));
+        _requests.Add(new Request(peer, now + RequestTimeout, repeats));
         outbox.Send(peer, new DisseminationMessage.Neighbor(isHigh));
     }
 
@@ -286,5 +290,5 @@ internal sealed partial class HyParView(PeerId self, Random random)
 
     private readonly record struct Neighbor(PeerId Peer, TimeSpan ReceivedAt);
 
-    private readonly record struct Request(PeerId Peer, TimeSpan Deadline);
+    private readonly record struct Request(PeerId Peer, TimeSpan Deadline, int RepeatsLeft = 0);
 }

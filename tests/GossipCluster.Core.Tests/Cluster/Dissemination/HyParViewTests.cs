@@ -175,6 +175,17 @@ public sealed class HyParViewTests
         }
     }
 
+    [Fact]
+    public void A_request_that_joins_two_overlays_is_repeated_five_times()
+    {
+        var other = Peer(99);
+        Do((now, outbox) => _views.Connect(other, now, outbox));
+
+        var effects = Enumerable.Range(1, 10).SelectMany(times => Tick(times * HyParView.RequestTimeout));
+
+        Assert.Equal(5, Sent<DisseminationMessage.Neighbor>(effects).Count(send => send.To == other && send.Message.IsHigh));
+    }
+
     private static PeerId Peer(int number, ulong epoch = 1) => new(NodeName.Of($"n{number:D3}"), epoch);
 
     private static MemberList Members(int count) => MemberList.Of(Enumerable.Range(0, count).Select(number => Peer(number)));
