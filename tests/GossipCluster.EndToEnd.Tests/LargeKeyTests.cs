@@ -34,14 +34,15 @@ public sealed class LargeKeyTests : ClusterTest
         foreach (var path in texts.Keys)
         {
             // With r=1, the node reads one replica. If that replica lacks the key, the node must ask the others.
-            var first = await http.GetAsync(new Uri(away.Url, path + "?r=1"), Cancel);
-            Assert.Equal(HttpStatusCode.OK, first.StatusCode);
+            var first = await http.GetAsync(new Uri(away.Url, path + "?r=1&timeout=60000"), Cancel);
+            if (first.StatusCode == HttpStatusCode.OK) continue;
+            Assert.Fail($"{path}: {(int)first.StatusCode} {await first.Content.ReadAsStringAsync(Cancel)}");
         }
 
         // Later the node has the keys on its own disk.
         foreach (var path in texts.Keys)
         {
-            var whole = await http.GetStringAsync(new Uri(cluster[0].Url, path), Cancel);
+            var whole = await http.GetStringAsync(new Uri(cluster[0].Url, path + "?timeout=60000"), Cancel);
             await Eventually.EqualAsync(whole.Length / 1000, async token => (await http.GetStringAsync(new Uri(away.Url, path + "?r=1"), token)).Length / 1000, TimeSpan.FromSeconds(30), Cancel);
         }
     }

@@ -58,7 +58,10 @@ public sealed class StrangerSpec : ClusterTest
         var node = new Address("akka.ssl.tcp", "gossip-cluster", "127.0.0.1", new Uri($"tcp://{cluster[0].Remote}").Port);
 
         // The connection works, and actors that nodes need are reachable.
-        Assert.NotNull((await member.ActorSelection($"{node}/system/cluster/core/daemon").Ask<ActorIdentity>(new Identify(1), Patience, Cancel)).Subject);
+        // If a handshake takes too long, Akka.Remote answers that there is no such actor, and connects again later.
+        var daemon = member.ActorSelection($"{node}/system/cluster/core/daemon");
+        await Eventually.EqualAsync(
+            true, async token => (await daemon.Ask<ActorIdentity>(new Identify(1), Patience, token)).Subject is not null, Patience, Cancel);
         foreach (var path in (string[])["gossip", "gossip/storage", "gossip/shard-0", "gossip/metadata"])
         {
             member.ActorSelection($"{node}/user/{path}").Tell(PoisonPill.Instance);
