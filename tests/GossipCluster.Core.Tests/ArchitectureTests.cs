@@ -65,6 +65,7 @@ public sealed class ArchitectureTests
             "Shards.Hosting",
             "Shards.Regions",
             "Shards.AntiEntropy",
+            "Shards.Voters",
             "Shards.Requests",
             "Shards.Limits",
             "Shards.Consensus",

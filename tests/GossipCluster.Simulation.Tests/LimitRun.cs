@@ -34,6 +34,7 @@ internal sealed class LimitRun : ISeededRun
             Nodes = 5,
             Partitions = 1,
             HasLimits = true,
+            HasOlderVoters = seed % 8 == 7,
             IsAutomatic = true,
             IsScheduleFast = true,
             IsEncoded = seed % 4 == 0,
@@ -111,6 +112,7 @@ internal sealed class LimitRun : ISeededRun
                 break;
             case 5:
                 _victim.Backup ??= _victim.Disk.Copy();
+                _victim.Backup.IsKnownAsOldCopy = true;
                 break;
             case 6 when _world.Plan.N > 1 && !_isRemoved && _world.Lost.DiskCount == 0:
                 if (_victim.Backup is null) _world.LoseDisk(_victim);
@@ -124,6 +126,7 @@ internal sealed class LimitRun : ISeededRun
                 foreach (var each in _world.Nodes) each.Run(0, protocol => protocol.Settling.StartRound());
                 break;
             case 9:
+                if (_random.Next(3) == 0) _world.UpgradeVoters();
                 foreach (var each in _world.Nodes) each.See(_world.Rings.Count - 1);
                 break;
             case > 9:

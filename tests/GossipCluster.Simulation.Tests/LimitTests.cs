@@ -9,7 +9,11 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>Limits never go below zero (docs/design.md#0037).</summary>
 public sealed class LimitTests
 {
-    internal static readonly Mutant[] Mutants = [Mutant.NoCensus, Mutant.RightsWithoutMajority, Mutant.VotesUnread, Mutant.SoldOnOneDisk, Mutant.SoldInAnyRing];
+    internal static readonly Mutant[] Mutants =
+    [
+        Mutant.NoCensus, Mutant.RightsWithoutMajority, Mutant.VotesUnread, Mutant.SoldOnOneDisk, Mutant.SoldInAnyRing,
+        Mutant.OldAccountUsed,
+    ];
 
     private static readonly Key Stock = Key.Of("limits", "b", "k");
 
@@ -121,7 +125,8 @@ public sealed class LimitTests
         Assert.Null(Take(world, 0, 59));
         world.Settle();
 
-        Assert.Equal(90, world[0].ReplicaOf(0).LedgerOf(Stock, world.Ring.Version, withReceipts: false).AccountOf(world[0].Name)!.Rights);
+        var ledger = world[0].ReplicaOf(0).LedgerOf(Stock, new Tenure(world.Ring.Version), withReceipts: false);
+        Assert.Equal(90, ledger.AccountOf(world[0].Name)!.Rights);
     }
 
     [Fact]

@@ -207,8 +207,11 @@ public enum Mutant
     /// <summary>A seed that has lost its disk and reaches nobody believes that it is the whole cluster.</summary>
     LoneSeedIsTheCluster,
 
-    /// <summary>Limits: a node uses and confirms rights before it has asked all members.</summary>
+    /// <summary>Limits: a node frees the rights of other rings before it has asked all members.</summary>
     NoCensus,
+
+    /// <summary>Limits: a restarted node sells from its old account before it has asked all members.</summary>
+    OldAccountUsed,
 
     /// <summary>Limits: a node takes rights without a majority of the primaries.</summary>
     RightsWithoutMajority,

@@ -19,9 +19,13 @@ internal sealed class SimDisk(int partitions)
     /// <summary>The last id of the node; null on an empty disk.</summary>
     public ReplicaId? Id { get; set; }
 
+    /// <summary>Its node then waits for all fellow voters. A real node cannot know this, so the guarantees name the other case.</summary>
+    public bool IsKnownAsOldCopy { get; set; }
+
     public SimDisk Copy()
     {
-        var copy = new SimDisk(Log.Length) { Id = Id, Facts = new Dictionary<string, ReadOnlyMemory<byte>>(Facts) };
+        var facts = new Dictionary<string, ReadOnlyMemory<byte>>(Facts);
+        var copy = new SimDisk(Log.Length) { Id = Id, Facts = facts, IsKnownAsOldCopy = IsKnownAsOldCopy };
         for (var i = 0; i < Log.Length; i++)
         {
             copy.Log[i].AddRange(Log[i]);

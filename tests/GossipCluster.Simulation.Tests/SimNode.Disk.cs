@@ -68,7 +68,7 @@ internal sealed partial class SimNode
         var (incarnation, view) = (Incarnation, View);
         var disk = Disk;
         var isWritten = world.Chance(.5);
-        world.After(world.Delay(2), () =>
+        world.After(DiskFault == DiskFault.IsSlow ? TimeSpan.FromSeconds(1.5) : world.Delay(2), () =>
         {
             if (DiskFault == DiskFault.Hangs) return;
             if (Incarnation == incarnation && IsAlive)
@@ -110,6 +110,13 @@ internal sealed partial class SimNode
         }
     }
 
+    private static string TextOf(VoterGroup group)
+    {
+        var voters = string.Join(' ', group.List.Voters.Select(voter => $"{voter.Name}/{voter.Disk % 1000}"));
+        var terms = $"promise {group.Promise?.Number}{group.Promise?.Proposer.Node}, accepted {group.Accepted?.Term.Number}";
+        return $"'{group.Subject}' {group.List.Number} [{voters}] {terms}";
+    }
+
     /// <summary>Tells the oracle about a write that is durable on this node, or that it has sent early.</summary>
     private void Register(int partition, Record record)
     {
@@ -137,12 +144,16 @@ internal sealed partial class SimNode
             return;
         }
 
+        if (record.Kind == RecordKind.Voters && world.IsTraced && VoterState.Form.TryRead(record.Bytes.Span, out var voters, out _))
+            world.Trace($"{Name} has disk {voters.Disk % 1000}, and voters {string.Join(", ", voters.Groups.Select(TextOf))}");
+
         if (record.Kind != RecordKind.Delta) return;
         var table = new ReplicaTable();
         Check.That(Delta.TryRead(record.Bytes, table, null, out var delta, out var error), error.ToString());
 
-        // A decision may become durable on another node first. Runs with decisions have no other clients.
-        if (table[delta!.WriterSlot].Node != Name && world.Ops.Count > 0) return;
+        // A decision may become durable on another node first. Runs with decisions have no other clients than those of limits.
+        var mayBeDecision = world.Ops.Count == 0 || (world.Plan.HasLimits && delta!.Key.Type == "redis");
+        if (table[delta!.WriterSlot].Node != Name && !mayBeDecision) return;
         var write = world.Oracles[partition].Register(delta, table, out var isNew);
         if (!isNew) return;
         world.Trace($"{Name} made {write.Own} of {write.Key}: {write.Items.Length} items, supersedes {write.Superseded}");
@@ -155,4 +166,5 @@ internal enum DiskFault
     None,
     RefusesWrites,
     Hangs,
+    IsSlow,
 }

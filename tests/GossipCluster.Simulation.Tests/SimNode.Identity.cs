@@ -17,7 +17,8 @@ internal sealed partial class SimNode
         Forget();
         _context = new ShardContext(Name, 0, 1, world.Plan.Shard, this, () =>
             world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world, this) };
-        Shard = new Shard(_context, Journal, new Decisions.SimDecidingRules(world.Plan.Deciding.GetValueOrDefault()));
+        var deciding = world.Plan.Deciding.GetValueOrDefault();
+        Shard = new Shard(_context, Journal, new Decisions.SimDecidingRules(deciding), new Decisions.SimVoterRules(deciding, Disk));
         RestartAntiEntropy();
         IsAlive = true;
         world.Trace($"{Name} starts, was {Disk.Id}");

@@ -130,6 +130,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The rule of decisions that is broken, or none. Null if the nodes have a version that does not decide.</summary>
     public Decisions.DecidingMutant? Deciding { get; init; }
 
+    /// <summary>True if the run begins with a version that has no lists of voters.</summary>
+    public bool HasOlderVoters { get; init; }
+
     /// <summary>True if a bucket type holds limits.</summary>
     public bool HasLimits { get; init; }
 

@@ -25,6 +25,9 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
 
     public override bool JoinsFor(NodeName peer, bool canRead) => world.Mutant == Mutant.JoinsForAll || (base.JoinsFor(peer, canRead) && !(world.Plan.IsUpgrade && world.Node(peer).IsOld));
 
+    public override bool MayDelete(bool isVoter) =>
+        base.MayDelete(isVoter) || world.Plan.Deciding == Decisions.DecidingMutant.VoterEmptiedEarly;
+
     public override bool MayCompact(bool allAgree) => world.Mutant == Mutant.CompactedUnasked || base.MayCompact(allAgree);
 
     public override bool MaySettle(bool hasAll) => world.Mutant == Mutant.SettledUnasked || base.MaySettle(hasAll);

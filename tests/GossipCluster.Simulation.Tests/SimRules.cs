@@ -101,6 +101,8 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 
     public override bool IsProvisional(ShardView view) => base.IsProvisional(view) && world.Mutant != Mutant.LoneSeedIsTheCluster;
 
+    public override bool KnowsOwnSales(bool hasHadCensus) => base.KnowsOwnSales(hasHadCensus) || world.Mutant == Mutant.OldAccountUsed;
+
     public override bool MayUseRights(bool hasFinishedCensus) => base.MayUseRights(hasFinishedCensus) || world.Mutant == Mutant.NoCensus;
 
     public override int VotesNeeded(int otherPrimaries) => world.Mutant == Mutant.RightsWithoutMajority ? 0 : base.VotesNeeded(otherPrimaries);

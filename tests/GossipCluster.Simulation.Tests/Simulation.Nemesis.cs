@@ -4,6 +4,11 @@ namespace GossipCluster.Simulation.Tests;
 
 internal sealed partial class Simulation
 {
+    private bool _hasUpgradedVoters;
+
+    /// <summary>True while a member has a version without lists of voters.</summary>
+    public bool HasOlderVoters => Plan.HasOlderVoters && !_hasUpgradedVoters;
+
     private int _restores;
     private int _ringChanges;
 
@@ -138,6 +143,15 @@ internal sealed partial class Simulation
         node.Crash("loses its disk");
         Trace($"{node.Name} has an empty disk");
         Lost.ReplaceDisk(node, new SimDisk(Plan.Partitions));
+    }
+
+    /// <summary>The last older node is upgraded. Each node learns that a little later.</summary>
+    public void UpgradeVoters()
+    {
+        if (!HasOlderVoters) return;
+        Trace("all nodes keep lists of voters");
+        _hasUpgradedVoters = true;
+        foreach (var node in _nodes) After(Delay(200), () => node.See(node.View));
     }
 
     /// <summary>Restores an older copy of the disk.</summary>

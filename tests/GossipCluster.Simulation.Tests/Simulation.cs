@@ -68,6 +68,9 @@ internal sealed partial class Simulation : ISeededRun
 
     public List<Ring> Rings { get; } = [];
 
+    /// <summary>For the index of a ring, the home that an operator has chosen in it for the bucket type of Redis keys.</summary>
+    public Dictionary<int, string> Homes { get; } = [];
+
     /// <summary>All attempts to coordinate writes, by their numbers.</summary>
     public Dictionary<ulong, WriteAttempt> Attempts { get; } = [];
 

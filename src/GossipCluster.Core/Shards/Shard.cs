@@ -7,6 +7,7 @@ using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards;
 
@@ -25,10 +26,10 @@ internal sealed class Shard
     private long _reviewedRing = -1;
 
     /// <summary>Creates a shard without replicas that knows nothing about the cluster yet.</summary>
-    public Shard(ShardContext shard, IAuditJournal journal, DecidingRules? deciding = null)
+    public Shard(ShardContext shard, IAuditJournal journal, DecidingRules? deciding = null, VoterRules? voters = null)
     {
         _shard = shard;
-        Parts = new ShardParts(shard, journal, deciding ?? DecidingRules.Default);
+        Parts = new ShardParts(shard, journal, deciding ?? DecidingRules.Default, voters ?? VoterRules.Default);
         foreach (var part in shard.Parts) part.AddRoutes(Routes);
         Routes.On<OwnMessage>((at, own) => Routes.Deliver(at, own.Message));
     }

@@ -7,6 +7,7 @@ using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Upkeep;
+using GossipCluster.Core.Shards.Voters;
 using GossipCluster.Core.Shards.Watching;
 
 namespace GossipCluster.Core.Shards;
@@ -14,7 +15,7 @@ namespace GossipCluster.Core.Shards;
 /// <summary>Creates the parts of a shard in their order (see <see cref="ShardPart"/>), and names those that its owner calls.</summary>
 internal sealed class ShardParts
 {
-    public ShardParts(ShardContext shard, IAuditJournal journal, DecidingRules deciding)
+    public ShardParts(ShardContext shard, IAuditJournal journal, DecidingRules deciding, VoterRules voters)
     {
         var latency = new LatencyEstimate();
         var hintRoom = new HintRoom(shard);
@@ -32,16 +33,18 @@ internal sealed class ShardParts
         Hints = Add(new Hints(shard, Replicas, hintRoom, Handoff));
         Draining = Add(new Draining(shard, Replicas, Handoff));
         var census = Add(new Census(shard, Replicas));
+        var voting = Add(new Voting(shard, Replicas, census, voters));
 
         Running = Add(new RunningRequests());
-        Escrow = Add(new Escrow(shard, Replicas, census, relay));
-        var acceptors = Add(new AcceptorCensus(shard, Replicas, census, deciding));
+        var tenures = Add(new Tenures(shard, census, voting));
+        Escrow = Add(new Escrow(shard, Replicas, tenures, relay));
+        var acceptors = Add(new AcceptorCensus(shard, Replicas, census, voting, deciding));
         Admission[] admissions =
         [
-            Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, Syncs, regionWaits), Replicas)),
+            Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits), Replicas)),
             Add(new ReadBarriers(shard, Replicas, latency)),
             Add(new ContextPulls(shard)),
-            Add(new LimitAdmission(shard, census, Escrow)),
+            Add(new LimitAdmission(shard, tenures, Escrow)),
         ];
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));

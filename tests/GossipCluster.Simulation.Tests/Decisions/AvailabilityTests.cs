@@ -39,9 +39,9 @@ public sealed class AvailabilityTests
     }
 
     [Fact]
-    public void After_a_change_of_the_ring_decisions_wait_until_an_absent_member_is_removed()
+    public void Beside_older_voters_decisions_in_a_new_ring_wait_until_an_absent_member_is_removed()
     {
-        var s = new Story();
+        var s = new Story(change: plan => plan with { HasOlderVoters = true });
         s.Run(s.A, "RPUSH one two");
         s.C.Crash("is killed");
 
@@ -115,7 +115,7 @@ public sealed class AvailabilityTests
     [Fact]
     public void A_pop_does_not_become_plain_because_a_census_is_slow()
     {
-        var s = new Story();
+        var s = new Story(change: plan => plan with { HasOlderVoters = true });
         s.Run(s.A, "RPUSH job");
         s.World.Net.Hold(message => message.Content is BallotsReply);
 

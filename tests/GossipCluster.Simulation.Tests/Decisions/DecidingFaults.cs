@@ -30,6 +30,7 @@ internal sealed class DecidingFaults
     {
         if (_random.Next(12) == 0) (_random.Next(3) == 0 ? _frequent : Pick(_kinds))(PickNode());
         if (_random.Next(3) == 0) SetClock(PickNode());
+        if (_random.Next(100) == 0) _world.UpgradeVoters();
         if (_random.Next(400) == 0) RestartBesideAbsentMember();
         if (_random.Next(7) != 0) return;
 
@@ -103,6 +104,8 @@ internal sealed class DecidingFaults
 
     private void ShowRing()
     {
+        var regions = _world.Plan.Regions;
+        if (regions > 1 && _random.Next(2) == 0) _world.Homes[_world.Rings.Count - 1] = $"r{_random.Next(regions)}";
         foreach (var node in _world.Nodes) Later(Pick([10, 200]), () => node.See(_world.Rings.Count - 1));
     }
 
@@ -113,7 +116,7 @@ internal sealed class DecidingFaults
         node.Start();
     }
 
-    /// <summary>An old copy is safe only with a census, so it lacks the fact that lets a node vote without one.</summary>
+    /// <summary>An old copy is safe only if its node asks the others, so it lacks what lets a node vote without that.</summary>
     private void Restore(SimNode node)
     {
         var hasBackup = node.Backup is not null;
@@ -121,6 +124,7 @@ internal sealed class DecidingFaults
         if (!hasBackup || !TakeLoss()) return;
 
         node.Backup!.Facts.Remove($"voter/{_world.Plan.N}-0");
+        node.Backup.IsKnownAsOldCopy = true;
         _world.Restore(node);
         node.Start();
     }

@@ -68,11 +68,39 @@ public enum DecidingMutant
 
     /// <summary>A client outside the home gets the result before its region has it.</summary>
     AnswerOvertakesChange,
+
+    /// <summary>New voters vote without the data of the old ones.</summary>
+    VotesBeforeFetching,
+
+    /// <summary>New voters adopt the data of the old ones, but not their ballots.</summary>
+    HandoverWithoutSlot,
+
+    /// <summary>A proposer ignores a successor that the old voters have accepted.</summary>
+    TwoSuccessors,
+
+    /// <summary>A voter goes on voting after it has reported its record for a successor.</summary>
+    SealedVoterVotes,
+
+    /// <summary>A node with an empty disk votes in the place that its former disk had.</summary>
+    EmptyDiskKeepsPlace,
+
+    /// <summary>A former primary is emptied although it is still a voter.</summary>
+    VoterEmptiedEarly,
+
+    /// <summary>A restarted voter trusts its disk although its fellows are there.</summary>
+    RestartWithoutRecovery,
+
+    /// <summary>A new primary votes without the plain writes of a ring that had no list.</summary>
+    UnsyncedVoterVotes,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
 {
     public override bool DeletesExpired => mutant != DecidingMutant.ExpiredStays;
+
+    /// <summary>True for a rule that holds only beside older nodes.</summary>
+    public static bool IsOfCensus(DecidingMutant mutant) => mutant is DecidingMutant.CensusWithoutSlot or DecidingMutant.LostDiskVotes
+        or DecidingMutant.RingWithoutCensus or DecidingMutant.OldCopyTrusted;
 
     public override int VotesNeeded(VoteRequest request, int majority) => (mutant, request) switch
     {

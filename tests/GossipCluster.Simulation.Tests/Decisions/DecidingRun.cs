@@ -24,7 +24,7 @@ internal sealed class DecidingRun : ISeededRun
             Deciding = mutant, N = n, W = (n / 2) + 1, Nodes = 5, Partitions = 1, IsAutomatic = true, IsScheduleFast = _random.Next(2) == 0,
             IsUpgrade = false, Expires = false, HasEqualClocks = true, DelayMax = Pick([3, 3, 10, 30]), Loss = Pick([0, 0, .05]),
             CrashBetweenEffects = Pick([0, 0, .001]), RetryWindow = TimeSpan.FromSeconds(2), PaceMax = 64 << 20, EventsMax = 300_000,
-            SliceInterval = TimeSpan.FromMilliseconds(.1),
+            SliceInterval = TimeSpan.FromMilliseconds(.1), HasOlderVoters = seed % 8 == 7 || SimDecidingRules.IsOfCensus(mutant),
         };
         if (_random.Next(8) == 0) plan = plan.InRegions() with { FirstMembers = 6 };
         World = new Simulation(plan, trace);

@@ -13,11 +13,16 @@ public sealed class DecidingTests
         [DecidingMutant.RingWithoutCensus] = 28,
     };
 
-    public static TheoryData<DecidingMutant> Mutants => [.. Enum.GetValues<DecidingMutant>().Skip(1).Except(StoryTests.All.Keys)];
+    public static TheoryData<DecidingMutant> Mutants =>
+        [.. Enum.GetValues<DecidingMutant>().Skip(1).Except(StoryTests.All.Keys).Except(SuccessionTests.Stories.Keys)];
 
     [Fact]
     public void Decisions_are_linearizable_through_all_faults() =>
         Seeds.Run(countDefault: 150, [Workload.Kept, Promise.Converges], (seed, trace) => new DecidingRun(seed, trace: trace));
+
+    [Fact]
+    public void Decisions_and_sales_go_on_beside_one_bad_node() =>
+        Seeds.Run(countDefault: 50, [OneBadNodeRun.Decides, OneBadNodeRun.Sells], (seed, trace) => new OneBadNodeRun(seed, trace));
 
     [Theory]
     [MemberData(nameof(Mutants))]

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
@@ -11,14 +12,13 @@ internal sealed class Story
 {
     public Story(DecidingMutant? mutant = DecidingMutant.None, Func<SimPlan, SimPlan>? change = null)
     {
-        var plan = new SimPlan(1)
-        {
-            Deciding = mutant, Nodes = 4, FirstMembers = 3, IsAutomatic = true, IsScheduleFast = false, IsEncoded = true,
-            HasEqualClocks = true, DetectorDelayMax = 0,
-        };
+        var plan = Calm(seed: 1) with { Deciding = mutant };
         World = new Simulation(change?.Invoke(plan) ?? plan);
         World.StartAll();
     }
+
+    /// <summary>Takes a cluster that has not started yet.</summary>
+    public Story(Simulation world) => World = world;
 
     public Simulation World { get; }
 
@@ -28,10 +28,43 @@ internal sealed class Story
 
     public SimNode C => Member(2);
 
+    public static SimPlan Calm(int seed) => new(seed)
+    {
+        Nodes = 4, FirstMembers = 3, IsAutomatic = true, IsScheduleFast = false, IsEncoded = true, HasEqualClocks = true,
+        DetectorDelayMax = 0,
+    };
+
     /// <summary>A, B and C are the home, and the members 3 to 5 are the other region.</summary>
     public static SimPlan TwoRegions(SimPlan plan) => plan with { Nodes = 6, FirstMembers = 6, Regions = 2, RegionDelay = 40 };
 
     public SimNode Member(int place) => World.Node(World.Rings[0].PreferenceList(0).Members[place]);
+
+    /// <summary>Six members, so that A, B and C can be replaced by three others.</summary>
+    public static SimPlan SixMembers(SimPlan plan) => plan with { Nodes = 6, FirstMembers = 6 };
+
+    /// <summary>Creates a ring with the same members and other primaries, and shows it to some nodes.</summary>
+    public void Prefer(SimNode[] primaries, IEnumerable<SimNode> seenBy)
+    {
+        var ring = World.Rings[^1];
+        foreach (var member in ring.Members)
+            ring = ring.WithWeight(member.Name, primaries.Contains(World.Node(member.Name)) ? RingMember.WeightMax : RingMember.WeightMin);
+
+        Assert.Equal(primaries.Select(node => node.Name).Order(), ring.PreferenceList(0).Primaries(3).ToArray().Order());
+        World.AddRing(ring);
+        foreach (var node in seenBy) node.See(World.Rings.Count - 1);
+    }
+
+    /// <summary>Cuts some nodes off from all others. Heals all other cuts.</summary>
+    public void Split(params SimNode[] side)
+    {
+        World.Net.HealAll();
+        foreach (var one in side)
+        {
+            foreach (var other in World.Nodes.Except(side)) Cut(one, other);
+        }
+
+        Wait(.05);
+    }
 
     /// <summary>Sends commands, and waits for the reply.</summary>
     public Call Run(SimNode node, string commands, Deciding deciding = Deciding.Always, WriteQuorum? quorum = null) =>

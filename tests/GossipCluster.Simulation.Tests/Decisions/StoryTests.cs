@@ -24,6 +24,8 @@ public sealed class StoryTests
         [DecidingMutant.CensusWithoutSlot] = VoteOutlastsItsDisk,
         [DecidingMutant.LostDiskVotes] = EmptyDiskDoesNotVote,
         [DecidingMutant.OldCopyTrusted] = OldCopyWaitsForItsCensus,
+        [DecidingMutant.EmptyDiskKeepsPlace] = EmptyDiskDoesNotVote,
+        [DecidingMutant.RestartWithoutRecovery] = OldCopyWaitsForItsCensus,
         [DecidingMutant.CompactsOpenId] = LateIncrementCountsOnce,
         [DecidingMutant.SettlesOpenSlot] = SlowRenewalKeepsItsKey,
         [DecidingMutant.NoRegionClock] = s => WriteOutsideHomeIsSeen(s, Deciding.Never, Deciding.Always),
@@ -44,23 +46,24 @@ public sealed class StoryTests
         {
             DecidingMutant.NoRegionClock or DecidingMutant.AnswerOvertakesChange => Story.TwoRegions(plan),
             DecidingMutant.CompactsOpenId => plan with { HasOlderCounters = true },
-            _ => plan,
+            _ => plan with { HasOlderVoters = SimDecidingRules.IsOfCensus(mutant) },
         };
     }
 
-    /// <summary>Why limits do not follow the rule of voters: they keep their promise even on an old copy of a disk.</summary>
+    /// <summary>The exception in docs/guarantees.md: A has forgotten its vote, and only B could tell it.</summary>
     [Theory]
-    [InlineData(Mutant.None, false)]
-    [InlineData(Mutant.NoCensus, true)]
-    public void A_limit_that_trusted_its_disk_while_a_member_is_away_would_sell_twice(Mutant mutant, bool sellsTwice)
+    [InlineData(false, false, false)]
+    [InlineData(false, true, true)]
+    [InlineData(true, true, false)]
+    public void An_old_copy_of_a_disk_sells_again_only_while_a_fellow_is_away(bool hasOlderVoters, bool isFellowAway, bool sellsTwice)
     {
-        var s = new Story(change: plan => plan with { HasLimits = true, Mutant = mutant });
+        var s = new Story(change: plan => plan with { HasLimits = true, HasOlderVoters = hasOlderVoters });
         s.A.Backup = s.A.Disk.Copy();
         s.CutOff(s.C);
         Assert.True(SellsTheOnlyOne());
 
         s.World.Restore(s.A);
-        s.CutOff(s.B);
+        s.CutOff(isFellowAway ? s.B : null);
         s.Restart(s.A);
 
         Assert.Equal(sellsTwice, SellsTheOnlyOne());

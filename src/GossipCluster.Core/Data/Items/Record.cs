@@ -40,6 +40,9 @@ public enum RecordKind : byte
 
     /// <summary>What this replica has voted for: <see cref="Core.Data.Replicas.Ballot"/>. Never accepted from peers.</summary>
     Ballot = 12,
+
+    /// <summary>What this replica knows about voters: <see cref="Core.Data.Replicas.VoterState"/>. Never accepted from peers.</summary>
+    Voters = 13,
 }
 
 /// <summary>One input that changes the durable state of a replica: the unit of the commit log, of sync and of handoff.</summary>
@@ -68,7 +71,7 @@ public readonly record struct Record(RecordKind Kind, ReadOnlyMemory<byte> Bytes
     public static Record Read(ref WireReader reader)
     {
         var kind = reader.ReadByte();
-        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Ballot) reader.Fail("the kind of a record, 1 to 12");
+        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Voters) reader.Fail("the kind of a record, 1 to 13");
         return new Record((RecordKind)kind, reader.ReadPrefixed().ToArray());
     }
 }

@@ -49,6 +49,9 @@ public sealed class Batch
     /// <summary>The changed ballots, by bucket type; null if there are none.</summary>
     internal Dictionary<string, Ballot>? Ballots { get; private set; }
 
+    /// <summary>The changed state of voters; null if it has not changed.</summary>
+    internal VoterState? Voters { get; private set; }
+
     internal int RecordCount { get; private set; }
 
     private Contents Readable =>
@@ -64,6 +67,12 @@ public sealed class Batch
     {
         Add(record);
         (Ballots ??= new(StringComparer.Ordinal))[result.Type] = result;
+    }
+
+    internal void Add(VoterState voters)
+    {
+        Add(voters.ToRecord());
+        Voters = voters;
     }
 
     internal void AddAlone(Record record, Action apply)

@@ -27,6 +27,9 @@ internal sealed class DurableState
     /// <summary>By bucket type. They stay when the replica is emptied, because the next voters adopt them.</summary>
     public Dictionary<string, Ballot> Ballots { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>It stays when the replica is emptied, because former voters pass on the lists that replaced them.</summary>
+    public VoterState Voters { get; set; } = VoterState.None;
+
     public ItemTree TreeOf(Key key) => Keys[key];
 
     /// <summary>The dots that the log attributes to a key. They are all of its dots only if the log has the whole clock.</summary>

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -31,6 +32,17 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
 
     public IEnumerable<Key> ChangedKeys => _inFlight.Append(Gathering).SelectMany(batch => batch.ChangedKeys);
 
+    /// <summary>The state of voters, including everything that is staged.</summary>
+    public VoterState Voters
+    {
+        get
+        {
+            var voters = Gathering.Voters;
+            for (var i = _inFlight.Count - 1; i >= 0; i--) voters ??= _inFlight[i].Voters;
+            return voters ?? durable.Voters;
+        }
+    }
+
     /// <summary>The items of a key, including everything that is staged.</summary>
     public ItemTree TreeOf(Key key)
     {
@@ -49,6 +61,20 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
         var ballot = Gathering.Ballots?.GetValueOrDefault(type);
         for (var i = _inFlight.Count - 1; i >= 0; i--) ballot ??= _inFlight[i].Ballots?.GetValueOrDefault(type);
         return ballot ?? durable.Ballots.GetValueOrDefault(type);
+    }
+
+    public void StageVoters(VoterState voters)
+    {
+        RequireOpen();
+        Gathering.Add(voters);
+    }
+
+    /// <summary>Returns null, or why a record from the disk is refused.</summary>
+    public WireError? ReplayVoters(Record record)
+    {
+        if (!VoterState.Form.TryRead(record.Bytes.Span, out var voters, out var error)) return error;
+        StageVoters(voters);
+        return null;
     }
 
     /// <summary>True if a dot is durable or staged. It must have its current name.</summary>

@@ -101,6 +101,9 @@ public sealed class Replica
 
     internal Ballots Ballots { get; }
 
+    /// <inheritdoc cref="PendingChanges.Voters"/>
+    internal VoterState Voters => Pending.Voters;
+
     internal AuditViews Views { get; }
 
     internal ReplicaFeed Feed { get; }
@@ -160,6 +163,7 @@ public sealed class Replica
             RecordKind.TransferEnd or RecordKind.IdCompaction => _rewrites.Stage(record, slicer),
             RecordKind.AuditRepair => Repairs.Replay(record, slicer),
             RecordKind.Ballot => Ballots.Replay(record),
+            RecordKind.Voters => Pending.ReplayVoters(record),
             _ => OwnRecords.Stage(record),
         };
     }
@@ -198,6 +202,7 @@ public sealed class Replica
 
         if (batch.Chunks is { } chunks) _incoming.Keep(chunks);
         if (batch.Ballots is { } ballots) foreach (var (type, ballot) in ballots) Durable.Ballots[type] = ballot;
+        if (batch.Voters is { } voters) Durable.Voters = voters;
         batch.RunAlone();
     }
 
@@ -229,10 +234,10 @@ public sealed class Replica
     internal bool IsLarge(Key key) => Durable.TreeOf(key).ByteCount >= Options.LargeKeyBytes;
 
     /// <summary>Adds up a limit, including what is staged. For the parameters see <see cref="LimitLedger.Of"/>.</summary>
-    internal LimitLedger LedgerOf(Key key, long? ring, bool withReceipts)
+    internal LimitLedger LedgerOf(Key key, Tenure? tenure, bool withReceipts)
     {
         var tree = Pending.TreeOf(key);
-        return LimitLedger.Of(tree.GetEnumerator(), KeyNotes.Of(tree, Table, Now()), ring, withReceipts);
+        return LimitLedger.Of(tree.GetEnumerator(), KeyNotes.Of(tree, Table, Now()), tenure, withReceipts);
     }
 
     /// <summary>Reports each key with a prefix that exists throughout the walk, perhaps twice.</summary>

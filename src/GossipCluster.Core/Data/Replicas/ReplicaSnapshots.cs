@@ -45,6 +45,7 @@ internal sealed class ReplicaSnapshots(
         // Include a transfer that is being received. The log may contain its end after this snapshot, and the end needs the chunks.
         Record[] received = [.. incoming.Records];
         Record[] ballots = [.. durable.Ballots.Values.Select(ballot => ballot.ToRecord())];
+        Record[] voters = ReferenceEquals(durable.Voters, VoterState.None) ? [] : [durable.Voters.ToRecord()];
 
         // The counter when this replica was last emptied. Later dots are in the clock.
         var emptied = OwnRecords.EmptiedAfter(own.Floor);
@@ -63,6 +64,6 @@ internal sealed class ReplicaSnapshots(
         }
 
         yield return frozen.End();
-        foreach (var record in received.Concat(log).Concat(ballots)) yield return record;
+        foreach (var record in received.Concat(log).Concat(ballots).Concat(voters)) yield return record;
     }
 }

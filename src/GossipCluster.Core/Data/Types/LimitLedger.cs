@@ -16,8 +16,8 @@ namespace GossipCluster.Core.Data.Types;
 /// </code>
 /// A replica may lack any write and still have later ones. So each item holds a total, and a missing write never makes the stock look greater.
 /// </remarks>
-/// <param name="ring">Only rights from this version of the ring count; null if rights do not matter.</param>
-internal sealed class LimitLedger(long? ring = null) : ValueBuilder
+/// <param name="tenure">Says which rights count; null if rights do not matter.</param>
+internal sealed class LimitLedger(Tenure? tenure = null) : ValueBuilder
 {
     private readonly Dictionary<string, LimitAccount> _accounts = new(StringComparer.Ordinal);
     private Int128 _added;
@@ -41,11 +41,11 @@ internal sealed class LimitLedger(long? ring = null) : ValueBuilder
     /// <summary>Reads the items that have not expired.</summary>
     /// <param name="items">All items of the key.</param>
     /// <param name="notes">The notes of the key.</param>
-    /// <param name="ring">See the class.</param>
+    /// <param name="tenure">See the class.</param>
     /// <param name="withReceipts">False if the stock does not matter. The cost then does not depend on the number of recent writes.</param>
-    public static LimitLedger Of(ItemTree.Enumerator items, KeyNotes? notes, long? ring, bool withReceipts)
+    public static LimitLedger Of(ItemTree.Enumerator items, KeyNotes? notes, Tenure? tenure, bool withReceipts)
     {
-        var ledger = new LimitLedger(ring);
+        var ledger = new LimitLedger(tenure);
         foreach (ref readonly var item in items)
         {
             if (ItemPath.TypeOf(item.Path[0]) != DataType.Limit || item.Path[1] > (withReceipts ? ItemPath.Write : ItemPath.Element)) break;
@@ -55,8 +55,13 @@ internal sealed class LimitLedger(long? ring = null) : ValueBuilder
         return ledger;
     }
 
-    /// <summary>The account that a node uses; null if it has none. A node has several only if the key expired here and was renewed elsewhere.</summary>
-    public LimitAccount? AccountOf(NodeName node) => _accounts.Values.Where(account => account.IsOf(node)).MaxBy(account => account.Name, StringComparer.Ordinal);
+    /// <summary>The account that this node uses; null if it has none.</summary>
+    /// <remarks>It has several if it has sold before a census, or if the key expired here and was renewed elsewhere.</remarks>
+    public LimitAccount? AccountOf(NodeName self) =>
+        _accounts.Values.Where(account => IsOwn(account, self)).MaxBy(account => account.Name, StringComparer.Ordinal);
+
+    /// <summary>True for an account whose rights this node can use or give back.</summary>
+    public bool IsOwn(LimitAccount account, NodeName self) => account.IsOf(self) && tenure?.Knows(account) != false;
 
     /// <summary>The stock that is not taken, and that none of these accounts has asked for.</summary>
     public long RemainingWithout(Func<LimitAccount, bool> keepsRights) => StockLess(_accounts.Values.Select(account => keepsRights(account) ? account.Asked : account.Taken));
@@ -75,7 +80,7 @@ internal sealed class LimitLedger(long? ring = null) : ValueBuilder
                 else if ((time, amount).CompareTo((CheckpointAt, Added)) > 0) (CheckpointAt, _added) = (time, amount);
                 break;
             case ItemPath.Element:
-                var account = LimitAccount.Read(Encoding.UTF8.GetString(item.Path[2..]), ref reader, ring);
+                var account = LimitAccount.Read(Encoding.UTF8.GetString(item.Path[2..]), ref reader, tenure);
                 _accounts[account.Name] = _accounts.TryGetValue(account.Name, out var other) ? account.Join(other) : account;
                 break;
             case ItemPath.Write when WriteId.MadeAtOf(item.Path[2..]) > CheckpointAt:
@@ -108,7 +113,7 @@ internal sealed class LimitLedger(long? ring = null) : ValueBuilder
 }
 
 /// <summary>What one node has taken from a limit, and what it may take. Only that node changes it. All amounts are totals since the limit was created.</summary>
-/// <param name="Name">The node's name, "@", and when the limit was created.</param>
+/// <param name="Name">The node's name, "@", when the limit was created, and perhaps a <see cref="Tenure.AccountSuffix"/>.</param>
 /// <param name="Taken">What the node has taken.</param>
 /// <param name="Granted">What it may take; at least <paramref name="Taken"/>.</param>
 /// <param name="Asked">What other nodes must leave to it; at least <paramref name="Granted"/>.</param>
@@ -119,14 +124,28 @@ internal sealed record LimitAccount(string Name, long Taken, long Granted, long 
     /// <summary>What the node can take without asking another node.</summary>
     public long Rights => Granted - Taken;
 
+    public bool IsFrozen => Asked > Taken && Rights == 0 && Round == 0;
+
     public LimitAccount WithoutRights() => new(Name, Taken, Taken, Taken);
 
-    public static LimitAccount New(NodeName node, long createdAt) => new($"{node}@{createdAt:x}", 0, 0, 0);
+    /// <summary>The same account with rights that nobody can use: its node may not sell them, and other nodes must leave them.</summary>
+    public LimitAccount Frozen() => new(Name, Taken, Taken, Asked);
 
-    public static LimitAccount Read(string name, ref WireReader reader, long? ring)
+    /// <summary>True for another account of the same node in the same life of the limit: the names differ only in their suffixes.</summary>
+    public bool IsTwinOf(LimitAccount other) => Name != other.Name && WithoutSuffix(Name) == WithoutSuffix(other.Name);
+
+    /// <summary>Takes over what another account has sold. The rights of that account end.</summary>
+    public LimitAccount WithSalesOf(LimitAccount other) =>
+        new(Name, Taken + other.Taken, Granted + other.Taken, Asked + other.Taken, RefillAt: 0, Round);
+
+    public static LimitAccount New(NodeName node, long createdAt, string suffix) => new($"{node}@{createdAt:x}{suffix}", 0, 0, 0);
+
+    public static LimitAccount Read(string name, ref WireReader reader, Tenure? tenure)
     {
         var account = new LimitAccount(name, reader.ReadLong(), reader.ReadLong(), reader.ReadLong(), reader.ReadLong(), reader.ReadLong());
-        return reader.ReadLong() == ring && account.Taken <= account.Granted && account.Granted <= account.Asked ? account : account.WithoutRights();
+        if (account.Taken > account.Granted || account.Granted > account.Asked) return account.WithoutRights();
+        if (reader.ReadLong() == tenure?.Ring) return account;
+        return tenure is { IsBeforeCensus: true } ? account.Frozen() : account.WithoutRights();
     }
 
     public void Write(WireWriter writer, long ring)
@@ -138,4 +157,6 @@ internal sealed record LimitAccount(string Name, long Taken, long Granted, long 
 
     /// <summary>Two versions are live if a write between them is missing. Either may be the newer one, so the result is safe for both.</summary>
     public LimitAccount Join(LimitAccount other) => (Taken > other.Taken ? this : other).WithoutRights() with { Asked = Math.Max(Asked, other.Asked) };
+
+    private static string WithoutSuffix(string name) => name.IndexOf('.', name.LastIndexOf('@') + 1) is >= 0 and var at ? name[..at] : name;
 }

@@ -21,7 +21,9 @@ internal readonly struct LimitStaging(OperationStager stager)
 
     private WriteId? Id => stager.Ids.Id;
 
-    private long? Ring => stager.Context.RightsRing;
+    private Tenure? Tenure => stager.Context.Tenure;
+
+    private long? Ring => Tenure?.Ring;
 
     /// <summary>Every limit can expire, and a delete lets it expire now. Removing only the observed items could remove a decrement and keep its stock.</summary>
     public static (Operation, WriteContext) WithExpiry(Operation operation, in WriteContext context) => operation is Operation.Delete
@@ -57,15 +59,23 @@ internal readonly struct LimitStaging(OperationStager stager)
     }
 
     /// <summary>Tells other nodes that this node wants to have so many rights. It may not use them before <see cref="Grant"/>.</summary>
+    /// <remarks>Once the node knows all its accounts again, it also adds up those that it has opened for one limit.</remarks>
     public void Ask(long round, long rights, long initial)
     {
         var ledger = Read(withReceipts: false);
         if (initial > ledger.Initial) PutStock(time: 0, initial);
         else if (!stager.Cursor.HasValue) return;
-        var own = OwnOf(ledger);
-        Release(ledger, except: own);
-        if (rights > own.Rights) Put(own with { Asked = own.Taken + Math.Min(rights, long.MaxValue - own.Taken), Round = round });
-        else if (own.RefillAt > 0 && own.Taken >= own.RefillAt) Put(own with { RefillAt = 0 });
+
+        var self = Node;
+        var before = OwnOf(ledger);
+        var twins = ledger.Accounts.Where(account => ledger.IsOwn(account, self) && account.IsTwinOf(before)).ToList();
+        var own = twins.Aggregate(before, (sum, twin) => sum.WithSalesOf(twin));
+        foreach (var twin in twins) Delete(twin);
+        Release(ledger, except: [before, .. twins]);
+
+        if (rights > own.Rights) own = own with { Asked = own.Taken + Math.Min(rights, long.MaxValue - own.Taken), Round = round };
+        else if (own.RefillAt > 0 && own.Taken >= own.RefillAt) own = own with { RefillAt = 0 };
+        if (own != before || twins.Count > 0) Put(own);
         MoveCheckpoint(ledger);
     }
 
@@ -78,15 +88,39 @@ internal readonly struct LimitStaging(OperationStager stager)
         Put(new LimitAccount(own.Name, own.Taken, own.Taken + rights, own.Taken + rights, RefillAt: rights < RefilledMin ? 0 : own.Taken + (rights / 2)));
     }
 
-    /// <summary>Gives up all rights of this node.</summary>
-    public void Release() => Release(Read(withReceipts: false), except: null);
+    /// <summary>Gives up all rights of this node. Freezes those of which it may have sold more than it knows.</summary>
+    public void Release() => Release(Read(withReceipts: false), except: []);
 
-    private void Release(LimitLedger ledger, LimitAccount? except)
+    private void Release(LimitLedger ledger, LimitAccount[] except)
     {
         foreach (var account in ledger.Accounts)
         {
-            if (account != except && account.IsOf(Node) && account.Asked > account.Taken) Put(account.WithoutRights());
+            if (except.Contains(account) || !account.IsOf(Node) || account.Asked == account.Taken) continue;
+            if (ledger.IsOwn(account, Node)) Put(account.WithoutRights());
+            else if (!account.IsFrozen) Put(account.Frozen());
         }
+    }
+
+    /// <summary>Writes down that rights are over. Otherwise they would count as sold again whenever a census cannot end.</summary>
+    public void End(EndedRights ended)
+    {
+        var anyRing = new Tenure(Ring: -1) { IsBeforeCensus = true };
+        var withRights = LimitLedger.Of(stager.Cursor.ItemsBelow, stager.Cursor.Notes, anyRing, withReceipts: false).Accounts;
+        foreach (var account in withRights.Where(account => account.Asked > account.Taken))
+        {
+            if (!ended.Primaries.Any(account.IsOf) && IsFrom(account, ended.Before)) Put(account.WithoutRights());
+        }
+    }
+
+    private bool IsFrom(LimitAccount account, DotSet changes)
+    {
+        using var place = stager.Cursor.Enter(ItemPath.Element, Encoding.UTF8.GetBytes(account.Name));
+        foreach (ref readonly var item in stager.Cursor.Items)
+        {
+            if (!changes.Contains(stager.Cursor.WriterOf(item), item.Counter)) return false;
+        }
+
+        return true;
     }
 
     /// <summary>
@@ -158,7 +192,17 @@ internal readonly struct LimitStaging(OperationStager stager)
         stager.Writer.Add();
     }
 
-    private LimitLedger Read(bool withReceipts) => LimitLedger.Of(stager.Cursor.ItemsBelow, stager.Cursor.Notes, Ring, withReceipts);
+    private void Delete(LimitAccount account)
+    {
+        using var place = stager.Cursor.Enter(ItemPath.Element, Encoding.UTF8.GetBytes(account.Name));
+        foreach (ref readonly var item in stager.Cursor.Items)
+        {
+            if (!stager.Cursor.IsRemoved(item)) stager.Writer.Delete(item);
+        }
+    }
 
-    private LimitAccount OwnOf(LimitLedger ledger) => ledger.AccountOf(Node) ?? LimitAccount.New(Node, stager.Writer.Life.From);
+    private LimitLedger Read(bool withReceipts) => LimitLedger.Of(stager.Cursor.ItemsBelow, stager.Cursor.Notes, Tenure, withReceipts);
+
+    private LimitAccount OwnOf(LimitLedger ledger) =>
+        ledger.AccountOf(Node) ?? LimitAccount.New(Node, stager.Writer.Life.From, Tenure?.AccountSuffix ?? string.Empty);
 }

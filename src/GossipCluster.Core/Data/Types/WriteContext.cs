@@ -12,8 +12,8 @@ namespace GossipCluster.Core.Data.Types;
 /// <param name="TimeToLive">How long the key exists; null if neither the write nor its bucket type says.</param>
 public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed = null, bool MayRemove = true, WriteId? Id = null, bool AcceptsUnseen = false, TimeToLive? TimeToLive = null)
 {
-    /// <summary>For limits: the version of the ring in which this replica may use rights; null if it may not (docs/design.md#0037).</summary>
-    public long? RightsRing { get; init; }
+    /// <summary>For limits: the terms on which this replica may use rights; null if it may not.</summary>
+    internal Tenure? Tenure { get; init; }
 
     /// <summary>True while a member cannot read shares with chains. Shares then have the older form, and nothing is folded.</summary>
     internal bool HasOlderMembers { get; init; }

@@ -4,14 +4,17 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.AntiEntropy;
 
+/// <summary>The <see cref="Census"/> of a replica has ended.</summary>
+internal sealed record CensusFinished : ShardEffect;
+
 /// <summary>
-/// Finds out when a primary has everything that any member had after this node started and the ring last changed. Until then it may not
-/// use or confirm rights to limits: its disk may have been replaced, and members with an older ring may still take stock
-/// (docs/design.md#0037).
+/// Finds out when a primary has everything that any member had after this node started and the ring last changed. Until then, its disk
+/// may lack its own sales, and members with an older ring may still take stock (docs/design.md#0037).
 /// </summary>
 internal sealed class Census(ShardContext shard, HostedReplicas replicas) : ShardPart
 {
     private readonly Dictionary<HostedReplica, Progress> _progress = [];
+    private readonly HashSet<HostedReplica> _everFinished = [];
 
     /// <summary>False while a member is unreachable, or may be missing from the ring.</summary>
     public bool CanFinish => !shard.IsProvisional && shard.View.Ring.Members.All(member => shard.Reaches(member.Name));
@@ -21,6 +24,17 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
         routes.On<PeerMessage.StampReply>((at, reply) => Received(replicas[at.Replica], at.From, reply));
         routes.On<ReplicaEffect.Synced>((at, _) => RingOf(replicas[at.Replica]));
     }
+
+    /// <summary>True if a census has ended since the replica became a primary in this process, in whichever ring.</summary>
+    public bool HasEverFinished(HostedReplica hosted) => _everFinished.Contains(hosted);
+
+    /// <summary>Changes after which every member still saw this ring; null until the census has ended.</summary>
+    public DotSet? ClockBeforeEnd(HostedReplica hosted) =>
+        _progress.TryGetValue(hosted, out var progress) && progress.Round is null && progress.Ring == shard.View.Ring.Version
+            ? progress.FirstClock
+            : null;
+
+    public override void ViewChanged(ShardView before) => _everFinished.RemoveWhere(hosted => !hosted.Protocol.IsPrimary);
 
     /// <summary>Continues the census of all replicas that can vote or hold limits.</summary>
     public override void Review()
@@ -64,8 +78,15 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
         }
 
         var hasAll = hosted.Protocol.Commit.Stamp.IsPrimary && hosted.HasAll(progress.FirstClock.Union(round.Clock));
-        if (hasAll) progress.Round = null;
+        if (hasAll) Finish(hosted, progress);
         else if (round.IsOverdue && CanFinish) _progress.Remove(hosted);
+    }
+
+    private void Finish(HostedReplica hosted, Progress progress)
+    {
+        progress.Round = null;
+        _everFinished.Add(hosted);
+        shard.Enqueue(hosted.Address, new CensusFinished());
     }
 
     private CensusRound NewRound(HostedReplica hosted) =>

@@ -15,7 +15,7 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
     public void Answer(NodeName from, VoteRequest request)
     {
         var commit = hosted.Protocol.Commit;
-        var reason = request.Ring == _shard.View.Ring.Version ? parts.Census.Continue(hosted) : RefusalReason.NotSynced;
+        var reason = WhyNoVote(from, request);
         if (reason is null && !hosted.Protocol.Ids.TryLearn(request.Ballot.Slot?.Records ?? [])) reason = RefusalReason.Busy;
 
         if (reason is not null) Refuse(from, request, reason.Value);
@@ -30,6 +30,15 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         if (_waiting is not var (from, request) || !HasBasis(request)) return;
         _waiting = null;
         Answer(from, request);
+    }
+
+    private RefusalReason? WhyNoVote(NodeName from, VoteRequest request)
+    {
+        var type = request.Ballot.Type;
+        if (request.Ring == parts.ElectorateIdOf(hosted, type)) return parts.WhyNoVote(hosted, type);
+
+        parts.Voting.CompareWith(hosted, from);
+        return RefusalReason.NotSynced;
     }
 
     private void Defer(NodeName from, VoteRequest request)

@@ -4,18 +4,20 @@ using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Voters;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
-/// <summary>Makes a primary an acceptor: after its <see cref="Census"/>, it adopts the ballots of all members.</summary>
-/// <remarks>The fact <c>voter/N-PARTITION</c> has the version of the ring in which that last happened, as a varint.</remarks>
-internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas, Census census, DecidingRules rules) : ShardPart
+/// <summary>After its <see cref="Census"/>, a primary adopts the ballots of all members. Then it knows which ids are still open.</summary>
+/// <remarks>
+/// Where there are no lists of voters, this also makes it an acceptor. The fact <c>voter/N-PARTITION</c> has the version of the ring in
+/// which that last happened, as a varint.
+/// </remarks>
+internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas, Census census, Voting voting, DecidingRules rules)
+    : ShardPart
 {
     private const string Prefix = "voter/";
-
-    // After a start, the links need this long to reach the members that are there.
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<string, long> _onDisk = new(StringComparer.Ordinal);
     private readonly Dictionary<HostedReplica, Standing> _standings = [];
@@ -53,12 +55,13 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
         if (!shard.DiskTakesWrites) return RefusalReason.StorageUnavailable;
         if (standing.IsVoter) return null;
 
-        var isMemberAway = !census.CanFinish && shard.Now >= standing.Since + StartPatience;
+        var isMemberAway = !census.CanFinish && shard.Now >= standing.Since + VoterRecovery.Patience;
         standing.IsVoter = rules.VotesWithoutCensus(standing.Ring, RingOnDisk(hosted), isMemberAway);
         return standing.IsVoter ? null : isMemberAway ? RefusalReason.NotAPrimary : RefusalReason.NotSynced;
     }
 
-    public bool IsVoter(HostedReplica hosted) => StandingOf(hosted) is { IsVoter: true };
+    public bool IsVoter(HostedReplica hosted) =>
+        StandingOf(hosted) is { } standing && (voting.UsesLists(hosted) ? voting.VotesOnAll(hosted) : standing.IsVoter);
 
     /// <summary>False while a proposal, here or on any member, may add dots to a retired id of this node.</summary>
     public bool MayCompact(HostedReplica hosted) => rules.MayCompact(

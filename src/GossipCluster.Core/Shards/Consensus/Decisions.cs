@@ -7,6 +7,7 @@ using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
@@ -30,6 +31,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         {
             foreach (var proposer in _busy) proposer.Refused(at.From, refusal);
         });
+        routes.On<VotersChanged>((at, _) => Review(_seats.GetValueOrDefault(replicas[at.Replica], [])));
         routes.On<Chosen>((_, chosen) => RequestOf(chosen.Command.Request)?.Decided(chosen.Command.Result, chosen.Copies));
         routes.On<Returned>((_, returned) => RequestOf(returned.Command.Request)?.Continue(returned.Reason));
         routes.On<InDoubt>((_, doubt) => RequestOf(doubt.Command.Request)?.Abandon());
@@ -106,11 +108,13 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;
 
-    private void ReviewSeats()
+    private void ReviewSeats() => Review(_seats.Values.SelectMany(seats => seats));
+
+    private static void Review(IEnumerable<Seat> seats)
     {
-        foreach (var seat in _seats.Values.SelectMany(seats => seats))
+        foreach (var seat in seats)
         {
-            if (seat.Acceptors.FollowRing()) seat.Proposer.StartOver();
+            if (seat.Acceptors.Update()) seat.Proposer.StartOver();
             else if (!seat.Acceptors.HasMajority) seat.Proposer.EndTerm(RefusalReason.NotAPrimary);
         }
     }
@@ -149,7 +153,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
             if (seat.Type == type) return seat;
         }
 
-        var acceptors = new Electorate(_shard, hosted.Address, type);
+        var acceptors = new Electorate(parts, hosted, type);
         seats.Add(new Seat(type, acceptors, new Proposer(parts, hosted, type, acceptors), new Acceptor(parts, hosted)));
         return seats[^1];
     }

@@ -5,27 +5,29 @@ using GossipCluster.Core.Shards.Regions;
 namespace GossipCluster.Core.Shards.Consensus;
 
 /// <summary>The acceptors of one bucket type in one partition: its primaries in the home region.</summary>
-internal sealed class Electorate(ShardContext shard, ReplicaAddress replica, string type)
+internal sealed class Electorate(ConsensusParts parts, HostedReplica hosted, string type)
 {
-    /// <summary>The version of the ring from which they were chosen.</summary>
-    public long Ring { get; private set; } = shard.View.Ring.Version;
+    /// <inheritdoc cref="ConsensusParts.ElectorateIdOf"/>
+    public long Id { get; private set; } = parts.ElectorateIdOf(hosted, type);
 
     /// <summary>In the order in which they are asked to decide.</summary>
-    public NodeName[] Nodes { get; private set; } = Homes.PrimariesOf(shard.View, replica, type);
+    public NodeName[] Nodes { get; private set; } = Homes.PrimariesOf(parts.Shard.View, hosted.Address, type);
 
     public int Majority => (Nodes.Length / 2) + 1;
 
     /// <summary>Those of the nodes that this node can reach, including itself.</summary>
-    public IEnumerable<NodeName> Reachable => Nodes.Where(shard.Reaches);
+    public IEnumerable<NodeName> Reachable => Nodes.Where(parts.Shard.Reaches);
 
     public bool HasMajority => Reachable.Count() >= Majority;
 
-    /// <summary>Chooses the nodes again if the ring has changed. Returns whether it has.</summary>
-    public bool FollowRing()
+    /// <summary>Follows the ring and the list of voters. Returns true if the acceptors have changed, and not only their order.</summary>
+    public bool Update()
     {
-        if (Ring == shard.View.Ring.Version) return false;
-        Ring = shard.View.Ring.Version;
-        Nodes = Homes.PrimariesOf(shard.View, replica, type);
-        return true;
+        var id = parts.ElectorateIdOf(hosted, type);
+        var nodes = Homes.PrimariesOf(parts.Shard.View, hosted.Address, type);
+        var hasChanged = id != Id || !nodes.ToHashSet().SetEquals(Nodes);
+        Id = id;
+        Nodes = nodes;
+        return hasChanged;
     }
 }

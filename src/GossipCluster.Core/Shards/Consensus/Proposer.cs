@@ -70,6 +70,9 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     /// <summary>True once the term's first proposal is chosen, until the term ends.</summary>
     public bool IsLeading { get; private set; }
 
+    /// <summary>A node with a slow disk leaves the decisions to the next acceptor. The last one takes them, however slow it is.</summary>
+    private bool GivesWay => hosted.HasSlowDisk && acceptors.Reachable.LastOrDefault() != _shard.Self;
+
     private Ballots Ballots => hosted.Replica.Ballots;
 
     public void Add(ClientCommand command)
@@ -84,6 +87,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     public void Continue()
     {
         if (_phase is not (ProposerPhase.Idle or ProposerPhase.Drafting)) ContinueRound(_round!);
+        if (_phase != ProposerPhase.Idle && GivesWay) GiveWay();
         if (_phase != ProposerPhase.Idle) return;
 
         _waiting.RemoveAll(command => !parts.IsAwaited(command));
@@ -128,7 +132,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
         Continue();
     }
 
-    /// <summary>The acceptors have changed with the ring.</summary>
+    /// <summary>The acceptors have changed.</summary>
     public void StartOver()
     {
         // Nodes that were removed by force may still commit a proposal, so its dots must not be declared void.
@@ -148,6 +152,18 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
         if (_batch is not { HasChanges: true }) RunBatchAgain();
         else if (!Refusals.IsBrief(reason)) Report(TakeBatch(), command => new InDoubt(command));
 
+        ReturnWaiting(reason);
+    }
+
+    /// <summary>A batch that may be chosen stays, because only this node can tell its clients.</summary>
+    private void GiveWay()
+    {
+        if (_batch is { HasChanges: true }) ReturnWaiting(RefusalReason.NotSynced);
+        else EndTerm(RefusalReason.NotSynced);
+    }
+
+    private void ReturnWaiting(RefusalReason reason)
+    {
         Report(_waiting, command => new Returned(command, reason));
         _waiting.Clear();
     }
@@ -156,7 +172,8 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private RefusalReason? WhyNot()
     {
         if (!acceptors.Nodes.Contains(_shard.Self) || !acceptors.HasMajority) return RefusalReason.NotAPrimary;
-        if (parts.Census.Continue(hosted) is { } reason) return reason;
+        if (parts.WhyNoVote(hosted, type) is { } reason) return reason;
+        if (GivesWay && _batch is null) return RefusalReason.NotSynced;
         if (IsLeading) return null;
 
         var caughtUp = acceptors.Reachable.Count(node => node == _shard.Self || !parts.Syncs.Of(hosted, node).IsCatchingUp);
@@ -293,7 +310,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private NodeName[]? Preferred() => IsLeading && _shard.Now < _askAllAt ? _fastest : null;
 
     private VoteRequest RequestOf(VoteStep step, Proposal? proposal, DotSet basis) =>
-        new(_shard.NextNumber(), acceptors.Ring, step, new Ballot(type, _term, proposal), basis);
+        new(_shard.NextNumber(), acceptors.Id, step, new Ballot(type, _term, proposal), basis);
 
     private void Ask(ProposerPhase phase, VoteRequest request, NodeName[]? preferred)
     {

@@ -133,7 +133,9 @@ public static class CoordinationWire
         (27, Fields(
             Varint, Key.Form, Long, DotSet.Form,
             (call, key, ring, including) => new ReadValue(call, key, ring, including), m => (m.Call, m.Key, m.RingVersion, m.Including))),
-        (28, StateAnswer.As(answer => new CondensedRead(answer), m => m.Answer))));
+        (28, StateAnswer.As(answer => new CondensedRead(answer), m => m.Answer)),
+        (29, VotersRequest.Form),
+        (30, VotersReply.Form)));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

@@ -13,10 +13,14 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// <remarks>What a part records about a replica stays in that part.</remarks>
 internal sealed class HostedReplica : IReplicaHost, IRoundReplica
 {
+    // A decision waits for three writes in a row, and has half of a client's 5 s to begin.
+    private static readonly TimeSpan SlowWriteTime = TimeSpan.FromMilliseconds(750);
+
     private readonly ShardContext _shard;
     private readonly HintRoom _hintRoom;
     private readonly IRepairRate _rate;
     private Candidates[]? _regions;
+    private TimeSpan _writingSince;
 
     public HostedReplica(ShardContext shard, ReplicaAddress address, Replica replica, HintRoom hintRoom, IRepairRate rate)
     {
@@ -48,6 +52,10 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <summary>True if the replica keeps writes for unreachable primaries, or data from when it was a primary.</summary>
     public bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;
 
+    /// <summary>True if the shard's last write, or the running write of this replica, is too slow for a node that leads.</summary>
+    public bool HasSlowDisk =>
+        _shard.LastWriteTime >= SlowWriteTime || (Protocol.Commit.IsWriting && _shard.Now - _writingSince >= SlowWriteTime);
+
     /// <summary>The nodes that can take part in a request. A member is unreachable until this node has a message from it.</summary>
     public Candidates Candidates => Regions[0];
 
@@ -71,6 +79,13 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <inheritdoc cref="IRepairRate.Pull"/>
     public void Pull(NodeName peer) => _rate.Pull(this, peer);
 
+    /// <summary>The batch that was being written is on disk.</summary>
+    public void Durable(Batch batch)
+    {
+        _shard.LastWriteTime = _shard.Now - _writingSince;
+        Protocol.Durable(batch);
+    }
+
     /// <summary>The ring or the reachable nodes have changed.</summary>
     public void ForgetCandidates() => _regions = null;
 
@@ -88,7 +103,11 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
 
     void IReplicaHost.Send(NodeName to, PeerMessage message) => _shard.Effects.Send(to, Address, message);
 
-    void IReplicaHost.Persist(Batch batch) => _shard.Effects.Persist(Address, batch);
+    void IReplicaHost.Persist(Batch batch)
+    {
+        _writingSince = _shard.Now;
+        _shard.Effects.Persist(Address, batch);
+    }
 
     void IReplicaHost.Report(ReplicaEffect effect) => _shard.Enqueue(Address, effect);
 

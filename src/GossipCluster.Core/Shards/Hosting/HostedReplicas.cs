@@ -69,7 +69,7 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
 
     public override void Durable(HostedReplica hosted, Batch batch)
     {
-        hosted.Protocol.Durable(batch);
+        hosted.Durable(batch);
         SyncedFacts.Forget(shard, hosted);
     }
 

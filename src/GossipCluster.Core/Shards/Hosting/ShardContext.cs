@@ -100,6 +100,7 @@ internal sealed class ShardContext(
         {
             field = value;
             CanDecide = value.Lacking(Capability.Decisions).IsEmpty;
+            LacksSuccessions = value.HasMemberWithout(Capability.Successions);
             HasOlderCounters = value.HasOlderCounters();
             LacksTimedCovers = value.HasMemberWithout(Capability.TimedCovers);
         }
@@ -107,6 +108,9 @@ internal sealed class ShardContext(
 
     /// <summary>False while a member has a version that does not vote.</summary>
     public bool CanDecide { get; private set; }
+
+    /// <summary>True while a member lacks <see cref="Capability.Successions"/>.</summary>
+    public bool LacksSuccessions { get; private set; }
 
     /// <inheritdoc cref="ShardView.HasOlderCounters"/>
     public bool HasOlderCounters { get; private set; }
@@ -129,6 +133,9 @@ internal sealed class ShardContext(
     public bool DiskTakesWrites { get; set; } = true;
 
     public string DiskTrouble { get; set; } = string.Empty;
+
+    /// <summary>How long the disk took for the last batch of any replica.</summary>
+    public TimeSpan LastWriteTime { get; set; }
 
     public bool Reaches(NodeName node) => node == Self || Reachable.Contains(node);
 

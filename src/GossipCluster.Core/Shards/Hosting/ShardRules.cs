@@ -105,8 +105,11 @@ internal class ShardRules
     /// <inheritdoc cref="ShardView.IsProvisional"/>
     public virtual bool IsProvisional(ShardView view) => view.IsProvisional;
 
-    /// <summary>A primary uses and confirms rights to limits only after its census.</summary>
+    /// <summary>Rights from other rings count as free stock only after a census.</summary>
     public virtual bool MayUseRights(bool hasFinishedCensus) => hasFinishedCensus;
+
+    /// <summary>After a start, a node goes on with its accounts only after a census, because it may lack its own last sales.</summary>
+    public virtual bool KnowsOwnSales(bool hasHadCensus) => hasHadCensus;
 
     /// <summary>So many other primaries must confirm new rights that they are a majority together with this one.</summary>
     public virtual int VotesNeeded(int otherPrimaries) => (otherPrimaries + 1) / 2;

@@ -1,13 +1,13 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Rounds;
+using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Limits;
 
@@ -18,7 +18,7 @@ namespace GossipCluster.Core.Shards.Limits;
 /// </code>
 /// Any two majorities share a primary. So if two nodes ask for the same stock, at least one of them sees the other's request.
 /// </remarks>
-internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census census, RegionRelay relay) : ShardPart, ITurnEnd
+internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenures tenures, RegionRelay relay) : ShardPart, ITurnEnd
 {
     // Requests of other nodes that wait for the disk. More are dropped, and sent again by those nodes.
     private const int AnswersMax = 16_384;
@@ -33,7 +33,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     private static readonly TimeSpan ResendAfter = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RoundPatience = TimeSpan.FromSeconds(2);
 
-    // How long to wait for the rights of a silent primary, and for the own census.
+    // How long to wait for the rights of a silent primary, and until this node has caught up.
     private static readonly TimeSpan ShortPatience = TimeSpan.FromMilliseconds(500);
 
     private static readonly Operation.ChangeRights Release = new(limit => limit.Release());
@@ -74,10 +74,10 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     }
 
     /// <summary>A decrement has used rights. If half of them are gone, asks for more before a client has to wait.</summary>
-    public void Refill(KeyRequest write, long? rightsRing)
+    public void Refill(KeyRequest write, Tenure? tenure)
     {
         if (_demands.ContainsKey((write.Hosted, write.Key))) return;
-        var own = write.Hosted.Replica.LedgerOf(write.Key, rightsRing, withReceipts: false).AccountOf(shard.Self);
+        var own = write.Hosted.Replica.LedgerOf(write.Key, tenure, withReceipts: false).AccountOf(shard.Self);
         if (own is not { RefillAt: > 0 } || own.Taken < own.RefillAt) return;
 
         var demand = new RightsDemand(write.Hosted, write.Key);
@@ -97,9 +97,10 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     private void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.RightsRequest request)
     {
         if (!request.Recalls) Prefetch(hosted, request.Key);
-        if (census.RingOf(hosted) is not { } ring)
+        if (tenures.OfVoter(hosted) is not { } tenure)
         {
-            if (!census.CanFinish) shard.Effects.Send(from, hosted.Address, new CoordinationMessage.RightsReply(request.Call, null, DotSet.Empty));
+            var refusal = new CoordinationMessage.RightsReply(request.Call, Ring: null, DotSet.Empty);
+            if (tenures.StandingOf(hosted) == VoterStanding.Out) shard.Effects.Send(from, hosted.Address, refusal);
             return;
         }
 
@@ -109,21 +110,21 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
         var yields = request.Recalls && (from < shard.Self || _demands.GetValueOrDefault((hosted, request.Key))?.Round is null);
         var number = shard.NextNumber();
         _answers.Add(number, (hosted, from, request.Call));
-        Write(hosted, request.Key, number, yields ? Release : Keep, ring);
+        Write(hosted, request.Key, number, yields ? Release : Keep, tenure);
     }
 
     private void Received(NodeName from, CoordinationMessage.RightsReply reply)
     {
         if (_rounds.GetValueOrDefault(reply.Call) is not { Round: { } round } demand) return;
         if (reply.Ring is null) round.Votes.Decline(from, DotSet.Empty);
-        else if (reply.Ring == round.Ring && reply.Clock.Dominates(round.RequestDots)) round.Votes.Receive(from, reply.Clock);
+        else if (reply.Ring == round.Tenure.Ring && reply.Clock.Dominates(round.RequestDots)) round.Votes.Receive(from, reply.Clock);
         Continue(demand);
     }
 
     /// <summary>A change of rights is durable.</summary>
     private void Committed(ReplicaEffect.Committed committed)
     {
-        if (_answers.Remove(committed.Op, out var answer) && census.RingOf(answer.Hosted) is { } ring)
+        if (_answers.Remove(committed.Op, out var answer) && tenures.OfVoter(answer.Hosted) is { Ring: var ring })
         {
             shard.Effects.Send(answer.To, answer.Hosted.Address, new CoordinationMessage.RightsReply(answer.Call, ring, answer.Hosted.Replica.Clock));
         }
@@ -173,13 +174,15 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     private bool ContinuePrefetch(RightsDemand demand)
     {
         if (demand.PrefetchUntil is not { } until) return false;
-        if (census.RingOf(demand.Hosted) is not { } ring) return shard.Now < until && census.CanFinish;
+        if (tenures.OfVoter(demand.Hosted) is not { } tenure)
+            return shard.Now < until && tenures.StandingOf(demand.Hosted) != VoterStanding.Out;
+
         demand.PrefetchUntil = null;
         var replica = demand.Hosted.Replica;
-        if (replica.LedgerOf(demand.Key, ring, withReceipts: false).AccountOf(shard.Self)?.Rights >= PrefetchedMin) return false;
-        var ledger = replica.LedgerOf(demand.Key, ring, withReceipts: true);
-        var share = ShareOf(demand.Hosted, ledger.Remaining);
-        if (share < PrefetchedMin || share > ledger.RemainingWithout(account => !account.IsOf(shard.Self))) return false;
+        if (replica.LedgerOf(demand.Key, tenure, withReceipts: false).AccountOf(shard.Self)?.Rights >= PrefetchedMin) return false;
+        var ledger = replica.LedgerOf(demand.Key, tenure, withReceipts: true);
+        var share = ShareOf(demand.Hosted, MovableStockOf(ledger));
+        if (share < PrefetchedMin || share > FreeStockOf(ledger)) return false;
         Begin(demand);
         return true;
     }
@@ -187,28 +190,45 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     private void Begin(RightsDemand demand)
     {
         var hosted = demand.Hosted;
-        if (census.RingOf(hosted) is not { } ring)
+        if (tenures.OfVoter(hosted) is not { } tenure)
         {
-            ResumeAll(demand, write => !census.CanFinish || shard.Now >= write.StartedAt + ShortPatience, RefusalReason.NotSynced);
+            // While the voters change, no other coordinator can do better.
+            var standing = tenures.StandingOf(hosted);
+            var patience = standing == VoterStanding.Out ? TimeSpan.Zero : ShortPatience;
+            if (standing != VoterStanding.Changing)
+                ResumeAll(demand, write => shard.Now >= write.StartedAt + patience, RefusalReason.NotSynced);
             return;
         }
 
-        var ledger = hosted.Replica.LedgerOf(demand.Key, ring, withReceipts: true);
+        var ledger = hosted.Replica.LedgerOf(demand.Key, tenure, withReceipts: true);
         var creator = demand.Waiting.MaxBy(InitialOf);
         var initial = creator is null ? 0 : InitialOf(creator);
         var created = (Int128)Math.Max(0, initial - ledger.Initial);
         var remaining = ledger.Remaining + created;
         var needed = demand.Waiting.Select(write => write.Operation.Takes).Aggregate(Int128.Zero, (sum, amount) => sum + amount <= remaining ? sum + amount : sum);
-        var wanted = long.CreateSaturating(Int128.Min(remaining, needed + ShareOf(hosted, remaining)));
-        var recalls = needed > created + ledger.RemainingWithout(account => !account.IsOf(shard.Self));
-        var round = NewRound(demand, ring, recalls);
+        var wanted = long.CreateSaturating(Int128.Min(remaining, needed + ShareOf(hosted, created + MovableStockOf(ledger))));
+        var recalls = needed > created + FreeStockOf(ledger);
+        var round = NewRound(demand, tenure, recalls);
         demand.Round = round;
         _rounds.Add(round.Call, demand);
         var timeToLive = creator?.Command.TimeToLive is { } time ? new TimeToLive(time.Renewed ?? time.Default) : (TimeToLive?)null;
-        Write(hosted, demand.Key, round.Call, new Operation.ChangeRights(limit => limit.Ask((long)round.Call, wanted, initial)), ring, timeToLive);
+        var ended = tenures.EndedRightsOf(hosted);
+        Write(hosted, demand.Key, round.Call, new Operation.ChangeRights(AskForRights), tenure, timeToLive);
+
+        void AskForRights(LimitStaging limit)
+        {
+            if (ended is not null) limit.End(ended);
+            limit.Ask((long)round.Call, wanted, initial);
+        }
     }
 
-    private RightsRound NewRound(RightsDemand demand, long ring, bool recalls)
+    /// <summary>Shares leave out frozen rights. Otherwise a few restarts beside an absent member would freeze all stock.</summary>
+    private long MovableStockOf(LimitLedger ledger) =>
+        ledger.RemainingWithout(account => account.IsFrozen || (account.IsOf(shard.Self) && !ledger.IsOwn(account, shard.Self)));
+
+    private long FreeStockOf(LimitLedger ledger) => ledger.RemainingWithout(account => !ledger.IsOwn(account, shard.Self));
+
+    private RightsRound NewRound(RightsDemand demand, Tenure tenure, bool recalls)
     {
         var others = demand.Hosted.Protocol.Watermarks.OtherPrimaries;
         var terms = new RoundTerms
@@ -222,7 +242,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
         return new RightsRound
         {
             Call = shard.NextNumber(),
-            Ring = ring,
+            Tenure = tenure,
             StartedAt = shard.Now,
             Recalls = recalls,
             Askers = [.. demand.Waiting],
@@ -234,7 +254,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     {
         if (demand.Round is not { } round) return;
         var hosted = demand.Hosted;
-        if (census.RingOf(hosted) != round.Ring || round.Votes.IsOverdue)
+        if (tenures.OfVoter(hosted)?.Ring != round.Tenure.Ring || round.Votes.IsOverdue)
         {
             End(demand, round, isConfirmed: false, withinReach: long.MaxValue);
             return;
@@ -258,18 +278,19 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     /// <summary>Without a majority, rights cannot move. But a decrement can go to a primary that has enough.</summary>
     private void EndUnconfirmed(RightsDemand demand, RightsRound round, NodeName[] voters)
     {
-        var ledger = demand.Hosted.Replica.LedgerOf(demand.Key, round.Ring, withReceipts: false);
-        ResumeAll(demand, write => voters.Any(node => ledger.AccountOf(node)?.Rights >= write.Operation.Takes), RefusalReason.Busy);
+        var ledger = demand.Hosted.Replica.LedgerOf(demand.Key, round.Tenure, withReceipts: false);
+        var ofVoters = ledger.Accounts.Where(account => voters.Any(account.IsOf)).ToArray();
+        ResumeAll(demand, write => ofVoters.Any(account => account.Rights >= write.Operation.Takes), RefusalReason.Busy);
         End(demand, round, isConfirmed: false, ledger.AccountOf(shard.Self)?.Rights ?? 0);
     }
 
     private void EndConfirmed(RightsDemand demand, RightsRound round, NodeName[] voters)
     {
-        var ledger = demand.Hosted.Replica.LedgerOf(demand.Key, round.Ring, withReceipts: true);
+        var ledger = demand.Hosted.Replica.LedgerOf(demand.Key, round.Tenure, withReceipts: true);
         var hasExpiredMeanwhile = round.Askers.Any(write => InitialOf(write) > ledger.Initial);
         End(demand, round, isConfirmed: true, hasExpiredMeanwhile ? long.MaxValue : ledger.RemainingWithout(IsAway), ledger.Remaining);
 
-        bool IsAway(LimitAccount account) => !account.IsOf(shard.Self) && !voters.Any(account.IsOf);
+        bool IsAway(LimitAccount account) => account.IsFrozen ? !tenures.MayFreeRights : !account.IsOf(shard.Self) && !voters.Any(account.IsOf);
     }
 
     /// <summary>Refuses the decrements that need more than is within reach. If they need more than all stock, it is sold out.</summary>
@@ -277,7 +298,8 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
     {
         _rounds.Remove(round.Call);
         demand.Round = null;
-        Write(demand.Hosted, demand.Key, shard.NextNumber(), new Operation.ChangeRights(limit => limit.Grant((long)round.Call, isConfirmed)), round.Ring);
+        var grant = new Operation.ChangeRights(limit => limit.Grant((long)round.Call, isConfirmed));
+        Write(demand.Hosted, demand.Key, shard.NextNumber(), grant, round.Tenure);
         foreach (var write in round.Askers.Where(write => write.Phase != RequestPhase.Ended && write.Operation.Takes > withinReach))
             _shortages[write] = Operation.ChangeLimit.Reached(withinReach, isSoldOut: write.Operation.Takes > stock);
         _ended.Enqueue((demand, demand.Waiting.Count));
@@ -292,9 +314,9 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Census
         demand.Waiting.RemoveAll(which);
     }
 
-    private void Write(HostedReplica hosted, Key key, ulong number, Operation.ChangeRights change, long ring, TimeToLive? life = null) =>
+    private void Write(HostedReplica hosted, Key key, ulong number, Operation.ChangeRights change, Tenure tenure, TimeToLive? life = null) =>
         hosted.Protocol.Write(
-            number, DataType.Limit, key, change, new WriteContext(shard.WallClock, TimeToLive: life) { RightsRing = ring });
+            number, DataType.Limit, key, change, new WriteContext(shard.WallClock, TimeToLive: life) { Tenure = tenure });
 
     /// <summary>All primaries together ask for half of the stock. A majority can still get the other half if a primary fails.</summary>
     private static Int128 ShareOf(HostedReplica hosted, Int128 stock) =>

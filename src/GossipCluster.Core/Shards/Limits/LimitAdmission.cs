@@ -1,6 +1,5 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -10,14 +9,14 @@ using GossipCluster.Core.Shards.Requests;
 namespace GossipCluster.Core.Shards.Limits;
 
 /// <summary>Admits writes to limits. A decrement waits in the <see cref="Escrow"/> until this node has the rights.</summary>
-internal sealed class LimitAdmission(ShardContext shard, Census census, Escrow escrow) : Admission
+internal sealed class LimitAdmission(ShardContext shard, Tenures tenures, Escrow escrow) : Admission
 {
     private static readonly WriteReply Provisional = new WriteReply.Unavailable(
         "The limit was not changed: this node has never reached its other seeds, which may have sold the stock. "
         + "Start them, or start this node without other seeds if it is the only one.", WriteReplies.RetryAfter);
 
-    // For each admitted write: the ring in which this node may use rights, or null if it may not.
-    private readonly Dictionary<KeyRequest, long?> _rightsRings = [];
+    // For each admitted write: the terms on which this node may use rights, or null if it may not.
+    private readonly Dictionary<KeyRequest, Tenure?> _tenures = [];
 
     public override WriteReply? Refuse(WriteCommand command) => NeedsState(command) && shard.IsProvisional ? Provisional : null;
 
@@ -42,7 +41,13 @@ internal sealed class LimitAdmission(ShardContext shard, Census census, Escrow e
             return false;
         }
 
-        _rightsRings[request] = census.RingOf(request.Hosted);
+        if (change.Takes > 0 && GivesWay(request.Hosted))
+        {
+            request.Resume(RefusalReason.NotSynced);
+            return false;
+        }
+
+        _tenures[request] = tenures.Of(request.Hosted);
         if (change.By > 0)
             request.Id ??= WriteId.OfNode(Math.Max(shard.WallClock.ToUnixTimeMilliseconds(), shard.RefusedUpTo + 1), shard.Random());
         return true;
@@ -50,7 +55,7 @@ internal sealed class LimitAdmission(ShardContext shard, Census census, Escrow e
 
     public override void Amend(KeyRequest request, ref WriteContext context)
     {
-        if (request.Operation is Operation.ChangeLimit) context = context with { RightsRing = RightsRingOf(request) };
+        if (request.Operation is Operation.ChangeLimit) context = context with { Tenure = TenureOf(request) };
     }
 
     public override OperationError? Refused(KeyRequest request, OperationError error)
@@ -63,22 +68,29 @@ internal sealed class LimitAdmission(ShardContext shard, Census census, Escrow e
 
     public override void Committed(KeyRequest write)
     {
-        if (write.Operation.Takes > 0) escrow.Refill(write, RightsRingOf(write));
+        if (write.Operation.Takes > 0) escrow.Refill(write, TenureOf(write));
         else if (write.Operation is Operation.ChangeLimit) escrow.Prefetch(write.Hosted, write.Key);
     }
 
     public override bool Counts(KeyRequest write, Stamp peer) =>
-        write.Operation.Takes == 0 || shard.Rules.CountsForDecrement(peer.RingVersion, RightsRingOf(write));
+        write.Operation.Takes == 0 || shard.Rules.CountsForDecrement(peer.RingVersion, TenureOf(write)?.Ring);
 
     public override void Ended(KeyRequest request)
     {
         if (request.Operation is not Operation.ChangeLimit) return;
-        _rightsRings.Remove(request);
+        _tenures.Remove(request);
         escrow.Forget(request);
     }
 
     private static bool NeedsState(WriteCommand command) =>
         command.Type == DataType.Limit && command.Operation is not Operation.ChangeLimit { By: >= 0 };
 
-    private long? RightsRingOf(KeyRequest request) => _rightsRings.GetValueOrDefault(request);
+    /// <summary>A node with a slow disk leaves sales to a later primary. The last one takes them, however slow it is.</summary>
+    private bool GivesWay(HostedReplica hosted)
+    {
+        var role = hosted.Protocol.Role;
+        return hosted.HasSlowDisk && role.Primaries.LastOrDefault(node => role.IsLocal(node) && shard.Reaches(node)) != shard.Self;
+    }
+
+    private Tenure? TenureOf(KeyRequest request) => _tenures.GetValueOrDefault(request);
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Rounds;
@@ -27,8 +28,7 @@ internal sealed class RightsRound
 {
     public required ulong Call { get; init; }
 
-    /// <summary>The version of the ring.</summary>
-    public required long Ring { get; init; }
+    public required Tenure Tenure { get; init; }
 
     public required TimeSpan StartedAt { get; init; }
 

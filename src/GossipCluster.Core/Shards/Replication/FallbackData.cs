@@ -5,7 +5,7 @@ using GossipCluster.Core.Data.Replicas;
 namespace GossipCluster.Core.Shards.Replication;
 
 /// <summary>Hands off what a fallback holds for primaries, and deletes it once they are known to have it: rule 7 (ring version).</summary>
-internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommit commit, PairwiseSync sync)
+internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommit commit, PairwiseSync sync, ReplicaRules rules)
 {
     /// <summary>The most log entries that one search for hints to drop checks. That takes a few milliseconds.</summary>
     public const int SearchEntriesMax = 5000;
@@ -19,7 +19,10 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
 
     private bool HasData => !role.IsPrimary && !replica.Clock.IsEmpty;
 
-    private bool MayEmpty => HasData && Watermarks.KnownToAll() is { } known && known.Dominates(replica.Clock);
+    /// <summary>A former primary keeps its data while it may still be a voter, because its successors rely on its clock.</summary>
+    private bool MayDelete => HasData && rules.MayDelete(isVoter: replica.Voters.Disk != 0);
+
+    private bool MayEmpty => MayDelete && Watermarks.KnownToAll() is { } known && known.Dominates(replica.Clock);
 
     /// <summary>Hinted handoff: a fallback that has data offers it to a primary.</summary>
     public void OfferTo(NodeName primary)
@@ -75,7 +78,8 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
 
     private void StageDropped(int w, int keysMax)
     {
-        if (HasData && replica.OwnRecords.CannotAttribute && IsOnQuorum(replica.Clock, w))
+        if (!MayDelete) return;
+        if (replica.OwnRecords.CannotAttribute && IsOnQuorum(replica.Clock, w))
         {
             // It is no longer known which key each change belongs to, so either all keys or none can be dropped.
             HintsDropped += replica.KeyCount;

@@ -41,7 +41,7 @@ internal sealed class ReplicaProtocol
         Settling = new Settling(replica, Role, Commit, host, rules, random);
         Sync = new PairwiseSync(replica, Role, Commit, host, options, incarnation: random());
         Transfers = new FullTransfers(replica, Role, Commit, Sync, host, options, rules, random);
-        Fallback = new FallbackData(replica, Role, Commit, Sync);
+        Fallback = new FallbackData(replica, Role, Commit, Sync, rules);
     }
 
     /// <summary>The replica's data. Only this object changes it.</summary>

@@ -68,6 +68,9 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
     /// </summary>
     public bool WasAlone { get; set; }
 
+    /// <summary>True if a sync has completed with a peer that saw this ring.</summary>
+    public bool HasSyncedInRing(NodeName peer) => _syncedInRing.Contains(peer);
+
     /// <summary>True for a member of this node's region.</summary>
     public bool IsLocal(NodeName node) => _region.Contains(node);
 

@@ -56,4 +56,7 @@ internal class ReplicaRules
 
     /// <summary>A write is refused once its time for retries is over.</summary>
     public virtual bool IsExpired(WriteId id, long refusedUpTo) => !id.IsOfNode && id.MadeAt <= refusedUpTo;
+
+    /// <summary>A former primary deletes nothing before it knows that other voters have taken its place.</summary>
+    public virtual bool MayDelete(bool isVoter) => !isVoter;
 }

@@ -70,7 +70,7 @@ internal sealed class LimitHistory
 
     private IReadOnlyList<Record> Write(Replica replica, Operation operation, WriteId? id)
     {
-        var context = new WriteContext(DateTimeOffset.FromUnixTimeMilliseconds(_time++), Id: id) { RightsRing = 1 };
+        var context = new WriteContext(DateTimeOffset.FromUnixTimeMilliseconds(_time++), Id: id) { Tenure = new Tenure(Ring: 1) };
         Assert.Null(replica.Stage(DataType.Limit, Key, operation, context).Error);
         return replica.CommitAll().Records;
     }

@@ -1,0 +1,50 @@
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Voters;
+
+namespace GossipCluster.Core.Shards.Limits;
+
+/// <summary>Says on which terms a primary may use rights to limits, and whether it may ask for rights or confirm them.</summary>
+internal sealed class Tenures(ShardContext shard, Census census, Voting voting) : ShardPart
+{
+    // The suffix of the accounts that each primary opens before its first census.
+    private readonly Dictionary<HostedReplica, string> _suffixes = [];
+
+    /// <summary>False while a member is away, so that rights from earlier rings and starts stay out of reach.</summary>
+    public bool MayFreeRights => census.CanFinish;
+
+    /// <summary>Null if the replica may not use rights.</summary>
+    public Tenure? Of(HostedReplica hosted)
+    {
+        if (census.RingOf(hosted) is { } ring) return new Tenure(ring);
+        if (!voting.UsesLists(hosted) || !hosted.Protocol.IsPrimary || !hosted.Protocol.Ids.HasIdentity) return null;
+
+        var tenure = new Tenure(shard.View.Ring.Version) { IsBeforeCensus = true };
+        if (shard.Rules.KnowsOwnSales(census.HasEverFinished(hosted))) return tenure;
+
+        if (!_suffixes.ContainsKey(hosted)) _suffixes.Add(hosted, $".{shard.Random():x}");
+        return tenure with { AccountSuffix = _suffixes[hosted] };
+    }
+
+    public VoterStanding StandingOf(HostedReplica hosted)
+    {
+        if (Of(hosted) is null) return census.CanFinish ? VoterStanding.CatchingUp : VoterStanding.Out;
+        return voting.UsesLists(hosted) ? voting.StandingOf(hosted, VoterGroup.Limits) : VoterStanding.Votes;
+    }
+
+    /// <summary>Null unless the replica may ask for rights, and confirm those of others.</summary>
+    public Tenure? OfVoter(HostedReplica hosted) => StandingOf(hosted) == VoterStanding.Votes ? Of(hosted) : null;
+
+    /// <summary>Null before the census has ended.</summary>
+    public EndedRights? EndedRightsOf(HostedReplica hosted) => census.ClockBeforeEnd(hosted) is { } clock
+        ? new EndedRights(hosted.Replica.Resolve(clock), hosted.Protocol.Role.Primaries)
+        : null;
+
+    /// <summary>A former primary hands off its data, so it may lack its own accounts when it is a primary again.</summary>
+    public override void ViewChanged(ShardView before)
+    {
+        foreach (var hosted in _suffixes.Keys.Where(hosted => !hosted.Protocol.IsPrimary).ToArray()) _suffixes.Remove(hosted);
+    }
+}

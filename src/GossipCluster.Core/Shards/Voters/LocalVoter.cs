@@ -1,0 +1,161 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Core.Shards.Voters;
+
+/// <summary>Whether a replica may vote on a subject.</summary>
+internal enum VoterStanding
+{
+    Votes,
+
+    /// <summary>It will vote when it has caught up. Other voters may be ready now.</summary>
+    CatchingUp,
+
+    /// <summary>A successor of the list is being chosen.</summary>
+    Changing,
+
+    /// <summary>Waiting does not help: the ring does not wish for this node, or too few voters can be reached.</summary>
+    Out,
+}
+
+/// <summary>One replica as a voter: says whether it may vote, answers other nodes, and drives its recovery and successions.</summary>
+internal sealed class LocalVoter(VoterReplica replica, Census census)
+{
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(100);
+
+    // A pull ignores the repair budget. So a new primary pulls a whole partition only if no majority forms without it.
+    private static readonly TimeSpan FirstPullAfter = TimeSpan.FromMilliseconds(300);
+
+    private readonly ShardContext _shard = replica.Shard;
+    private readonly HostedReplica _hosted = replica.Hosted;
+    private readonly VoterRecovery _recovery = new(replica);
+    private readonly PlainWrites _plainWrites = new(replica);
+    private readonly Dictionary<string, SuccessionSchedule> _schedules = new(StringComparer.Ordinal);
+    private TimeSpan _ringSeenAt = replica.Shard.Now;
+    private TimeSpan _compareAt;
+
+    // The last handover whose changes had not arrived, and when it first came.
+    private (ulong Call, TimeSpan Since) _lackedHandover;
+
+    public VoterReplica Replica => replica;
+
+    public bool IsBusy => _recovery.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
+
+    public VoterStanding StandingIn(string subject)
+    {
+        if (!replica.WishOf(subject).Contains(_shard.Self)) return VoterStanding.Out;
+
+        var group = replica.State.GroupOf(subject);
+        if (replica.IsSettled(subject) && replica.HasPlaceIn(group.List))
+            return _recovery.IsDone && _plainWrites.TryComplete() ? VoterStanding.Votes : VoterStanding.CatchingUp;
+
+        // At first, this node may not know the present list, or not reach its voters yet.
+        var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
+        return isEarly || ScheduleOf(group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
+    }
+
+    public void RingChanged()
+    {
+        _ringSeenAt = _shard.Now;
+        _plainWrites.RingChanged();
+        EndAttempts();
+    }
+
+    public void EndAttempts()
+    {
+        foreach (var schedule in _schedules.Values) schedule.StartOver();
+    }
+
+    public void Continue()
+    {
+        if (_hosted.Protocol.Commit.MustDefer) return;
+        _recovery.Continue();
+        if (!_shard.DiskTakesWrites)
+        {
+            EndAttempts();
+            return;
+        }
+
+        replica.UpdateDisk();
+        foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
+    }
+
+    /// <summary>Compares lists with the nodes of each subject that is not as this node expects. They may know of a successor.</summary>
+    public void AskForLists()
+    {
+        if (replica.State.Disk == 0) return;
+        var open = replica.Subjects.Where(subject => !replica.IsSettled(subject) || LacksPlace(subject));
+        replica.CompareWith(open.SelectMany(subject => replica.WishOf(subject).Concat(replica.State.GroupOf(subject).List.Names)));
+    }
+
+    /// <summary>A node has used another list than this one.</summary>
+    public void CompareWith(NodeName node)
+    {
+        if (_shard.Now < _compareAt) return;
+        _compareAt = _shard.Now + CompareInterval;
+        replica.CompareWith([node]);
+    }
+
+    public void Answer(NodeName from, VotersRequest request)
+    {
+        Learn(from, request.State);
+        if (request.Call != 0) foreach (var schedule in _schedules.Values) schedule.NoteRequest(from);
+        Continue();
+
+        var hasHandover = request.Handover is { } handover && TryTakeOver(from, request.Call, handover);
+        var owed = _recovery.Owed;
+        _hosted.Protocol.Commit.WhenDurable(() =>
+        {
+            var record = request.WantsRecord ? VotingRecord.Join([VotingRecord.Of(_hosted.Replica), .. owed ?? []]) : null;
+            var state = _hosted.Replica.Durable.Voters;
+            var reply = new VotersReply(request.Call, state, _shard.View.Ring.Version, IsRecovered: owed is not null, hasHandover, record);
+            _shard.Send(from, _hosted.Address, reply);
+        });
+    }
+
+    public void Receive(NodeName from, VotersReply reply)
+    {
+        Learn(from, reply.State);
+        _recovery.Receive(from, reply);
+        foreach (var schedule in _schedules.Values) schedule.Receive(from, reply);
+        Continue();
+    }
+
+    private void Learn(NodeName from, VoterState state)
+    {
+        replica.Learn(state.Groups);
+        replica.NoteDisk(from, state.Disk);
+    }
+
+    private bool TryTakeOver(NodeName from, ulong call, VotingRecord handover)
+    {
+        if (!_hosted.Protocol.IsPrimary || _hosted.Protocol.Commit.MustDefer) return false;
+        if (replica.TryAdopt(handover))
+        {
+            _plainWrites.HasMostData = true;
+            return true;
+        }
+
+        // The proposer repeats its request only if it needs this voter.
+        if (_lackedHandover.Call != call) _lackedHandover = (call, _shard.Now);
+        else if (_hosted.Protocol.Role.HasSynced || _shard.Now >= _lackedHandover.Since + FirstPullAfter) _hosted.Pull(from);
+        return false;
+    }
+
+    private bool LacksPlace(string subject) =>
+        replica.WishOf(subject).Contains(_shard.Self) && !replica.HasPlaceIn(replica.State.GroupOf(subject).List);
+
+    private SuccessionSchedule ScheduleOf(string subject)
+    {
+        if (!_schedules.TryGetValue(subject, out var schedule))
+        {
+            schedule = new SuccessionSchedule(replica, census, subject);
+            _schedules.Add(subject, schedule);
+        }
+
+        return schedule;
+    }
+}

@@ -1,0 +1,96 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Core.Shards.Voters;
+
+/// <summary>Decides whether a group needs a successor, and when this node proposes one. The new voters take turns.</summary>
+internal sealed class SuccessionSchedule(VoterReplica replica, Census census, string subject)
+{
+    // The head start of each node over the next one. It grows with the term, so that slow nodes stop ending each other's terms.
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
+    private const int TurnFactorMax = 8;
+
+    private readonly ShardContext _shard = replica.Shard;
+    private Succession? _attempt;
+
+    // Since when this node has seen no other proposer at work; null while it has nothing to propose.
+    private TimeSpan? _quietSince;
+
+    public bool IsBusy => _quietSince is not null;
+
+    /// <summary>True if enough old and new voters can be reached.</summary>
+    public bool CanSucceed => Wish.Count(_shard.Reaches) > Wish.Length / 2 && (HasMajority || census.CanFinish);
+
+    private VoterGroup Group => replica.State.GroupOf(subject);
+
+    private NodeName[] Wish => replica.WishOf(subject);
+
+    private bool HasMajority => Group.List.Voters.Count(MayVote) >= Group.List.Majority;
+
+    private bool IsDue => !replica.IsSettled(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any();
+
+    /// <summary>The ring has changed, or the disk has lost the promise of the attempt.</summary>
+    public void StartOver()
+    {
+        _attempt = null;
+        _quietSince = null;
+    }
+
+    /// <summary>Another node has sent a request in a round.</summary>
+    public void NoteRequest(NodeName from)
+    {
+        if (IsBusy && Group.Promise?.Proposer.Node == from) _quietSince = _shard.Now;
+    }
+
+    public void Receive(NodeName from, VotersReply reply) => _attempt?.Receive(from, reply);
+
+    public void Continue()
+    {
+        if (_attempt is { } attempt && !attempt.HasEnded && attempt.AsksVoters == HasMajority && CanSucceed)
+        {
+            attempt.Continue();
+            if (attempt.HasEnded) StartOver();
+            return;
+        }
+
+        if (_attempt is not null) StartOver();
+        if (!MayPropose())
+        {
+            _quietSince = null;
+            return;
+        }
+
+        _quietSince ??= _shard.Now;
+        if (_shard.Now >= _quietSince + Delay()) _attempt = new Succession(replica, subject, HasMajority ? null : AllNodes());
+    }
+
+    /// <summary>Without a majority of old voters, only the census can find their data. Handoff may have moved it anywhere.</summary>
+    private bool MayPropose() => Wish.Contains(_shard.Self) && IsDue && CanSucceed && (HasMajority || CanAskAll());
+
+    private bool CanAskAll() => _shard.View.Lacking(Capability.Successions).IsEmpty && census.RingOf(replica.Hosted) is not null;
+
+    /// <summary>A removed node that is unreachable counts as a lost disk.</summary>
+    private NodeName[] AllNodes()
+    {
+        var departed = _shard.View.Departed.Where(node => _shard.Reaches(node) && _shard.View.Can(node, Capability.Successions));
+        return [.. _shard.View.Ring.Members.Select(member => member.Name).Union(departed)];
+    }
+
+    /// <summary>Old voters go first, because they have the data. A node with a slow disk goes last.</summary>
+    private TimeSpan Delay()
+    {
+        var inOrder = Wish.Where(_shard.Reaches).OrderBy(node => !MayVote(new Voter(node, Group.List.DiskOf(node)))).ToList();
+        var place = replica.Hosted.HasSlowDisk ? Wish.Length : inOrder.IndexOf(_shard.Self);
+        return Group.Promise is { } promise ? Turn * (place + 1) * Math.Min(promise.Number, TurnFactorMax) : Turn * place;
+    }
+
+    private bool MayVote(Voter voter) =>
+        _shard.Reaches(voter.Name) && replica.Rules.HasPlace(voter.Disk, replica.DiskOf(voter.Name) ?? voter.Disk);
+
+    private bool HasOtherDisk(NodeName node) =>
+        replica.DiskOf(node) is { } disk && disk != 0 && !replica.Rules.HasPlace(Group.List.DiskOf(node), disk);
+}

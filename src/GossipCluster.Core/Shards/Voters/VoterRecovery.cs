@@ -1,0 +1,87 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Rounds;
+
+namespace GossipCluster.Core.Shards.Voters;
+
+/// <summary>After a start, adopts the records of the fellow voters, because the own disk may be an old copy.</summary>
+internal sealed class VoterRecovery(VoterReplica replica)
+{
+    /// <summary>After a start, the links need this long to reach the nodes that are there. A slower node counts as away.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan PatienceOfLaterRound = TimeSpan.FromMilliseconds(500);
+
+    private static readonly RoundTerms Terms = new()
+    {
+        ResendAfter = TimeSpan.FromMilliseconds(100),
+        BacksOff = true,
+        WaitsForUnreachable = true,
+
+        // Changes that do not arrive in this time may have been lost with a disk.
+        Patience = TimeSpan.FromSeconds(10),
+    };
+
+    private readonly ShardContext _shard = replica.Shard;
+    private readonly List<VotingRecord> _records = [];
+    private Round? _round;
+    private ulong _call;
+    private TimeSpan? _patientUntil;
+    private bool _isComplete;
+
+    // The round holds only for these lists, because other lists have other fellows.
+    private int _listChanges = -1;
+    private bool _hasAdopted;
+
+    public bool IsDone => _isComplete || replica.State.Disk == replica.NewDisk || (IsCurrent && _hasAdopted);
+
+    public bool IsBusy => !IsDone && _round is not null;
+
+    /// <summary>What this node must report beside its own record: the records that it has not adopted yet. Null if they are unknown.</summary>
+    /// <remarks>A former primary fetches no data, so it may never adopt them.</remarks>
+    public VotingRecord[]? Owed => IsDone ? [] : IsCurrent && _round is { IsWon: true } ? [.. _records] : null;
+
+    private bool IsCurrent => _listChanges == replica.ListChanges;
+
+    public void Continue()
+    {
+        if (IsDone) return;
+        if (!IsCurrent || _round is null || _round.IsOverdue) Begin();
+        if (_round is not { } round) return;
+
+        // While a successor is being chosen, this node may have voted in it already, and forgotten that.
+        _hasAdopted = round.IsWon && replica.TryAdopt(VotingRecord.Join(_records));
+        if (_hasAdopted) _isComplete = !replica.State.Groups.Any(group => group.IsSealed);
+        else _isComplete = replica.Rules.TrustsDisk(IsFellowAway(round));
+
+        if (IsDone) _records.Clear();
+        else round.Continue();
+    }
+
+    public void Receive(NodeName from, VotersReply reply)
+    {
+        if (IsDone || reply.Call != _call || reply.Record is not { } record) return;
+        if (_round?.Receive(from, record.Clock) == true) _records.Add(record);
+    }
+
+    private bool IsFellowAway(Round round) =>
+        _shard.Now >= _patientUntil && (!round.IsWon || !round.Answered.All(_shard.Reaches));
+
+    /// <summary>There is no round while no list names this disk.</summary>
+    private void Begin()
+    {
+        _listChanges = replica.ListChanges;
+        _hasAdopted = false;
+        _round = null;
+        _records.Clear();
+        var lists = replica.State.Groups.Select(group => group.List).Where(replica.HasPlaceIn).ToList();
+        if (lists.Count == 0) return;
+
+        _patientUntil ??= _shard.Now + Patience;
+        if (_patientUntil < _shard.Now + PatienceOfLaterRound) _patientUntil = _shard.Now + PatienceOfLaterRound;
+        _call = _shard.NextNumber();
+        var fellows = lists.SelectMany(list => list.Names).Distinct().Where(node => node != _shard.Self);
+        _round = new Round(_shard, fellows, Terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantsRecord: true)));
+    }
+}

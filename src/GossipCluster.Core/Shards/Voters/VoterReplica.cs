@@ -1,0 +1,139 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Voters;
+
+/// <summary>A replica has a new list of voters.</summary>
+internal sealed record VotersChanged : ShardEffect;
+
+/// <summary>What one replica knows about voters: the lists that are in force, and the nodes that the ring wishes for.</summary>
+internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, VoterRules rules)
+{
+    private readonly Dictionary<string, NodeName[]> _wishes = new(StringComparer.Ordinal);
+
+    // The disks that other nodes have reported since the last new list. Older reports could undo what that list has corrected.
+    private readonly Dictionary<NodeName, ulong> _reportedDisks = [];
+
+    public ShardContext Shard => shard;
+
+    public HostedReplica Hosted => hosted;
+
+    public VoterRules Rules => rules;
+
+    /// <summary>Including what is not durable yet.</summary>
+    public VoterState State => hosted.Replica.Voters;
+
+    /// <summary>The id of the disk, if this process has chosen it; otherwise 0. Such a disk is no old copy.</summary>
+    public ulong NewDisk { get; private set; }
+
+    /// <summary>How often a list has changed in this process.</summary>
+    public int ListChanges { get; private set; }
+
+    /// <summary>The subjects that have a group, and those whose voters may differ from the common ones.</summary>
+    public IEnumerable<string> Subjects
+    {
+        get
+        {
+            var subjects = State.Groups.Select(group => group.Subject).Union(shard.View.Homes.Keys, StringComparer.Ordinal);
+            var hasLimits = shard.View.LimitNVals.Contains(hosted.Address.N);
+            return hasLimits ? subjects.Union([VoterGroup.Limits], StringComparer.Ordinal) : subjects;
+        }
+    }
+
+    /// <summary>True if the ring wishes for this node as a voter of any subject.</summary>
+    public bool IsWished => hosted.Protocol.IsPrimary && Subjects.Any(subject => WishOf(subject).Contains(shard.Self));
+
+    /// <summary>The nodes that should vote on a subject: all primaries for limits, otherwise the primaries in its home.</summary>
+    public NodeName[] WishOf(string subject)
+    {
+        if (_wishes.TryGetValue(subject, out var wish)) return wish;
+
+        wish = subject == VoterGroup.Limits ? [.. hosted.Protocol.Role.Primaries] : Homes.PrimariesOf(shard.View, hosted.Address, subject);
+        _wishes.Add(subject, wish);
+        return wish;
+    }
+
+    public void ForgetWishes() => _wishes.Clear();
+
+    /// <summary>True if the voters of a subject are those of the ring, and nobody has asked for others.</summary>
+    public bool IsSettled(string subject)
+    {
+        var group = State.GroupOf(subject);
+        return !rules.IsSealed(group) && group.List.Consists(WishOf(subject));
+    }
+
+    /// <summary>True if a list names this node with its present disk.</summary>
+    public bool HasPlaceIn(VoterList list) => list.Names.Contains(shard.Self) && rules.HasPlace(list.DiskOf(shard.Self), State.Disk);
+
+    /// <summary>The disk that a node has now; null if that is unknown.</summary>
+    public ulong? DiskOf(NodeName node) => node == shard.Self ? State.Disk : _reportedDisks.TryGetValue(node, out var disk) ? disk : null;
+
+    public void NoteDisk(NodeName node, ulong disk) => _reportedDisks[node] = disk;
+
+    /// <summary>Joins groups with the own ones. A full disk learns nothing, so it promises nothing.</summary>
+    public void Learn(IEnumerable<VoterGroup> groups)
+    {
+        if (shard.DiskTakesWrites) Stage(State.Join(groups));
+    }
+
+    /// <summary>Takes an id if the ring wishes for this node. Gives it up once successors have taken over, so that handoff can end.</summary>
+    public void UpdateDisk()
+    {
+        if (State.Disk == 0 && IsWished)
+        {
+            NewDisk = shard.Random() | 1;
+            Stage(State with { Disk = NewDisk });
+        }
+        else if (State.Disk != 0 && !IsWished && Subjects.All(IsSettled))
+        {
+            Stage(State with { Disk = 0 });
+            hosted.Protocol.Fallback.TryEmpty();
+        }
+    }
+
+    /// <summary>Ends all lists, because older nodes vote without them. The next list needs all members.</summary>
+    public void EndLists()
+    {
+        var inUse = State.Groups.Where(group => group.IsSealed || !group.List.Voters.IsEmpty);
+        var ended = State.Join(inUse.Select(group => new VoterGroup(group.Subject, new VoterList(group.List.Number + 1, Id: 0, []))));
+        Stage(ended.Disk == 0 ? ended : ended with { Disk = 0 });
+    }
+
+    /// <summary>Adopts the ballots of other voters. Returns false if the changes on which they rest have not arrived.</summary>
+    public bool TryAdopt(VotingRecord record)
+    {
+        if (!shard.DiskTakesWrites || !hosted.HasAll(record.Clock)) return false;
+        foreach (var ballot in record.Ballots) hosted.Replica.Ballots.Stage(ballot);
+        if (hosted.Replica.HasPending) hosted.Protocol.Commit.PersistSoon();
+        return true;
+    }
+
+    public void Send(NodeName to, VotersRequest request)
+    {
+        if (to == shard.Self || shard.View.Can(to, Capability.Successions)) shard.Send(to, hosted.Address, request);
+    }
+
+    /// <summary>Sends the own state to nodes, which answer with theirs.</summary>
+    public void CompareWith(IEnumerable<NodeName> nodes)
+    {
+        foreach (var node in nodes.Distinct().Where(shard.Reachable.Contains)) Send(node, new VotersRequest(Call: 0, State));
+    }
+
+    private void Stage(VoterState next)
+    {
+        var before = State;
+        if (ReferenceEquals(next, before)) return;
+        hosted.Replica.Pending.StageVoters(next);
+        hosted.Protocol.Commit.PersistSoon();
+        if (next.Groups.Select(group => group.List).SequenceEqual(before.Groups.Select(group => group.List))) return;
+
+        ListChanges++;
+        _reportedDisks.Clear();
+        shard.Enqueue(hosted.Address, new VotersChanged());
+    }
+}

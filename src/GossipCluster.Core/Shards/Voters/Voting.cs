@@ -1,0 +1,120 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Core.Shards.Voters;
+
+/// <summary>Keeps the lists of voters in step with the ring, for decisions and for rights to limits (docs/design.md#0057).</summary>
+internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census census, VoterRules rules) : ShardPart
+{
+    private readonly Dictionary<HostedReplica, LocalVoter> _voters = [];
+    private readonly HashSet<LocalVoter> _busy = [];
+
+    public override bool IsBusy => _busy.Count > 0;
+
+    private bool MayExchange => shard.View.HasRing && !shard.LacksSuccessions && !shard.IsProvisional;
+
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<VotersRequest>((at, request) => Receive(replicas[at.Replica], voter => voter.Answer(at.From, request)));
+        routes.On<VotersReply>((at, reply) => Receive(replicas[at.Replica], voter => voter.Receive(at.From, reply)));
+        routes.On<VotersChanged>((at, _) => Review(replicas[at.Replica]));
+        routes.On<CensusFinished>((at, _) => Review(replicas[at.Replica]));
+    }
+
+    /// <summary>False if the primaries vote after a census instead: beside older nodes, and on a node that has always been alone.</summary>
+    /// <remarks>Such a node may have lost its disk. A list of its own could then replace the list of its cluster.</remarks>
+    public bool UsesLists(HostedReplica hosted) =>
+        MayExchange && (shard.View.Ring.Members.Length > 1 || hosted.Replica.Voters.Groups[0].List.Number > 0);
+
+    public VoterStanding StandingOf(HostedReplica hosted, string subject) => VoterOf(hosted).StandingIn(subject);
+
+    /// <summary>True if a replica votes on every subject for which the ring wishes for it.</summary>
+    public bool VotesOnAll(HostedReplica hosted)
+    {
+        var voter = VoterOf(hosted);
+        var subjects = voter.Replica.Subjects.Where(subject => voter.Replica.WishOf(subject).Contains(shard.Self));
+        return subjects.All(subject => voter.StandingIn(subject) == VoterStanding.Votes);
+    }
+
+    /// <inheritdoc cref="LocalVoter.CompareWith"/>
+    public void CompareWith(HostedReplica hosted, NodeName node)
+    {
+        if (MayExchange) VoterOf(hosted).CompareWith(node);
+    }
+
+    public override void ViewChanged(ShardView before)
+    {
+        var hasNewRing = before.Ring.Version != shard.View.Ring.Version;
+        foreach (var voter in _voters.Values)
+        {
+            voter.Replica.ForgetWishes();
+            if (hasNewRing) voter.RingChanged();
+        }
+
+        // Capabilities and bucket types change without the ring.
+        if (!hasNewRing && shard.View.HasRing) Review();
+    }
+
+    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    {
+        if (!isReachable) foreach (var voter in _voters.Values) Continue(voter);
+    }
+
+    public override void Durable(HostedReplica hosted, Batch batch)
+    {
+        if (_voters.TryGetValue(hosted, out var voter) && _busy.Contains(voter)) Continue(voter);
+    }
+
+    public override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
+
+    public override void Tick()
+    {
+        foreach (var voter in _busy.ToArray()) Continue(voter);
+    }
+
+    public override void Review()
+    {
+        foreach (var hosted in replicas.All) Review(hosted);
+    }
+
+    private void Review(HostedReplica hosted)
+    {
+        var concernsVoters = hosted.Protocol.IsPrimary || !ReferenceEquals(hosted.Replica.Voters, VoterState.None);
+        if (!concernsVoters || hosted.Protocol.Commit.Defers(() => Review(hosted))) return;
+
+        var voter = VoterOf(hosted);
+        if (shard.LacksSuccessions && shard.DiskTakesWrites) voter.Replica.EndLists();
+        Continue(voter);
+        if (UsesLists(hosted)) voter.AskForLists();
+    }
+
+    private void Receive(HostedReplica hosted, Action<LocalVoter> handle)
+    {
+        if (!MayExchange || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
+        var voter = VoterOf(hosted);
+        handle(voter);
+        if (voter.IsBusy) _busy.Add(voter);
+    }
+
+    private void Continue(LocalVoter voter)
+    {
+        var usesLists = UsesLists(voter.Replica.Hosted);
+        if (usesLists) voter.Continue();
+        if (usesLists && voter.IsBusy) _busy.Add(voter);
+        else _busy.Remove(voter);
+    }
+
+    private LocalVoter VoterOf(HostedReplica hosted)
+    {
+        if (!_voters.TryGetValue(hosted, out var voter))
+        {
+            voter = new LocalVoter(new VoterReplica(shard, hosted, rules), census);
+            _voters.Add(hosted, voter);
+        }
+
+        return voter;
+    }
+}

@@ -1,0 +1,152 @@
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Simulation.Tests.Checks;
+
+namespace GossipCluster.Simulation.Tests.Decisions;
+
+/// <summary>One member is dead, slow or full for good, while others restart, join and leave. Decisions and sales must go on.</summary>
+internal sealed class OneBadNodeRun : ISeededRun
+{
+    public static readonly Promise Decides = new("a healthy majority decides in time", _ => true);
+    public static readonly Promise Sells = new("a healthy majority sells in time", _ => true);
+
+    private const int Steps = 8;
+    private const long Stock = 1_000_000;
+
+    private static readonly Key Limit = Key.Of("limits", "b", "k");
+
+    // A restarted voter waits 2 s for an absent fellow.
+    private static readonly TimeSpan AfterRestart = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AfterRingChange = TimeSpan.FromSeconds(1);
+
+    private readonly Random _random;
+    private readonly Story _story;
+    private readonly SimNode _bad;
+    private long _increments;
+    private long _uncertainIncrements;
+
+    public OneBadNodeRun(int seed, bool trace = false)
+    {
+        _random = new Random(seed);
+        var plan = Story.Calm(seed) with
+        {
+            Deciding = DecidingMutant.None, HasLimits = true, Nodes = 7, FirstMembers = Pick([3, 3, 4, 5]), EventsMax = 1_000_000,
+            DelayMax = Pick([3, 10]),
+        };
+        _story = new Story(new Simulation(plan, trace));
+        _bad = _story.Member(_random.Next(3));
+    }
+
+    public Simulation World => _story.World;
+
+    private Ring Ring => World.Rings[^1];
+
+    private SimNode[] HealthyMembers => [.. World.Nodes.Where(node => node != _bad && Ring.Contains(node.Name))];
+
+    public void Run()
+    {
+        World.StartAll();
+        CheckServed(AfterRingChange);
+        Pick<Action>([() => _bad.Crash("dies"), () => _bad.DiskFault = DiskFault.IsSlow, FillDisk])();
+        CheckServed(AfterRestart);
+        for (var step = 0; step < Steps; step++)
+        {
+            var bound = Pick<Func<TimeSpan>>([Restart, Restart, ChangeRing, ChangeRing, ChangeRing, ChangeRingOnBothSides])();
+            CheckServed(bound);
+            World.Advance(World.Delay(500));
+        }
+    }
+
+    private void FillDisk()
+    {
+        _bad.DiskFault = DiskFault.RefusesWrites;
+        _bad.Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+    }
+
+    private TimeSpan Restart()
+    {
+        var node = Pick(HealthyMembers);
+        node.Crash("is killed");
+        World.Advance(World.Delay(500));
+        node.Start();
+        return AfterRestart;
+    }
+
+    /// <summary>A voter that has restarted shortly before may still be waiting for its fellow.</summary>
+    private TimeSpan ChangeRing()
+    {
+        World.AddRing(Changed(Ring));
+        ShowRing(World.Nodes);
+        return AfterRestart;
+    }
+
+    private TimeSpan ChangeRingOnBothSides()
+    {
+        SimNode[] side = [.. World.Nodes.Where(_ => _random.Next(2) == 0)];
+        _story.Split(side);
+        World.AddRing(Changed(Ring));
+        ShowRing(side);
+        World.AddRing(Changed(Ring));
+        ShowRing(World.Nodes.Except(side));
+        World.Advance(TimeSpan.FromMilliseconds(100) + World.Delay(1000));
+
+        World.Net.HealAll();
+        World.AddRing(Changed(Ring));
+        ShowRing(World.Nodes);
+        return AfterRestart;
+    }
+
+    /// <summary>A node joins, leaves, or gets another weight. A node that leaves keeps running, as during its handoff.</summary>
+    private Ring Changed(Ring ring)
+    {
+        var node = Pick([.. World.Nodes.Where(node => node != _bad)]).Name;
+        if (!ring.Contains(node)) return ring.With(World.MemberOf(node));
+        return ring.Members.Length > 3 && _random.Next(2) == 0 ? ring.Without(node) : ring.WithWeight(node, Pick([1, 100, 10_000]));
+    }
+
+    private void ShowRing(IEnumerable<SimNode> nodes)
+    {
+        var view = World.Rings.Count - 1;
+        foreach (var node in nodes) World.After(World.Delay(50), () => node.See(view));
+        World.Advance(TimeSpan.FromMilliseconds(50));
+    }
+
+    private void CheckServed(TimeSpan bound)
+    {
+        var endsAt = World.Now + bound;
+        World.Checks.That(Decides, Repeat(TryDecide, endsAt), $"nothing is decided within {bound}");
+        World.Checks.That(Sells, Repeat(TrySell, endsAt), $"nothing is sold within {bound}");
+    }
+
+    private bool Repeat(Func<SimNode, bool> succeeds, TimeSpan endsAt)
+    {
+        while (World.Now < endsAt && !succeeds(Pick(HealthyMembers))) _story.Wait(.05);
+        return World.Now < endsAt;
+    }
+
+    private bool TryDecide(SimNode node)
+    {
+        var call = _story.Run(node, "INCR", Deciding.Always);
+        if (!call.IsAnswered)
+        {
+            if (!call.IsRefused) _uncertainIncrements++;
+            return false;
+        }
+
+        _increments++;
+        var value = long.Parse(call.Text, System.Globalization.CultureInfo.InvariantCulture);
+        Check.That(value >= _increments && value <= _increments + _uncertainIncrements, $"{_increments} increments give {value}");
+        return true;
+    }
+
+    private bool TrySell(SimNode node)
+    {
+        var sale = World.Write(node, Limit, DataType.Limit, new Operation.ChangeLimit(-1, Stock), id: World.NewWriteId());
+        World.AdvanceUntil(() => sale.Reply is not null);
+        return sale.IsAcknowledged;
+    }
+
+    private T Pick<T>(IReadOnlyList<T> from) => from[_random.Next(from.Count)];
+}

@@ -1,0 +1,29 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Voters;
+
+namespace GossipCluster.Simulation.Tests.Decisions;
+
+/// <summary>The rules of voters on one node, with one broken if the run asks for it.</summary>
+internal sealed class SimVoterRules(DecidingMutant mutant, SimDisk ownDisk) : VoterRules
+{
+    public override bool HasPlace(ulong listedDisk, ulong disk) =>
+        base.HasPlace(listedDisk, disk) || mutant == DecidingMutant.EmptyDiskKeepsPlace;
+
+    public override VotingRecord HandedOver(VotingRecord ofMajority) => mutant switch
+    {
+        DecidingMutant.VotesBeforeFetching => ofMajority with { Clock = DotSet.Empty },
+        DecidingMutant.HandoverWithoutSlot => ofMajority with { Ballots = [] },
+        _ => base.HandedOver(ofMajority),
+    };
+
+    public override Successor? ToFinish(Successor? accepted) => mutant == DecidingMutant.TwoSuccessors ? null : base.ToFinish(accepted);
+
+    public override bool IsSealed(VoterGroup group) => base.IsSealed(group) && mutant != DecidingMutant.SealedVoterVotes;
+
+    public override bool TrustsDisk(bool isFellowAway) =>
+        (base.TrustsDisk(isFellowAway) && !ownDisk.IsKnownAsOldCopy) || mutant == DecidingMutant.RestartWithoutRecovery;
+
+    public override bool HasPlainWrites(bool hasSynced) => base.HasPlainWrites(hasSynced) || mutant == DecidingMutant.UnsyncedVoterVotes;
+}

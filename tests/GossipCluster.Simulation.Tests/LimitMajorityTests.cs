@@ -1,0 +1,113 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Simulation.Tests.Decisions;
+
+namespace GossipCluster.Simulation.Tests;
+
+/// <summary>Limits sell free stock with a majority, while a census cannot end (docs/design.md#0037).</summary>
+public sealed class LimitMajorityTests
+{
+    private const long Stock = 600;
+
+    [Fact]
+    public void A_restarted_node_sells_all_but_its_former_rights_and_these_return_with_the_absent_member()
+    {
+        var s = WithRightsOfA();
+        s.C.Crash("is killed");
+        s.Restart(s.A);
+
+        Assert.Equal(OperationProblem.LimitReached, Take(s, s.A, 500).Problem);
+        Assert.True(Take(s, s.A, 499).IsAcknowledged);
+        Assert.Equal(OperationProblem.LimitReached, Take(s, s.B, 1).Problem);
+
+        s.C.Start();
+        s.Wait(3);
+        Assert.True(Take(s, s.B, 100).IsAcknowledged);
+        Assert.Equal(OperationProblem.SoldOut, Take(s, s.A, 1).Problem);
+    }
+
+    [Fact]
+    public void A_primary_gives_back_its_rights_from_an_earlier_ring()
+    {
+        var s = WithRightsOfA();
+        s.C.Crash("is killed");
+
+        s.Prefer([s.A, s.C, s.Member(3)], s.World.Nodes);
+        s.Wait(1);
+
+        Assert.True(Take(s, s.Member(3), Stock - 1).IsAcknowledged);
+    }
+
+    [Fact]
+    public void Rights_that_a_census_has_ended_do_not_count_as_sold_again()
+    {
+        var s = WithRightsOfA();
+        s.Prefer([s.B, s.C, s.Member(3)], s.World.Nodes);
+        s.Wait(3);
+        Assert.True(Take(s, s.B, 1).IsAcknowledged);
+        s.Wait(1);
+
+        s.C.Crash("is killed");
+        s.Prefer([s.B, s.C, s.Member(4)], s.World.Nodes);
+        s.Wait(1);
+
+        Assert.True(Take(s, s.B, Stock - 2).IsAcknowledged);
+    }
+
+    [Fact]
+    public void Accounts_from_restarts_become_one_when_the_absent_member_is_back()
+    {
+        var s = WithRightsOfA();
+        s.C.Crash("is killed");
+        for (var restart = 0; restart < 10; restart++)
+        {
+            s.Restart(s.A);
+            Assert.True(Take(s, s.A, 1).IsAcknowledged);
+        }
+
+        s.C.Start();
+        s.Wait(3);
+        Assert.True(Take(s, s.A, 200).IsAcknowledged);
+
+        var ledger = s.A.ReplicaOf(0).LedgerOf(Key.Of("limits", "b", "k"), tenure: null, withReceipts: true);
+        Assert.Equal(211, Assert.Single(ledger.Accounts).Taken);
+    }
+
+    [Theory]
+    [InlineData(Mutant.None, false)]
+    [InlineData(Mutant.OldAccountUsed, true)]
+    public void A_node_that_has_forgotten_its_sales_does_not_use_its_rights_again(Mutant mutant, bool sellsTwice)
+    {
+        var s = WithRightsOfA(mutant);
+        s.A.Backup = s.A.Disk.Copy();
+        Assert.True(Take(s, s.A, 100).IsAcknowledged);
+        s.Wait(.1);
+        Assert.True(Take(s, s.B, Stock - 101).IsAcknowledged);
+
+        s.C.Crash("is killed");
+        s.World.Net.Hold(message => message.To == s.A.Name && message.Content is PeerMessage and not PeerMessage.Replicated
+            and not PeerMessage.ReplicatedAll);
+        s.World.Restore(s.A);
+        s.Restart(s.A);
+
+        Assert.Equal(sellsTwice, Take(s, s.A, 10).IsAcknowledged);
+    }
+
+    /// <summary>A has sold one, and has the rights to 100 more.</summary>
+    private static Story WithRightsOfA(Mutant mutant = Mutant.None)
+    {
+        var s = new Story(change: plan => Story.SixMembers(plan) with { HasLimits = true, Mutant = mutant });
+        Assert.True(Take(s, s.A, 1).IsAcknowledged);
+        s.Wait(1);
+        return s;
+    }
+
+    private static ClientOp Take(Story s, SimNode node, long amount)
+    {
+        var change = new Operation.ChangeLimit(-amount, Stock);
+        var sale = s.World.Write(node, Key.Of("limits", "b", "k"), DataType.Limit, change, timeout: TimeSpan.FromSeconds(5));
+        s.World.AdvanceUntil(() => sale.Reply is not null);
+        return sale;
+    }
+}
