@@ -75,6 +75,9 @@ public enum Capability : byte
 
     /// <summary>Compares all replicas that it shares with another node in one message.</summary>
     Summaries = 22,
+
+    /// <summary>Keeps lists of voters, and lets them choose their successors.</summary>
+    Successions = 23,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -85,7 +88,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
-        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries",
+        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions",
     ];
 
     /// <summary>All capabilities of this version.</summary>
