@@ -170,6 +170,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
                 _parts.Node with { Start = incarnation }, _parts.Metadata, _storage, _links, recovered.Facts, _parts.Directory,
                 _parts.Replicator, _parts.Clock, disseminator),
             "metadata");
+        _metadata.Tell(new StorageProtocol.DiskState(_readiness.DiskTrouble.Length == 0, _readiness.DiskTrouble));
         _metadata.Tell(new MembershipProtocol.Subscribe(Self));
         _metadata.Tell(new MembershipProtocol.Subscribe(_links));
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
@@ -240,6 +241,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private void SetDiskState(StorageProtocol.DiskState disk)
     {
         _readiness.DiskTrouble = disk.Sentence;
+        if (!_shards.IsEmpty) _metadata.Tell(disk);
         Publish();
     }
 

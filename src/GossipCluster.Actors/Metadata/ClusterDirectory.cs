@@ -60,6 +60,12 @@ public sealed class ClusterDirectory : ISchema
     /// <inheritdoc cref="Core.Shards.Hosting.ShardView.HasOtherSeeds"/>
     internal bool HasOtherSeeds { get; set; }
 
+    /// <summary>What the storage reported last.</summary>
+    internal bool DiskTakesWrites { get; set; } = true;
+
+    /// <summary>The entries of <see cref="Table"/> that may not be on disk: see <see cref="StagedTable.UseUnwritten"/>.</summary>
+    internal ImmutableArray<MetadataEntry> Unwritten { get; set; } = [];
+
     internal ConcurrentDictionary<IActorRef, MembershipProtocol.Subscribe> Subscriptions { get; } = [];
 
     /// <inheritdoc/>

@@ -28,12 +28,15 @@ internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
         {
             _pending.Add(wanted, caller, HasLeft(parts.Node.Name));
             if (entry is not null) parts.Writer.Stage(entry);
-            else if (!parts.Table.IsWriting(command.EntryName)) Spread(wanted);
+            else if (!wanted.Beats(parts.Table.Durable.Find(wanted.Name))) Spread(wanted);
         }
     }
 
     /// <summary>The entry is on this node's disk.</summary>
     public void Saved(MetadataEntry entry) => Reply(_pending.Saved(entry, parts.Peers.Reachable, parts.Now));
+
+    /// <summary>The entry is in force on this node, but not on its disk.</summary>
+    public void UsedUnwritten(MetadataEntry entry) => Reply(_pending.UsedUnwritten(entry, parts.Peers.Reachable, parts.Now));
 
     public void Confirmed(NodeName peer, MetadataMessage.Has has) => Reply(_pending.Confirmed(peer, has.Known, HasLeft(peer)));
 
@@ -43,11 +46,12 @@ internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
 
     private bool HasLeft(NodeName node) => parts.Table.Durable.StandingOf(node) == RingStanding.Left;
 
-    /// <summary>The change is on disk here already. Other nodes may lack it.</summary>
+    /// <summary>The change is in force here already. Other nodes may lack it.</summary>
     private void Spread(MetadataEntry entry)
     {
         foreach (var peer in parts.Peers.Reachable) parts.Sender.Send(peer, new MetadataMessage.Entries([entry]));
-        Saved(entry);
+        if (parts.Table.IsWriting(entry.Name)) UsedUnwritten(entry);
+        else Saved(entry);
     }
 
     private void Reply(IReadOnlyList<PendingChanges.Answer> answers)

@@ -53,6 +53,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
         // After a restart of this actor the directory knows more than the facts that the node started with.
         _table = new StagedTable(Recovered(facts).Merge(directory.Table));
+        foreach (var entry in directory.Unwritten) _table.UseUnwritten(entry);
         _peers = new PeerExchange(node);
         directory.IsNew ??= facts.ContainsKey(NodeStart.NewFact) || _table.Durable.Find(MetadataName.Cluster) is null;
         var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
@@ -67,7 +68,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
             Peers = _peers,
             Start = new NodeStart(node, options, origin, directory.HadName, directory.IsNew.Value),
             Timers = timers,
-            Writer = new MetadataWriter(_table, storage, timers),
+            Writer = new MetadataWriter(_table, storage, timers, directory),
             Sender = new MetadataSender(Context, _table, _peers, directory, links, disseminator),
             Subscribers = new ViewSubscribers(directory, _peers, log),
             Log = log,
@@ -79,6 +80,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         Receive<MetadataProtocol.ICommand>(command => _changes.Change(command, Sender));
         Receive<StorageProtocol.FactPut>(put => Saved(put.Name));
         Receive<MetadataTimers.WriteAgain>(_ => _parts.Writer.WriteAgain());
+        Receive<StorageProtocol.DiskState>(SetDiskState);
+        Receive<MetadataTimers.CheckUnwritten>(_ => UseUnwritten());
         Receive<MetadataTimers.ChangesDue>(_ => _changes.Expire());
 
         Receive<LinkProtocol.Delivered>(receiver.ReceiveOverLink);
@@ -146,6 +149,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     {
         _directory.Attach(Self);
         if (_parts.Start.IsNew) _parts.Writer.WriteIsNew(true);
+        _parts.Writer.WriteAgain();
         _directory.Publish(_table.Durable);
         _parts.Sender.Listen();
         foreach (var subscription in _directory.Subscriptions.Values) Subscribe(subscription);
@@ -175,6 +179,26 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         if (_parts.Writer.Confirm(fact) is not { } entry) return;
         if (!ReferenceEquals(before, _table.Durable)) Publish(entry);
         _changes.Saved(_table.Durable.Find(entry.Name) ?? entry);
+    }
+
+    private void SetDiskState(StorageProtocol.DiskState disk)
+    {
+        _directory.DiskTakesWrites = disk.TakesWrites;
+        UseUnwritten();
+    }
+
+    /// <summary>A removed node whose disk is full must use the new ring without storing it, or it could never hand off its data.</summary>
+    /// <remarks>If it restarts, it forgets that ring. It is then like a node that was removed while it was down.</remarks>
+    private void UseUnwritten()
+    {
+        if (_directory.DiskTakesWrites || _table.Staged.StandingOf(_parts.Node.Name) != RingStanding.Left) return;
+        foreach (var entry in _table.Waiting())
+        {
+            _table.UseUnwritten(entry);
+            _directory.Unwritten = _directory.Unwritten.RemoveAll(older => older.Name == entry.Name).Add(entry);
+            Publish(entry);
+            _changes.UsedUnwritten(entry);
+        }
     }
 
     private void Publish(MetadataEntry entry)

@@ -26,6 +26,8 @@ internal sealed class MetadataTimers(ITimerScheduler timers, MetadataOptions opt
 
     public void StopRepeatingWrites() => timers.Cancel(WriteAgain.Instance);
 
+    public void CheckUnwrittenSoon() => timers.StartSingleTimer(CheckUnwritten.Instance, CheckUnwritten.Instance, TimeSpan.Zero);
+
     public void ExpireChangesAfter(TimeSpan wait) =>
         timers.StartSingleTimer(ChangesDue.Instance, ChangesDue.Instance, wait > TimeSpan.Zero ? wait : TimeSpan.Zero);
 
@@ -57,6 +59,11 @@ internal sealed class MetadataTimers(ITimerScheduler timers, MetadataOptions opt
     public sealed record WriteAgain : Tick
     {
         public static readonly WriteAgain Instance = new();
+    }
+
+    public sealed record CheckUnwritten : Tick
+    {
+        public static readonly CheckUnwritten Instance = new();
     }
 
     public sealed record ChangesDue : Tick

@@ -5,11 +5,12 @@ using GossipCluster.Core.Cluster.Metadata;
 namespace GossipCluster.Actors.Metadata;
 
 /// <summary>Writes staged entries to disk, and repeats that until the storage confirms them.</summary>
-internal sealed class MetadataWriter(StagedTable table, IActorRef storage, MetadataTimers timers)
+internal sealed class MetadataWriter(StagedTable table, IActorRef storage, MetadataTimers timers, ClusterDirectory directory)
 {
     public void Stage(MetadataEntry entry)
     {
         if (table.Stage(entry)) Write(entry);
+        if (!directory.DiskTakesWrites) timers.CheckUnwrittenSoon();
     }
 
     public void WriteAgain()
@@ -22,7 +23,10 @@ internal sealed class MetadataWriter(StagedTable table, IActorRef storage, Metad
     {
         if (table.Confirm(fact, out var next) is not { } entry) return null;
         if (next is not null) Write(next);
-        if (table.Writing.Count == 0) timers.StopRepeatingWrites();
+        if (table.Writing.Count > 0) return entry;
+
+        timers.StopRepeatingWrites();
+        directory.Unwritten = [];
         return entry;
     }
 

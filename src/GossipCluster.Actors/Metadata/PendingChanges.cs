@@ -33,6 +33,20 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
         return Settle(change => change.Entry.Name == entry.Name && IsOvertaken(change.Entry, entry) ? new ChangeReply.Refused(Schema.Overtaken(entry)) : null);
     }
 
+    /// <summary>An entry is in force on this node, but its disk takes no writes. The change is done only if a member stores it.</summary>
+    public IReadOnlyList<Answer> UsedUnwritten(MetadataEntry entry, IEnumerable<NodeName> reachable, TimeSpan now)
+    {
+        foreach (var change in _all.Where(change => change.Missing is null && change.Entry.Name == entry.Name))
+        {
+            change.Missing = [.. reachable];
+            change.Deadline = now + confirmationWait;
+            change.Nodes = 0;
+            change.IsUnwritten = true;
+        }
+
+        return Settle();
+    }
+
     /// <summary>A node has these entries, or newer ones, on its disk.</summary>
     /// <remarks>A removed node is waited for, but does not count: it would hide that a member is missing.</remarks>
     public IReadOnlyList<Answer> Confirmed(NodeName node, IEnumerable<EntryVersion> versions, bool hasLeft = false)
@@ -70,6 +84,10 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
     private static bool IsOfClients(MetadataEntry entry) =>
         new[] { MetadataName.TypePrefix, MetadataName.BucketPrefix, MetadataName.TokenPrefix }.Any(prefix => entry.Name.StartsWith(prefix, StringComparison.Ordinal));
 
+    private static ChangeReply ReplyTo(Change change) => change is { IsUnwritten: true, Nodes: 0 }
+        ? new ChangeReply.Undecided("This node cannot write to its disk, and no member has confirmed the change yet: try again.")
+        : new ChangeReply.Done(change.Nodes);
+
     /// <summary>True if another node changed the same type, bucket or token at the same time, and its change wins.</summary>
     private bool IsOvertaken(MetadataEntry own, MetadataEntry known) =>
         IsOfClients(known) && known.Author != self && known.Beats(own) && !known.Value.Span.SequenceEqual(own.Value.Span);
@@ -80,7 +98,7 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
         _all.RemoveAll(change =>
         {
             if (change.Missing is null) return false;
-            var reply = refuse?.Invoke(change) ?? (change.Missing.Count == 0 ? new ChangeReply.Done(change.Nodes) : null);
+            var reply = refuse?.Invoke(change) ?? (change.Missing.Count == 0 ? ReplyTo(change) : null);
             if (reply is not null) answers.Add(new Answer(change.Caller, reply));
             return reply is not null;
         });
@@ -100,6 +118,9 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
         public HashSet<NodeName>? Missing { get; set; }
 
         public TimeSpan Deadline { get; set; }
+
+        /// <summary>True if this node uses the entry without having it on disk.</summary>
+        public bool IsUnwritten { get; set; }
 
         /// <summary>Nodes that have it on disk and were not removed, this one included.</summary>
         public int Nodes { get; set; }

@@ -11,7 +11,7 @@ internal sealed class StagedTable(MetadataTable recovered)
 {
     private readonly Dictionary<string, MetadataEntry> _writing = new(StringComparer.Ordinal);
 
-    /// <summary>What is on this node's disk.</summary>
+    /// <summary>What is on this node's disk, and the entries of <see cref="UseUnwritten"/>.</summary>
     public MetadataTable Durable { get; private set; } = recovered;
 
     /// <summary>What will be on disk when all writes are done.</summary>
@@ -30,6 +30,18 @@ internal sealed class StagedTable(MetadataTable recovered)
         if (ReferenceEquals(staged, Staged)) return false;
         Staged = staged;
         return _writing.TryAdd(MetadataName.FactOf(entry.Name), entry);
+    }
+
+    /// <summary>The staged entries that <see cref="Durable"/> lacks.</summary>
+    public IReadOnlyList<MetadataEntry> Waiting() =>
+        [.. Writing.Select(entry => Staged.Find(entry.Name)!).Where(entry => entry.Beats(Durable.Find(entry.Name)))];
+
+    /// <summary>Counts an entry as durable before it is on disk. It stays among those that are being written.</summary>
+    public void UseUnwritten(MetadataEntry entry)
+    {
+        Staged = Staged.Merge(entry);
+        Durable = Durable.Merge(entry);
+        _writing.TryAdd(MetadataName.FactOf(entry.Name), entry);
     }
 
     /// <summary>Storage has written a fact.</summary>

@@ -8,6 +8,9 @@ namespace GossipCluster.Actors.Store;
 /// <param name="Unsynced">Replicas that the node is a primary of and has not fully received yet.</param>
 public sealed record HandoffState(bool HasLeft, long RingVersion, int Replicas, long Keys, int Unsynced)
 {
+    /// <inheritdoc cref="Core.Shards.AntiEntropy.HandoffProgress.Moving"/>
+    public int Moving { get; init; }
+
     /// <summary>True if nothing is left to hand off or to receive.</summary>
     public bool IsDone => Replicas == 0 && Unsynced == 0;
 }

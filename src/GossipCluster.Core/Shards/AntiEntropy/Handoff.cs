@@ -42,7 +42,7 @@ internal sealed class Handoff(ShardContext shard, HostedReplicas replicas) : Sha
         var left = replicas.All.Where(HasDataOfOthers).ToList();
         var keys = left.Sum(hosted => (long)hosted.Replica.KeyCount);
         var unsynced = replicas.All.Count(hosted => hosted.Protocol.Role is { IsPrimary: true, HasSynced: false });
-        return new HandoffProgress(shard.View.HasLeft, shard.View.Ring.Version, left.Count, keys, unsynced);
+        return new HandoffProgress(shard.View.HasLeft, shard.View.Ring.Version, left.Count, keys, unsynced) { Moving = _attempts.Count };
     }
 
     public override void AddRoutes(Routes routes)
@@ -74,7 +74,9 @@ internal sealed class Handoff(ShardContext shard, HostedReplicas replicas) : Sha
 
     public override void Tick() => Continue();
 
-    private static bool HasDataOfOthers(HostedReplica hosted) => !hosted.Protocol.IsPrimary && hosted.HoldsData;
+    /// <summary>A full disk cannot store that a replica is empty. Nobody relies on the changes that wait for that disk.</summary>
+    private bool HasDataOfOthers(HostedReplica hosted) =>
+        !hosted.Protocol.IsPrimary && hosted.HoldsData && (shard.DiskTakesWrites || !hosted.Protocol.Fallback.IsDelivered);
 
     private void Continue()
     {
@@ -143,4 +145,8 @@ internal sealed class Handoff(ShardContext shard, HostedReplicas replicas) : Sha
 /// <param name="Replicas">Replicas that hold data although this node is not one of their primaries.</param>
 /// <param name="Keys">Keys in those replicas.</param>
 /// <param name="Unsynced">Replicas of which this node is a primary and has not yet received everything.</param>
-public sealed record HandoffProgress(bool HasLeft, long RingVersion, int Replicas, long Keys, int Unsynced);
+public sealed record HandoffProgress(bool HasLeft, long RingVersion, int Replicas, long Keys, int Unsynced)
+{
+    /// <summary>Replicas whose handoff runs or waits for its turn. Data that waits for an unreachable primary does not count.</summary>
+    public int Moving { get; init; }
+}

@@ -12,8 +12,15 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
 
     private int _searchFrom;
 
+    // The last state that every primary was known to have. Their later reports may use names of changes that this replica cannot store.
+    private (long RingVersion, DotSet Clock)? _delivered;
+
     /// <summary>Keys whose hints were dropped because there was no room, since the start. A write quorum of primaries had each of them.</summary>
     public long HintsDropped { get; private set; }
+
+    /// <summary>True if the primaries have everything that is on this fallback's disk, even if its deletion is not written yet.</summary>
+    public bool IsDelivered => !HasData
+        || (_delivered is { } delivered && delivered.RingVersion == Watermarks.RingVersion && delivered.Clock.Equals(replica.Clock));
 
     private Watermarks Watermarks => role.Watermarks;
 
@@ -30,7 +37,9 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
     /// <summary>Empties a fallback if every primary has everything in it.</summary>
     public void TryEmpty()
     {
-        if (MayEmpty) commit.TryStageAlone(StageEmptied);
+        if (!MayEmpty) return;
+        _delivered = (Watermarks.RingVersion, replica.Clock);
+        commit.TryStageAlone(StageEmptied);
     }
 
     /// <summary>Makes room in a fallback: drops hints that a write quorum of primaries is known to have, oldest keys first.</summary>
