@@ -57,6 +57,8 @@ internal static class NodeComposition
             Membership = HoconOptions.Read<MembershipOptions>(settings.Config, []),
             History = history,
             Loads = cluster.Loads,
+            RemoveDeadAfter = settings.RemoveDeadAfter,
+            Removals = cluster.Removals,
             Clock = services.GetRequiredService<Actors.Links.ClusterClock>(),
             Health = services.GetRequiredService<PartHealth>(),
         };

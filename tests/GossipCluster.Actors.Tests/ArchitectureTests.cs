@@ -29,6 +29,7 @@ public sealed class ArchitectureTests
             "Store",
             "Metadata",
             "Load",
+            "Removal",
             "Hosting",
             "Runtime",
             "Testing"));

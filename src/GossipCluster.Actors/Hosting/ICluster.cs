@@ -4,6 +4,7 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 
@@ -51,6 +52,12 @@ public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> 
 /// <param name="IsUnreachableInAkka">Whether Akka.Cluster considers it unreachable.</param>
 public sealed record NodeState(RingMember Member, RingStanding Standing, bool IsReachable, PeerFacts? Facts, string? Akka, bool IsUnreachableInAkka)
 {
+    /// <summary>True if the cluster removed it by itself.</summary>
+    public bool WasDead { get; init; }
+
+    /// <summary>When the cluster removes it, or why not. Null unless it is an unreachable member of this node's region.</summary>
+    public RemovalPlan? Removal { get; init; }
+
     /// <summary>Its last load report; null for none.</summary>
     public NodeLoad? Load { get; init; }
 

@@ -10,12 +10,14 @@ using GossipCluster.Actors.Load;
 using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
+using GossipCluster.Actors.Removal;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Dissemination;
+using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Hosting;
 
@@ -33,6 +35,7 @@ namespace GossipCluster.Actors.Hosting;
 public sealed class NodeActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandoffTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StorageBackoff = TimeSpan.FromSeconds(1);
 
     // How often one part, and all parts together, may restart within a minute.
@@ -176,6 +179,16 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
         StartPart(LoadActor.CreateProps(_self, _parts.Dissemination, disseminator, _parts.Directory, _parts.Loads, _parts.Store.Repairs, TimeProvider.System), "load");
         StartPart(MembershipActor.CreateProps(_parts.Node, _parts.Membership, _metadata, _parts.History, TimeProvider.System), "membership");
+        if (_parts.Node.Capabilities.Has(Capability.Removals)) BeginRemovals();
+    }
+
+    private void BeginRemovals()
+    {
+        var store = _parts.Store;
+        var parts = new DeadNodesParts(_parts.RemoveDeadAfter, _parts.Directory, _links, _metadata, MeasureHandoff, _parts.Removals);
+        StartPart(DeadNodesActor.CreateProps(parts), "dead-nodes");
+
+        Task<HandoffState?> MeasureHandoff() => store.HandoffAsync(HandoffTimeout, CancellationToken.None).AsTask();
     }
 
     private void BeginShards(StorageProtocol.Recovered recovered)

@@ -5,8 +5,10 @@ using Akka.Cluster;
 using GossipCluster.Actors.Load;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
+using GossipCluster.Actors.Removal;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Regions;
 
@@ -22,6 +24,9 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
 
     /// <summary>The last load report of each node. The load actor writes it.</summary>
     public ConcurrentDictionary<NodeName, ReceivedLoad> Loads { get; } = [];
+
+    /// <summary>The plans for unreachable members. The actor <c>dead-nodes</c> writes them.</summary>
+    public RemovalPlans Removals { get; } = new();
 
     /// <inheritdoc/>
     public ulong Id => directory.Table.Find(MetadataName.Cluster) is { } entry && ClusterFacts.FromValue(entry.Value.Span) is { } facts ? facts.Id : 0;
@@ -48,6 +53,8 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
                     member?.Status.ToString().ToLowerInvariant(),
                     member is not null && akka!.Unreachable.Contains(member))
                 {
+                    WasDead = ring.WasDead,
+                    Removal = ring.Standing == RingStanding.Member && !reachable.Contains(name.Text) ? PlanFor(name) : null,
                     Load = report?.Load,
                     LoadAge = report is null ? default : TimeProvider.System.GetElapsedTime(report.At),
                 });
@@ -71,6 +78,8 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
 
     /// <summary>From the host, when an ActorSystem runs. Until then nothing is known of Akka.Cluster.</summary>
     public void Attach(ActorSystem system) => _akka = Akka.Cluster.Cluster.Get(system);
+
+    private RemovalPlan? PlanFor(NodeName node) => Removals.Current.FirstOrDefault(plan => plan.Node == node);
 
     /// <summary>The member for the present incarnation of a node, else any member with its name.</summary>
     private static Member? MemberOf(ClusterEvent.CurrentClusterState akka, NodeName name, PeerFacts? facts)

@@ -5,6 +5,7 @@ using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Load;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
+using GossipCluster.Actors.Removal;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
@@ -42,6 +43,12 @@ public sealed record NodeParts(LocalNode Node, ClusterDirectory Directory, NodeS
 
     /// <summary>Receives the last load report of each node: <see cref="NodeCluster.Loads"/>.</summary>
     public ConcurrentDictionary<NodeName, ReceivedLoad> Loads { get; init; } = [];
+
+    /// <summary>How long a member must be unreachable before the cluster removes it; null if it never does.</summary>
+    public TimeSpan? RemoveDeadAfter { get; init; }
+
+    /// <summary>Receives the plans for unreachable members: <see cref="NodeCluster.Removals"/>.</summary>
+    public RemovalPlans Removals { get; init; } = new();
 
     /// <summary>Sends to all other nodes for the process.</summary>
     public Broadcasts Broadcasts { get; init; } = new();

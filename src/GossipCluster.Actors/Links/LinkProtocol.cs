@@ -40,6 +40,9 @@ public enum MessageKind : byte
 
     /// <summary>Between the sync schedules of two nodes: a summary of the replicas that they share, or its reply.</summary>
     Summary = 11,
+
+    /// <summary>A <see cref="Core.Cluster.Membership.RemovalReport"/>.</summary>
+    Removal = 12,
 }
 
 /// <summary>The priority of a message.</summary>

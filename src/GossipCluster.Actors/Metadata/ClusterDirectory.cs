@@ -60,6 +60,9 @@ public sealed class ClusterDirectory : ISchema
     /// <inheritdoc cref="Core.Shards.Hosting.ShardView.HasOtherSeeds"/>
     internal bool HasOtherSeeds { get; set; }
 
+    /// <summary><see cref="Table"/> and <see cref="View"/> of the same moment.</summary>
+    internal (MetadataTable Table, ClusterView View) TableAndView => _state is var state ? (state.Table, state.View) : default;
+
     /// <summary>What the storage reported last.</summary>
     internal bool DiskTakesWrites { get; set; } = true;
 

@@ -32,6 +32,11 @@ internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
         }
     }
 
+    public void Put(MetadataProtocol.PutIfUnchanged put)
+    {
+        if (!parts.Start.IsRefused && put.Digest == parts.Table.Staged.Digest) parts.Writer.Stage(put.Entry);
+    }
+
     /// <summary>The entry is on this node's disk.</summary>
     public void Saved(MetadataEntry entry) => Reply(_pending.Saved(entry, parts.Peers.Reachable, parts.Now));
 

@@ -78,6 +78,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         var receiver = new MetadataReceiver(_parts, _changes, _start);
 
         Receive<MetadataProtocol.ICommand>(command => _changes.Change(command, Sender));
+        Receive<MetadataProtocol.PutIfUnchanged>(_changes.Put);
         Receive<StorageProtocol.FactPut>(put => Saved(put.Name));
         Receive<MetadataTimers.WriteAgain>(_ => _parts.Writer.WriteAgain());
         Receive<StorageProtocol.DiskState>(SetDiskState);

@@ -73,6 +73,11 @@ public static class MetadataProtocol
         public string EntryName => MetadataName.OriginPrefix;
     }
 
+    /// <summary>Stores an entry, unless the metadata has changed since the sender read it. No reply.</summary>
+    /// <param name="Entry">A vote, or a ring entry that follows from votes.</param>
+    /// <param name="Digest">The digest of the table that the sender read.</param>
+    public sealed record PutIfUnchanged(MetadataEntry Entry, ulong Digest) : INoSerializationVerificationNeeded;
+
     /// <summary>From the bridge to Akka.DistributedData: entries that may be new to this node. No reply.</summary>
     public sealed record Learned(ImmutableArray<MetadataEntry> Entries) : INoSerializationVerificationNeeded;
 

@@ -27,6 +27,9 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, Cluster
     // A process that hangs may write its facts a few more times before it learns that another process took its name. Those writes must not win.
     private const int TakeoverEpochs = 1_000;
 
+    private const string RemovedAsDead =
+        "The cluster removed this node from the ring while it was unreachable. It hands off its data, and then joins again by itself.";
+
     private static readonly TimeSpan SeedIntervalMax = TimeSpan.FromSeconds(4);
 
     private readonly HashSet<Address> _seedsWithoutCluster = [];
@@ -93,7 +96,11 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, Cluster
             case EnterStep.Enter:
                 EnterRing(staged, effects);
                 break;
-            case EnterStep.StayOut when _lastStep != step:
+            case EnterStep.StayOut when staged.RingEntryOf(node.Name) is { WasDead: true }:
+                if (_lastStep != step) effects.Add(new StartEffect.Log("{Sentence}", RemovedAsDead) { IsWarning = true });
+                WaitingFor = RemovedAsDead;
+                break;
+            case EnterStep.StayOut when _lastStep != step || WaitingFor == RemovedAsDead:
                 effects.Add(new StartEffect.Log("An operator removed {Node} from the ring, and it stays out. To bring it back: gossip cluster join {Name}", node.Name, node.Name) { IsWarning = true });
                 WaitingFor = new MetadataError.HasLeft(node.Name).Sentence;
                 break;

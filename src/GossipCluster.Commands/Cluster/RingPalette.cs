@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Commands.Nodes;
 
 namespace GossipCluster.Commands.Cluster;
 
@@ -11,6 +12,9 @@ public static class RingPalette
     private static readonly CommandArgument PlanLeaveRegion = new("--leave-region", "Preview the removal of all members of this region.");
     private static readonly CommandArgument PlanWeight = new("--weight", "Preview another weight for a member: NAME:W.");
     private static readonly CommandArgument PlanJoin = new("--join", "Preview new nodes: NAME[:W[:ZONE]], with commas between them.");
+    private static readonly CommandArgument PlanDead =
+        new("--dead", "Preview what remove-dead-after does with the unreachable members of this node's region.", ArgumentKind.Flag);
+
     private static readonly CommandArgument PlanRegion = new("--region", "The region of the nodes in --join. It may be a new one.");
     private static readonly CommandArgument HomeType = new("TYPE", "The bucket type. [default: all]") { Names = KnownNames.BucketTypes };
     private static readonly CommandArgument HomeRegion = new("REGION", "Its new home. All members must be reachable.");
@@ -23,7 +27,7 @@ public static class RingPalette
         new("show", "Shows the members of the ring with their weight, zone and share of the data.", ShowAsync),
         new(
             "plan", "Shows how much data a change would move, without making the change.",
-            PlanAsync, PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin, PlanRegion),
+            PlanAsync, PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin, PlanRegion, PlanDead),
         new("weight", "Changes the weight of a member. Only the difference in data moves.", SetWeightAsync, [Name, Weight, .. RingChange.WaitArguments]),
         new("home", "Shows or moves the home of a bucket type: the region that votes on its decisions.", HomeAsync, HomeType, HomeRegion),
     ]);
@@ -50,20 +54,52 @@ public static class RingPalette
 
     private static async Task<int> PlanAsync(CommandRun run, CancellationToken cancel)
     {
-        var changes = new[] { PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin }.Where(run.Has).ToArray();
+        var changes = new[] { PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin, PlanDead }.Where(run.Has).ToArray();
         if (changes.Length != 1)
         {
             throw new CommandException(
-                "Give exactly one change: --leave NAME, --leave-region REGION, --weight NAME:W or --join NAME[:W[:ZONE]].", ExitCode.Usage);
+                "Give exactly one change: --leave NAME, --leave-region REGION, --weight NAME:W, --join NAME[:W[:ZONE]] or --dead.",
+                ExitCode.Usage);
         }
 
         if (run.Has(PlanRegion) && !run.Has(PlanJoin)) throw new CommandException("--region needs --join.", ExitCode.Usage);
+        if (run.Has(PlanDead)) return await PlanDeadAsync(run, cancel);
 
         var query = changes.Append(PlanRegion).Where(run.Has)
             .Select(given => $"{given.Name[2..].Replace('-', '_')}={Uri.EscapeDataString(run.TextOf(given)!)}");
         var plan = await run.Node.GetAsync($"/cluster/ring/plan?{string.Join('&', query)}", cancel);
         if (run.IsJson) return run.Json(plan);
 
+        ShowMoves(run, plan);
+        return ExitCode.Done;
+    }
+
+    private static async Task<int> PlanDeadAsync(CommandRun run, CancellationToken cancel)
+    {
+        var cluster = await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel);
+        var removals = new List<object>();
+        foreach (var member in cluster.Members)
+        {
+            if (member.Removal is not { } removal) continue;
+            var plan = await run.Node.GetAsync($"/cluster/ring/plan?leave={Uri.EscapeDataString(member.Name)}", cancel);
+            removals.Add(new { node = member.Name, due_in_ms = removal.DueInMs, held_by = removal.HeldBy, sentence = removal.Sentence, plan });
+            if (run.IsJson) continue;
+
+            run.Output.Line(removal.Sentence);
+            if (removal.HeldBy is null) ShowMoves(run, plan);
+        }
+
+        if (run.IsJson) run.JsonLine(new { removals });
+        else if (removals.Count == 0) run.Output.Line(WhyNoRemoval(cluster));
+        return ExitCode.Done;
+    }
+
+    private static string WhyNoRemoval(ClusterAnswer cluster) => Array.TrueForAll(cluster.Members, member => member.Reachable)
+        ? "No removal is planned: all members are reachable."
+        : $"{cluster.Node} plans no removal: it has remove-dead-after off, or the unreachable members are in another region.";
+
+    private static void ShowMoves(CommandRun run, JsonElement plan)
+    {
         var moves = plan.GetProperty("moves").EnumerateArray().ToArray();
         if (moves.Length > 0)
         {
@@ -73,7 +109,6 @@ public static class RingPalette
         }
 
         run.Output.Line($"{plan.GetProperty("moved").GetRawText()} of {plan.GetProperty("places").GetRawText()} replicas would move, {Percent(plan.GetProperty("moved_share"))} of the data.");
-        return ExitCode.Done;
     }
 
     private static Task<int> SetWeightAsync(CommandRun run, CancellationToken cancel) =>

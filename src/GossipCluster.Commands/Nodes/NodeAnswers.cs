@@ -9,6 +9,9 @@ internal sealed record ClusterAnswer(string Node, Member[] Members, Member[] Lef
     public IEnumerable<Member> All => Members.Concat(Left).OrderBy(node => node.Name, StringComparer.Ordinal);
 }
 
+/// <summary>When the cluster removes an unreachable member, or which guard holds that back.</summary>
+internal sealed record RemovalAnswer(long DueInMs, string? HeldBy, string Sentence);
+
 /// <summary>A node as another one sees it.</summary>
 internal sealed record Member(string Name, bool Reachable = true, bool Self = false)
 {
@@ -21,6 +24,12 @@ internal sealed record Member(string Name, bool Reachable = true, bool Self = fa
 
     /// <summary><c>member</c>, or <c>left</c> if it has left the ring.</summary>
     public string Standing { get; init; } = "member";
+
+    /// <summary>Null unless it is unreachable, in the region of the answering node, and <c>remove-dead-after</c> is set.</summary>
+    public RemovalAnswer? Removal { get; init; }
+
+    /// <summary>True if the cluster removed it by itself.</summary>
+    public bool RemovedAsDead { get; init; }
 
     /// <summary>Its HTTP address; null if it has not reported one.</summary>
     public string? Http { get; init; }

@@ -87,6 +87,10 @@ internal sealed record NodeOptions
     /// <value>Up to 64 characters. Default: none.</value>
     public string Region { get; init; } = string.Empty;
 
+    /// <summary>How long a member must be unreachable before the cluster removes it, and makes new copies of its keys.</summary>
+    /// <value>off, or 5 s to 30 days. Default: off, because a cluster of three has no node for the new copies.</value>
+    public string RemoveDeadAfter { get; init; } = "off";
+
     /// <summary>The database for the node's data.</summary>
     /// <value>sqlite or postgresql. Default: sqlite, which needs no installation.</value>
     public string StorageProvider { get; init; } = "sqlite";

@@ -35,6 +35,12 @@ internal static class NodeOptionsRules
                 + $"A region has at most {RingMember.ZoneLengthMax} characters from A-Z a-z 0-9 . _ - and :.";
         }
 
+        if (!IsRemovalTime(options.RemoveDeadAfter))
+        {
+            yield return $"gossip-cluster.remove-dead-after is '{options.RemoveDeadAfter}', "
+                + "it must be off, or a duration of 5 s to 30 days such as 15m.";
+        }
+
         if (options.StorageProvider is not ("sqlite" or "postgresql")) yield return $"--storage-provider must be sqlite or postgresql, not '{options.StorageProvider}'.";
         else if (options.StorageProvider == "postgresql" && options.StorageConnectionString.Length == 0)
             yield return "GOSSIPCLUSTER__STORAGE_CONNECTION_STRING is required for PostgreSQL.";
@@ -43,6 +49,10 @@ internal static class NodeOptionsRules
         if (options.LogFormat is not (Logging.LineFormatter.Format or Logging.JsonFormatter.Format))
             yield return $"--log-format must be {Logging.LineFormatter.Format} or {Logging.JsonFormatter.Format}, not '{options.LogFormat}'.";
     }
+
+    private static bool IsRemovalTime(string text) =>
+        HoconValues.SwitchOf(text) == false
+        || (HoconValues.DurationOf(text) is { } time && time >= TimeSpan.FromSeconds(5) && time <= TimeSpan.FromDays(30));
 
     private static string? DatabaseErrorOf(NodeOptions options)
     {

@@ -87,6 +87,10 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
         Owner = Options.Name,
     };
 
+    /// <summary>How long a member must be unreachable before the cluster removes it; null if that is off.</summary>
+    public TimeSpan? RemoveDeadAfter =>
+        HoconValues.SwitchOf(Options.RemoveDeadAfter) == false ? null : HoconValues.DurationOf(Options.RemoveDeadAfter);
+
     /// <summary>The settings of repairs, and of the handoff before a stop.</summary>
     public RepairOptions Repair => HoconOptions.Read<RepairOptions>(Config, []);
 

@@ -242,6 +242,67 @@ public sealed class MetadataActorTests : TestKit
         Assert.True(_directory.View.IsRingKnown);
     }
 
+    [Fact]
+    public async Task A_node_with_a_full_disk_uses_its_removal_without_storing_it_but_no_other_change()
+    {
+        var metadata = await StartWithFullDiskAsync();
+        Assert.True(_directory.Table.TrySetWeight(N2, 7, N2, out var lighter, out _));
+        Assert.True(_directory.Table.TryRemove(N1, N2, out var gone, out _));
+
+        Send(metadata, N2, new MetadataMessage.Entries([lighter!]));
+        await _storage.ExpectMsgAsync<StorageProtocol.PutFact>();
+        metadata.Tell(new StorageProtocol.DiskState(TakesWrites: false, "It is still full."));
+        await ReachAsync(metadata, N3);
+        Assert.Equal(RingMember.WeightDefault, _directory.View.Ring.Find(N2)!.Weight);
+        Send(metadata, N2, new MetadataMessage.Entries([gone!]));
+
+        await AwaitConditionAsync(() => Task.FromResult(_directory.View.HasLeft));
+        Assert.Equal(new RingMember(N2, 7), Assert.Single(_directory.View.Ring.Members));
+    }
+
+    [Fact]
+    public async Task The_leave_of_a_node_with_a_full_disk_is_done_only_when_a_member_has_stored_it()
+    {
+        var metadata = await StartWithFullDiskAsync();
+
+        metadata.Tell(new MetadataProtocol.RemoveMember(N1), TestActor);
+        await ExpectMsgAsync<ChangeReply.Undecided>();
+
+        await ReachAsync(metadata, N2);
+        metadata.Tell(new MetadataProtocol.RemoveMember(N1), TestActor);
+        var update = Assert.Single((await EntriesAsync()).Known);
+        Send(metadata, N2, new MetadataMessage.Has([update.Version]));
+        Assert.Equal(new ChangeReply.Done(1), await ExpectMsgAsync<ChangeReply>());
+    }
+
+    [Fact]
+    public async Task The_next_actor_writes_the_entries_that_a_full_disk_has_not_taken()
+    {
+        var first = await StartWithFullDiskAsync();
+        first.Tell(new MetadataProtocol.RemoveMember(N1), TestActor);
+        await ExpectMsgAsync<ChangeReply.Undecided>();
+        var unwritten = await _storage.ExpectMsgAsync<StorageProtocol.PutFact>();
+        await WatchAsync(first);
+        Sys.Stop(first);
+        await ExpectTerminatedAsync(first);
+
+        Start();
+
+        await _storage.FishForMessageAsync<StorageProtocol.PutFact>(put => put.Value.Span.SequenceEqual(unwritten.Value.Span));
+    }
+
+    [Fact]
+    public async Task An_entry_that_was_decided_on_an_older_table_is_not_stored()
+    {
+        var metadata = await StartInRingAsync();
+        var table = _directory.Table;
+
+        metadata.Tell(new MetadataProtocol.PutIfUnchanged(RemovalVote.Cast(table, N2, N1), table.Digest + 1));
+        metadata.Tell(new MetadataProtocol.PutIfUnchanged(RemovalVote.Cast(table, N3, N1), table.Digest));
+
+        Assert.Equal(MetadataName.FactOf(MetadataName.Vote(N3)), (await _storage.ExpectMsgAsync<StorageProtocol.PutFact>()).Name);
+    }
+
     [Fact(DisplayName = "A node whose seed belongs to another cluster gives up with a message")]
     public async Task A_seed_of_another_cluster_ends_the_search()
     {
@@ -489,6 +550,17 @@ public sealed class MetadataActorTests : TestKit
         var metadata = Start(options: options);
         await SaveAllAsync(EntriesOfNewCluster, disk);
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.IsRingKnown));
+        return metadata;
+    }
+
+    /// <summary>Starts in a ring with n2. The storage confirms nothing after that.</summary>
+    private async Task<IActorRef> StartWithFullDiskAsync()
+    {
+        var metadata = await StartInRingAsync(options: Options with { SpreadWait = TimeSpan.FromMinutes(1) });
+        metadata.Tell(new MetadataProtocol.Learned([RingOf(N2).Find(MetadataName.Ring(N2))!]));
+        await SaveAllAsync(1);
+        await AwaitConditionAsync(() => Task.FromResult(_directory.View.Ring.Contains(N2)));
+        metadata.Tell(new StorageProtocol.DiskState(TakesWrites: false, "It is full."));
         return metadata;
     }
 

@@ -69,6 +69,34 @@ public sealed class FullLogSpec : MultiNodeSpec
         Assert.Equal(0, (await full.Client.Counters.ReadAsync(Bucket, "refused", cancel: Cancel)).Value);
     }
 
+    [Theory(DisplayName = "A node whose log is full can leave the ring, whichever node gets the command, and no data is lost")]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_full_node_leaves(int asked)
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { EnvironmentOf = new BoundedLog("n3", pages: 256).EnvironmentOf });
+        var full = cluster[2];
+        var written = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        await FillAsync(cluster, IsFullAsync, written);
+
+        await Eventually.TrueAsync(LeaveAsync, 3 * Patience, Cancel);
+
+        Assert.True(await IsFullAsync());
+        await full.KillAsync();
+        await Operator.WaitSettledAsync([cluster[0], cluster[1]], 2, Patience, Cancel);
+        foreach (var (key, text) in written) Assert.Equal(text, (await cluster[0].Client.Registers.ReadAsync(Bucket, key, cancel: Cancel)).Value);
+
+        async Task<bool> IsFullAsync() => (await Healing.GetAsync(full, "/cluster/self", Cancel))
+            .GetProperty("disk").GetProperty("trouble").GetString()!.Contains("full", StringComparison.Ordinal);
+
+        async Task<string?> LeaveAsync(CancellationToken cancel)
+        {
+            var leave = await GossipCli.RunAsync(cluster[asked], ["cluster", "leave", full.Name, "--timeout", "30s"], cancel);
+            return leave.ExitCode == 0 && leave.Error.Contains("All data is where it belongs", StringComparison.Ordinal) ? null : leave.Error;
+        }
+    }
+
     /// <summary>Writes through all nodes until <c>isEnough</c> returns true. A write that was not acknowledged may be present or not.</summary>
     private static async Task FillAsync(ProcessCluster cluster, Func<Task<bool>> isEnough, ConcurrentDictionary<string, string> written)
     {

@@ -77,6 +77,32 @@ public sealed class NodeSettingsTests : IDisposable
         Assert.Equal(4, ErrorsOf(["--name", "n1"], environment).Count);
     }
 
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData("off", null)]
+    [InlineData("5s", 5)]
+    [InlineData("15m", 900)]
+    [InlineData("30d", 2_592_000)]
+    public void Dead_nodes_are_removed_only_if_a_time_is_set(string? text, int? seconds)
+    {
+        var environment = text is null ? [] : new Hashtable { ["GOSSIPCLUSTER__REMOVE_DEAD_AFTER"] = text };
+
+        Assert.Equal(seconds, (int?)Load(["--name", "n1"], environment).RemoveDeadAfter?.TotalSeconds);
+    }
+
+    [Theory]
+    [InlineData("on")]
+    [InlineData("600")]
+    [InlineData("0s")]
+    [InlineData("31d")]
+    [InlineData("soon")]
+    public void A_time_for_removals_that_is_too_short_or_no_time_is_refused(string text)
+    {
+        var errors = ErrorsOf(["--name", "n1"], new Hashtable { ["GOSSIPCLUSTER__REMOVE_DEAD_AFTER"] = text });
+
+        Assert.Contains("it must be off, or a duration of 5 s to 30 days", Assert.Single(errors), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Mutants_need_the_environment_variable_that_tests_set()
     {

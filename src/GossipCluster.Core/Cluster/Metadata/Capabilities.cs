@@ -78,6 +78,9 @@ public enum Capability : byte
 
     /// <summary>Keeps lists of voters, and lets them choose their successors.</summary>
     Successions = 23,
+
+    /// <summary>Votes on the removal of dead members, reads such removals, and joins again after its own.</summary>
+    Removals = 24,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -88,7 +91,7 @@ public readonly record struct Capabilities(ulong Bits)
     [
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
-        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions",
+        "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
     ];
 
     /// <summary>All capabilities of this version.</summary>

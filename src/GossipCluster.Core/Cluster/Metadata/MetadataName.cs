@@ -38,6 +38,9 @@ public static class MetadataName
     /// <summary>The prefix of access tokens: <see cref="AccessToken"/>.</summary>
     public const string TokenPrefix = "token/";
 
+    /// <summary>The prefix of each member's last <see cref="RemovalVote"/>.</summary>
+    public const string VotePrefix = "removal-vote/";
+
     /// <summary>The prefix of the names under which entries are stored on disk.</summary>
     public const string FactPrefix = "metadata/";
 
@@ -46,6 +49,9 @@ public static class MetadataName
 
     /// <summary>What a node reports about itself.</summary>
     public static string Node(NodeName node) => NodePrefix + node.Text;
+
+    /// <summary>The last vote of a member.</summary>
+    public static string Vote(NodeName voter) => VotePrefix + voter.Text;
 
     /// <summary>A bucket type.</summary>
     public static string Type(string type) => TypePrefix + type;

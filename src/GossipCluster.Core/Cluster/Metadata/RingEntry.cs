@@ -12,7 +12,7 @@ public enum RingStanding : byte
     /// <summary>The node is in the ring and holds its share of the data.</summary>
     Member = 1,
 
-    /// <summary>An operator removed the node. The entry is kept, because a missing entry could also mean that this node has not received it yet.</summary>
+    /// <summary>The node was removed. The entry is kept, because a missing entry could also mean that this node has not received it yet.</summary>
     Left = 2,
 }
 
@@ -26,12 +26,18 @@ public sealed record RingEntry(RingStanding Standing, int Weight, string Zone, s
     private const byte Version = 1;
     private const byte RegionVersion = 2;
 
+    // In place of the standing. A node without the capability cannot read such an entry, and so also has a ring without that member.
+    private const byte LeftAsDead = 3;
+
+    /// <summary>True if the cluster removed the node by itself. Such a node joins again when it returns.</summary>
+    public bool WasDead { get; init; }
+
     /// <summary>Encodes the value of the entry.</summary>
     public byte[] ToValue()
     {
         var writer = new WireWriter(RingMember.ZoneLengthMax + 8);
         writer.WriteByte(Region.Length == 0 ? Version : RegionVersion);
-        writer.WriteByte((byte)Standing);
+        writer.WriteByte(WasDead ? LeftAsDead : (byte)Standing);
         writer.WriteCount(Weight);
         MetadataEntry.WriteText(writer, Zone);
         if (Region.Length > 0) MetadataEntry.WriteText(writer, Region);
@@ -44,11 +50,12 @@ public sealed record RingEntry(RingStanding Standing, int Weight, string Zone, s
         var reader = new WireReader(value);
         var version = reader.ReadByte();
         if (version is not (Version or RegionVersion)) reader.Fail("a ring entry of version 1 or 2");
-        var standing = (RingStanding)reader.ReadByte();
+        var code = reader.ReadByte();
+        var standing = code == LeftAsDead ? RingStanding.Left : (RingStanding)code;
         if (standing is not (RingStanding.Member or RingStanding.Left)) reader.Fail("a member or a node that has left");
         var weight = reader.ReadInt(RingMember.WeightMax, "a weight");
         var zone = MetadataEntry.ReadText(ref reader, RingMember.ZoneLengthMax);
         var region = version == RegionVersion ? MetadataEntry.ReadText(ref reader, RingMember.ZoneLengthMax) : string.Empty;
-        return reader.AtEnd ? new RingEntry(standing, weight, zone, region) : null;
+        return reader.AtEnd ? new RingEntry(standing, weight, zone, region) { WasDead = code == LeftAsDead } : null;
     }
 }

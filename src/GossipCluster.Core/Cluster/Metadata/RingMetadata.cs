@@ -39,13 +39,17 @@ public static class RingMetadata
     }
 
     /// <summary>Returns whether a node is in the ring, has left it, or was never in it.</summary>
-    public static RingStanding StandingOf(this MetadataTable table, NodeName node)
+    public static RingStanding StandingOf(this MetadataTable table, NodeName node) =>
+        table.RingEntryOf(node)?.Standing ?? RingStanding.Unknown;
+
+    /// <summary>The ring entry of a node; null if it was never in the ring.</summary>
+    public static RingEntry? RingEntryOf(this MetadataTable table, NodeName node)
     {
         ArgumentNullException.ThrowIfNull(table);
-        return table.Find(MetadataName.Ring(node)) is { } entry && RingEntry.FromValue(entry.Value.Span) is { } ring ? ring.Standing : RingStanding.Unknown;
+        return table.Find(MetadataName.Ring(node)) is { } entry ? RingEntry.FromValue(entry.Value.Span) : null;
     }
 
-    /// <summary>Returns the nodes that operators removed from the ring.</summary>
+    /// <summary>Returns the nodes that were removed from the ring.</summary>
     public static IEnumerable<NodeName> Departed(this MetadataTable table)
     {
         ArgumentNullException.ThrowIfNull(table);
@@ -96,11 +100,14 @@ public static class RingMetadata
     }
 
     /// <summary>Creates the entry that removes a member permanently, so that its data moves to other members; null if it has already left.</summary>
+    /// <remarks>A node that the cluster removed as dead gets a new entry, so that it does not join again by itself.</remarks>
     public static bool TryRemove(this MetadataTable table, NodeName node, NodeName author, out MetadataEntry? entry, [NotNullWhen(false)] out MetadataError? error)
     {
         ArgumentNullException.ThrowIfNull(table);
         (entry, error) = (null, null);
-        if (table.StandingOf(node) == RingStanding.Left) return true;
+        if (table.RingEntryOf(node) is { Standing: RingStanding.Left } left)
+            return !left.WasDead || TryReplace(table, node, left with { WasDead = false }, author, out entry, out error);
+
         var members = MembersOf(table).ToImmutableArray();
         if (members.FirstOrDefault(member => member.Name == node) is not { } known)
         {

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Text.Json;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Node.Http.Messages;
@@ -30,7 +32,8 @@ internal static class ClusterEndpoints
     /// <summary>List the members</summary>
     /// <remarks>
     /// The members of the ring and the nodes that have left it, as this node sees them. `reachable` says whether this node can connect to the member. `akka` is the state in
-    /// Akka.Cluster, on which the data does not depend.
+    /// Akka.Cluster, on which the data does not depend. With `remove-dead-after`, `removal` says when the cluster removes an unreachable
+    /// member, or which guard holds that back.
     /// </remarks>
     internal static IResult Members(ICluster cluster)
     {
@@ -125,6 +128,13 @@ internal static class ClusterEndpoints
 
     private static string? RegionOf(RingMember member) => member.Region.Length == 0 ? null : member.Region;
 
+    private static object Describe(RemovalPlan plan) => new
+    {
+        DueInMs = (long)plan.DueIn.TotalMilliseconds,
+        HeldBy = plan.Hold is { } hold ? JsonNamingPolicy.KebabCaseLower.ConvertName(hold.Guard.ToString()) : null,
+        plan.Sentence,
+    };
+
     private static object Describe(NodeState node, NodeName self) => new
     {
         Name = node.Member.Name.Text,
@@ -140,6 +150,8 @@ internal static class ClusterEndpoints
         node.Facts?.Incarnation,
         Capabilities = node.Facts?.Capabilities.ToNames(),
         Load = node.Load is { } load ? new { Cores = Math.Round(load.Cores, 3), load.Keys, load.Entropy, load.Hints, AgeMs = (long)node.LoadAge.TotalMilliseconds } : null,
+        RemovedAsDead = node.WasDead ? true : (bool?)null,
+        Removal = node.Removal is { } plan ? Describe(plan) : null,
         Akka = new { Status = node.Akka ?? "absent", Reachable = node.Akka is not null && !node.IsUnreachableInAkka },
     };
 }

@@ -1,0 +1,45 @@
+using GossipCluster.Core.Cluster.Placement;
+
+namespace GossipCluster.Simulation.Tests.Shards.AntiEntropy;
+
+/// <summary>The handoff of a node whose disk takes no writes.</summary>
+public sealed class FullDiskHandoffTests
+{
+    private const int KeyCount = 200;
+
+    private readonly Scenario _world = new(nodes: 4, partitions: 64);
+
+    public FullDiskHandoffTests()
+    {
+        _world.Fill(KeyCount);
+        Leaver.DiskFault = DiskFault.Hangs;
+    }
+
+    private SimNode Leaver => _world.Nodes[0];
+
+    [Fact]
+    public void The_handoff_ends_when_the_primaries_have_the_data_although_no_replica_can_be_emptied()
+    {
+        Leaver.Do(shard => shard.SeeDisk(false, "It is full."));
+
+        _world.Change(ring => ring.Without(Leaver.Name));
+        _world.Pass(10);
+
+        var progress = Leaver.Shard.Parts.Handoff.Count();
+        Assert.Equal((0, 0L, 0), (progress.Replicas, progress.Keys, progress.Moving));
+        Assert.Contains(Leaver.Shard.Parts.Replicas.All, hosted => hosted.Replica.KeyCount > 0);
+        _world.AssertFilled(KeyCount);
+    }
+
+    [Fact]
+    public void The_handoff_does_not_end_while_a_primary_lacks_the_data()
+    {
+        Leaver.Do(shard => shard.SeeDisk(false, "It is full."));
+        _world.Crash(_world.Nodes[1]);
+
+        _world.Change(ring => ring.Without(Leaver.Name));
+        _world.Pass(60);
+
+        Assert.NotEqual(0, Leaver.Shard.Parts.Handoff.Count().Replicas);
+    }
+}
