@@ -66,6 +66,7 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
     {
         "members" => new { Node = node.Name, Members = Describe("member", node), Left = Describe("left", node) },
         "types" => new { Types = new[] { new { Name = "sets", Datatype = "set", NVal = 3, Retired = false } } },
+        "entropy" => node.Entropy(),
         "leave" => new { Standing = "left" },
         "self" => new { Node = node.Name, Now = DateTimeOffset.UtcNow, Disk = new { Folder = "/data", Trouble = node.DiskTrouble } },
         "handoff" => new
@@ -108,6 +109,9 @@ internal sealed class ScriptedNode(int number, string standing = "member")
     public bool KnowsChange { get; init; } = true;
 
     public int Outgoing { get; init; }
+
+    /// <summary>Returns the next answer of <c>/cluster/entropy</c>; null for none.</summary>
+    public Func<object?> Entropy { get; init; } = () => null;
 
     public string DiskTrouble { get; init; } = string.Empty;
 }

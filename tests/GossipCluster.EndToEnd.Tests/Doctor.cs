@@ -13,7 +13,7 @@ internal static class Doctor
     /// Waits until the doctor reports exactly these findings, in this order. Each is a check and its nodes, as in <c>disk-fails n3</c>, or
     /// only the check.
     /// </summary>
-    /// <remarks>Ignores how full the disk of the test machine is.</remarks>
+    /// <remarks>Ignores how full and how slow the test machine is.</remarks>
     public static Task FindsAsync(ClusterNode asked, IReadOnlyList<string> expected, CancellationToken cancel, bool audits = false) => Eventually.TrueAsync(
         async token =>
         {
@@ -21,7 +21,7 @@ internal static class Doctor
             if (told.Output.Length == 0) return told.Error;
             using var report = JsonDocument.Parse(told.Output);
             var found = report.RootElement.GetProperty("findings").EnumerateArray().Select(NameOf)
-                .Where(name => expected.Any(one => Is(name, one)) || !Is(name, "disk-full"))
+                .Where(name => expected.Any(one => Is(name, one)) || !(Is(name, "disk-full") || Is(name, "node-slow")))
                 .ToArray();
             if (found.Length == expected.Count && found.Zip(expected).All(pair => Is(pair.Item1, pair.Item2))) return null;
 

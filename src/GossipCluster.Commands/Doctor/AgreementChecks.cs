@@ -26,7 +26,11 @@ internal static class AgreementChecks
             [
                 "After a change of the ring this lasts milliseconds. Check again: gossip doctor",
                 "If it persists, check whether these nodes can reach each other: gossip cluster show",
-            ]);
+            ])
+        .Select(finding => finding with { Blames = BlamesOfMetadata(finding.Nodes) });
+
+    /// <summary>A node misses changes of the ring and of bucket types while it is cut off, or cannot store them.</summary>
+    private static ImmutableArray<Blame> BlamesOfMetadata(IEnumerable<string> nodes) => Causes.Of(nodes, "disk-fails", "link-down");
 
     private static IEnumerable<Finding> Cluster(ClusterSnapshot snapshot) => Differing(
         snapshot, "cluster-differs", Gravity.Data, self => self.Cluster.Id is null ? null : $"{self.Cluster.Name} ({self.Cluster.Id}, {self.Partitions} partitions)", "Nodes belong to different clusters",
@@ -50,7 +54,20 @@ internal static class AgreementChecks
         yield return new Finding(
             "version-differs", Gravity.Care, Names(replies.Select(node => node.Name)), $"Nodes run different versions: {versions ?? "the version number is the same, but the features differ"}.",
             $"This is normal during a rolling upgrade: the nodes work together. {(lacking.Length == 0 ? "All of them support the same features." : $"Features that are off until all nodes support them: {List(lacking)}.")}",
-            "Finish the upgrade: stop, upgrade and start one node after another. Before each next node, wait until gossip cluster status exits with 0.");
+            "Finish the upgrade: stop, upgrade and start one node after another. Before each next node, wait until gossip cluster status exits with 0.")
+        {
+            Headline = Upgrade(snapshot),
+        };
+    }
+
+    private static Statement? Upgrade(ClusterSnapshot snapshot)
+    {
+        var versions = snapshot.Members.Where(node => node is { Self: not null, Member.Version: not null })
+            .GroupBy(node => node.Member.Version, StringComparer.Ordinal)
+            .Select(nodes => $"{Party.Of(nodes).With("runs", "run")} {nodes.Key}").ToArray();
+        return versions.Length < 2
+            ? null
+            : new Statement("upgrade", $"An upgrade is in progress: {string.Join("; ", versions)}.", "gossip cluster show");
     }
 
     private static IEnumerable<Finding> Types(ClusterSnapshot snapshot)
@@ -66,7 +83,10 @@ internal static class AgreementChecks
                 "These nodes refuse requests that other nodes accept.",
                 Causes.Disks(replies.Where(node => !node.Types.Contains(type))).FirstOrDefault()
                     ?? "A new type reaches all reachable nodes within milliseconds, and the others when they are back. "
-                        + "Check again: gossip doctor");
+                        + "Check again: gossip doctor")
+            {
+                Blames = BlamesOfMetadata(lacking),
+            };
         }
     }
 

@@ -1,18 +1,29 @@
+using System.Collections.Immutable;
 using static GossipCluster.Commands.Doctor.Phrases;
 
 namespace GossipCluster.Commands.Doctor;
 
-/// <summary>Remedies for causes that several findings share. Each method returns one sentence, or none if the cause is absent.</summary>
+/// <summary>Causes that several findings share, and their remedies.</summary>
 internal static class Causes
 {
-    /// <summary>For those of the nodes whose disks accept no writes.</summary>
+    /// <summary>Blames whatever keeps these nodes out of reach.</summary>
+    public static ImmutableArray<Blame> Absence(IEnumerable<string> nodes) => Of(nodes, "link-down", "node-down", "node-hangs");
+
+    /// <summary>Blames the findings of these checks about these nodes.</summary>
+    public static ImmutableArray<Blame> Of(IEnumerable<string> nodes, params string[] checks)
+    {
+        var names = Names(nodes);
+        return [.. checks.SelectMany(check => names.Select(node => new Blame(check, node)))];
+    }
+
+    /// <summary>A remedy for those of the nodes whose disks accept no writes; none if all do.</summary>
     public static string[] Disks(IEnumerable<NodeSnapshot> nodes)
     {
-        var failing = Names(nodes.Where(node => node.Self?.Disk.Trouble.Length > 0).Select(node => node.Name));
+        var failing = Names(nodes.Where(node => node.DiskFails).Select(node => node.Name));
         return failing.IsEmpty ? [] : [$"{List(failing)} cannot write to disk. Make room or repair that first."];
     }
 
-    /// <summary>For the nodes of a region that were removed from the ring, but still run.</summary>
+    /// <summary>A remedy for the nodes of a region that were removed from the ring, but still run; none if there are none.</summary>
     public static string[] Removed(ClusterSnapshot snapshot, string? region)
     {
         var removed = Names(snapshot.Answering.Where(node => !node.IsMember && node.Region == region).Select(node => node.Name));

@@ -12,9 +12,10 @@ internal sealed record Check(string Id, string Invariant, Func<ClusterSnapshot, 
     public static ImmutableArray<Check> All { get; } =
     [
         .. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. RegionChecks.All, .. MachineChecks.All,
-        .. DecisionChecks.All,
+        .. DecisionChecks.All, .. ServiceChecks.All,
     ];
 
-    /// <summary>Runs all checks. The most serious findings come first.</summary>
-    public static ImmutableArray<Finding> CheckInvariants(ClusterSnapshot snapshot) => [.. All.SelectMany(check => check.Find(snapshot)).OrderBy(finding => finding.Gravity)];
+    /// <summary>The findings of all problems: each cause, and then its effects.</summary>
+    public static ImmutableArray<Finding> CheckInvariants(ClusterSnapshot snapshot) =>
+        [.. Problem.AllOf(snapshot).SelectMany(problem => problem.Findings)];
 }

@@ -23,18 +23,23 @@ internal sealed record ClusterSnapshot(ImmutableArray<NodeSnapshot> Nodes, Immut
     /// <summary>The nodes that answered.</summary>
     public IEnumerable<NodeSnapshot> Answering => Nodes.Where(node => node.Self is not null);
 
-    /// <summary>Pairs of ready members without a working connection.</summary>
+    /// <summary>The members that are ready, and those that other nodes reach although they did not answer.</summary>
+    public IEnumerable<NodeSnapshot> Serving =>
+        Members.Where(node => node.Self?.Ready ?? Answering.Any(other => other.Reaches(node.Name)));
+
+    /// <summary>Pairs of serving members without a working connection.</summary>
     public IEnumerable<(NodeSnapshot From, NodeSnapshot To)> Broken =>
-        from node in Answering
-        where node is { IsMember: true, Self.Ready: true }
+        from node in Serving
         from peer in node.Peers
         where !peer.Reachable
-        from other in Answering
-        where other is { IsMember: true, Self.Ready: true } && other.Name == peer.Name
+        join other in Serving on peer.Name equals other.Name
         select (node, other);
 
     /// <summary>Members that did not answer and that no answering node can reach.</summary>
     public IEnumerable<NodeSnapshot> Down => Members.Where(node => node.Self is null && !Answering.Any(other => other.Reaches(node.Name)));
+
+    /// <summary>The members that some node does not reach.</summary>
+    public IEnumerable<string> Away => Down.Concat(Broken.Select(link => link.To)).Select(node => node.Name).Distinct();
 
     /// <summary>How long a node has been running, by its own clock; null if it did not report its start.</summary>
     public TimeSpan? Uptime(NodeSnapshot node) => node.Self is { Starts: [.., var last] } && At + node.Clock.Offset - last is { Ticks: >= 0 } time ? time : null;
@@ -84,6 +89,15 @@ internal sealed record NodeSnapshot(string Name, bool IsMember = true)
     /// <summary>The commands of Redis clients that it has refused since its start.</summary>
     public ImmutableArray<RefusedCommand> RefusedCommands { get; init; } = [];
 
+    /// <summary>How it serves its clients. An older node reports only a part of this.</summary>
+    public ServiceAnswer Service { get; init; } = new();
+
+    /// <summary>True if it has reported that its disk accepts no writes.</summary>
+    public bool DiskFails => Self?.Disk.Trouble.Length > 0;
+
+    /// <summary>This node, and those to which it has a working connection.</summary>
+    public HashSet<string> Reached() => [Name, .. Peers.Where(peer => peer.Reachable).Select(peer => peer.Name)];
+
     /// <summary>Whether it has a working connection to the other node.</summary>
     public bool Reaches(string other) => Peers.Any(peer => peer.Name == other && peer.Reachable);
 }
@@ -103,7 +117,11 @@ internal sealed record ReplicasSnapshot
     /// <summary>Keys received by running full transfers, now and in the previous sample.</summary>
     public (long Before, long Now) TransferKeys { get; init; }
 
+    /// <summary>The memory of the logs of changes that some primary may lack.</summary>
     public long LogBytes { get; init; }
+
+    /// <summary>The memory of notes about removes, and of idempotency keys.</summary>
+    public long UnsettledBytes { get; init; }
 
     public HintStatus Hints { get; init; } = new();
 
@@ -119,6 +137,39 @@ internal sealed record ReplicasSnapshot
 /// <param name="Dots">The number of changes in the previous sample and now.</param>
 /// <param name="Age">For how long at least it has lacked them.</param>
 internal sealed record LackingSnapshot(string Name, (long Before, long Now) Dots, TimeSpan Age);
+
+/// <summary>The part of <c>/cluster/report</c> that says how a node serves its clients.</summary>
+internal sealed record ServiceAnswer
+{
+    private const int SampleSeconds = 10;
+
+    /// <summary>True if a shard did not answer in time.</summary>
+    public bool Stalled { get; init; }
+
+    public bool MemoryIsFull { get; init; }
+
+    /// <summary>Null from an older node.</summary>
+    public MemoryAnswer? Memory { get; init; }
+
+    /// <summary>How long a write to its disk takes; null unless the disk is slow.</summary>
+    public long? SlowWriteMs { get; init; }
+
+    /// <summary>The failures of the last sample, without those from before another node came back. Null from an older node.</summary>
+    public long? RecentErrors { get; init; }
+
+    /// <summary>The newest sample is the last.</summary>
+    public TrafficAnswer[] Traffic { get; init; } = [];
+
+    public double Failures => RecentErrors ?? (Traffic is [.., var last] ? SampleSeconds * last.ErrorsPerSecond : 0);
+
+    public double Requests => Traffic is [.., var last] ? SampleSeconds * (last.ReadsPerSecond + last.WritesPerSecond) : 0;
+}
+
+/// <summary>The memory that a node uses, and may use.</summary>
+internal sealed record MemoryAnswer(long UsedBytes, long LimitBytes);
+
+/// <summary>The requests of one node in one sample.</summary>
+internal sealed record TrafficAnswer(double ReadsPerSecond = 0, double WritesPerSecond = 0, double ErrorsPerSecond = 0);
 
 /// <summary>The answer of <c>/cluster/self</c>.</summary>
 internal sealed record SelfAnswer

@@ -16,6 +16,7 @@ internal static class DataChecks
         new("entropy-stuck", "A reachable replica receives missing changes within seconds.", Entropy),
         new("never-synced", "Every replica has received all data of its partition.", Unsynced),
         new("hints-full", "There is room for hints: writes that a node keeps for nodes that are away.", HintsFull),
+        Backlog.Check,
         new("idempotency-full", "Counters and limits have room for the idempotency keys of their writes.", IdempotencyFull),
         new("handoff-paused", "The delivery of hints is not paused.", Paused),
         new("too-few-nodes", "The ring has at least as many members as keys have copies.", TooFewNodes),
@@ -75,7 +76,11 @@ internal static class DataChecks
                     ? $"They wait for {List(snapshot.Down.Select(node => node.Name))}, which may have changes that no other node has. "
                         + "Start each of these nodes, or remove it from the ring."
                     : "To see how much has arrived: gossip entropy --watch",
-            ]);
+            ])
+        {
+            Headline = new("moving", $"{Party.Of(unsynced).With("is", "are")} waiting for data from other nodes.", "gossip entropy"),
+            Blames = [.. Causes.Of(unsynced.Select(node => node.Name), "disk-fails"), .. Causes.Absence(snapshot.Away)],
+        };
     }
 
     private static IEnumerable<Finding> HintsFull(ClusterSnapshot snapshot)
@@ -92,8 +97,11 @@ internal static class DataChecks
                 [
                     .. Causes.Disks(snapshot.Members),
                     "If nodes are down or cut off, bring them back or remove them from the ring. To list them: gossip cluster show",
-                    "Until then, you can raise the limit: gossip-cluster.repair.hint-bytes-max",
-                ]);
+                ])
+            {
+                Blames = [.. Causes.Absence(snapshot.Away), .. Causes.Of(snapshot.Members.Select(member => member.Name), "disk-fails")],
+                Workarounds = ["Until then, you can raise the limit for hints: gossip-cluster.repair.hint-bytes-max"],
+            };
         }
     }
 
@@ -110,7 +118,10 @@ internal static class DataChecks
                 + $"limit had no room for more. The last one went to {dropped.LastKey}, {Units.Duration(age)} ago.",
                 "These writes count. If a client has repeated one of them, it counts twice.",
                 "Idempotency keys are kept while a member is away. Start or remove the nodes that are down: gossip cluster show",
-                "If no node is down, shorten retry_window of the bucket type, or spread the writes over several keys.");
+                "If no node is down, shorten retry_window of the bucket type, or spread the writes over several keys.")
+            {
+                Blames = Causes.Absence(snapshot.Away),
+            };
         }
     }
 

@@ -8,7 +8,8 @@ internal static class DecisionChecks
 {
     private const string Capability = "decisions";
     private const string Refused = "Locks, leases, conditional writes, scripts and all requests to buckets with decide=all are refused";
-    private const string InPartitions = Refused + " for these keys. Pops can hand out an element twice. Other requests need no majority.";
+    private const string InPartitions = Refused + " for these keys. Limits sell only the stock that these nodes already hold. "
+        + "Pops can hand out an element twice. Other requests need no majority.";
 
     // Fewer or older refusals are somebody who tries a command.
     private const int RefusalsMin = 10, RefusalSecondsMax = 600, CommandsMax = 5;
@@ -26,7 +27,12 @@ internal static class DecisionChecks
         if (OlderOf(snapshot) is not { IsEmpty: false } older) yield break;
         yield return new Finding(
             "decisions-off", Gravity.Care, older, $"Decisions are unavailable, because of the older version of {List(older)}.",
-            Refused + ".", "Upgrade these nodes, or remove them from the ring.");
+            Refused + ".", "Upgrade these nodes, or remove them from the ring.")
+        {
+            Impact = Impact.Refusals,
+            Headline = new("no-decisions", "Locks and other decisions are refused."),
+            Blames = Causes.Of(older, "version-differs"),
+        };
     }
 
     private static Func<ClusterSnapshot, IEnumerable<Finding>> ByHome(Func<ClusterSnapshot, Vote[], IEnumerable<Finding>> find) =>
@@ -39,35 +45,46 @@ internal static class DecisionChecks
         var away = Names(lost.SelectMany(vote => vote.Primaries.Except(vote.Reached, StringComparer.Ordinal)));
         yield return new Finding(
             "no-majority", Gravity.Service, away, $"{Extent(snapshot, lost)}: a majority of their primaries is out of reach.", InPartitions,
-            [
-                HowToReach(snapshot, away),
-                .. snapshot.Members.Any(node => node.Region is not null)
-                    ? ["Only the home region of a bucket type votes: gossip ring home. If it is destroyed, see docs/regions.md."]
-                    : Array.Empty<string>(),
-            ]);
+            HowToReach(snapshot, away))
+        {
+            Impact = Impact.Refusals,
+            Headline = HeadlineOf(snapshot, lost),
+            Blames = Causes.Absence(away),
+            Workarounds = snapshot.Members.Any(node => node.Region is not null)
+                ? ["Only the home region of a bucket type votes: gossip ring home. If it is destroyed, see docs/regions.md."]
+                : [],
+        };
     }
 
     private static IEnumerable<Finding> TooFewVoters(ClusterSnapshot snapshot, Vote[] votes)
     {
         var waiting = snapshot.Nodes.SelectMany(node => node.Replicas?.NonVoters ?? [], (node, place) => (node.Name, place)).ToHashSet();
+        var withoutDisk = snapshot.Nodes.Where(node => node.DiskFails).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var lost = votes
             .Where(vote => vote.IsMajority(vote.Reached) && !vote.IsMajority(vote.Reached.Where(node => !Waits(node, vote)))).ToArray();
         if (lost.Length == 0) yield break;
         var nodes = Names(lost.SelectMany(vote => vote.Reached.Where(node => Waits(node, vote))));
         var cutOff = snapshot.Broken.Where(link => nodes.Contains(link.From.Name, StringComparer.Ordinal)).Select(link => link.To);
         var away = Names(snapshot.Down.Concat(cutOff).Select(node => node.Name));
+        var why = nodes.All(withoutDisk.Contains)
+            ? "cannot vote without a working disk."
+            : "cannot vote yet. A new primary needs the data of a majority of the earlier ones. If that is lost, every member must answer.";
         yield return new Finding(
-            "too-few-voters", Gravity.Service, nodes,
-            $"{Extent(snapshot, lost)}: {List(nodes)} cannot vote yet. "
-                + "After a change of the ring or a start with an empty disk, every member must answer once.",
-            InPartitions,
+            "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}", InPartitions,
             away.IsEmpty
                 ? Causes.Disks(snapshot.Nodes).FirstOrDefault()
                     ?? "This ends when the nodes have received their data. To follow it: gossip cluster status"
-                : $"{HowToReach(snapshot, away)} Remove a node only if it is lost, because it may have the last copy of a lock: "
-                    + "gossip cluster leave NAME");
+                : HowToReach(snapshot, away))
+        {
+            Impact = Impact.Refusals,
+            Headline = HeadlineOf(snapshot, lost),
+            Blames = [.. Causes.Absence(away), .. Causes.Of(withoutDisk, "disk-fails")],
+            Workarounds = away.IsEmpty
+                ? []
+                : ["Remove a node only if it is lost, because it may have the last copy of a lock: gossip cluster leave NAME"],
+        };
 
-        bool Waits(string node, Vote vote) => waiting.Contains((node, (vote.N, vote.Partition)));
+        bool Waits(string node, Vote vote) => withoutDisk.Contains(node) || waiting.Contains((node, (vote.N, vote.Partition)));
     }
 
     private static IEnumerable<Finding> CommandsRefused(ClusterSnapshot snapshot) => (
@@ -94,32 +111,59 @@ internal static class DecisionChecks
         return members.Contains(true) ? Names(members[false]) : [];
     }
 
-    private static IEnumerable<Vote> VotesOf(ClusterSnapshot snapshot) => !OlderOf(snapshot).IsEmpty ? [] :
-        from type in snapshot.Types
-        where type.Datatype != "limit"
-        group type.Name by (type.NVal, type.Home) into types
-        let home = snapshot.Members.Where(node => (node.Region ?? string.Empty) == types.Key.Home).Select(node => node.Name).ToArray()
-        from partition in snapshot.Primaries.Index()
-        let primaries = partition.Item.Intersect(home, StringComparer.Ordinal).Take(types.Key.NVal).ToArray()
-        from node in snapshot.Answering
-        where node is { IsMember: true, Self.Ready: true } && primaries.Length > 0
-        select new Vote(node, types, types.Key.Home, types.Key.NVal, partition.Index, primaries);
+    private static IEnumerable<Vote> VotesOf(ClusterSnapshot snapshot)
+    {
+        if (!OlderOf(snapshot).IsEmpty) return [];
+
+        // Nodes that reach the same nodes get the same answers, so a large cluster has only a few sides.
+        var sides = snapshot.Serving.Where(node => node.Self is not null)
+            .GroupBy(node => node.Reached(), node => node.Name, HashSet<string>.CreateSetComparer()).ToArray();
+        return
+            from type in snapshot.Types
+            group type by (type.NVal, type.Home) into types
+            let home = snapshot.Members.Where(node => (node.Region ?? string.Empty) == types.Key.Home).Select(node => node.Name).ToHashSet()
+            from partition in snapshot.Primaries.Index()
+            let primaries = partition.Item.Where(home.Contains).Take(types.Key.NVal).ToArray()
+            where primaries.Length > 0
+            from side in sides
+            select new Vote(side, types, types.Key.Home, types.Key.NVal, partition.Index, primaries);
+    }
+
+    private static Statement HeadlineOf(ClusterSnapshot snapshot, Vote[] lost)
+    {
+        var types = TypesOf(lost);
+        var isAll = types.Length == snapshot.Types.Length && lost.GroupBy(vote => vote.Side)
+            .All(side => side.Sum(vote => vote.Types.Count()) == types.Length * snapshot.Primaries.Length);
+        var requests = types.All(type => type.Datatype == "limit") ? "some sales" : "locks and other decisions";
+        var refuse = AskedOf(snapshot, lost).With("refuses", "refuse");
+        return new("no-decisions", $"{refuse} {requests}{(isAll ? string.Empty : " for some keys")}.");
+    }
+
+    private static TypeAnswer[] TypesOf(Vote[] votes) => [.. votes.Select(vote => vote.Types).Distinct().SelectMany(types => types)];
+
+    private static Party AskedOf(ClusterSnapshot snapshot, Vote[] votes) =>
+        Party.InRegions(snapshot, votes.Select(vote => vote.Side).Distinct().SelectMany(side => side));
 
     private static string Extent(ClusterSnapshot snapshot, Vote[] lost) =>
-        $"Decisions are unavailable on {List(lost.Select(vote => vote.Asked.Name))} for {lost.DistinctBy(vote => vote.Partition).Count()} "
-        + $"of {snapshot.Primaries.Length} partitions of {List(lost.SelectMany(vote => vote.Types))}"
+        $"Decisions are unavailable {(AskedOf(snapshot, lost).IsRegions ? "in" : "on")} {AskedOf(snapshot, lost)} "
+        + $"for {lost.DistinctBy(vote => vote.Partition).Count()} "
+        + $"of {snapshot.Primaries.Length} partitions of {List(TypesOf(lost).Select(type => type.Name))}"
         + (lost[0].Home is { Length: > 0 } home ? $" (home region {home})" : string.Empty);
 
     /// <summary>A node that seems down may also run behind a broken link. All other nodes are known to run.</summary>
     private static string HowToReach(ClusterSnapshot snapshot, ImmutableArray<string> away) => string.Join(
         ' ',
         away.GroupBy(name => snapshot.Down.Any(node => node.Name == name))
-            .Select(nodes => nodes.Key ? $"Start {List(nodes)}, or repair the network." : $"Repair the network to {List(nodes)}."));
+            .Select(nodes => nodes.Key
+                ? $"Start {List(nodes)}, or repair the network."
+                : $"Repair the network to {Party.InRegions(snapshot, nodes)}."));
 
-    /// <summary>Who votes if a client asks one node about a key of these bucket types in one partition.</summary>
-    private sealed record Vote(NodeSnapshot Asked, IEnumerable<string> Types, string? Home, int N, int Partition, string[] Primaries)
+    /// <summary>Who votes if a client asks about a key of these bucket types in one partition.</summary>
+    /// <remarks>The client asks one of the nodes of <c>Side</c>. Its key is the set of nodes that they reach.</remarks>
+    private sealed record Vote(
+        IGrouping<HashSet<string>, string> Side, IEnumerable<TypeAnswer> Types, string? Home, int N, int Partition, string[] Primaries)
     {
-        public IEnumerable<string> Reached => Primaries.Where(node => node == Asked.Name || Asked.Reaches(node));
+        public IEnumerable<string> Reached => Primaries.Where(Side.Key.Contains);
 
         public bool IsMajority(IEnumerable<string> nodes) => nodes.Count() > Primaries.Length / 2;
     }

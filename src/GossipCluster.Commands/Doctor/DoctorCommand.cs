@@ -17,41 +17,58 @@ internal static class DoctorCommand
     {
         if (run.Has(Audit)) await AuditCommand.AuditAsync(run, isAll: true, isWait: true, cancel);
         var snapshot = await SnapshotReader.ReadAsync(run, run.Has(Quick), cancel);
-        var findings = Check.CheckInvariants(snapshot);
-        if (run.IsJson) run.JsonLine(JsonOf(snapshot, findings));
-        else Say(run.Output, snapshot, findings, run.Has(Quick));
-        return findings.IsEmpty ? ExitCode.Done : ExitCode.WithFailures;
+        var problems = Problem.AllOf(snapshot);
+        if (run.IsJson) run.JsonLine(JsonOf(snapshot, problems));
+        else Say(run.Output, snapshot, problems, run.Has(Quick));
+        return problems.IsEmpty ? ExitCode.Done : ExitCode.WithFailures;
     }
 
-    private static void Say(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Finding> findings, bool isQuick)
+    private static void Say(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Problem> problems, bool isQuick)
     {
-        for (var index = 0; index < findings.Length; index++)
+        foreach (var (index, problem) in problems.Index())
         {
-            var finding = findings[index];
-            output.Line(string.Create(CultureInfo.InvariantCulture, $"{index + 1}. {finding.What}"));
-            output.Line($"   {finding.Means}");
-            foreach (var remedy in finding.Remedy) output.Line($"   -> {remedy}");
+            output.Line(string.Create(CultureInfo.InvariantCulture, $"{index + 1}. {problem.What}"));
+            foreach (var paragraph in problem.Means) output.Line($"   {paragraph}");
+            foreach (var remedy in problem.Remedy) output.Line($"   -> {remedy}");
             output.Line(string.Empty);
         }
 
         foreach (var node in snapshot.Answering.Where(node => node.Rules is null && !isQuick)) output.Line($"{node.Name} did not check its own data, because it is starting or too busy. Try again later.");
         var asked = snapshot.Members.Count();
         var answering = snapshot.Answering.Count(node => node.IsMember);
-        output.Line(string.Create(CultureInfo.InvariantCulture, $"{answering} of {asked} nodes answered, {snapshot.Answering.Sum(node => node.Rules?.Items ?? 0):N0} items checked, {Check.All.Length} checks: {(findings.IsEmpty ? "no problems found." : findings.Length == 1 ? "1 problem found." : $"{findings.Length} problems found, the most serious first.")}"));
+        var items = snapshot.Answering.Sum(node => node.Rules?.Items ?? 0);
+        var result = problems.Length switch
+        {
+            0 => "no problems found.",
+            1 => "1 problem found.",
+            _ => $"{problems.Length} problems found, the most serious first.",
+        };
+        output.Line(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{answering} of {asked} nodes answered, {items:N0} items checked, {Check.All.Length} checks: {result}"));
     }
 
-    private static object JsonOf(ClusterSnapshot snapshot, ImmutableArray<Finding> findings) => new
+    /// <summary>Programs look for the ids of checks, so <c>findings</c> lists effects too. <c>problems</c> is what people read.</summary>
+    private static object JsonOf(ClusterSnapshot snapshot, ImmutableArray<Problem> problems) => new
     {
-        clean = findings.IsEmpty,
+        clean = problems.IsEmpty,
         nodes = snapshot.Nodes.Select(node => new { node = node.Name, member = node.IsMember, answers = node.Self is not null, error = node.Error, items_checked = node.Rules?.Items }),
-        findings = findings.Select(finding => new
+        findings = problems.SelectMany(problem => problem.Findings).Select(finding => new
         {
             id = finding.Id,
             gravity = finding.Gravity.ToString().ToLowerInvariant(),
             nodes = finding.Nodes,
             what = finding.What,
             means = finding.Means,
-            remedy = finding.Remedy,
+            remedy = finding.Remedy.Concat(finding.Workarounds),
+        }),
+        problems = problems.Select(problem => new
+        {
+            cause = problem.Cause.Id,
+            effects = problem.Effects.Select(effect => effect.Id).Distinct(),
+            what = problem.What,
+            means = problem.Means,
+            remedy = problem.Remedy,
         }),
     };
 }

@@ -6,6 +6,9 @@ public static class Headroom
     /// <summary>Eviction keeps a node at 60 %, as long as there is something to evict.</summary>
     public const int MemoryPercentMax = 65;
 
+    /// <summary>A disk that needs this long for a write is slow. A healthy one needs a few milliseconds.</summary>
+    public const int SlowWriteMs = 750;
+
     private const int FreePercentMin = 10;
     private const long FreeBytesEnough = 20L << 30;
 

@@ -7,6 +7,8 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Checks the memory, disks, certificates and access of the nodes.</summary>
 internal static class MachineChecks
 {
+    private const long FullBelowBytes = 16 << 20;
+
     private static readonly TimeSpan CertificateMin = TimeSpan.FromDays(10);
     private static readonly TimeSpan CertificateSoon = TimeSpan.FromDays(3);
     private static readonly TimeSpan LossShownFor = TimeSpan.FromDays(7);
@@ -15,37 +17,101 @@ internal static class MachineChecks
     [
         new("disk-fails", "Every node can write to its disk.", DiskFails),
         new("disk-full", "Every disk has free space: a tenth of its size, or 20 GiB.", DiskFull),
+        new("node-slow", $"Every node writes to its disk within {Headroom.SlowWriteMs} ms, and its shards answer in time.", Slow),
         new("memory-short", $"Every node uses at most {Headroom.MemoryPercentMax} % of its memory.", MemoryShort),
         new("log-shortened", "No database has lost confirmed writes in the last 7 days.", LogShortened),
         new("certificate-ends", "Every certificate is valid for at least 10 more days.", Certificates),
         new("open", "No node lets everybody in.", Open),
     ];
 
-    private static IEnumerable<Finding> DiskFails(ClusterSnapshot snapshot) => snapshot.Answering
-        .Where(node => node.Self!.Disk.Trouble.Length > 0)
-        .Select(node => new Finding(
-            "disk-fails", Gravity.Data, [node.Name], $"{node.Name} cannot write to its disk. {node.Self!.Disk.Trouble}",
-            "It still serves reads and passes writes on to other nodes. New writes have one copy fewer.",
-            $"On its machine: df -h {node.Self!.Disk.Folder}; journalctl -k | grep -i 'i/o error'. With PostgreSQL, check the database server.",
-            "The node recovers by itself as soon as the disk works again. If the disk is broken, start a node with the same name on another disk."));
+    private static IEnumerable<Finding> DiskFails(ClusterSnapshot snapshot) =>
+        from node in snapshot.Answering
+        where node.DiskFails
+        let disk = node.Self!.Disk
+        select new Finding(
+            "disk-fails", Gravity.Data, [node.Name],
+            $"{node.Name} cannot write to its disk{(disk.FreeBytes < FullBelowBytes ? ", which is full" : string.Empty)}. {disk.Trouble}",
+            "It still serves reads and passes writes on to other nodes. New writes have one copy fewer, and it does not vote on decisions.",
+            $"On its machine: df -h {disk.Folder}; journalctl -k | grep -i 'i/o error'. With PostgreSQL, check the database server.",
+            "The node recovers by itself as soon as the disk works again. "
+                + "If the disk is broken, start a node with the same name on another disk.")
+        {
+            Headline = Headline(snapshot, node, one => one.DiskFails, party => new("disk", $"{party} cannot write to disk.")),
+        };
 
     private static IEnumerable<Finding> DiskFull(ClusterSnapshot snapshot) =>
         from node in snapshot.Answering
-        where node.Self!.Disk is { Trouble.Length: 0, FreeBytes: { } free, TotalBytes: { } total } && Headroom.IsDiskShort(free, total)
+        where IsDiskShort(node)
         let disk = node.Self!.Disk
         select new Finding(
-            "disk-full", Gravity.Service, [node.Name], $"The disk of {node.Name} is almost full: {Units.Bytes(disk.FreeBytes!.Value)} of {Units.Bytes(disk.TotalBytes!.Value)} are free.",
+            "disk-full", Gravity.Service, [node.Name],
+            $"The disk of {node.Name} is almost full: {Units.Bytes(disk.FreeBytes!.Value)} of {Units.Bytes(disk.TotalBytes!.Value)} "
+                + "are free.",
             "When the disk is full, the node accepts no more writes. Other nodes accept them instead, and their disks fill faster.",
-            $"Find out what uses the space: du -xh --max-depth=2 \"$(df --output=target {node.Self!.Disk.Folder} | tail -n 1)\" | sort -h | tail",
-            $"Give the node less data: gossip ring weight {node.Name} WEIGHT. Or start another node.");
+            $"Find out what uses the space: du -xh --max-depth=2 \"$(df --output=target {disk.Folder} | tail -n 1)\" | sort -h | tail",
+            $"Give the node less data: gossip ring weight {node.Name} WEIGHT. Or start another node.")
+        {
+            Headline = Headline(
+                snapshot, node, IsDiskShort, party => new("disk-short", $"{party.With("is", "are")} running out of disk space.")),
+        };
+
+    private static bool IsDiskShort(NodeSnapshot node) =>
+        node.Self?.Disk is { Trouble.Length: 0, FreeBytes: { } free, TotalBytes: { } total } && Headroom.IsDiskShort(free, total);
+
+    private static IEnumerable<Finding> Slow(ClusterSnapshot snapshot) =>
+        from node in snapshot.Answering
+        where node.IsMember && (HasSlowDisk(node) || IsStalled(node))
+        select HasSlowDisk(node) ? SlowDisk(snapshot, node) : Stalled(snapshot, node);
+
+    // A disk that is slower still refuses writes, which is a finding of its own.
+    private static bool HasSlowDisk(NodeSnapshot node) => node is { DiskFails: false, Service.SlowWriteMs: not null };
+
+    private static bool IsStalled(NodeSnapshot node) => node.Service.Stalled && !HasSlowDisk(node);
+
+    private static Finding SlowDisk(ClusterSnapshot snapshot, NodeSnapshot node) => new(
+        "node-slow", Gravity.Service, [node.Name],
+        $"{node.Name} is slow: a write to its disk takes {Units.Duration(TimeSpan.FromMilliseconds(node.Service.SlowWriteMs!.Value))}.",
+        "Writes that its own clients send can wait that long. So do all writes that need its copy, for example if another node fails.",
+        "On its machine, check the disk and the programs that use it: iostat -x 1. With PostgreSQL, check the database server.",
+        $"If the disk stays slow, remove the node: gossip cluster leave {node.Name} --wait")
+    {
+        Impact = Impact.Delays,
+        Headline = Headline(snapshot, node, HasSlowDisk, party => new("slow", $"Writes to {party} are delayed by a slow disk.")),
+    };
+
+    private static Finding Stalled(ClusterSnapshot snapshot, NodeSnapshot node) => new(
+        "node-slow", Gravity.Service, [node.Name], $"{node.Name} is slow: a shard needs more than a second to answer.",
+        "Requests for the keys of that shard wait that long.",
+        "On its machine, check whether the process lacks CPU time or is swapped out: top")
+    {
+        Impact = Impact.Delays,
+        Headline = Headline(snapshot, node, IsStalled, party => new("stalled", $"Requests to {party} are delayed.")),
+    };
 
     private static IEnumerable<Finding> MemoryShort(ClusterSnapshot snapshot) =>
         from node in snapshot.Answering
-        where node.Self!.MemoryPercent > Headroom.MemoryPercentMax
+        where IsMemoryShort(node) || node.Service.MemoryIsFull
+        let isFull = node.Service.MemoryIsFull
         select new Finding(
-            "memory-short", Gravity.Service, [node.Name], $"{node.Name} uses {node.Self!.MemoryPercent} % of its memory.",
+            "memory-short", Gravity.Service, [node.Name],
+            isFull ? $"The memory of {node.Name} is full." : $"{node.Name} uses {node.Self!.MemoryPercent} % of its memory.",
             "It evicts new cache entries at once. From 75 % on, it refuses writes.",
-            $"Delete keys, give the node more memory, or start another node. To give it less data: gossip ring weight {node.Name} WEIGHT");
+            $"Delete keys, give the node more memory, or start another node. To give it less data: gossip ring weight {node.Name} WEIGHT")
+        {
+            Headline = isFull
+                ? Headline(snapshot, node, one => one.Service.MemoryIsFull, party =>
+                    new("memory", $"{party.With("has", "have")} too little free memory."))
+                : Headline(snapshot, node, IsMemoryShort, party =>
+                    new("memory-short", $"{party.With("is", "are")} running out of memory.")),
+        };
+
+    private static bool IsMemoryShort(NodeSnapshot node) =>
+        node is { Service.MemoryIsFull: false, Self.MemoryPercent: > Headroom.MemoryPercentMax };
+
+    /// <summary>All members with the same trouble share one headline. A node that has left the ring gets none.</summary>
+    private static Statement? Headline(
+        ClusterSnapshot snapshot, NodeSnapshot node, Func<NodeSnapshot, bool> hasTrouble, Func<Party, Statement> say) =>
+        node.IsMember ? say(Party.Of(snapshot.Members.Where(hasTrouble))) : null;
 
     private static IEnumerable<Finding> LogShortened(ClusterSnapshot snapshot) =>
         from node in snapshot.Answering

@@ -12,7 +12,6 @@ internal static class NodeChecks
     // Service managers increase the delay between restarts, up to 5 minutes.
     private static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan StaysAfter = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan LongDown = TimeSpan.FromHours(1);
 
     public static ImmutableArray<Check> All { get; } =
     [
@@ -30,21 +29,39 @@ internal static class NodeChecks
     {
         var down = snapshot.Down.Where(node => !node.IsHanging && !node.RefusesToken).ToArray();
         if (down.Length == 0) yield break;
-        var name = down[0].Name;
+        var names = Names(down.Select(node => node.Name));
+        var (it, itDoes) = down.Length == 1 ? ("it", "it does") : ("them", "they do");
+        var party = Party.InRegions(snapshot, names);
+
+        // From here, a region that is cut off looks the same as one that is down.
+        var what = party.IsRegions
+            ? $"{party.With("is", "are")} down or cut off{Since(snapshot, down)}. No other node can reach {List(names)}."
+            : $"{List(names)} {(down.Length == 1 ? "is" : "are")} down{Since(snapshot, down)}. No other node can reach {it}.";
         yield return new Finding(
-            "node-down", Gravity.Data, Names(down.Select(node => node.Name)), $"{List(down.Select(node => node.Name))} {(down.Length == 1 ? "is" : "are")} down{Since(snapshot, down)}. No other node can reach {(down.Length == 1 ? "it" : "them")}. {string.Join(' ', down.Select(node => node.Error))}",
-            Missing(snapshot, down),
-            $"Start {(down.Length == 1 ? name : "them")} again. Missed changes are transferred automatically. If {(down.Length == 1 ? "it does" : "they do")} not keep running, the end of the log says why.",
+            "node-down", Gravity.Data, names, $"{what} {string.Join(' ', down.Select(node => node.Error))}", Missing(snapshot),
+            $"Start {(down.Length == 1 ? names[0] : "them")} again{(party.IsRegions ? ", or repair the network between the regions" : "")}. "
+                + $"Missed changes are transferred automatically. If {itDoes} not keep running, the end of the log says why.",
             "If a disk is lost, start a node with the same name and an empty data directory. It gets its data from the other nodes.",
-            $"If {(down.Length == 1 ? name : "one of them")} will not come back: gossip cluster leave {(down.Length == 1 ? name : "NAME")} --wait");
+            down.Length == 1
+                ? $"If {names[0]} will not come back: gossip cluster leave {names[0]} --wait"
+                : "If one of them will not come back: gossip cluster leave NAME --wait")
+        {
+            Headline = NoAnswer(snapshot),
+        };
     }
+
+    private static Statement NoAnswer(ClusterSnapshot snapshot) =>
+        new("down", $"{Party.InRegions(snapshot, snapshot.Down.Select(node => node.Name)).With("does", "do")} not answer.");
 
     private static IEnumerable<Finding> Hanging(ClusterSnapshot snapshot) => snapshot.Down
         .Where(node => node.IsHanging)
         .Select(node => new Finding(
-            "node-hangs", Gravity.Data, [node.Name], $"{node.Name} hangs{Since(snapshot, [node])}: its machine accepts connections, but neither nodes nor clients get an answer.", Missing(snapshot, [node]),
+            "node-hangs", Gravity.Data, [node.Name], $"{node.Name} hangs{Since(snapshot, [node])}: its machine accepts connections, but neither nodes nor clients get an answer.", Missing(snapshot),
             "On its machine, check what the process is doing: ps -o pid,stat,wchan:20,cmd -C dotnet (T: stopped, resume it with kill -CONT; D: waiting for the disk)",
-            "If it does not recover, end it with kill -9 and start it again. No acknowledged write is lost."));
+            "If it does not recover, end it with kill -9 and start it again. No acknowledged write is lost.")
+        {
+            Headline = NoAnswer(snapshot),
+        });
 
     /// <summary>When the other nodes last had contact.</summary>
     private static string Since(ClusterSnapshot snapshot, NodeSnapshot[] down) =>
@@ -53,12 +70,14 @@ internal static class NodeChecks
     private static TimeSpan? Silence(ClusterSnapshot snapshot, NodeSnapshot[] down) =>
         snapshot.Answering.SelectMany(other => other.Peers).Where(peer => down.Any(node => node.Name == peer.Name)).Min(peer => peer.Load is { } load ? TimeSpan.FromMilliseconds(load.AgeMs) : (TimeSpan?)null);
 
-    private static string Missing(ClusterSnapshot snapshot, NodeSnapshot[] down)
+    private static string Missing(ClusterSnapshot snapshot)
     {
-        var (away, members) = (snapshot.Down.Count(), snapshot.Members.Count());
-        var logs = snapshot.Answering.Sum(other => other.Replicas?.LogBytes ?? 0);
-        return (away == 1 ? "Reads and writes still work, but its data has one copy fewer." : $"{away} of {members} members are down. Requests work as long as one node has the data, but requests that require more copies (pr, pw) fail.")
-            + (Silence(snapshot, down) > LongDown ? $" Until then the other nodes cannot shorten their logs, which use {Units.Bytes(logs)} now." : " The other nodes keep the missed changes.");
+        var away = snapshot.Down.Count();
+        var effect = away == 1
+            ? "Plain reads and writes still work, but its data has one copy fewer."
+            : $"{away} of {snapshot.Members.Count()} members are down. Plain requests work as long as one node has the data, "
+                + "but requests that require more copies (pr, pw) fail.";
+        return $"{effect} {Backlog.Describe(snapshot)}";
     }
 
     private static IEnumerable<Finding> Silent(ClusterSnapshot snapshot) => snapshot.Nodes
@@ -67,7 +86,16 @@ internal static class NodeChecks
             "node-silent", Gravity.Service, [node.Name], $"{node.Name} is running but does not answer over HTTP: {node.Error}",
             "Other nodes can reach it, so its data is in use. Its clients get no answer, and the other checks skipped this node.",
             "Its --http may be an address that only its own machine can use. Set one that clients can reach.",
-            $"Run the check on its own machine: gossip doctor --node http://127.0.0.1:PORT"));
+            $"Run the check on its own machine: gossip doctor --node http://127.0.0.1:PORT")
+        {
+            Headline = NoReport(snapshot),
+        });
+
+    private static Statement NoReport(ClusterSnapshot snapshot)
+    {
+        var silent = Party.Of(snapshot.Serving.Where(node => node.Self is null));
+        return new("silent", $"{silent.With("is", "are")} connected, but did not report over HTTP.");
+    }
 
     private static IEnumerable<Finding> Refusing(ClusterSnapshot snapshot) => snapshot.Nodes
         .Where(node => node.RefusesToken)
@@ -82,13 +110,39 @@ internal static class NodeChecks
         var broken = snapshot.Broken.ToArray();
         if (broken.Length == 0) yield break;
         var young = Names(broken.SelectMany(pair => (NodeSnapshot[])[pair.From, pair.To]).Where(node => snapshot.Uptime(node) < Settling).Select(node => node.Name));
+        var (headline, what) = Cut(snapshot, broken);
         yield return new Finding(
             "link-down", Gravity.Data, Names(broken.SelectMany(pair => (string[])[pair.From.Name, pair.To.Name])),
-            $"Some running nodes cannot connect to each other: {string.Join(", ", broken.Select(pair => $"{pair.From.Name} does not reach {pair.To.Name}"))}.",
+            what,
             (young.IsEmpty ? "The network between them is interrupted." : $"{List(young)} {(young.Length == 1 ? "has just started and will find" : "have just started and will find")} the other nodes within seconds. If this persists, the network between them is interrupted.")
-                + " Both sides accept writes. Clients of one side do not see the writes of the other side until the nodes can connect again. Then the replicas synchronize automatically.",
+                + " Both sides accept plain writes. Clients of one side do not see the writes of the other side until the nodes can "
+                + $"connect again. Then the replicas synchronize automatically. {Backlog.Describe(snapshot)}",
             "Make sure that the port of --remote is open between these machines in both directions. To see the addresses: gossip cluster show",
-            "Do not restart nodes or remove them from the ring: they keep trying to connect.");
+            "Do not restart nodes or remove them from the ring: they keep trying to connect.")
+        {
+            Headline = new("cut", headline),
+        };
+    }
+
+    /// <summary>The headline names the nodes that reach the fewest others, which is the smaller side of a split.</summary>
+    private static (string Headline, string What) Cut(ClusterSnapshot snapshot, (NodeSnapshot From, NodeSnapshot To)[] broken)
+    {
+        var sides = (from link in broken
+                     group link.To.Name by link.From.Name into lost
+                     group lost by List(lost) into side
+                     orderby side.First().Count() descending
+                     select (From: Party.InRegions(snapshot, side.Select(lost => lost.Key)), To: Party.InRegions(snapshot, side.First())))
+            .ToArray();
+        var headline = $"{sides[0].From.With("is", "are")} cut off from {sides[0].To}.";
+        if (sides.All(side => side.From.IsRegions && side.To.IsRegions))
+        {
+            // The other side of a split says the same in reverse.
+            var once = sides.DistinctBy(side => List([side.From.ToString(), side.To.ToString()]));
+            return (headline, string.Join(' ', once.Select(side => $"{side.From.With("is", "are")} cut off from {side.To}.")));
+        }
+
+        var links = string.Join(", ", broken.Select(link => $"{link.From.Name} does not reach {link.To.Name}"));
+        return (headline, $"Some running nodes cannot connect to each other: {links}.");
     }
 
     /// <summary>Finds nodes that are reachable at two addresses at the same time.</summary>
@@ -107,7 +161,12 @@ internal static class NodeChecks
         .Where(node => !node.Self!.Ready)
         .Select(node => new Finding(
             "not-ready", Gravity.Service, [node.Name], $"{node.Name} is not ready: {(node.Self!.WaitsFor.Length > 0 ? node.Self.WaitsFor : "it does not say why.")}",
-            "Its clients may get status 503 until it is ready.", "After a start this is normal for a while. Check again: gossip doctor", $"If it persists, the log of {node.Name} says more."));
+            "Its clients may get status 503 until it is ready.", "After a start this is normal for a while. Check again: gossip doctor", $"If it persists, the log of {node.Name} says more.")
+        {
+            Headline = node.IsMember ? new("not-ready", $"{Unready(snapshot).With("is", "are")} not ready.") : null,
+        });
+
+    private static Party Unready(ClusterSnapshot snapshot) => Party.Of(snapshot.Members.Where(node => node.Self is { Ready: false }));
 
     private static IEnumerable<Finding> Restarts(ClusterSnapshot snapshot) =>
         from node in snapshot.Answering

@@ -21,18 +21,24 @@ internal static class RegionChecks
         from pair in PairsOf(snapshot)
         let age = TimeSpan.FromSeconds(pair.SecondsBehind)
         where !pair.Reachable || age > AgeMax
+        let members = MembersOf(snapshot, pair.Region)
+        let unconfirmed = $"has not confirmed: {pair.ChangesBehind}, for at least {Units.Duration(age)}."
         select new Finding(
-            "region-behind", Gravity.Data, MembersOf(snapshot, pair.Region),
+            "region-behind", Gravity.Data, members,
             (pair.Reachable ? $"Region {pair.Region} is behind {pair.From}. " : $"Region {pair.From} cannot reach {pair.Region}. ")
-                + (pair.ChangesBehind == 0
-                    ? $"{pair.Region} has all changes so far."
-                    : $"Changes that {pair.Region} has not confirmed: {pair.ChangesBehind}, for at least {Units.Duration(age)}."),
+                + (pair.ChangesBehind == 0 ? $"{pair.Region} has all changes so far." : $"Changes that {pair.Region} {unconfirmed}"),
             $"Clients in {pair.Region} may not see new writes of {pair.From}. If {pair.From} is destroyed, these writes can be lost.",
             pair.Reachable
                 ? Causes.Disks(snapshot.Members.Where(node => node.Region == pair.Region)).FirstOrDefault()
                     ?? "This is normal while a region is filled, or after a cut. Otherwise check the bandwidth between the regions."
-                : $"Start the nodes of {pair.Region}, or repair the network between the regions. They catch up automatically.",
-            "To follow the numbers: gossip entropy --watch");
+                : $"Start the nodes of {pair.Region}, or repair the network between the regions. They catch up automatically.")
+        {
+            Blames = pair.Reachable ? Causes.Of(members, "disk-fails") : Causes.Absence(members),
+            AsEffect = pair.ChangesBehind == 0
+                ? string.Empty
+                : $"Changes of {pair.From} that {pair.Region} {unconfirmed} If {pair.From} is destroyed, they can be lost.",
+            Workarounds = ["To follow the numbers: gossip entropy --watch"],
+        };
 
     private static IEnumerable<Finding> Needed(ClusterSnapshot snapshot) =>
         from pair in PairsOf(snapshot)
@@ -42,8 +48,13 @@ internal static class RegionChecks
             "region-needed", Gravity.Service, MembersOf(snapshot, pair.From),
             $"Writes to {List(types)} fail in region {pair.From}, because regions=all needs copies in {pair.Region}.",
             "This includes locks, pops and other decisions, also in their home region.",
-            $"Start the nodes of {pair.Region}, or repair the network between the regions.",
-            "To accept writes that only one region has: gossip types set TYPE regions=local");
+            $"Start the nodes of {pair.Region}, or repair the network between the regions.")
+        {
+            Impact = Impact.Refusals,
+            Headline = new("region-needed", $"Region {pair.From} refuses writes to {Party.Of(types)}."),
+            Blames = Causes.Absence(MembersOf(snapshot, pair.Region)),
+            Workarounds = ["To accept writes that only one region has: gossip types set TYPE regions=local"],
+        };
 
     private static IEnumerable<Finding> TooSmall(ClusterSnapshot snapshot) =>
         from region in snapshot.Members.GroupBy(node => node.Region, node => node.Name, StringComparer.Ordinal)

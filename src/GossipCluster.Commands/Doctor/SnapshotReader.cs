@@ -9,6 +9,9 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Collects the snapshot of the cluster from all nodes.</summary>
 internal static class SnapshotReader
 {
+    // What an entry of a log takes besides its change.
+    private const int LogEntryBytes = 120;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     // The invariant check reads all items, about 150,000 a second.
@@ -71,6 +74,7 @@ internal static class SnapshotReader
                 Peers = [.. seen.Members.Where(member => !member.Self)],
                 Replicas = await ReplicasAsync(node, cancel),
                 RefusedCommands = [.. (await IfServedAsync<RedisAnswer>(client, "/cluster/redis", cancel))?.Refused ?? []],
+                Service = await ServiceAsync(client, cancel),
                 Audits = await AuditsAsync(node, cancel),
                 Types = [.. (await client.GetAsync<TypesAnswer>("/types", cancel)).Types.Select(type => $"{type.Name} ({type.Datatype}, n_val {type.NVal})")],
             };
@@ -84,6 +88,14 @@ internal static class SnapshotReader
                 RefusesToken = failed.Status == HttpStatusCode.Unauthorized,
             };
         }
+    }
+
+    /// <summary>A shard that is late once, for example after the check of all its data, is not slow.</summary>
+    private static async Task<ServiceAnswer> ServiceAsync(GossipClusterClient node, CancellationToken cancel)
+    {
+        var service = await IfServedAsync<ServiceAnswer>(node, "/cluster/report", cancel);
+        if (service is { Stalled: true }) service = await IfServedAsync<ServiceAnswer>(node, "/cluster/report", cancel);
+        return service ?? new ServiceAnswer();
     }
 
     /// <summary>Null if the node does not have the resource, because it is older or still starting.</summary>
@@ -133,7 +145,8 @@ internal static class SnapshotReader
                     .Select(peer => new LackingSnapshot(peer.Key, (peer.Dots, peer.Dots), peer.Age)),
             ],
             TransferKeys = (keys, keys),
-            LogBytes = entropy.Replicas.Sum(replica => replica.LogBytes),
+            LogBytes = entropy.Replicas.Sum(replica => replica.LogBytes + (replica.LogEntries * LogEntryBytes)),
+            UnsettledBytes = entropy.Replicas.Sum(replica => replica.UnsettledBytes),
             Hints = entropy.Hints,
             Dropped = entropy.DroppedIdempotencyKeys,
             Regions = [.. entropy.Regions],

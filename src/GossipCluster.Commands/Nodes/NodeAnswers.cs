@@ -78,7 +78,11 @@ internal sealed record Replica(bool Primary = true, bool Synced = true)
 
     public bool Voter { get; init; } = true;
 
+    public long LogEntries { get; init; }
+
     public long LogBytes { get; init; }
+
+    public long UnsettledBytes { get; init; }
 
     public long HintDots { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using GossipCluster.Actors.Store;
 
 namespace GossipCluster.Node.Telemetry;
 
@@ -30,7 +31,7 @@ internal sealed record TrafficSample(long At)
 }
 
 /// <summary>Keeps the last hour of a few metrics in memory, so that the dashboard needs no other server.</summary>
-internal sealed class TrafficHistory(TimeProvider clock) : BackgroundService
+internal sealed class TrafficHistory(TimeProvider clock, IStore? store = null) : BackgroundService
 {
     public const int IntervalSeconds = 10;
     public const int SecondsMax = 3600;
@@ -44,18 +45,25 @@ internal sealed class TrafficHistory(TimeProvider clock) : BackgroundService
     private const string Hints = "gossipcluster.hints.keys";
     private const string Repaired = "gossipcluster.repair.received";
     private const string DiskFree = "gossipcluster.storage.free";
+    private const string DiskWrites = "gossipcluster.storage.log.write.duration";
 
     // Latencies from 1 µs to more than an hour, with an error below 5 %.
     private const int BucketsPerDoubling = 8;
     private readonly long[] _latencies = new long[32 * BucketsPerDoubling];
 
     private readonly Dictionary<string, long> _gauges = new(StringComparer.Ordinal);
+    private readonly LastingErrors _lastingErrors = new(() => store?.Status.Reachable.Count ?? 0);
     private volatile ImmutableList<TrafficSample> _samples = [];
     private long _sampledAt = clock.GetTimestamp();
     private long _reads;
     private long _writes;
     private long _errors;
     private long _repaired;
+
+    public DiskPace Disk { get; } = new(clock);
+
+    /// <summary>The failed requests of the last sample, without those from before another node came back.</summary>
+    public long RecentErrors => _lastingErrors.Count;
 
     /// <summary>True if the node has served a read or a write in this interval or in the one before.</summary>
     public bool HasClients =>
@@ -68,7 +76,12 @@ internal sealed class TrafficHistory(TimeProvider clock) : BackgroundService
     internal void Count(bool isWrite, double seconds, bool hasFailed)
     {
         Interlocked.Increment(ref isWrite ? ref _writes : ref _reads);
-        if (hasFailed) Interlocked.Increment(ref _errors);
+        if (hasFailed)
+        {
+            Interlocked.Increment(ref _errors);
+            _lastingErrors.Add();
+        }
+
         Interlocked.Increment(ref _latencies[(int)Math.Clamp(BucketsPerDoubling * Math.Log2(seconds * 1e6), 0, _latencies.Length - 1)]);
     }
 
@@ -97,6 +110,7 @@ internal sealed class TrafficHistory(TimeProvider clock) : BackgroundService
             MemoryBytes = Environment.WorkingSet,
         };
         _samples = (_samples.Count < SecondsMax / IntervalSeconds ? _samples : _samples.RemoveAt(0)).Add(sample);
+        _lastingErrors.EndInterval();
         (_sampledAt, _repaired) = (clock.GetTimestamp(), repaired);
         _gauges.Clear();
 
@@ -108,9 +122,14 @@ internal sealed class TrafficHistory(TimeProvider clock) : BackgroundService
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.Name is Reads or Writes or Divergence or Hints or Repaired or DiskFree) self.EnableMeasurementEvents(instrument);
+            if (instrument.Name is Reads or Writes or Divergence or Hints or Repaired or DiskFree or DiskWrites)
+                self.EnableMeasurementEvents(instrument);
         };
-        listener.SetMeasurementEventCallback<double>((instrument, seconds, tags, _) => Count(instrument.Name == Writes, seconds, tags is [{ Value: "unsatisfied" or "unavailable" }]));
+        listener.SetMeasurementEventCallback<double>((instrument, seconds, tags, _) =>
+        {
+            if (instrument.Name == DiskWrites) Disk.Add(seconds);
+            else Count(instrument.Name == Writes, seconds, tags is [{ Value: "unsatisfied" or "unavailable" }]);
+        });
         listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => _gauges[instrument.Name] = _gauges.GetValueOrDefault(instrument.Name) + value);
         listener.Start();
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(IntervalSeconds), clock);

@@ -30,7 +30,7 @@ public sealed class DevRegionsTests
         await client.Sets.AddAsync("carts", "alice", "milk", cancel: Cancel);
 
         await PrintsAsync(node, "entropy --output json", """^\{"converged":false,"regions":\[\{"from":"eu",[^}]*"changes_behind":[1-9]""");
-        await PrintsAsync(node, "doctor --quick", "Region eu cannot reach us.*us has only 1 member");
+        await PrintsAsync(node, "doctor --quick", @"^1\. Region us refuses locks[^\n]*cut off from region.*us has only 1 member");
         foreach (var name in (string[])["behind", "behind_age_seconds", "sent_bytes_total"])
         {
             var pattern = $$"""gossipcluster_regions_{{name}}\{[^}]*from="eu",region="us"[^}]*\} [1-9]""";

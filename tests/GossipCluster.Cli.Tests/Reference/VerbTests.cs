@@ -174,11 +174,12 @@ public sealed partial class VerbTests : ClusterTest
     private Task WaitCleanAsync(ProcessCluster cluster) => Eventually.TrueAsync(
         async _ => await RunAsync(cluster, "doctor --output json") is var answer && IsWell(answer, "doctor") ? null : answer.Output, TimeSpan.FromSeconds(60), Cancel);
 
-    /// <summary>Ignores a disk that is nearly full, and changes that are still on their way to other nodes after a write.</summary>
+    /// <summary>Ignores a test machine that is nearly full or slow, and changes that are still on their way to other nodes after a write.</summary>
     private static bool IsWell((int Code, string Output, string Errors) answer, string line) => line switch
     {
         "entropy" or "cluster status" => answer.Code is ExitCode.Done or ExitCode.WithFailures,
-        "doctor" when answer.Output.StartsWith('{') => !answer.Output.Contains("\"id\":", StringComparison.Ordinal) || answer.Output.Split("\"id\":").Length == 1 + answer.Output.Split("\"id\":\"disk-full\"").Length - 1,
+        "doctor" when answer.Output.StartsWith('{') =>
+            answer.Output.Split("\"id\":\"").Skip(1).All(finding => finding.Split('"')[0] is "disk-full" or "node-slow"),
         "doctor" => answer.Code is ExitCode.Done or ExitCode.WithFailures,
         _ => answer.Code == ExitCode.Done,
     };

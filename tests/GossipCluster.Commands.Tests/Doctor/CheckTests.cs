@@ -25,8 +25,14 @@ public sealed class CheckTests
     [
         ("node-down", "no-majority", "on n1 and n2 for 1 of 2 partitions of pairs:",
             Away(Voting with { Types = [.. Voting.Types, new("pairs", NVal: 2) { Home = "" }] }, "n3", isHanging: false)),
-        ("region-behind", "region-needed", "Writes to orders fail in region eu",
-            Lags(Healthy, new RegionPair("eu", "us", Reachable: false, 0, 0, 0)) with { Types = [new("orders", Regions: "all")] }),
+        ("link-down", "region-needed", "Writes to orders fail in region eu",
+            Lags(CutRegions(Healthy), new RegionPair("eu", "us", Reachable: false, 0, 0, 0))
+                with { Types = [new("orders", NVal: 1, Regions: "all")] }),
+        ("not-ready", "none-ready", "No node is ready",
+            Names.Aggregate(Healthy, (all, name) => Self(all, name, self => self with { Ready = false }))),
+        ("memory-short", "writes-refused", "n2 refuses writes", Serves(Healthy, "n2", new() { MemoryIsFull = true })),
+        ("node-down", "keys-away", "n1 and n2 cannot reach any node that stores them",
+            Away(Voting with { Types = [new("single", NVal: 1)] }, "n3", isHanging: false)),
         ("version-differs", "decisions-off", "older version of n1 and n3",
             Change(CannotVote(Voting, "n2"), "n2", node => node with { Member = node.Member with { Capabilities = ["decisions"] } })),
     ];
@@ -76,6 +82,8 @@ public sealed class CheckTests
         ("certificate-ends", snapshot => Self(snapshot, "n2", self => self with { CertificateEnd = Now.AddDays(9) })),
         ("open", snapshot => Self(snapshot, "n2", self => self with { Open = true })),
         ("too-few-voters", _ => CannotVote(CannotVote(Voting, "n1"), "n2")),
+        ("node-slow", snapshot => Serves(snapshot, "n2", new() { SlowWriteMs = 1500 })),
+        ("requests-fail", snapshot => Serves(snapshot, "n2", new() { RecentErrors = 10, Traffic = [new(WritesPerSecond: 100)] })),
         ("commands-refused", snapshot => Refuses(Refuses(snapshot, "n1", 5, secondsAgo: 3), "n2", 5, secondsAgo: 3)),
     ];
 
@@ -98,14 +106,83 @@ public sealed class CheckTests
     [Fact]
     public void Every_check_has_its_own_problem() => Assert.Equal(
         Check.All.Select(check => check.Id).Order(StringComparer.Ordinal),
-        Ills.Select(ill => ill.Id).Concat(Consequences.Select(one => one.Id)).Order(StringComparer.Ordinal));
+        Ills.Select(ill => ill.Id).Concat(Consequences.Select(one => one.Id)).Append(Backlog.Check.Id).Order(StringComparer.Ordinal));
 
     [Fact]
-    public void Unavailable_decisions_are_reported_after_their_cause() => Assert.All(Consequences, one =>
+    public void What_clients_cannot_do_is_told_first_and_belongs_to_its_cause() => Assert.All(Consequences, one =>
     {
-        Assert.Equal([one.Cause, one.Id], Ids(one.Snapshot).Distinct());
-        Assert.Contains(one.Says, Check.CheckInvariants(one.Snapshot)[^1].What, StringComparison.Ordinal);
+        var problems = Problem.AllOf(one.Snapshot);
+        var effect = problems[0].Effects[0];
+
+        Assert.All(problems, problem => Assert.Equal(one.Cause, problem.Cause.Id));
+        Assert.Equal(one.Id, effect.Id);
+        Assert.Contains(one.Says, effect.What, StringComparison.Ordinal);
+        Assert.StartsWith(effect.Headline!.Text, problems[0].What, StringComparison.Ordinal);
     });
+
+    [Fact]
+    public void A_cut_between_regions_is_one_problem_and_comes_before_those_that_clients_do_not_notice()
+    {
+        RegionPair[] pairs = [new("eu", "us", Reachable: false, 7, 3, 0), new("us", "eu", Reachable: false, 0, 0, 0)];
+        var cut = Lags(CutRegions(Voting), pairs) with { Types = [new("sets", NVal: 1) { Home = "eu" }] };
+
+        var problems = Problem.AllOf(Breaks(cut, new("items-as-written", 3)));
+
+        Assert.Equal(["link-down", "items-changed"], problems.Select(problem => problem.Cause.Id));
+        Assert.Equal("Region us refuses locks and other decisions. Region us is cut off from region eu.", problems[0].What);
+        Assert.Equal(["no-majority", "region-behind", "region-behind"], problems[0].Effects.Select(effect => effect.Id));
+        Assert.Contains("Changes of eu that us has not confirmed: 7", problems[0].Means[^1], StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"\bn\d", string.Concat([.. problems[0].Means, .. problems[0].Remedy]));
+    }
+
+    [Fact]
+    public void A_region_that_does_not_answer_may_be_cut_off()
+    {
+        var away = Change(Away(CutRegions(Healthy), "n3", isHanging: false), "n3", node => node with { Region = "us" });
+
+        Assert.StartsWith("Region us is down or cut off", Problem.AllOf(away)[0].What, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(30, "The fullest uses 0 %.")]
+    [InlineData(3600, "At this rate, n1 gets there in about 11 h.")]
+    public void The_finding_about_a_member_that_is_away_says_what_waits_for_it(int awaySeconds, string forecast)
+    {
+        var means = Assert.Single(Check.CheckInvariants(Keeps(noteMegabytes: 20, awaySeconds))).Means;
+
+        Assert.Matches("20 MiB of missed changes and 10 MiB of hints, .* about 20 MiB of notes .* 75 % of its memory", means);
+        Assert.EndsWith(forecast, means, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_large_backlog_is_an_effect_of_the_member_that_is_away()
+    {
+        var problem = Assert.Single(Problem.AllOf(Keeps(noteMegabytes: 120, awaySeconds: 3600)));
+
+        Assert.Equal(["node-down", "backlog-large"], problem.Findings.Select(finding => finding.Id));
+        Assert.Equal("The backlog for n3 takes 150 MiB on n1, 15 % of its memory.", problem.Means[^1]);
+    }
+
+    [Fact]
+    public void A_slow_node_and_a_full_one_are_named()
+    {
+        var full = Self(Healthy, "n3", self => self with { Disk = self.Disk with { Trouble = "No space left.", FreeBytes = 0 } });
+
+        var problems = Problem.AllOf(Serves(full, "n2", new() { SlowWriteMs = 1500 }));
+
+        Assert.Equal(
+            ["n2 is slow: a write to its disk takes 1.5 s.", "n3 cannot write to its disk, which is full. No space left."],
+            problems.Select(problem => problem.What));
+    }
+
+    [Fact]
+    public void A_primary_without_a_disk_counts_as_away()
+    {
+        var full = Self(Voting, "n2", self => self with { Disk = self.Disk with { Trouble = "It is full." } });
+
+        Assert.Equal(["disk-fails"], Ids(full));
+        Assert.Equal(["node-down", "too-few-voters", "disk-fails"], Ids(Away(full, "n3", isHanging: false)));
+    }
 
     [Fact]
     public void Decisions_need_only_a_majority_of_voters()
@@ -130,20 +207,15 @@ public sealed class CheckTests
     [Fact]
     public void Regions_that_are_cut_off_get_one_finding_for_each_home()
     {
-        var nodes = Voting.Nodes.Select(node => node with
-        {
-            Region = node.Name == "n3" ? "us" : "eu",
-            Peers = [.. node.Peers.Select(peer => peer with { Reachable = node.Name != "n3" && peer.Name != "n3" })],
-        });
-        var cut = Voting with { Nodes = [.. nodes], Types = [new("sets") { Home = "eu" }, new("redis") { Home = "us" }] };
+        var cut = CutRegions(Voting) with { Types = [new("sets") { Home = "eu" }, new("redis") { Home = "us" }] };
 
         Assert.Collection(
             Said(cut),
-            eu => Assert.Matches(@"on n3 for .* of sets \(home region eu\).* Repair the network to n1 and n2\.", eu),
-            us => Assert.Matches(@"on n1 and n2 for .* of redis \(home region us\).* Repair the network to n3\.", us));
+            eu => Assert.Matches(@"in region us for .* of sets \(home region eu\).* Repair the network to region eu\.", eu),
+            us => Assert.Matches(@"in region eu for .* of redis \(home region us\).* Repair the network to region us\.", us));
         Assert.All(Said(cut), text => Assert.DoesNotContain("Start", text, StringComparison.Ordinal));
         Assert.Contains(
-            "Start n1, or repair the network. Repair the network to n2.",
+            "Start n1, or repair the network. Repair the network to region eu.",
             Said(Change(Away(cut, "n1", isHanging: false), "n1", node => node with { Region = "eu" })).First(), StringComparison.Ordinal);
 
         static IEnumerable<string> Said(ClusterSnapshot snapshot) => Check.CheckInvariants(snapshot)
@@ -160,7 +232,7 @@ public sealed class CheckTests
 
         var finding = Check.CheckInvariants(Voting with { Nodes = [.. nodes] }).Single(finding => finding.Id == "too-few-voters");
 
-        Assert.StartsWith("Repair the network to n1. ", finding.Remedy[0], StringComparison.Ordinal);
+        Assert.Equal("Repair the network to n1.", finding.Remedy[0]);
     }
 
     [Fact]
@@ -289,6 +361,32 @@ public sealed class CheckTests
 
         Assert.Equal((id, "Running outside the ring: n3. To add one again: gossip cluster join n3"), (finding.Id, finding.Remedy[0]));
     }
+
+    /// <summary>n3 is the region us, and reaches no other node.</summary>
+    private static ClusterSnapshot CutRegions(ClusterSnapshot snapshot) => snapshot with
+    {
+        Nodes =
+        [
+            .. snapshot.Nodes.Select(node => node with
+            {
+                Region = node.Name == "n3" ? "us" : "eu",
+                Peers = [.. node.Peers.Select(peer => peer with { Reachable = node.Name != "n3" && peer.Name != "n3" })],
+            }),
+        ],
+    };
+
+    /// <summary>n3 is down. n1 uses 200 of 1,000 MiB, and keeps logs, hints and notes for it.</summary>
+    private static ClusterSnapshot Keeps(int noteMegabytes, int awaySeconds) =>
+        Change(Away(Healthy, "n3", isHanging: false), "n1", node => node with
+        {
+            Self = Well with { HintBytesMax = 512 << 20 },
+            Peers = [new("n2"), new("n3", Reachable: false) { Load = new(1000 * awaySeconds) }],
+            Service = new() { Memory = new(200 << 20, 1000 << 20) },
+            Replicas = new() { LogBytes = 20 << 20, Hints = new(Bytes: 10 << 20), UnsettledBytes = noteMegabytes << 20 },
+        });
+
+    private static ClusterSnapshot Serves(ClusterSnapshot snapshot, string name, ServiceAnswer service) =>
+        Change(snapshot, name, node => node with { Service = service });
 
     private static ClusterSnapshot CannotVote(ClusterSnapshot snapshot, string name) =>
         Replicas(snapshot, name, replicas => replicas with { NonVoters = [(3, 1)] });

@@ -68,6 +68,8 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         await page.PressAsync("Cut region eu:west");
         await page.PressAsync("Start writes");
         await page.ShowsAsync("#region-table", @"eu:west\s+us\s+down\s+[1-9].*us\s+eu:west\s+down\s+[1-9]");
+        await page.ShowsAsync(".at-risk h1", @"^Region us refuses locks and other decisions\..*eu:west is cut off from region us\.");
+        await page.ShowsAsync("#findings article:first-of-type h3", @"^Region us refuses locks.*cut off from region us\.$");
         await page.InspectAsync("regions");
 
         await page.PressAsync("Stop the writes");
@@ -196,7 +198,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
             Lags = [new(names[index * 7 % 11], 3, index, 3000 * index)],
             Traffic = [.. Enumerable.Range(1, 360).Select(step => new TrafficSample(10 * step) { ReadsPerSecond = 1000 + (20 * index) + (step % 9) })],
         }))], [], default);
-        var verdict = Verdict.Of(nodes, node.Cluster.State.Ring, [3]);
+        var verdict = Verdict.Of(nodes, node.Cluster.State.Ring, [new("sets")]);
         var whole = Answer.Serialize(new { verdict.State, verdict.Statements, Node = "a", RingVersion = "1", Nodes = nodes });
         var latest = nodes.Select(one => one with { Report = one.Report! with { Traffic = [one.Report.Traffic[^1]] } });
         var recent = Answer.Serialize(new { verdict.State, verdict.Statements, Node = "a", RingVersion = "1", Nodes = latest });
@@ -299,7 +301,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
     private static Task ReportAsync(DashboardPage page, MemoryNode node, NodeReport report, Dictionary<string, string>? headers = null)
     {
         var nodes = NodeOverview.Compare([new(report.Node, report)], [], default);
-        var verdict = Verdict.Of(nodes, node.Cluster.State.Ring, [4]);
+        var verdict = Verdict.Of(nodes, node.Cluster.State.Ring, [new("sets", NVal: 4)]);
         var overview = Answer.Serialize(new { verdict.State, verdict.Health, verdict.Statements, report.Node, Nodes = nodes });
         return page.Page.RouteAsync("**/cluster/overview*", route => route.FulfillAsync(new() { BodyBytes = overview, Headers = headers }));
     }
@@ -332,7 +334,8 @@ public sealed class DashboardSpec(Application application) : ClusterTest
 
         // Usually n3 lacks the most. On a busy machine, it can write more than the two nodes that wait for each other.
         await page.ShowsAsync(".at-risk h1",
-            @"^All reads and writes are served\. n3 is cut off from n1 and n2\. n\d is up to [\d,]{3,} changes behind");
+            @"^n3 refuses locks and other decisions\. Other requests are served\. n3 is cut off from n1 and n2\. "
+            + @"n\d is up to [\d,]{3,} changes behind");
 
         // Otherwise both sides could count to the same number.
         using var first = new Client.GossipClusterClient($"http://127.0.0.1:{port}");
@@ -352,7 +355,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         await page.InspectAsync("key");
         await page.FollowAsync("Overview");
         await page.ShowsAsync("#findings", "n3 does not reach n1");
-        await page.ShowsAsync("#state", "^Served, but at risk.*Writes to n3 get 1 of 3 copies. Writes to n1 and n2 get 2 of 3 copies");
+        await page.ShowsAsync("#state", "^Partly served.*Writes to n3 get 1 of 3 copies. Writes to n1 and n2 get 2 of 3 copies");
         await page.ShowsAsync("#node-table", @"n1\s+Up.*n3\s+Cut off");
         await page.InspectAsync("cut");
         await page.FollowAsync("Ring");

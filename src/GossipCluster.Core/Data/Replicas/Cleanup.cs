@@ -26,6 +26,9 @@ internal sealed class Cleanup(
 
     public int NoteCount => queues.NoteCount;
 
+    /// <inheritdoc cref="CleanupQueues.UnsettledBytes"/>
+    public long UnsettledBytes => queues.UnsettledBytes;
+
     /// <summary>True if keys have expired and wait until the members agree on that.</summary>
     public bool HasEnded => !queues.Ended.IsEmpty;
 
@@ -42,6 +45,7 @@ internal sealed class Cleanup(
     /// <returns>How many keys it looked at.</returns>
     public int FindExpired(int keysMax)
     {
+        queues.NoteSettled(settled.UpTo);
         if (AreQueuesAhead) return 0;
         var (now, count) = (time(), 0);
         writes.Commands.ForgetIdle(now);

@@ -5,8 +5,14 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>The keys that <see cref="Cleanup"/> must look at. Every edit of a key passes through here.</summary>
 internal sealed class CleanupQueues
 {
+    // The dot and the lengths of an item, and the entry of a key that only its notes keep.
+    private const int ItemBytes = 8;
+    private const int KeyBytes = 150;
+
     private readonly HashSet<Key> _withNotes = [];
     private readonly Queue<Key> _notesToCheck = new();
+    private long _settledUpTo;
+    private long _bytesSinceSettling;
 
     /// <summary>By the earliest time at which the key may end. It may have been renewed since.</summary>
     public ExpiryQueue Expiring { get; } = new();
@@ -17,6 +23,9 @@ internal sealed class CleanupQueues
     /// <summary>How many keys may have notes about removes or repeated writes.</summary>
     public int NoteCount => _notesToCheck.Count;
 
+    /// <summary>An estimate of the memory that notes and increments with ids take until their writes are settled.</summary>
+    public long UnsettledBytes => _bytesSinceSettling + ((long)NoteCount * KeyBytes);
+
     public Key FirstWithNotes => _notesToCheck.Peek();
 
     /// <summary>When the newest id of a write in the items was made, in milliseconds since 1970 UTC.</summary>
@@ -25,6 +34,13 @@ internal sealed class CleanupQueues
     public void AddWithNotes(Key key)
     {
         if (_withNotes.Add(key)) _notesToCheck.Enqueue(key);
+    }
+
+    /// <summary>Counts anew if more writes are settled than at the last call. That does not happen while a member is away.</summary>
+    public void NoteSettled(long upTo)
+    {
+        if (upTo > _settledUpTo) _bytesSinceSettling = 0;
+        _settledUpTo = upTo;
     }
 
     public void RemoveFirstWithNotes() => _withNotes.Remove(_notesToCheck.Dequeue());
@@ -40,6 +56,8 @@ internal sealed class CleanupQueues
             if (ItemPath.IsAboutRemoves(path) || ItemPath.IsNote(path, payload)) AddWithNotes(key);
             if (ResetNote.Is(path, payload)) continue;
             var ids = path[1] == ItemPath.Removed ? payload[1..] : WriteId.Of(path, payload);
+            if (!ids.IsEmpty && (path[1] == ItemPath.Removed || path[ItemPath.LastNodeOf(path, out _)] == ItemPath.Write))
+                _bytesSinceSettling += path.Length + edit.Payload.Length + ItemBytes;
             for (; !ids.IsEmpty; ids = ids[WriteId.ByteCount..]) LastMadeAt = Math.Max(LastMadeAt, WriteId.MadeAtOf(ids));
         }
 
@@ -51,6 +69,7 @@ internal sealed class CleanupQueues
 
     public void Clear()
     {
+        _bytesSinceSettling = 0;
         _withNotes.Clear();
         _notesToCheck.Clear();
         Expiring.Clear();

@@ -111,6 +111,7 @@ internal sealed class Divergence(
             Bytes = replica.HeldBytes,
             LogEntries = replica.Log.EntryCount,
             LogBytes = replica.Log.DeltaBytes,
+            UnsettledBytes = replica.Cleanup.UnsettledBytes,
             HintDots = isPrimary ? 0 : clock.Count,
             HintAge = hints.AgeOf(hosted),
             TransferFrom = hosted.Protocol.Transfers.Source?.Text,

@@ -24,6 +24,9 @@ public sealed record ReplicaEntropy(int N, int Partition, bool IsPrimary, bool H
     /// <inheritdoc cref="LogEntries"/>
     public long LogBytes { get; init; }
 
+    /// <summary>An estimate of the memory that notes and ids of writes take. They are freed only if every member answers.</summary>
+    public long UnsettledBytes { get; init; }
+
     /// <summary>The number of changes that it keeps for primaries; 0 in a primary.</summary>
     public long HintDots { get; init; }
 

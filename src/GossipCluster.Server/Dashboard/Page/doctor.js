@@ -16,9 +16,9 @@ export async function show({ statements }) {
   if (reason === 'changed') render('findings', h('p', { class: 'muted' }, 'Checking…'));
   checked = { situation };
   try {
-    const { findings } = await run({ '--quick': true });
-    checked.isClean = findings.length === 0;
-    render('findings', report(findings, 'Checked'));
+    const { problems } = await run({ '--quick': true });
+    checked.isClean = problems.length === 0;
+    render('findings', report(problems, 'Checked'));
   } catch (error) {
     render('findings', h('p', {}, errorText(error)));
   }
@@ -29,12 +29,17 @@ async function run(options) {
   const response = await send('POST', 'commands/health/doctor', { body: JSON.stringify({ arguments: options }), seconds: 180 });
   const result = JSON.parse((await response.text()).trim().split('\n')[0]);
   if (!result.findings) throw new Error(result.error);
-  return result;
+
+  // Behind a load balancer, a node of an older version may answer.
+  return { problems: result.findings, ...result };
 }
 
-const report = (findings, what) => [h('p', { class: 'muted' }, `${what} at ${time(now())}.`, findings.length === 0 && ' No problems found.'), findings.map(article)];
+const report = (problems, what) =>
+  [h('p', { class: 'muted' }, `${what} at ${time(now())}.`, problems.length === 0 && ' No problems found.'), problems.map(article)];
 
-const article = ({ what, means, remedy }) => h('article', {}, h('h3', {}, what), h('p', {}, means), h('ul', {}, remedy.map(step => {
+const paragraphs = texts => [texts].flat().map(text => h('p', {}, text));
+
+const article = ({ what, means, remedy }) => h('article', {}, h('h3', {}, what), paragraphs(means), h('ul', {}, remedy.map(step => {
   const [text, ...command] = step.split(/(?<=^|: )(?=gossip )/);
   return h('li', {}, text, h('code', {}, command));
 })));
@@ -43,10 +48,10 @@ byId('check-data').onclick = async ({ target: button }) => {
   if (button.ariaDisabled) return;
   button.ariaDisabled = 'true';
   await attempt('data-findings', async () => {
-    const { nodes, findings } = await run({});
+    const { nodes, problems } = await run({});
     const checked = nodes.filter(node => node.items_checked != null).length;
     if (!checked) throw new Error('No node has checked its data. This needs the permission admin.');
-    return report(findings, `${checked} of ${nodes.length} nodes checked their data`);
+    return report(problems, `${checked} of ${nodes.length} nodes checked their data`);
   });
   button.ariaDisabled = null;
 };

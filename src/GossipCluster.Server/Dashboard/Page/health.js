@@ -11,7 +11,9 @@ export const badge = ({ health, label }) => h('span', { class: `badge ${health}`
 export function healthOf({ state, statements, health }) {
   const isServed = state === 'served' || state === 'upgrading';
   health ??= !isServed ? 'failing' : statements.every(({ id }) => ['served', 'upgrade', 'silent'].includes(id)) ? 'healthy' : 'at-risk';
-  return { health, label: { 'healthy': 'Healthy', 'at-risk': isServed ? 'Served, but at risk' : 'At risk', 'failing': 'Failing' }[health] };
+  const refuses = statements.some(({ id }) => id === 'no-decisions' || id === 'region-needed');
+  const risk = isServed ? 'Served, but at risk' : refuses ? 'Partly served' : 'At risk';
+  return { health, label: { 'healthy': 'Healthy', 'at-risk': risk, 'failing': 'Failing' }[health] };
 }
 
 /** For the name of each node: its most serious condition, and whether its copies miss new writes. */
@@ -37,6 +39,7 @@ function conditionOf({ running, has_left: hasLeft, report }, isCutOff, isBehind)
     [isCutOff, 'at-risk', 'Cut off', true],
     [report?.disk_refuses_writes, 'failing', 'Disk fails', true],
     [report?.memory_is_full, 'failing', 'Memory full'],
+    [report?.slow_write_ms != null, 'at-risk', 'Slow disk'],
     [report?.stalled, 'at-risk', 'Delayed'],
     [report?.receiving.length > 0, 'at-risk', 'Receiving data'],
     [isBehind, 'at-risk', 'Behind'],

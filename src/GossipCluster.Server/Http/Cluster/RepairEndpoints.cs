@@ -169,6 +169,7 @@ internal static class RepairEndpoints
         replica.Bytes,
         replica.LogEntries,
         replica.LogBytes,
+        replica.UnsettledBytes,
         HintDots = replica.HintDots > 0 ? replica.HintDots : (long?)null,
         HintAgeSeconds = Seconds(replica.HintAge),
         Transfer = replica.TransferFrom is { } source ? new { From = source, Keys = replica.TransferKeys } : null,

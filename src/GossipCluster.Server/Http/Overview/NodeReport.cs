@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Telemetry;
 
@@ -45,7 +46,19 @@ internal sealed record NodeReport(string Node)
 
     /// <summary>How far the other regions are behind; null if there are none.</summary>
     public IReadOnlyList<RegionReport>? Regions { get; init; }
+
+    /// <summary>The replicas of which it is a primary, but that cannot vote on decisions yet.</summary>
+    public IReadOnlyList<NonVoter> NonVoters { get; init; } = [];
+
+    /// <inheritdoc cref="DiskPace.SlowWriteMs"/>
+    public long? SlowWriteMs { get; init; }
+
+    /// <inheritdoc cref="TrafficHistory.RecentErrors"/>
+    public long? RecentErrors { get; init; }
 }
+
+/// <summary>A replica that cannot vote.</summary>
+internal sealed record NonVoter(int NVal, int Partition);
 
 /// <summary>The changes of one replica that another node has not confirmed.</summary>
 internal sealed record Lag(string Node, int NVal, int Partition, long Changes);
@@ -58,6 +71,9 @@ internal sealed record NodeOverview(string Name, NodeReport? Report)
     public bool HasLeft { get; init; }
 
     public string? Version { get; init; }
+
+    [JsonIgnore]
+    public IReadOnlyList<string> Capabilities { get; init; } = [];
 
     public string? Zone { get; init; }
 

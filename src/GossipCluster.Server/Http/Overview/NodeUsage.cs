@@ -23,12 +23,19 @@ internal sealed class NodeUsage(ISelfSource self, TimeProvider clock)
     /// <summary>The heap without its garbage, which is what decides about evictions and refusals.</summary>
     public static Usage Memory()
     {
-        // Until the first full collection, there is no estimate of the garbage.
-        var (used, limit) = HeapUse.OfProcess.Measure() is (var free, > 0 and var total)
-            ? (Math.Max(0, total - free), total)
-            : (GC.GetTotalMemory(forceFullCollection: false), GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        return new Usage(used, limit, HeapUse.OfProcess.Percent > Headroom.MemoryPercentMax);
+        var (free, total) = HeapUse.OfProcess.Measure();
+        var last = GC.GetGCMemoryInfo();
+        var hasMeasured = GC.GetGCMemoryInfo(GCKind.FullBlocking).HeapSizeBytes + GC.GetGCMemoryInfo(GCKind.Background).HeapSizeBytes > 0;
+        var heap = last.HeapSizeBytes > 0 ? last.HeapSizeBytes - last.FragmentedBytes : GC.GetTotalMemory(forceFullCollection: false);
+        var used = UsedBytes(total - free, hasMeasured, heap);
+        return new Usage(used, total > 0 ? total : last.TotalAvailableMemoryBytes, HeapUse.OfProcess.Percent > Headroom.MemoryPercentMax);
     }
+
+    /// <summary>Until the first full collection, the estimate has only the data of the shards, and not the rest of the process.</summary>
+    /// <param name="estimate">What <see cref="HeapUse"/> reports.</param>
+    /// <param name="hasMeasured">Whether a full collection has ended.</param>
+    /// <param name="heap">The heap after the last collection of any kind.</param>
+    internal static long UsedBytes(long estimate, bool hasMeasured, long heap) => Math.Max(estimate, hasMeasured ? 0 : heap);
 
     /// <summary>The file system with the data; null if it is unknown. A disk that hangs blocks one thread, and not the report.</summary>
     public async Task<Usage?> DiskAsync(CancellationToken cancel)

@@ -1,8 +1,10 @@
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
+using GossipCluster.Commands.Doctor;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Telemetry;
@@ -52,6 +54,7 @@ internal sealed class OverviewEndpoints(
             {
                 HasLeft = node.Standing == RingStanding.Left,
                 Version = node.Facts?.Version,
+                Capabilities = [.. node.Facts?.Capabilities.ToNames() ?? []],
                 Zone = string.IsNullOrEmpty(node.Member.Zone) ? null : node.Member.Zone,
                 Region = string.IsNullOrEmpty(node.Member.Region) ? null : node.Member.Region,
             };
@@ -61,7 +64,7 @@ internal sealed class OverviewEndpoints(
         var elapsed = clock.GetElapsedTime(earlier.At);
         var nodes = NodeOverview.Compare(answers, elapsed < SpeedIntervalMax ? earlier.Nodes : [], elapsed);
         if (elapsed >= SpeedIntervalMin) _earlier = new(nodes, clock.GetTimestamp());
-        var verdict = Verdict.Of(nodes, state.Ring, state.NVals);
+        var verdict = Verdict.Of(nodes, state.Ring, [.. store.Schema.Types.Where(type => !type.Properties.Retired).Select(TypeOf)]);
         return Answer.Json(new
         {
             verdict.State,
@@ -80,6 +83,12 @@ internal sealed class OverviewEndpoints(
     /// <remarks>Which nodes it reaches, which changes they lack, and its traffic in the last `history` seconds, up to an hour.</remarks>
     internal async Task<IResult> ReportAsync(HttpContext http, int history = TrafficHistory.IntervalSeconds) =>
         history is < 1 or > TrafficHistory.SecondsMax ? BadHistory : Answer.Json(await OwnReportAsync(history, http.RequestAborted));
+
+    private TypeAnswer TypeOf(BucketType type) => new(type.Name, TypeJson.Of(type.DataType).Name, type.N)
+    {
+        Regions = type.Properties.WaitsForRegions ? "all" : null,
+        Home = cluster.HomeOf(type.Name),
+    };
 
     private async Task<NodeReport> OwnReportAsync(int history, CancellationToken cancel)
     {
@@ -109,6 +118,14 @@ internal sealed class OverviewEndpoints(
             Memory = NodeUsage.Memory(),
             Disk = await disk,
             Regions = RegionReport.Of(entropy),
+            NonVoters =
+            [
+                .. from replica in replicas
+                   where replica is { IsPrimary: true, IsVoter: false }
+                   select new NonVoter(replica.N, replica.Partition),
+            ],
+            SlowWriteMs = traffic.Disk.SlowWriteMs,
+            RecentErrors = traffic.RecentErrors,
         };
     }
 

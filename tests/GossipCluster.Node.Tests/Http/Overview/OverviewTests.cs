@@ -71,7 +71,7 @@ public sealed class OverviewTests(RealCluster cluster)
         }, TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
 
         static bool HasFigures(NodeOverview node) =>
-            node.Report is { UptimeSeconds: > 0, Keys: > 0, Memory: { UsedBytes: > 0 } memory, Disk: { UsedBytes: > 0 } disk }
+            node.Report is { UptimeSeconds: > 0, Keys: > 0, Memory: { UsedBytes: > 1 << 20 } memory, Disk: { UsedBytes: > 0 } disk }
             && memory.UsedBytes < memory.LimitBytes && disk.UsedBytes < disk.LimitBytes;
     }
 

@@ -19,8 +19,45 @@ public sealed class VerdictTests
 
     [Fact]
     public void A_side_without_any_copy_of_some_keys_is_degraded() => Assert.Equal(
-        "degraded: Some keys may seem to be missing: n4 and n5 cannot reach any node that stores them. n4 and n5 are cut off from n1, n2 and n3.",
+        "degraded: Some keys may seem to be missing: n4 and n5 cannot reach any node that stores them. "
+            + "n1, n2, n3 and 2 more refuse locks and other decisions for some keys. n4 and n5 are cut off from n1, n2 and n3.",
         Judge(Nodes(report => report with { Reaches = report.Node is "n4" or "n5" ? Names[3..] : Names[..3] })));
+
+    [Fact]
+    public void A_region_that_refuses_locks_comes_first_and_its_cut_has_the_names_of_regions() => Assert.Equal(
+        "degraded: Region us refuses locks and other decisions. Other requests are served. Region us is cut off from region eu.",
+        Judge(CutRegions(failures: 0)));
+
+    [Fact]
+    public void A_home_that_does_not_answer_is_named_as_a_region()
+    {
+        var nodes = CutRegions(failures: 0).Select(node => node.Region == "eu" ? node with { Report = null, Running = false } : node);
+
+        Assert.Equal(
+            "degraded: Region us refuses locks and other decisions. Other requests are served. Region eu does not answer.",
+            Judge([.. nodes]));
+    }
+
+    [Theory]
+    [InlineData(0, "at-risk")]
+    [InlineData(4, "at-risk")]
+    [InlineData(400, "failing")]
+    public void A_few_refused_commands_do_not_change_the_colour_of_a_cut(int failures, string health) =>
+        Assert.Equal(health, VerdictOf(CutRegions(failures)).Health);
+
+    [Fact]
+    public void Failures_from_before_a_heal_do_not_count() => Assert.Equal(
+        Served, Judge(Nodes(report => report with { Traffic = [new(0) { WritesPerSecond = 9, ErrorsPerSecond = 9 }], RecentErrors = 0 })));
+
+    [Fact]
+    public void Primaries_that_cannot_vote_yet_refuse_locks() => Assert.StartsWith(
+        "degraded: n1, n2, n3 and 2 more refuse locks and other decisions for some keys.",
+        Judge(Nodes(report => report with { NonVoters = [new(3, 7)] })), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_slow_disk_degrades_the_state() => Assert.Equal(
+        "degraded: Writes to n2 are delayed by a slow disk.",
+        Judge(Nodes(report => report with { SlowWriteMs = report.Node == "n2" ? 1500 : null })));
 
     [Fact]
     public void A_change_that_several_nodes_report_counts_once_and_the_speed_gives_the_time()
@@ -50,7 +87,10 @@ public sealed class VerdictTests
     public void Full_disks_matter_when_no_node_can_write()
     {
         Assert.Equal($"{Served} n1 cannot write to disk.", Judge(Nodes(report => report with { DiskRefusesWrites = report.Node == "n1" })));
-        Assert.Equal("failing: Reads are served, but no node can write. n1, n2, n3 and 2 more cannot write to disk.", Judge(Nodes(report => report with { DiskRefusesWrites = true })));
+        Assert.Equal(
+            "failing: Reads are served, but no node can write. n1, n2, n3 and 2 more refuse locks and other decisions. "
+                + "n1, n2, n3 and 2 more cannot write to disk.",
+            Judge(Nodes(report => report with { DiskRefusesWrites = true })));
     }
 
     [Fact]
@@ -104,11 +144,12 @@ public sealed class VerdictTests
     }
 
     [Fact]
-    public void A_node_that_is_cut_off_is_a_risk_but_the_state_stays_served()
+    public void A_node_that_is_cut_off_is_a_risk_and_refuses_locks()
     {
         var verdict = VerdictOf([.. Nodes(report => report with { Reaches = report.Node == "n3" ? [] : Names[..2] }).Take(3)]);
 
-        Assert.Equal(("served", "at-risk"), (verdict.State, verdict.Health));
+        Assert.Equal(("degraded", "at-risk"), (verdict.State, verdict.Health));
+        Assert.Equal("n3 refuses locks and other decisions.", verdict.Statements[0].Text);
         Assert.Equal("Writes to n3 get 1 of 3 copies. Writes to n1 and n2 get 2 of 3 copies.", verdict.Risk);
     }
 
@@ -125,13 +166,23 @@ public sealed class VerdictTests
         var nodes = Nodes(report => report).Select(node => node with { Region = node.Name is "n4" or "n5" ? "us" : "eu" }).ToArray();
         Assert.Null(VerdictOf(nodes).Risk);
 
-        nodes[0] = nodes[0] with { Running = false, Report = null };
+        nodes = [.. nodes.Select(node => node with { Report = node.Name == "n1" ? null : node.Report! with { Reaches = Names[1..] } })];
 
         Assert.Equal("Writes to n2 and n3 get 2 of 3 copies.", VerdictOf(nodes).Risk);
     }
 
     private static Verdict VerdictOf(NodeOverview[] nodes) =>
-        Verdict.Of(nodes, Ring.Of(nodes.Select(node => new RingMember(NodeName.Of(node.Name)))), [3]);
+        Verdict.Of(nodes, RingOf(nodes), [new("sets") { Home = nodes[0].Region ?? string.Empty }]);
+
+    private static Ring RingOf(NodeOverview[] nodes) =>
+        Ring.Of(nodes.Select(node => new RingMember(NodeName.Of(node.Name)) { Region = node.Region ?? string.Empty }));
+
+    /// <summary>n4 and n5 are the region us, and reach only each other. Each node has counted some failures in 10 seconds.</summary>
+    private static NodeOverview[] CutRegions(int failures) =>
+    [
+        .. Nodes(report => report with { Reaches = report.Node is "n4" or "n5" ? Names[3..] : Names[..3], RecentErrors = failures })
+            .Select(node => node with { Region = node.Name is "n4" or "n5" ? "us" : "eu" }),
+    ];
 
     private static NodeOverview[] Nodes(Func<NodeReport, NodeReport?> change) =>
         NodeOverview.Compare([.. Names.Select(name => new NodeOverview(name, change(new NodeReport(name) { Reaches = Names })))], [], default);
