@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Commands.Catalog;
+using GossipCluster.Commands.Nodes;
 
 namespace GossipCluster.Commands.Tests;
 
@@ -67,6 +68,7 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
         "members" => new { Node = node.Name, Members = Describe("member", node), Left = Describe("left", node) },
         "types" => new { Types = new[] { new { Name = "sets", Datatype = "set", NVal = 3, Retired = false } } },
         "entropy" => node.Entropy(),
+        "plan" => new { Places = 192, Moved = 48, MovedShare = 0.25, Moves = new[] { new { From = "n3", To = "n1", Places = 48 } } },
         "leave" => new { Standing = "left" },
         "self" => new { Node = node.Name, Now = DateTimeOffset.UtcNow, Disk = new { Folder = "/data", Trouble = node.DiskTrouble } },
         "handoff" => new
@@ -82,7 +84,7 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
     private IEnumerable<object> Describe(string standing, ScriptedNode asked) =>
         from node in nodes
         where node.Standing == standing
-        select new { node.Name, node.Standing, node.Reachable, node.Http, node.Region, Self = node == asked };
+        select new { node.Name, node.Standing, node.Reachable, node.Http, node.Region, node.Removal, Self = node == asked };
 
     private sealed class Handler(ScriptedCluster cluster) : HttpMessageHandler
     {
@@ -105,6 +107,9 @@ internal sealed class ScriptedNode(int number, string standing = "member")
     public bool Reachable { get; set; } = true;
 
     public bool RefusesToken { get; init; }
+
+    /// <summary>What the other nodes plan for it.</summary>
+    public RemovalAnswer? Removal { get; init; }
 
     public bool KnowsChange { get; init; } = true;
 

@@ -82,7 +82,9 @@ internal sealed class StoreRepairs(RunningShards shards, RegionTraffic traffic) 
 
         // Some shards have not received the new ring yet, so their handoff has not started.
         if (answers.Select(answer => answer.RingVersion).Distinct().Count() > 1) return null;
-        return new HandoffState(answers[0].HasLeft, answers[0].RingVersion, answers.Sum(answer => answer.Replicas), answers.Sum(answer => answer.Keys), answers.Sum(answer => answer.Unsynced))
+        return new HandoffState(
+            answers[0].HasLeft, answers[0].RingVersion, answers.Sum(answer => answer.Replicas), answers.Sum(answer => answer.Keys),
+            answers.Sum(answer => answer.Unsynced))
         {
             Moving = answers.Sum(answer => answer.Moving),
         };

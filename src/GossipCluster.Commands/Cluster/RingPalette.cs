@@ -82,10 +82,11 @@ public static class RingPalette
         {
             if (member.Removal is not { } removal) continue;
             var plan = await run.Node.GetAsync($"/cluster/ring/plan?leave={Uri.EscapeDataString(member.Name)}", cancel);
-            removals.Add(new { node = member.Name, due_in_ms = removal.DueInMs, held_by = removal.HeldBy, sentence = removal.Sentence, plan });
+            var sentence = removal.Sentence;
+            removals.Add(new { node = member.Name, due_in_ms = removal.DueInMs, held_by = removal.HeldBy, sentence, plan });
             if (run.IsJson) continue;
 
-            run.Output.Line(removal.Sentence);
+            run.Output.Line(sentence);
             if (removal.HeldBy is null) ShowMoves(run, plan);
         }
 

@@ -28,9 +28,6 @@ internal sealed record Member(string Name, bool Reachable = true, bool Self = fa
     /// <summary>Null unless it is unreachable, in the region of the answering node, and <c>remove-dead-after</c> is set.</summary>
     public RemovalAnswer? Removal { get; init; }
 
-    /// <summary>True if the cluster removed it by itself.</summary>
-    public bool RemovedAsDead { get; init; }
-
     /// <summary>Its HTTP address; null if it has not reported one.</summary>
     public string? Http { get; init; }
 

@@ -28,6 +28,10 @@ public sealed class CheckTests
         ("link-down", "region-needed", "Writes to orders fail in region eu",
             Lags(CutRegions(Healthy), new RegionPair("eu", "us", Reachable: false, 0, 0, 0))
                 with { Types = [new("orders", NVal: 1, Regions: "all")] }),
+        ("node-down", "removal-planned", "It goes soon.",
+            Plans(Away(Healthy, "n3", isHanging: false), "n1", new(5, null, "It goes soon."))),
+        ("node-down", "removal-held", "It stays.",
+            Plans(Plans(Away(Healthy, "n3", isHanging: false), "n1", new(5, null, "It goes.")), "n2", new(0, "handoff", "It stays."))),
         ("not-ready", "none-ready", "No node is ready",
             Names.Aggregate(Healthy, (all, name) => Self(all, name, self => self with { Ready = false }))),
         ("memory-short", "writes-refused", "n2 refuses writes", Serves(Healthy, "n2", new() { MemoryIsFull = true })),
@@ -387,6 +391,12 @@ public sealed class CheckTests
 
     private static ClusterSnapshot Serves(ClusterSnapshot snapshot, string name, ServiceAnswer service) =>
         Change(snapshot, name, node => node with { Service = service });
+
+    private static ClusterSnapshot Plans(ClusterSnapshot snapshot, string name, RemovalAnswer plan) =>
+        Change(snapshot, name, node => node with
+        {
+            Peers = [.. node.Peers.Select(peer => peer.Reachable ? peer : peer with { Removal = plan })],
+        });
 
     private static ClusterSnapshot CannotVote(ClusterSnapshot snapshot, string name) =>
         Replicas(snapshot, name, replicas => replicas with { NonVoters = [(3, 1)] });

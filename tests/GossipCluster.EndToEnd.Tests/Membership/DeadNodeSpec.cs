@@ -36,7 +36,10 @@ public sealed class DeadNodeSpec : ClusterTest
 
         // Three members are the fewest for three copies.
         await cluster[2].KillAsync();
-        await WaitForOutputAsync(cluster[0], ["ring", "plan", "--dead"], "does not remove n3 by itself, because too few members");
+        await WaitUntilHeldAsync(async cancel => (await GossipCli.RunAsync(cluster[0], ["ring", "plan", "--dead"], cancel)).Output);
+        await WaitUntilHeldAsync(async cancel => (await GossipCli.RunAsync(cluster[0], ["doctor", "--output", "json"], cancel)).Output);
+        await WaitUntilHeldAsync(async cancel =>
+            (await Healing.GetAsync(cluster[0], "/cluster/overview", cancel)).GetProperty("statements").GetRawText());
 
         // The first node returns with its old disk.
         await cluster[2].RestartAsync();
@@ -49,11 +52,11 @@ public sealed class DeadNodeSpec : ClusterTest
         await Healing.AssertCountersAsync(first, Counters, 2, Cancel);
     }
 
-    private static Task WaitForOutputAsync(ClusterNode node, string[] command, string expected) => Eventually.TrueAsync(
+    private static Task WaitUntilHeldAsync(Func<CancellationToken, Task<string>> read) => Eventually.TrueAsync(
         async cancel =>
         {
-            var result = await GossipCli.RunAsync(node, command, cancel);
-            return result.Output.Contains(expected, StringComparison.Ordinal) ? null : result.Output + result.Error;
+            var text = await read(cancel);
+            return text.Contains("does not remove n3 by itself, because too few members", StringComparison.Ordinal) ? null : text;
         },
         Patience,
         Cancel);

@@ -85,7 +85,8 @@ public sealed class FullLogSpec : MultiNodeSpec
         Assert.True(await IsFullAsync());
         await full.KillAsync();
         await Operator.WaitSettledAsync([cluster[0], cluster[1]], 2, Patience, Cancel);
-        foreach (var (key, text) in written) Assert.Equal(text, (await cluster[0].Client.Registers.ReadAsync(Bucket, key, cancel: Cancel)).Value);
+        foreach (var (key, text) in written)
+            Assert.Equal(text, (await cluster[0].Client.Registers.ReadAsync(Bucket, key, cancel: Cancel)).Value);
 
         async Task<bool> IsFullAsync() => (await Healing.GetAsync(full, "/cluster/self", Cancel))
             .GetProperty("disk").GetProperty("trouble").GetString()!.Contains("full", StringComparison.Ordinal);
@@ -93,7 +94,8 @@ public sealed class FullLogSpec : MultiNodeSpec
         async Task<string?> LeaveAsync(CancellationToken cancel)
         {
             var leave = await GossipCli.RunAsync(cluster[asked], ["cluster", "leave", full.Name, "--timeout", "30s"], cancel);
-            return leave.ExitCode == 0 && leave.Error.Contains("All data is where it belongs", StringComparison.Ordinal) ? null : leave.Error;
+            var hasHandedOff = leave.Error.Contains("All data is where it belongs", StringComparison.Ordinal);
+            return leave.ExitCode == 0 && hasHandedOff ? null : leave.Error;
         }
     }
 

@@ -12,7 +12,7 @@ public enum RingStanding : byte
     /// <summary>The node is in the ring and holds its share of the data.</summary>
     Member = 1,
 
-    /// <summary>The node was removed. The entry is kept, because a missing entry could also mean that this node has not received it yet.</summary>
+    /// <summary>The node was removed. The entry is kept, because a missing entry could also mean that it has not arrived yet.</summary>
     Left = 2,
 }
 

@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Text.Json;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Node.Http.Messages;
@@ -128,13 +126,6 @@ internal static class ClusterEndpoints
 
     private static string? RegionOf(RingMember member) => member.Region.Length == 0 ? null : member.Region;
 
-    private static object Describe(RemovalPlan plan) => new
-    {
-        DueInMs = (long)plan.DueIn.TotalMilliseconds,
-        HeldBy = plan.Hold is { } hold ? JsonNamingPolicy.KebabCaseLower.ConvertName(hold.Guard.ToString()) : null,
-        plan.Sentence,
-    };
-
     private static object Describe(NodeState node, NodeName self) => new
     {
         Name = node.Member.Name.Text,
@@ -151,7 +142,7 @@ internal static class ClusterEndpoints
         Capabilities = node.Facts?.Capabilities.ToNames(),
         Load = node.Load is { } load ? new { Cores = Math.Round(load.Cores, 3), load.Keys, load.Entropy, load.Hints, AgeMs = (long)node.LoadAge.TotalMilliseconds } : null,
         RemovedAsDead = node.WasDead ? true : (bool?)null,
-        Removal = node.Removal is { } plan ? Describe(plan) : null,
+        Removal = PlannedRemoval.Of(node),
         Akka = new { Status = node.Akka ?? "absent", Reachable = node.Akka is not null && !node.IsUnreachableInAkka },
     };
 }

@@ -55,6 +55,9 @@ internal sealed record NodeReport(string Node)
 
     /// <inheritdoc cref="TrafficHistory.RecentErrors"/>
     public long? RecentErrors { get; init; }
+
+    /// <summary>Its plans for the unreachable members of its region; null if it has none.</summary>
+    public IReadOnlyList<PlannedRemoval>? Removals { get; init; }
 }
 
 /// <summary>A replica that cannot vote.</summary>

@@ -118,6 +118,7 @@ internal sealed class OverviewEndpoints(
             Memory = NodeUsage.Memory(),
             Disk = await disk,
             Regions = RegionReport.Of(entropy),
+            Removals = PlannedRemoval.AllOf(cluster.State),
             NonVoters =
             [
                 .. from replica in replicas

@@ -34,10 +34,16 @@ internal static class ReportedCluster
         return snapshot with
         {
             Self = SelfOf(report),
-            Peers = [.. peers.Select(peer => reached.Contains(peer.Name) ? peer : peer with { Reachable = false })],
+            Peers = [.. peers.Select(peer => reached.Contains(peer.Name) ? peer : Unreachable(peer, report))],
             Replicas = ReplicasOf(report),
             Service = ServiceOf(report),
         };
+    }
+
+    private static Member Unreachable(Member peer, NodeReport report)
+    {
+        var plan = report.Removals?.FirstOrDefault(plan => plan.Node == peer.Name);
+        return peer with { Reachable = false, Removal = plan is null ? null : new RemovalAnswer(plan.DueInMs, plan.HeldBy, plan.Sentence) };
     }
 
     private static SelfAnswer SelfOf(NodeReport report) => new()

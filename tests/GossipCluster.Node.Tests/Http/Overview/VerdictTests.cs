@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Overview;
 
 namespace GossipCluster.Node.Tests.Http.Overview;
@@ -12,6 +13,18 @@ public sealed class VerdictTests
     [Fact]
     public void A_node_that_is_down_does_not_change_the_state() =>
         Assert.Equal($"{Served} n5 does not answer.", Judge(Nodes(report => report.Node == "n5" ? null : report with { Reaches = Names[..4] })));
+
+    [Fact]
+    public void The_removal_that_the_majority_plans_is_announced_and_the_plans_of_a_minority_are_not()
+    {
+        var nodes = Nodes(report => report.Node == "n5"
+            ? report with { Reaches = [], Removals = [.. Names[..4].Select(name => new PlannedRemoval(name, 0, "minority", "It stays."))] }
+            : report with { Reaches = Names[..4], Removals = [new("n5", 5_000, null, "n5 goes in 5 s.")] });
+
+        var statement = Assert.Single(VerdictOf(nodes).Statements, one => one.Id.StartsWith("removal", StringComparison.Ordinal));
+
+        Assert.Equal(("removal-planned", "n5 goes in 5 s."), (statement.Id, statement.Text));
+    }
 
     [Fact]
     public void A_node_that_others_reach_is_not_down() =>
