@@ -60,6 +60,15 @@ public sealed class ClusterDirectory : ISchema
     /// <inheritdoc cref="Core.Shards.Hosting.ShardView.HasOtherSeeds"/>
     internal bool HasOtherSeeds { get; set; }
 
+    /// <summary><see cref="Table"/> and <see cref="View"/> of the same moment.</summary>
+    internal (MetadataTable Table, ClusterView View) TableAndView => _state is var state ? (state.Table, state.View) : default;
+
+    /// <summary>What the storage reported last.</summary>
+    internal bool DiskTakesWrites { get; set; } = true;
+
+    /// <summary>The entries of <see cref="Table"/> that may not be on disk: see <see cref="StagedTable.UseUnwritten"/>.</summary>
+    internal ImmutableArray<MetadataEntry> Unwritten { get; set; } = [];
+
     internal ConcurrentDictionary<IActorRef, MembershipProtocol.Subscribe> Subscriptions { get; } = [];
 
     /// <inheritdoc/>

@@ -30,7 +30,8 @@ internal static class ClusterEndpoints
     /// <summary>List the members</summary>
     /// <remarks>
     /// The members of the ring and the nodes that have left it, as this node sees them. `reachable` says whether this node can connect to the member. `akka` is the state in
-    /// Akka.Cluster, on which the data does not depend.
+    /// Akka.Cluster, on which the data does not depend. With `remove-dead-after`, `removal` says when the cluster removes an unreachable
+    /// member, or which guard holds that back.
     /// </remarks>
     internal static IResult Members(ICluster cluster)
     {
@@ -140,6 +141,8 @@ internal static class ClusterEndpoints
         node.Facts?.Incarnation,
         Capabilities = node.Facts?.Capabilities.ToNames(),
         Load = node.Load is { } load ? new { Cores = Math.Round(load.Cores, 3), load.Keys, load.Entropy, load.Hints, AgeMs = (long)node.LoadAge.TotalMilliseconds } : null,
+        RemovedAsDead = node.WasDead ? true : (bool?)null,
+        Removal = PlannedRemoval.Of(node),
         Akka = new { Status = node.Akka ?? "absent", Reachable = node.Akka is not null && !node.IsUnreachableInAkka },
     };
 }
