@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Replication;
@@ -8,6 +9,8 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>Limits sell free stock with a majority, while a census cannot end (docs/design.md#0037).</summary>
 public sealed class LimitMajorityTests
 {
+    public const DecidingMutant MutantOfVoters = DecidingMutant.TieMovesWithRing;
+
     private const long Stock = 600;
 
     [Fact]
@@ -92,6 +95,41 @@ public sealed class LimitMajorityTests
         s.Restart(s.A);
 
         Assert.Equal(sellsTwice, Take(s, s.A, 10).IsAcknowledged);
+    }
+
+    [Fact]
+    public void Of_two_equal_regions_that_are_cut_apart_the_home_sells_a_new_limit()
+    {
+        var s = InTwoRegionsCutApart(DecidingMutant.None);
+
+        Assert.Equal(OperationProblem.LimitReached, Take(s, s.Member(4), 1).Problem);
+        Assert.True(Take(s, s.A, Stock).IsAcknowledged);
+        Assert.Equal(OperationProblem.LimitReached, Take(s, s.B, 1).Problem);
+    }
+
+    [Theory]
+    [InlineData(DecidingMutant.None, false)]
+    [InlineData(MutantOfVoters, true)]
+    public void A_home_that_moves_on_one_side_of_a_cut_does_not_sell_the_same_stock(DecidingMutant mutant, bool sellsTwice)
+    {
+        var s = InTwoRegionsCutApart(mutant);
+        Assert.True(Take(s, s.A, Stock).IsAcknowledged);
+
+        // Every second ring moves the default home.
+        s.World.AddRing(s.World.Rings[0].WithWeight(s.A.Name, 101));
+        s.World.AddRing(s.World.Rings[1].WithWeight(s.A.Name, 102));
+        foreach (var node in s.World.Nodes.Where(node => s.World.RegionOf(node.Name) == 1)) node.See(2);
+        s.Wait(3);
+
+        Assert.Equal(sellsTwice, Take(s, s.Member(4), Stock).IsAcknowledged);
+    }
+
+    private static Story InTwoRegionsCutApart(DecidingMutant mutant)
+    {
+        var s = new Story(mutant, plan => Story.TwoRegions(plan) with { HasLimits = true });
+        s.World.CutRegion(1);
+        s.Wait(.1);
+        return s;
     }
 
     /// <summary>A has sold one, and has the rights to 100 more.</summary>

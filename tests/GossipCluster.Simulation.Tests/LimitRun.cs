@@ -126,7 +126,7 @@ internal sealed class LimitRun : ISeededRun
                 foreach (var each in _world.Nodes) each.Run(0, protocol => protocol.Settling.StartRound());
                 break;
             case 9:
-                if (_random.Next(3) == 0) _world.UpgradeVoters();
+                if (_random.Next(3) == 0) _world.SetOlderVoters(false);
                 foreach (var each in _world.Nodes) each.See(_world.Rings.Count - 1);
                 break;
             case > 9:

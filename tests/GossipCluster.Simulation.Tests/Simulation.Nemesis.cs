@@ -4,10 +4,10 @@ namespace GossipCluster.Simulation.Tests;
 
 internal sealed partial class Simulation
 {
-    private bool _hasUpgradedVoters;
+    private bool? _hasOlderVoters;
 
     /// <summary>True while a member has a version without lists of voters.</summary>
-    public bool HasOlderVoters => Plan.HasOlderVoters && !_hasUpgradedVoters;
+    public bool HasOlderVoters => _hasOlderVoters ?? Plan.HasOlderVoters;
 
     private int _restores;
     private int _ringChanges;
@@ -145,12 +145,12 @@ internal sealed partial class Simulation
         Lost.ReplaceDisk(node, new SimDisk(Plan.Partitions));
     }
 
-    /// <summary>The last older node is upgraded. Each node learns that a little later.</summary>
-    public void UpgradeVoters()
+    /// <summary>An older node has come, or the last one is upgraded. Each node learns that a little later.</summary>
+    public void SetOlderVoters(bool areThere)
     {
-        if (!HasOlderVoters) return;
-        Trace("all nodes keep lists of voters");
-        _hasUpgradedVoters = true;
+        if (HasOlderVoters == areThere) return;
+        Trace(areThere ? "a node keeps no lists of voters" : "all nodes keep lists of voters");
+        _hasOlderVoters = areThere;
         foreach (var node in _nodes) After(Delay(200), () => node.See(node.View));
     }
 

@@ -92,6 +92,9 @@ public enum DecidingMutant
 
     /// <summary>A new primary votes without the plain writes of a ring that had no list.</summary>
     UnsyncedVoterVotes,
+
+    /// <summary>The home that breaks ties for limits moves without a new list.</summary>
+    TieMovesWithRing,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules

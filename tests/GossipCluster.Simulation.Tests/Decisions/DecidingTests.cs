@@ -14,7 +14,10 @@ public sealed class DecidingTests
     };
 
     public static TheoryData<DecidingMutant> Mutants =>
-        [.. Enum.GetValues<DecidingMutant>().Skip(1).Except(StoryTests.All.Keys).Except(SuccessionTests.Stories.Keys)];
+    [
+        .. Enum.GetValues<DecidingMutant>().Skip(1)
+            .Except([.. StoryTests.All.Keys, .. SuccessionTests.Stories.Keys, LimitMajorityTests.MutantOfVoters]),
+    ];
 
     [Fact]
     public void Decisions_are_linearizable_through_all_faults() =>

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
@@ -24,6 +25,8 @@ internal sealed class SimVoterRules(DecidingMutant mutant, SimDisk ownDisk) : Vo
 
     public override bool TrustsDisk(bool isFellowAway) =>
         (base.TrustsDisk(isFellowAway) && !ownDisk.IsKnownAsOldCopy) || mutant == DecidingMutant.RestartWithoutRecovery;
+
+    public override ulong HashOfHomes(ShardView view) => mutant == DecidingMutant.TieMovesWithRing ? 0 : base.HashOfHomes(view);
 
     public override bool HasPlainWrites(bool hasSynced) => base.HasPlainWrites(hasSynced) || mutant == DecidingMutant.UnsyncedVoterVotes;
 }

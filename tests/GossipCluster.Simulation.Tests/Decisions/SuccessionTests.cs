@@ -173,6 +173,24 @@ public sealed class SuccessionTests
     }
 
     [Fact]
+    public void An_older_node_ends_the_lists_and_its_upgrade_begins_new_ones()
+    {
+        var s = new Story(change: Story.SixMembers);
+        s.Run(s.A, "INCR");
+
+        s.World.SetOlderVoters(true);
+        s.Prefer(Others(s), s.World.Nodes);
+        s.Wait(5);
+        Assert.Equal("2", s.Run(s.A, "INCR").Text);
+        Assert.All(s.World.Nodes, node => Assert.Empty(node.ReplicaOf(0).Voters.Groups[0].List.Voters));
+
+        s.World.SetOlderVoters(false);
+        s.Wait(1);
+        Assert.Equal("3", s.Run(s.A, "INCR").Text);
+        Assert.True(s.Member(3).ReplicaOf(0).Voters.Groups[0].List.Consists([.. Others(s).Select(node => node.Name)]));
+    }
+
+    [Fact]
     public void A_proposer_with_a_slow_disk_leaves_the_decisions_to_the_next_voter()
     {
         var s = new Story();

@@ -24,14 +24,23 @@ public static class HomeMetadata
     }
 
     /// <summary>Why a home cannot move now; null if it can.</summary>
-    public static MetadataError? RefuseMove(this Ring ring, Func<NodeName, bool> isReachable)
+    /// <param name="ring">The ring.</param>
+    /// <param name="isReachable">Whether this node reaches a member.</param>
+    /// <param name="nVals">The n_vals in use. Null beside older nodes, which need every member.</param>
+    public static MetadataError? RefuseMove(this Ring ring, Func<NodeName, bool> isReachable, IEnumerable<int>? nVals = null)
     {
         ArgumentNullException.ThrowIfNull(ring);
+        if (nVals?.All(n => HasMajorities(ring, n, isReachable)) == true) return null;
+
         var away = ring.Members.Select(member => member.Name).Where(name => !isReachable(name)).ToList();
         return away.Count == 0 ? null : new MetadataError.Region(
-            $"A home cannot move while members are unreachable: {string.Join(", ", away)}. All decisions would pause until they are back. "
+            $"A home cannot move while members are unreachable: {string.Join(", ", away)}. Decisions would pause until they are back. "
             + "If their region is lost, remove it: gossip cluster leave --region NAME. Decisions that had not left it are then lost.");
     }
+
+    private static bool HasMajorities(Ring ring, int n, Func<NodeName, bool> isReachable) => Enumerable.Range(0, ring.PartitionCount)
+        .SelectMany(partition => ring.PreferenceList(partition).Regions)
+        .All(region => 2 * region.Take(n).Count(isReachable) > Math.Min(n, region.Length));
 
     private static string RegionOf(MetadataEntry entry) => Encoding.UTF8.GetString(entry.Value.Span);
 }

@@ -18,12 +18,14 @@ internal readonly record struct Voter(NodeName Name, ulong Disk)
 /// <param name="Number">One more than that of the list before.</param>
 /// <param name="Id">A random number that votes carry; 0 for a list without voters.</param>
 /// <param name="Voters">Empty before the first list, and while the cluster has older nodes.</param>
-internal sealed record VoterList(long Number, long Id, ImmutableArray<Voter> Voters)
+/// <param name="Homes">A hash of the homes if they break ties among these voters; otherwise 0. Other homes need another list.</param>
+internal sealed record VoterList(long Number, long Id, ImmutableArray<Voter> Voters, ulong Homes = 0)
 {
     public static readonly VoterList None = new(0, 0, []);
 
     public static readonly Form<VoterList> Form = Fields(
-        Long, Long, ArrayOf(Voter.Form), (number, id, voters) => new VoterList(number, id, voters), l => (l.Number, l.Id, l.Voters));
+        Long, Long, ArrayOf(Voter.Form), Varint,
+        (number, id, voters, homes) => new VoterList(number, id, voters, homes), list => (list.Number, list.Id, list.Voters, list.Homes));
 
     public int Majority => (Voters.Length / 2) + 1;
 

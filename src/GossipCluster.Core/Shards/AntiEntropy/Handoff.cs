@@ -75,8 +75,9 @@ internal sealed class Handoff(ShardContext shard, HostedReplicas replicas) : Sha
     public override void Tick() => Continue();
 
     /// <summary>A full disk cannot store that a replica is empty. Nobody relies on the changes that wait for that disk.</summary>
-    private bool HasDataOfOthers(HostedReplica hosted) =>
-        !hosted.Protocol.IsPrimary && hosted.HoldsData && (shard.DiskTakesWrites || !hosted.Protocol.Fallback.IsDelivered);
+    /// <remarks>A voter without data counts too: its node must not stop before its successors are chosen.</remarks>
+    private bool HasDataOfOthers(HostedReplica hosted) => !hosted.Protocol.IsPrimary
+        && (shard.DiskTakesWrites ? hosted.HoldsData || hosted.Replica.Voters.Disk != 0 : !hosted.Protocol.Fallback.IsDelivered);
 
     private void Continue()
     {

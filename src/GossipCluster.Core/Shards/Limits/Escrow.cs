@@ -263,8 +263,11 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         if (!round.IsDurable) return;
         NodeName[] voters = [.. round.Votes.Willing];
         var awaitsAll = round.Recalls && shard.Now < round.StartedAt + ShortPatience;
-        if (voters.Length < shard.Rules.VotesNeeded(hosted.Protocol.Watermarks.OtherPrimaries.Count)) EndUnconfirmed(demand, round, voters);
-        else if (round.Votes.IsWon && (!awaitsAll || voters.All(round.Votes.Counts))) EndConfirmed(demand, round, voters);
+        var hasMajority = voters.Length >= shard.Rules.VotesNeeded(hosted.Protocol.Watermarks.OtherPrimaries.Count);
+        var half = hasMajority ? null : tenures.TieBreakersOf(hosted, demand.Key);
+        var isWon = half?.All(round.Votes.Counts) ?? round.Votes.IsWon;
+        if (!hasMajority && half?.All(voters.Contains) != true) EndUnconfirmed(demand, round, voters);
+        else if (isWon && (!awaitsAll || voters.All(round.Votes.Counts))) EndConfirmed(demand, round, voters, hasMajority);
         else round.Votes.Continue();
     }
 
@@ -284,13 +287,16 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         End(demand, round, isConfirmed: false, ledger.AccountOf(shard.Self)?.Rights ?? 0);
     }
 
-    private void EndConfirmed(RightsDemand demand, RightsRound round, NodeName[] voters)
+    /// <summary>Only a majority can say that the stock is sold out.</summary>
+    private void EndConfirmed(RightsDemand demand, RightsRound round, NodeName[] voters, bool hasMajority)
     {
         var ledger = demand.Hosted.Replica.LedgerOf(demand.Key, round.Tenure, withReceipts: true);
         var hasExpiredMeanwhile = round.Askers.Any(write => InitialOf(write) > ledger.Initial);
-        End(demand, round, isConfirmed: true, hasExpiredMeanwhile ? long.MaxValue : ledger.RemainingWithout(IsAway), ledger.Remaining);
+        var withinReach = hasExpiredMeanwhile ? long.MaxValue : ledger.RemainingWithout(IsAway);
+        End(demand, round, isConfirmed: true, withinReach, stock: hasMajority ? ledger.Remaining : long.MaxValue);
 
-        bool IsAway(LimitAccount account) => account.IsFrozen ? !tenures.MayFreeRights : !account.IsOf(shard.Self) && !voters.Any(account.IsOf);
+        bool IsAway(LimitAccount account) =>
+            account.IsFrozen ? !tenures.MayFreeRights : !account.IsOf(shard.Self) && !voters.Any(account.IsOf);
     }
 
     /// <summary>Refuses the decrements that need more than is within reach. If they need more than all stock, it is sold out.</summary>

@@ -1,7 +1,10 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Limits;
@@ -36,6 +39,12 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
 
     /// <summary>Null unless the replica may ask for rights, and confirm those of others.</summary>
     public Tenure? OfVoter(HostedReplica hosted) => StandingOf(hosted) == VoterStanding.Votes ? Of(hosted) : null;
+
+    /// <summary>The other primaries that must all confirm rights if no majority can; null if nothing can stand for a majority.</summary>
+    public NodeName[]? TieBreakersOf(HostedReplica hosted, Key key) =>
+        voting.UsesLists(hosted) && Homes.TieBreakersOf(shard.View, hosted, key.Type) is { } home && home.Contains(shard.Self)
+            ? [.. home.Where(node => node != shard.Self)]
+            : null;
 
     /// <summary>Null before the census has ended.</summary>
     public EndedRights? EndedRightsOf(HostedReplica hosted) => census.ClockBeforeEnd(hosted) is { } clock

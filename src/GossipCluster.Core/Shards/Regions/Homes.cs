@@ -1,4 +1,6 @@
+using System.Text;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Regions;
@@ -12,6 +14,22 @@ internal static class Homes
         var regions = view.Ring.Regions;
         if (view.Homes.TryGetValue(type, out var chosen) && regions.Contains(chosen, StringComparer.Ordinal)) return chosen;
         return regions.IsEmpty || regions.Contains(view.FirstRegion, StringComparer.Ordinal) ? view.FirstRegion : regions[0];
+    }
+
+    /// <summary>Changes whenever a home moves. 0 unless there are two regions, in which a home can be half of the primaries.</summary>
+    public static ulong HashOf(ShardView view)
+    {
+        if (view.Ring.Regions.Length != 2) return 0;
+        var types = view.Homes.Keys.Order(StringComparer.Ordinal).Prepend(string.Empty);
+        return KeyHash.Of(Encoding.UTF8.GetBytes(string.Join('\n', types.Select(type => $"{type} {view.HomeOf(type)}")))) | 1;
+    }
+
+    /// <summary>The primaries in the home of a bucket type if they are exactly half of all; otherwise null.</summary>
+    /// <remarks>They share a node with every majority, so they can stand for one while two equal regions are cut apart.</remarks>
+    public static NodeName[]? TieBreakersOf(ShardView view, HostedReplica hosted, string type)
+    {
+        var home = PrimariesOf(view, hosted.Address, type);
+        return view.Ring.Regions.Length == 2 && 2 * home.Length == hosted.Protocol.Role.Primaries.Count ? home : null;
     }
 
     /// <summary>The primaries of a replica in the home of a bucket type, in the order of the preference list.</summary>

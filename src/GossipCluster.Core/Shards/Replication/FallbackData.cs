@@ -29,7 +29,7 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
     /// <summary>A former primary keeps its data while it may still be a voter, because its successors rely on its clock.</summary>
     private bool MayDelete => HasData && rules.MayDelete(isVoter: replica.Voters.Disk != 0);
 
-    private bool MayEmpty => MayDelete && Watermarks.KnownToAll() is { } known && known.Dominates(replica.Clock);
+    private bool IsOnAllPrimaries => HasData && Watermarks.KnownToAll() is { } known && known.Dominates(replica.Clock);
 
     /// <summary>Hinted handoff: a fallback that has data offers it to a primary.</summary>
     public void OfferTo(NodeName primary)
@@ -40,9 +40,9 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
     /// <summary>Empties a fallback if every primary has everything in it.</summary>
     public void TryEmpty()
     {
-        if (!MayEmpty) return;
+        if (!IsOnAllPrimaries) return;
         _delivered = (Watermarks.RingVersion, replica.Clock);
-        commit.TryStageAlone(StageEmptied);
+        if (MayDelete) commit.TryStageAlone(StageEmptied);
     }
 
     /// <summary>Makes room in a fallback: drops hints that a write quorum of primaries is known to have, oldest keys first.</summary>
@@ -80,7 +80,7 @@ internal sealed class FallbackData(Replica replica, ReplicaRole role, GroupCommi
     private void StageEmptied()
     {
         // Check again, because more data may have arrived before the replica became idle.
-        if (!MayEmpty) return;
+        if (!MayDelete || !IsOnAllPrimaries) return;
         role.NoteDrop();
         replica.OwnRecords.StageEmptied();
     }

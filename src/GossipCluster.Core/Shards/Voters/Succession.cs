@@ -151,7 +151,7 @@ internal sealed class Succession
     private VoterList NewList()
     {
         var voters = Wish.Select(node => new Voter(node, _replies.GetValueOrDefault(node)?.State.Disk ?? LastDiskOf(node)));
-        return new VoterList(_old.Number + 1, Id: (long)(_shard.Random() >> 2) + 1, [.. voters]);
+        return new VoterList(_old.Number + 1, Id: (long)(_shard.Random() >> 2) + 1, [.. voters], _replica.HomesOf(_subject));
     }
 
     private ulong LastDiskOf(NodeName node) => _replica.DiskOf(node) ?? _old.DiskOf(node);

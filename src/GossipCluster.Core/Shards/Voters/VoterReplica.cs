@@ -18,6 +18,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
 
     // The disks that other nodes have reported since the last new list. Older reports could undo what that list has corrected.
     private readonly Dictionary<NodeName, ulong> _reportedDisks = [];
+    private ulong? _homes;
 
     public ShardContext Shard => shard;
 
@@ -58,13 +59,20 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         return wish;
     }
 
-    public void ForgetWishes() => _wishes.Clear();
+    /// <summary>What <see cref="VoterList.Homes"/> must be for a subject.</summary>
+    public ulong HomesOf(string subject) => subject == VoterGroup.Limits ? _homes ??= rules.HashOfHomes(shard.View) : 0;
+
+    public void ForgetWishes()
+    {
+        _wishes.Clear();
+        _homes = null;
+    }
 
     /// <summary>True if the voters of a subject are those of the ring, and nobody has asked for others.</summary>
     public bool IsSettled(string subject)
     {
         var group = State.GroupOf(subject);
-        return !rules.IsSealed(group) && group.List.Consists(WishOf(subject));
+        return !rules.IsSealed(group) && group.List.Consists(WishOf(subject)) && group.List.Homes == HomesOf(subject);
     }
 
     /// <summary>True if a list names this node with its present disk.</summary>

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Core.Shards.Voters;
 
@@ -23,6 +25,9 @@ internal class VoterRules
 
     /// <summary>After a restart, a voter trusts its disk without the records of its fellows only if one of them is away.</summary>
     public virtual bool TrustsDisk(bool isFellowAway) => isFellowAway;
+
+    /// <summary>A home that breaks ties moves only with a succession. Otherwise both halves could give away the same stock.</summary>
+    public virtual ulong HashOfHomes(ShardView view) => Homes.HashOf(view);
 
     /// <summary>A new primary votes once it has the plain writes of earlier rings, for which there may never have been a list.</summary>
     public virtual bool HasPlainWrites(bool hasSynced) => hasSynced;

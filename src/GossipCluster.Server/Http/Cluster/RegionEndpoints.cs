@@ -65,7 +65,7 @@ internal static class RegionEndpoints
         Answer.Json(new { Homes = store.Schema.Types.Select(type => new { Type = type.Name, Region = cluster.HomeOf(type.Name) }) });
 
     /// <summary>Move the home region of a bucket type</summary>
-    /// <remarks>No data moves. Decisions pause until every member has answered, so the move is refused while one is unreachable.</remarks>
+    /// <remarks>No data moves. The move is refused unless a majority of each partition's primaries is reachable in each region.</remarks>
     internal static async Task<IResult> MoveHomeAsync(
         string name, NewHome body, HttpContext http, ICluster cluster, IStore store, AuditLog log)
     {
@@ -74,7 +74,9 @@ internal static class RegionEndpoints
         if ((store.Schema.Find(name) ?? BucketType.Offered(name)) is null && name != BucketType.Redis.Name)
             return Refusal.UnknownType(name);
         if (RefuseUnknown(state.Ring, body.Region) is { } unknown) return unknown;
-        var refusal = state.Ring.RefuseMove(node => state.Find(node) is { IsReachable: true }) is { } away
+        var hasLists = state.Ring.Members.All(member => state.Find(member.Name)?.Facts?.Capabilities.Has(Capability.Successions) == true);
+        var nVals = hasLists ? store.Schema.Types.Select(type => type.N).Distinct() : null;
+        var refusal = state.Ring.RefuseMove(node => state.Find(node) is { IsReachable: true }, nVals) is { } away
             ? Refusal.RingRefused(away.Sentence)
             : MemberEndpoints.RefusalOf(await cluster.ChangeAsync(new MetadataProtocol.MoveHome(name, body.Region), http.RequestAborted));
         log.Add(http, $"a change of the ring, home {body.Region} for {name}", refusal?.Sentence ?? "done");

@@ -15,6 +15,7 @@ public sealed class CoordinationWireTests
     private static readonly DotSet Clock = DotSet.Of(TestReplicas.Id(0), 1, 7);
     private static readonly Record State = StateOf();
     private static readonly Term Term = new(2, TestReplicas.Id(0));
+    private static readonly VoterState Voters = Data.Replicas.VoterStateTests.Example;
 
     private static readonly CoordinationMessage[] Messages =
     [
@@ -39,6 +40,8 @@ public sealed class CoordinationWireTests
         new VoteRequest(3, 17, VoteStep.Commit, new Ballot("redis", Term, new Proposal(Term, 4, [State], Clock, 99)), Clock),
         new Vote(3, new Ballot("redis", Term, Slot: null), Clock),
         new BallotsRequest(3, 17),
+        new VotersRequest(3, Voters, WantsRecord: true, new VotingRecord([new Ballot("redis", Term, Slot: null)], Clock)),
+        new VotersReply(3, Voters, 17, IsRecovered: true, HasHandover: false, Record: null),
         new BallotsReply(3, [new Ballot("redis", Term, Proposal.Empty(Term, 0))], Clock),
         new CoordinationMessage.BarrierRequest(3, 17),
         new CoordinationMessage.BarrierReply(3, Behind: true, Clock),

@@ -35,7 +35,7 @@ public sealed class RegionEndpointsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_home_moves_with_a_new_version_of_the_ring_and_only_if_all_members_are_reachable()
+    public async Task A_home_moves_with_a_new_version_of_the_ring_and_only_if_each_region_has_a_majority()
     {
         var before = _node.Cluster.State.Ring;
 

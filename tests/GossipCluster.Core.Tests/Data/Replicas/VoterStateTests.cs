@@ -1,0 +1,74 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+
+namespace GossipCluster.Core.Tests.Data.Replicas;
+
+public sealed class VoterStateTests
+{
+    private static readonly ReplicaId Proposer = new(NodeName.Of("p"), 1);
+    private static readonly VoterList First = new(Number: 1, Id: 7, [new Voter(NodeName.Of("a"), Disk: 5)]);
+    private static readonly VoterList Second = new(Number: 2, Id: 3, [], Homes: 9);
+
+    /// <summary>A state in which every field has a value.</summary>
+    internal static VoterState Example =>
+        new(Disk: 5, [new VoterGroup(VoterGroup.Common, First, TermOf(4), new Successor(TermOf(2), Second, ["t"]))]);
+
+    [Fact]
+    public void The_binary_form_does_not_change()
+    {
+        var record = Example.ToRecord();
+
+        Assert.Equal(13, (int)record.Kind);
+        Assert.Equal(
+            "01" + "0500000000000000" + "01" + "00" + "0107" + "01" + "01610500000000000000" + "00"
+            + "01" + "0401700100000000000000" + "01" + "0201700100000000000000" + "02030009" + "010174",
+            Convert.ToHexString(record.Bytes.Span));
+    }
+
+    [Fact]
+    public void A_join_keeps_the_highest_promise_and_successor_until_a_newer_list_ends_them()
+    {
+        var later = new Successor(TermOf(3), Second with { Id = 4 }, []);
+
+        var joined = Example.Join([new VoterGroup(VoterGroup.Common, First, TermOf(3), later)]);
+        var succeeded = joined.Join([new VoterGroup(VoterGroup.Common, Second)]);
+
+        Assert.Equal(new VoterGroup(VoterGroup.Common, First, TermOf(4), later), joined.GroupOf("any"));
+        Assert.Equal(new VoterGroup(VoterGroup.Common, Second), succeeded.GroupOf("any"));
+        Assert.Same(succeeded, succeeded.Join(joined.Groups));
+    }
+
+    [Fact]
+    public void The_state_outlasts_an_emptied_replica_and_its_snapshot()
+    {
+        var replica = TestReplicas.New(0);
+        var copy = TestReplicas.New(0);
+        replica.Pending.StageVoters(Example);
+        replica.Commit(replica.Seal());
+
+        replica.OwnRecords.StageEmptied();
+        replica.Commit(replica.Seal());
+        foreach (var record in replica.Snapshot(300))
+        {
+            Assert.True(copy.Stage(record, out _));
+            copy.Commit(copy.Seal());
+        }
+
+        Assert.Equal(Example.ToRecord().Bytes.ToArray(), copy.Voters.ToRecord().Bytes.ToArray());
+    }
+
+    [Fact]
+    public void A_promise_that_the_disk_refuses_is_forgotten()
+    {
+        var replica = TestReplicas.New(0);
+        replica.Pending.StageVoters(Example);
+        replica.Seal();
+        Assert.True(replica.Voters.GroupOf("any").IsSealed);
+
+        replica.Abort();
+
+        Assert.Same(VoterState.None, replica.Voters);
+    }
+
+    private static Term TermOf(long number) => new(number, Proposer);
+}
