@@ -91,6 +91,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
             Priorities = world.Plan.Priorities,
             RetryWindow = world.Plan.RetryWindow ?? TimeSpan.FromMinutes(5),
         };
+        if (!world.HasOlderVoters) seen = seen with { DepartedWithLists = seen.Departed };
         if (world.Homes.TryGetValue(View, out var home)) seen = seen with { Homes = seen.Homes.Add("redis", home) };
         Do(shard => shard.See(seen));
     }
@@ -270,7 +271,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
         public override bool Can(NodeName peer, Capability capability) =>
             capability == Capability.Decisions ? World.Plan.Deciding is not null
-            : capability == Capability.Successions ? _hasLists
+            : capability == Capability.Successions ? _hasLists && Ring.Contains(peer)
             : capability == Capability.Summaries ? !World.Plan.IsUpgrade || !World.Node(peer).IsOld
             : capability == Capability.ExactCounts ? !World.Plan.HasOlderCounters
             : capability is not (Capability.JoinedDeltas or Capability.JoinedCopies) || !World.Plan.IsUpgrade || !World.Node(peer).IsOld;

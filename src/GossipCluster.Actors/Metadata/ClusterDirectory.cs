@@ -149,8 +149,7 @@ public sealed class ClusterDirectory : ISchema
         var peers = ImmutableDictionary.CreateBuilder<NodeName, PeerFacts>();
         foreach (var member in ring.Members)
         {
-            if (member.Name != View.Self && table.Find(MetadataName.Node(member.Name)) is { } entry && PeerFactsValue.Read(entry.Value.Span) is { } facts)
-                peers.Add(member.Name, facts);
+            if (member.Name != View.Self && FactsOf(table, member.Name) is { } facts) peers.Add(member.Name, facts);
         }
 
         // Eviction waits until all members are upgraded, because only then can an operator turn it off.
@@ -159,6 +158,7 @@ public sealed class ClusterDirectory : ISchema
         {
             Lineage = table.Lineage,
             Departed = [.. table.Departed()],
+            DepartedWithLists = [.. table.Departed().Where(node => FactsOf(table, node)?.Capabilities.Has(Capability.Successions) == true)],
             Homes = table.Homes(),
             FirstRegion = table.DefaultHome(),
             HasOtherSeeds = HasOtherSeeds,
@@ -170,6 +170,9 @@ public sealed class ClusterDirectory : ISchema
             Priorities = schema.All.Where(type => type.Properties.Priority != 0).ToImmutableDictionary(type => type.Name, type => type.Properties.Priority, StringComparer.Ordinal),
         };
     }
+
+    private static PeerFacts? FactsOf(MetadataTable table, NodeName node) =>
+        table.Find(MetadataName.Node(node)) is { } entry ? PeerFactsValue.Read(entry.Value.Span) : null;
 
     private sealed record State(MetadataTable Table, Schema Schema, ClusterView View);
 }

@@ -61,7 +61,7 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     }
 
     public bool IsVoter(HostedReplica hosted) =>
-        StandingOf(hosted) is { } standing && (voting.UsesLists(hosted) ? voting.VotesOnAll(hosted) : standing.IsVoter);
+        StandingOf(hosted) is { } standing && (voting.UsesLists ? voting.VotesOnAll(hosted) : standing.IsVoter);
 
     /// <summary>False while a proposal, here or on any member, may add dots to a retired id of this node.</summary>
     public bool MayCompact(HostedReplica hosted) => rules.MayCompact(

@@ -17,12 +17,12 @@ internal sealed record ConsensusParts(
 
     /// <summary>What votes carry, so that only those of the same acceptors count together.</summary>
     public long ElectorateIdOf(HostedReplica hosted, string type) =>
-        Voting.UsesLists(hosted) ? hosted.Replica.Voters.GroupOf(type).List.Id : Shard.View.Ring.Version;
+        Voting.UsesLists ? hosted.Replica.Voters.GroupOf(type).List.Id : Shard.View.Ring.Version;
 
     /// <summary>Null for an acceptor, <see cref="RefusalReason.NotSynced"/> for a replica that may soon be one.</summary>
     public RefusalReason? WhyNoVote(HostedReplica hosted, string type)
     {
-        if (!Voting.UsesLists(hosted)) return Census.Continue(hosted);
+        if (!Voting.UsesLists) return Census.Continue(hosted);
         if (!Shard.DiskTakesWrites) return RefusalReason.StorageUnavailable;
         return Voting.StandingOf(hosted, type) switch
         {

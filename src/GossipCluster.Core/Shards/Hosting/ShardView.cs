@@ -30,6 +30,9 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>The nodes that operators removed from the ring. They may still have data that no member has.</summary>
     public ImmutableArray<NodeName> Departed { get; init; } = [];
 
+    /// <summary>Those of <see cref="Departed"/> that have reported <see cref="Capability.Successions"/>.</summary>
+    public ImmutableArray<NodeName> DepartedWithLists { get; init; } = [];
+
     /// <summary>The bucket types whose keys are deleted before they expire if memory is short.</summary>
     public ImmutableArray<string> EvictingTypes { get; init; } = [];
 
@@ -61,6 +64,9 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// True if a peer reported this capability. A peer that has not reported yet counts as having only what every version has.
     /// </summary>
     public abstract bool Can(NodeName peer, Capability capability);
+
+    /// <summary>Like <see cref="Can"/>, but also for a node that has left the ring. It may still be a voter.</summary>
+    public bool KeepsLists(NodeName node) => Can(node, Capability.Successions) || DepartedWithLists.Contains(node);
 
     /// <summary>True while a member cannot read shares with chains.</summary>
     public bool HasOlderCounters() => HasMemberWithout(Capability.ExactCounts);

@@ -22,7 +22,7 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
     public Tenure? Of(HostedReplica hosted)
     {
         if (census.RingOf(hosted) is { } ring) return new Tenure(ring);
-        if (!voting.UsesLists(hosted) || !hosted.Protocol.IsPrimary || !hosted.Protocol.Ids.HasIdentity) return null;
+        if (!voting.UsesLists || !hosted.Protocol.IsPrimary || !hosted.Protocol.Ids.HasIdentity) return null;
 
         var tenure = new Tenure(shard.View.Ring.Version) { IsBeforeCensus = true };
         if (shard.Rules.KnowsOwnSales(census.HasEverFinished(hosted))) return tenure;
@@ -34,7 +34,7 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
     public VoterStanding StandingOf(HostedReplica hosted)
     {
         if (Of(hosted) is null) return census.CanFinish ? VoterStanding.CatchingUp : VoterStanding.Out;
-        return voting.UsesLists(hosted) ? voting.StandingOf(hosted, VoterGroup.Limits) : VoterStanding.Votes;
+        return voting.UsesLists ? voting.StandingOf(hosted, VoterGroup.Limits) : VoterStanding.Votes;
     }
 
     /// <summary>Null unless the replica may ask for rights, and confirm those of others.</summary>
@@ -42,7 +42,7 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
 
     /// <summary>The other primaries that must all confirm rights if no majority can; null if nothing can stand for a majority.</summary>
     public NodeName[]? TieBreakersOf(HostedReplica hosted, Key key) =>
-        voting.UsesLists(hosted) && Homes.TieBreakersOf(shard.View, hosted, key.Type) is { } home && home.Contains(shard.Self)
+        voting.UsesLists && Homes.TieBreakersOf(shard.View, hosted, key.Type) is { } home && home.Contains(shard.Self)
             ? [.. home.Where(node => node != shard.Self)]
             : null;
 

@@ -40,6 +40,10 @@ internal static class RegionQuorums
     /// <summary>True if a majority of all primaries takes a round trip to another region.</summary>
     public static bool IsMajorityFar(HostedReplica hosted) => hosted.Regions.Length > 1;
 
+    /// <summary>False if a pull could bring a whole partition from another region. The gateway fetches that once for all.</summary>
+    public static bool MayPull(HostedReplica hosted, ShardView view, NodeName from) =>
+        hosted.Protocol.Role.HasSynced || hosted.Protocol.Role.IsLocal(from) || !view.Ring.Contains(from);
+
     private static int OwnPrimaries(PreferenceList list, NodeName self, WriteQuorum quorum) =>
         Math.Min(quorum.N, list.RegionsFor(self).First().Length);
 }

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Core.Shards.Voters;
 
@@ -140,8 +141,9 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         }
 
         // The proposer repeats its request only if it needs this voter.
+        var isNeeded = _hosted.Protocol.Role.HasSynced || _shard.Now >= _lackedHandover.Since + FirstPullAfter;
         if (_lackedHandover.Call != call) _lackedHandover = (call, _shard.Now);
-        else if (_hosted.Protocol.Role.HasSynced || _shard.Now >= _lackedHandover.Since + FirstPullAfter) _hosted.Pull(from);
+        else if (isNeeded && RegionQuorums.MayPull(_hosted, _shard.View, from)) _hosted.Pull(from);
         return false;
     }
 

@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Core.Shards.Voters;
 
@@ -69,14 +70,16 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
     }
 
     /// <summary>Without a majority of old voters, only the census can find their data. Handoff may have moved it anywhere.</summary>
-    private bool MayPropose() => Wish.Contains(_shard.Self) && IsDue && CanSucceed && (HasMajority || CanAskAll());
+    private bool MayPropose() => Wish.Contains(_shard.Self) && IsDue && CanSucceed && (HasMajority ? MayFetch() : CanAskAll());
+
+    private bool MayFetch() => Group.List.Names.Any(node => RegionQuorums.MayPull(replica.Hosted, _shard.View, node));
 
     private bool CanAskAll() => _shard.View.Lacking(Capability.Successions).IsEmpty && census.RingOf(replica.Hosted) is not null;
 
     /// <summary>A removed node that is unreachable counts as a lost disk.</summary>
     private NodeName[] AllNodes()
     {
-        var departed = _shard.View.Departed.Where(node => _shard.Reaches(node) && _shard.View.Can(node, Capability.Successions));
+        var departed = _shard.View.DepartedWithLists.Where(_shard.Reaches);
         return [.. _shard.View.Ring.Members.Select(member => member.Name).Union(departed)];
     }
 

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -123,7 +122,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
 
     public void Send(NodeName to, VotersRequest request)
     {
-        if (to == shard.Self || shard.View.Can(to, Capability.Successions)) shard.Send(to, hosted.Address, request);
+        if (to == shard.Self || shard.View.KeepsLists(to)) shard.Send(to, hosted.Address, request);
     }
 
     /// <summary>Sends the own state to nodes, which answer with theirs.</summary>

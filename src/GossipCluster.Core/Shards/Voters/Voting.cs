@@ -14,7 +14,10 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     public override bool IsBusy => _busy.Count > 0;
 
-    private bool MayExchange => shard.View.HasRing && !shard.LacksSuccessions && !shard.IsProvisional;
+    /// <summary>False if the primaries vote after a census instead: beside older nodes, and on a node that has always been alone.</summary>
+    /// <remarks>Such a node may have lost its disk. A list of its own could then replace the list of its cluster.</remarks>
+    public bool UsesLists =>
+        !shard.LacksSuccessions && shard.View.HasRing && shard.View.Ring.Members.Length + shard.View.Departed.Length > 1;
 
     public override void AddRoutes(Routes routes)
     {
@@ -23,11 +26,6 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         routes.On<VotersChanged>((at, _) => Review(replicas[at.Replica]));
         routes.On<CensusFinished>((at, _) => Review(replicas[at.Replica]));
     }
-
-    /// <summary>False if the primaries vote after a census instead: beside older nodes, and on a node that has always been alone.</summary>
-    /// <remarks>Such a node may have lost its disk. A list of its own could then replace the list of its cluster.</remarks>
-    public bool UsesLists(HostedReplica hosted) =>
-        MayExchange && (shard.View.Ring.Members.Length > 1 || hosted.Replica.Voters.Groups[0].List.Number > 0);
 
     public VoterStanding StandingOf(HostedReplica hosted, string subject) => VoterOf(hosted).StandingIn(subject);
 
@@ -42,7 +40,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     /// <inheritdoc cref="LocalVoter.CompareWith"/>
     public void CompareWith(HostedReplica hosted, NodeName node)
     {
-        if (MayExchange) VoterOf(hosted).CompareWith(node);
+        if (UsesLists) VoterOf(hosted).CompareWith(node);
     }
 
     public override void ViewChanged(ShardView before)
@@ -88,12 +86,12 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         var voter = VoterOf(hosted);
         if (shard.LacksSuccessions && shard.DiskTakesWrites) voter.Replica.EndLists();
         Continue(voter);
-        if (UsesLists(hosted)) voter.AskForLists();
+        if (UsesLists) voter.AskForLists();
     }
 
     private void Receive(HostedReplica hosted, Action<LocalVoter> handle)
     {
-        if (!MayExchange || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
+        if (!UsesLists || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
         var voter = VoterOf(hosted);
         handle(voter);
         if (voter.IsBusy) _busy.Add(voter);
@@ -101,9 +99,8 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     private void Continue(LocalVoter voter)
     {
-        var usesLists = UsesLists(voter.Replica.Hosted);
-        if (usesLists) voter.Continue();
-        if (usesLists && voter.IsBusy) _busy.Add(voter);
+        if (UsesLists) voter.Continue();
+        if (UsesLists && voter.IsBusy) _busy.Add(voter);
         else _busy.Remove(voter);
     }
 
