@@ -79,8 +79,9 @@ public sealed class DeadMemberNemesisTests(ITestOutputHelper output) : ClusterTe
     /// <summary>Decides on each key and sells from it. Returns the longest time that one of these took.</summary>
     private async Task<TimeSpan> ServeAllKeysAsync()
     {
-        var keys = Enumerable.Range(0, Keys).ToList();
-        var pauses = await Task.WhenAll([.. keys.Select(key => TimeAsync(key, DecideAsync)), .. keys.Select(key => TimeAsync(key, SellAsync))]);
+        var decisions = Enumerable.Range(0, Keys).Select(key => TimeAsync(key, DecideAsync));
+        var sales = Enumerable.Range(0, Keys).Select(key => TimeAsync(key, SellAsync));
+        var pauses = await Task.WhenAll(decisions.Concat(sales));
         await Task.Delay(5 * Pause, Cancel);
         return pauses.Max();
     }

@@ -204,6 +204,23 @@ public sealed class SuccessionTests
         Assert.All(calls, call => Assert.InRange(call.End - call.Start, TimeSpan.Zero, TimeSpan.FromMilliseconds(200)));
     }
 
+    [Fact]
+    public void One_slow_write_does_not_keep_an_idle_node_from_leading_for_good()
+    {
+        var s = new Story();
+        s.A.DiskFault = DiskFault.IsSlow;
+        s.B.DiskFault = DiskFault.IsSlow;
+        s.Run(s.C, "SET plain", Deciding.Never);
+        s.Wait(2);
+        s.A.DiskFault = DiskFault.None;
+        s.B.DiskFault = DiskFault.None;
+        s.C.Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+
+        s.Wait(10);
+
+        Assert.Equal("plain", s.Run(s.A, "GET").Text);
+    }
+
     private static SimNode[] Others(Story s) => [s.Member(3), s.Member(4), s.Member(5)];
 
     /// <summary>Only D gets data, and then it is cut off.</summary>

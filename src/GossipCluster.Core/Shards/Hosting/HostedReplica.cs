@@ -16,6 +16,9 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     // A decision waits for three writes in a row, and has half of a client's 5 s to begin.
     private static readonly TimeSpan SlowWriteTime = TimeSpan.FromMilliseconds(750);
 
+    // An idle node has no later write that could clear it.
+    private static readonly TimeSpan SlowFor = TimeSpan.FromSeconds(10);
+
     private readonly ShardContext _shard;
     private readonly HintRoom _hintRoom;
     private readonly IRepairRate _rate;
@@ -53,8 +56,7 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     public bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;
 
     /// <summary>True if the shard's last write, or the running write of this replica, is too slow for a node that leads.</summary>
-    public bool HasSlowDisk =>
-        _shard.LastWriteTime >= SlowWriteTime || (Protocol.Commit.IsWriting && _shard.Now - _writingSince >= SlowWriteTime);
+    public bool HasSlowDisk => _shard.Now < _shard.DiskSlowUntil || (Protocol.Commit.IsWriting && IsWriteSlow);
 
     /// <summary>The nodes that can take part in a request. A member is unreachable until this node has a message from it.</summary>
     public Candidates Candidates => Regions[0];
@@ -72,6 +74,8 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
 
     TimeSpan IRoundHost.Now => _shard.Now;
 
+    private bool IsWriteSlow => _shard.Now - _writingSince >= SlowWriteTime;
+
     private PreferenceList PreferenceList => _shard.View.Ring.PreferenceList(Address.Partition);
 
     public bool HasAll(DotSet clock) => Replica.HasAll(clock);
@@ -82,7 +86,7 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <summary>The batch that was being written is on disk.</summary>
     public void Durable(Batch batch)
     {
-        _shard.LastWriteTime = _shard.Now - _writingSince;
+        _shard.DiskSlowUntil = IsWriteSlow ? _shard.Now + SlowFor : TimeSpan.Zero;
         Protocol.Durable(batch);
     }
 

@@ -134,8 +134,8 @@ internal sealed class ShardContext(
 
     public string DiskTrouble { get; set; } = string.Empty;
 
-    /// <summary>How long the disk took for the last batch of any replica.</summary>
-    public TimeSpan LastWriteTime { get; set; }
+    /// <summary>Until then the disk counts as slow, because of the last batch of any replica.</summary>
+    public TimeSpan DiskSlowUntil { get; set; }
 
     public bool Reaches(NodeName node) => node == Self || Reachable.Contains(node);
 

@@ -320,9 +320,11 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         demand.Waiting.RemoveAll(which);
     }
 
-    private void Write(HostedReplica hosted, Key key, ulong number, Operation.ChangeRights change, Tenure tenure, TimeToLive? life = null) =>
-        hosted.Protocol.Write(
-            number, DataType.Limit, key, change, new WriteContext(shard.WallClock, TimeToLive: life) { Tenure = tenure });
+    private void Write(HostedReplica hosted, Key key, ulong number, Operation.ChangeRights change, Tenure tenure, TimeToLive? life = null)
+    {
+        var context = new WriteContext(shard.WallClock, TimeToLive: life) { Tenure = tenure };
+        hosted.Protocol.Write(number, DataType.Limit, key, change, context);
+    }
 
     /// <summary>All primaries together ask for half of the stock. A majority can still get the other half if a primary fails.</summary>
     private static Int128 ShareOf(HostedReplica hosted, Int128 stock) =>

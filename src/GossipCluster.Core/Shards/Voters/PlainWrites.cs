@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>Keeps a new primary from voting until it has the plain writes of earlier rings. Some rings never get a list of voters.</summary>
+/// <summary>Keeps a new primary from voting until it has the plain writes of earlier rings. Some rings never get a list.</summary>
 /// <remarks>
 /// It has them if it is up to date, or has synced with all members but too few for a write quorum. If more are away, the reachable ones
 /// must do.

@@ -176,7 +176,9 @@ internal sealed class Succession
 
         var isPrepare = phase == Phase.Preparing;
         var terms = Terms with { FetchesInto = isPrepare ? _replica.Hosted : null };
-        _round = new Round(_shard, nodes, terms, node => _replica.Send(node, new VotersRequest(_call, _replica.State, isPrepare, handover)));
+        _round = new Round(_shard, nodes, terms, Send);
         _round.Continue();
+
+        void Send(NodeName node) => _replica.Send(node, new VotersRequest(_call, _replica.State, WantsRecord: isPrepare, handover));
     }
 }

@@ -38,7 +38,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
 
     public bool IsBusy => !IsDone && _round is not null;
 
-    /// <summary>What this node must report beside its own record: the records that it has not adopted yet. Null if they are unknown.</summary>
+    /// <summary>The records that this node must report beside its own, because it has not adopted them. Null if unknown.</summary>
     /// <remarks>A former primary fetches no data, so it may never adopt them.</remarks>
     public VotingRecord[]? Owed => IsDone ? [] : IsCurrent && _round is { IsWon: true } ? [.. _records] : null;
 

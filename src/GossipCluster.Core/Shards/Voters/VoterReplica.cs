@@ -88,7 +88,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         if (shard.DiskTakesWrites) Stage(State.Join(groups));
     }
 
-    /// <summary>Takes an id if the ring wishes for this node. Gives it up once successors have taken over, so that handoff can end.</summary>
+    /// <summary>Takes an id if the ring wishes for this node. Gives it up once there are successors, so that handoff can end.</summary>
     public void UpdateDisk()
     {
         if (State.Disk == 0 && IsWished)
