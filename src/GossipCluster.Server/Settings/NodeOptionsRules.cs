@@ -37,7 +37,7 @@ internal static class NodeOptionsRules
 
         if (!IsRemovalTime(options.RemoveDeadAfter))
         {
-            yield return $"gossip-cluster.remove-dead-after is '{options.RemoveDeadAfter}', "
+            yield return $"--remove-dead-after '{options.RemoveDeadAfter}' is not valid: "
                 + "it must be off, or a duration of 5 s to 30 days such as 15m.";
         }
 

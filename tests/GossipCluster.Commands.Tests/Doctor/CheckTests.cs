@@ -28,10 +28,6 @@ public sealed class CheckTests
         ("link-down", "region-needed", "Writes to orders fail in region eu",
             Lags(CutRegions(Healthy), new RegionPair("eu", "us", Reachable: false, 0, 0, 0))
                 with { Types = [new("orders", NVal: 1, Regions: "all")] }),
-        ("node-down", "removal-planned", "It goes soon.",
-            Plans(Away(Healthy, "n3", isHanging: false), "n1", new(5, null, "It goes soon."))),
-        ("node-down", "removal-held", "It stays.",
-            Plans(Plans(Away(Healthy, "n3", isHanging: false), "n1", new(5, null, "It goes.")), "n2", new(0, "handoff", "It stays."))),
         ("not-ready", "none-ready", "No node is ready",
             Names.Aggregate(Healthy, (all, name) => Self(all, name, self => self with { Ready = false }))),
         ("memory-short", "writes-refused", "n2 refuses writes", Serves(Healthy, "n2", new() { MemoryIsFull = true })),
@@ -52,6 +48,8 @@ public sealed class CheckTests
         ("not-ready", snapshot => Self(snapshot, "n2", self => self with { Ready = false, WaitsFor = "Reads back what is on disk." })),
         ("restart-loop", snapshot => Self(snapshot, "n2", self => self with { Starts = Starts(0) })),
         ("name-twice", snapshot => Change(Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3") { Remote = "a:1" }] }), "n3", node => node with { Member = new("n3") { Remote = "b:1" } })),
+        ("removal-planned", snapshot => Plans(snapshot, "n1", new(5, null, "It goes."))),
+        ("removal-held", snapshot => Plans(snapshot, "n1", new(0, "handoff", "It stays."))),
         ("ring-differs", snapshot => Self(snapshot, "n2", self => self with { RingVersion = "b" })),
         ("cluster-differs", snapshot => Self(snapshot, "n2", self => self with { Cluster = self.Cluster with { Id = "2" } })),
         ("secret-differs", snapshot => Self(snapshot, "n2", self => self with { Cluster = self.Cluster with { Secret = "t" } })),
@@ -123,6 +121,17 @@ public sealed class CheckTests
         Assert.Contains(one.Says, effect.What, StringComparison.Ordinal);
         Assert.StartsWith(effect.Headline!.Text, problems[0].What, StringComparison.Ordinal);
     });
+
+    [Fact]
+    public void A_guard_on_one_node_is_told_with_the_dead_member_although_another_node_plans_its_removal()
+    {
+        var planned = Plans(Away(Healthy, "n3", isHanging: false), "n1", new(5, null, "It goes."));
+
+        var problem = Assert.Single(Problem.AllOf(Plans(planned, "n2", new(0, "handoff", "It stays."))));
+
+        Assert.Equal(["node-down", "removal-held"], problem.Findings.Select(finding => finding.Id));
+        Assert.StartsWith("It stays.", problem.Means[^1], StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_cut_between_regions_is_one_problem_and_comes_before_those_that_clients_do_not_notice()
@@ -392,10 +401,11 @@ public sealed class CheckTests
     private static ClusterSnapshot Serves(ClusterSnapshot snapshot, string name, ServiceAnswer service) =>
         Change(snapshot, name, node => node with { Service = service });
 
+    /// <summary>Gives a node a plan for n3.</summary>
     private static ClusterSnapshot Plans(ClusterSnapshot snapshot, string name, RemovalAnswer plan) =>
         Change(snapshot, name, node => node with
         {
-            Peers = [.. node.Peers.Select(peer => peer.Reachable ? peer : peer with { Removal = plan })],
+            Peers = [.. node.Peers.Select(peer => peer.Name == "n3" ? peer with { Removal = plan } : peer)],
         });
 
     private static ClusterSnapshot CannotVote(ClusterSnapshot snapshot, string name) =>
