@@ -49,8 +49,8 @@ internal static class Backlog
     private static string Forecast(NodeSnapshot[] keeping)
     {
         var limit = $"This becomes a problem when a node uses {RefusingPercent} % of its memory, and refuses writes.";
-        var first = keeping.Select(node => (node.Name, Left: TimeLeft(node))).Where(node => node.Left is not null).OrderBy(node => node.Left);
-        if (first.FirstOrDefault() is not (var name, { } left))
+        var known = keeping.Select(node => (node.Name, Left: TimeLeft(node))).Where(node => node.Left is not null);
+        if (known.OrderBy(node => node.Left).FirstOrDefault() is not (var name, { } left))
             return $"{limit} The fullest uses {keeping.Max(node => node.Self!.MemoryPercent)} %.";
 
         return left < ForecastMax
@@ -68,7 +68,8 @@ internal static class Backlog
         return TimeSpan.FromMilliseconds(Math.Min(ForecastMax.TotalMilliseconds, ms * room / BytesOf(node)));
     }
 
-    private static long BytesOf(NodeSnapshot node) => node.Replicas is { } kept ? kept.LogBytes + kept.Hints.Bytes + kept.UnsettledBytes : 0;
+    private static long BytesOf(NodeSnapshot node) =>
+        node.Replicas is { } kept ? kept.LogBytes + kept.Hints.Bytes + kept.UnsettledBytes : 0;
 
     private static long PercentOf(NodeSnapshot node) =>
         node.Service.Memory is { LimitBytes: > 0 } memory ? 100 * BytesOf(node) / memory.LimitBytes : 0;

@@ -32,14 +32,15 @@ internal sealed record ClusterSnapshot(ImmutableArray<NodeSnapshot> Nodes, Immut
         from node in Serving
         from peer in node.Peers
         where !peer.Reachable
-        join other in Serving on peer.Name equals other.Name
+        from other in Serving
+        where other.Name == peer.Name
         select (node, other);
 
     /// <summary>Members that did not answer and that no answering node can reach.</summary>
     public IEnumerable<NodeSnapshot> Down => Members.Where(node => node.Self is null && !Answering.Any(other => other.Reaches(node.Name)));
 
     /// <summary>The members that some node does not reach.</summary>
-    public IEnumerable<string> Away => Down.Concat(Broken.Select(link => link.To)).Select(node => node.Name).Distinct();
+    public IEnumerable<string> Away => Phrases.Names(Down.Concat(Broken.Select(link => link.To)).Select(node => node.Name));
 
     /// <summary>How long a node has been running, by its own clock; null if it did not report its start.</summary>
     public TimeSpan? Uptime(NodeSnapshot node) => node.Self is { Starts: [.., var last] } && At + node.Clock.Offset - last is { Ticks: >= 0 } time ? time : null;

@@ -51,7 +51,7 @@ internal static class DecisionChecks
             Headline = HeadlineOf(snapshot, lost),
             Blames = Causes.Absence(away),
             Workarounds = snapshot.Members.Any(node => node.Region is not null)
-                ? ["Only the home region of a bucket type votes: gossip ring home. If it is destroyed, see docs/regions.md."]
+                ? ["Only the home of a bucket type votes. If it is destroyed, see docs/regions.md. To list the homes: gossip ring home"]
                 : [],
         };
     }
@@ -121,7 +121,8 @@ internal static class DecisionChecks
         return
             from type in snapshot.Types
             group type by (type.NVal, type.Home) into types
-            let home = snapshot.Members.Where(node => (node.Region ?? string.Empty) == types.Key.Home).Select(node => node.Name).ToHashSet()
+            let home = snapshot.Members.Where(node => (node.Region ?? string.Empty) == types.Key.Home)
+                .Select(node => node.Name).ToHashSet(StringComparer.Ordinal)
             from partition in snapshot.Primaries.Index()
             let primaries = partition.Item.Where(home.Contains).Take(types.Key.NVal).ToArray()
             where primaries.Length > 0

@@ -65,7 +65,7 @@ internal static class DoctorCommand
         problems = problems.Select(problem => new
         {
             cause = problem.Cause.Id,
-            effects = problem.Effects.Select(effect => effect.Id).Distinct(),
+            effects = problem.Effects.Select(effect => effect.Id).Distinct(StringComparer.Ordinal),
             what = problem.What,
             means = problem.Means,
             remedy = problem.Remedy,

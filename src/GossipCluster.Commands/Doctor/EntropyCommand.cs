@@ -13,6 +13,7 @@ internal static class EntropyCommand
     // A node follows one set of missing changes until the peer has them, and then takes the next. The first set may be older than the
     // command and so lack some earlier writes. The second has them all.
     private const int SetsToArrive = 2;
+    private const int SilentSamples = 5;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
@@ -24,7 +25,7 @@ internal static class EntropyCommand
 
     public static CommandDefinition Definition { get; } = new(
         "entropy",
-        "Shows the divergence of all replicas: how many changes are not on all replicas yet, and for how long. It waits briefly for "
+        "Shows the divergence of all replicas: how many changes are not on all replicas yet, and for how long. It waits up to 30 s for "
             + "changes that are on their way. Exit code 3: a replica lacks a change from before the command, or a node does not answer.",
         RunAsync, Watch);
 
@@ -35,7 +36,7 @@ internal static class EntropyCommand
             // The list of members is read each time, because nodes may join or leave.
             using var nodes = await NodeSet.FindAsync(run, isAll: true, Patience, cancel);
             var sample = await Sample.TakeAsync(nodes, cancel);
-            if (!run.Has(Watch)) sample = await AwaitEarlierChangesAsync(nodes, sample, cancel);
+            if (!run.Has(Watch)) sample = await AwaitEarlierChangesAsync(run, nodes, sample, cancel);
 
             if (run.IsJson) run.JsonLine(JsonOf(sample));
             else Show(run, sample);
@@ -45,12 +46,13 @@ internal static class EntropyCommand
     }
 
     /// <summary>Ends in time: either the age of the oldest change starts again, or it exceeds <see cref="InTransitMax"/>.</summary>
-    private static async Task<Sample> AwaitEarlierChangesAsync(NodeSet nodes, Sample sample, CancellationToken cancel)
+    private static async Task<Sample> AwaitEarlierChangesAsync(CommandRun run, NodeSet nodes, Sample sample, CancellationToken cancel)
     {
         var arrivedSets = 0;
         var sinceSet = Stopwatch.StartNew();
-        while (!sample.IsCaughtUp && sample.IsInTransit)
+        for (var samples = 1; !sample.IsCaughtUp && sample.IsInTransit; samples++)
         {
+            if (samples == SilentSamples && !run.IsJson) run.Output.Progress("Waiting for changes that are on their way...");
             await Task.Delay(SampleInterval, cancel);
             var waited = sinceSet.Elapsed;
             sample = await Sample.TakeAsync(nodes, cancel);
@@ -114,14 +116,17 @@ internal static class EntropyCommand
     private static string[] RowOf(EntropyAnswer node, bool isCaughtUp)
     {
         var peers = node.Replicas.SelectMany(replica => replica.Peers).ToArray();
-        var differing = peers.Where(peer => peer.DotsLacking + peer.DotsAhead > 0).GroupBy(peer => peer.Node, StringComparer.Ordinal).OrderBy(peer => peer.Key, StringComparer.Ordinal);
-        var transfers = node.Replicas.Select(replica => replica.Transfer).OfType<Transfer>().GroupBy(transfer => transfer.From, transfer => transfer.Keys, StringComparer.Ordinal);
+        var differing = peers.Where(peer => peer.DotsLacking + peer.DotsAhead > 0)
+            .GroupBy(peer => peer.Node, StringComparer.Ordinal).OrderBy(peer => peer.Key, StringComparer.Ordinal);
+        var transfers = node.Replicas.Select(replica => replica.Transfer).OfType<Transfer>()
+            .GroupBy(transfer => transfer.From, transfer => transfer.Keys, StringComparer.Ordinal);
         return
         [
             $"{node.Dots}",
             Units.Age(peers.Select(peer => peer.OldestAgeSeconds)),
             string.Join(", ", differing.Select(peer =>
-                $"{peer.Key} by {peer.Sum(replica => replica.DotsLacking + replica.DotsAhead)}{(peer.All(replica => replica.Reachable) ? string.Empty : " (unreachable)")}")),
+                $"{peer.Key} by {peer.Sum(replica => replica.DotsLacking + replica.DotsAhead)}"
+                + (peer.All(replica => replica.Reachable) ? string.Empty : " (unreachable)"))),
             !node.Synced ? "not yet" : node.Dots == 0 ? "yes" : isCaughtUp ? "nearly" : "no",
             Units.Bytes(node.Hints.Bytes),
             $"{node.Repair.Running} running, {node.Repair.Due} due, up to {Units.Bytes(node.Repair.BytesPerSecond)}/s",
@@ -149,8 +154,8 @@ internal static class EntropyCommand
 
         public RegionPair[] Regions => RegionPair.Sum(Answers.SelectMany(node => node.Regions));
 
-        private IEnumerable<ReplicaPeer> Differing =>
-            Answers.SelectMany(node => node.Replicas).SelectMany(replica => replica.Peers).Where(peer => peer.DotsLacking + peer.DotsAhead > 0);
+        private IEnumerable<ReplicaPeer> Differing => Answers.SelectMany(node => node.Replicas).SelectMany(replica => replica.Peers)
+            .Where(peer => peer.DotsLacking + peer.DotsAhead > 0);
 
         public static async Task<Sample> TakeAsync(NodeSet nodes, CancellationToken cancel)
         {

@@ -50,7 +50,8 @@ internal readonly record struct Blame(string Check, string Node);
 /// <param name="What">What is wrong.</param>
 /// <param name="Means">What it means for the data or for clients.</param>
 /// <param name="Remedy">What to do: one sentence or command in each entry.</param>
-internal sealed record Finding(string Id, Gravity Gravity, ImmutableArray<string> Nodes, string What, string Means, params ImmutableArray<string> Remedy)
+internal sealed record Finding(
+    string Id, Gravity Gravity, ImmutableArray<string> Nodes, string What, string Means, params ImmutableArray<string> Remedy)
 {
     public Impact Impact { get; init; } = Impact.None;
 

@@ -39,7 +39,7 @@ internal static class NodeChecks
             : $"{List(names)} {(down.Length == 1 ? "is" : "are")} down{Since(snapshot, down)}. No other node can reach {it}.";
         yield return new Finding(
             "node-down", Gravity.Data, names, $"{what} {string.Join(' ', down.Select(node => node.Error))}", Missing(snapshot),
-            $"Start {(down.Length == 1 ? names[0] : "them")} again{(party.IsRegions ? ", or repair the network between the regions" : "")}. "
+            $"Start {(down.Length == 1 ? names[0] : "them")} again{(party.IsRegions ? ", or repair the network" : string.Empty)}. "
                 + $"Missed changes are transferred automatically. If {itDoes} not keep running, the end of the log says why.",
             "If a disk is lost, start a node with the same name and an empty data directory. It gets its data from the other nodes.",
             down.Length == 1
@@ -127,17 +127,16 @@ internal static class NodeChecks
     /// <summary>The headline names the nodes that reach the fewest others, which is the smaller side of a split.</summary>
     private static (string Headline, string What) Cut(ClusterSnapshot snapshot, (NodeSnapshot From, NodeSnapshot To)[] broken)
     {
-        var sides = (from link in broken
-                     group link.To.Name by link.From.Name into lost
-                     group lost by List(lost) into side
-                     orderby side.First().Count() descending
-                     select (From: Party.InRegions(snapshot, side.Select(lost => lost.Key)), To: Party.InRegions(snapshot, side.First())))
+        var sides = broken.GroupBy(link => link.From.Name, link => link.To.Name, StringComparer.Ordinal)
+            .GroupBy(List, StringComparer.Ordinal)
+            .OrderByDescending(side => side.First().Count())
+            .Select(side => (From: Party.InRegions(snapshot, side.Select(lost => lost.Key)), To: Party.InRegions(snapshot, side.First())))
             .ToArray();
         var headline = $"{sides[0].From.With("is", "are")} cut off from {sides[0].To}.";
         if (sides.All(side => side.From.IsRegions && side.To.IsRegions))
         {
             // The other side of a split says the same in reverse.
-            var once = sides.DistinctBy(side => List([side.From.ToString(), side.To.ToString()]));
+            var once = sides.DistinctBy(side => List([side.From.ToString(), side.To.ToString()]), StringComparer.Ordinal);
             return (headline, string.Join(' ', once.Select(side => $"{side.From.With("is", "are")} cut off from {side.To}.")));
         }
 

@@ -34,8 +34,9 @@ internal sealed class Party
         var regions = snapshot.Members.GroupBy(node => node.Region ?? string.Empty, node => node.Name, StringComparer.Ordinal).ToArray();
         if (regions.Length < 2) return Of(names);
 
-        var whole = Array.FindAll(regions, region => region.Any(names.Contains) && region.Except(names).All(down.Contains));
-        return new Party(whole.Select(region => region.Key), names.Except(whole.SelectMany(region => region)));
+        var whole = Array.FindAll(
+            regions, region => region.Any(names.Contains) && region.All(node => names.Contains(node) || down.Contains(node)));
+        return new Party(whole.Select(region => region.Key), names.Except(whole.SelectMany(region => region), StringComparer.Ordinal));
     }
 
     /// <summary>The start of a sentence, with the form of the verb that fits.</summary>

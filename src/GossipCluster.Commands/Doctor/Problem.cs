@@ -15,13 +15,15 @@ internal sealed record Problem(Finding Cause, ImmutableArray<Finding> Effects)
     public Gravity Gravity => Findings.Min(finding => finding.Gravity);
 
     /// <summary>What clients cannot do, and then why.</summary>
-    public string What => string.Join(' ', Noticed.Select(effect => effect.Headline!.Text).Distinct().Append(Cause.What));
+    public string What =>
+        string.Join(' ', Noticed.Select(effect => effect.Headline!.Text).Distinct(StringComparer.Ordinal).Append(Cause.What));
 
     /// <summary>What it means, in paragraphs.</summary>
     public ImmutableArray<string> Means =>
         [.. ParagraphsOf(Noticed), Cause.Means, .. ParagraphsOf(Effects.Where(effect => effect.Impact == Impact.None))];
 
-    public ImmutableArray<string> Remedy => [.. Cause.Remedy.Concat(Findings.SelectMany(finding => finding.Workarounds)).Distinct()];
+    public ImmutableArray<string> Remedy =>
+        [.. Cause.Remedy.Concat(Findings.SelectMany(finding => finding.Workarounds)).Distinct(StringComparer.Ordinal)];
 
     private IEnumerable<Finding> Noticed => Effects.Where(effect => effect.Impact != Impact.None);
 
@@ -52,5 +54,6 @@ internal sealed record Problem(Finding Cause, ImmutableArray<Finding> Effects)
     }
 
     private static IEnumerable<string> ParagraphsOf(IEnumerable<Finding> effects) =>
-        effects.Select(effect => effect.AsEffect ?? $"{effect.What} {effect.Means}").Where(text => text.Length > 0).Distinct();
+        effects.Select(effect => effect.AsEffect ?? $"{effect.What} {effect.Means}")
+            .Where(text => text.Length > 0).Distinct(StringComparer.Ordinal);
 }

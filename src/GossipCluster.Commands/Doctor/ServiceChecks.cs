@@ -72,12 +72,13 @@ internal static class ServiceChecks
         var copies = snapshot.Types.Min(type => type.NVal);
         var regionOf = snapshot.Nodes.ToDictionary(node => node.Name, node => node.Region ?? string.Empty, StringComparer.Ordinal);
         var holders = snapshot.Primaries
-            .Select(primaries => primaries.GroupBy(regionOf.GetValueOrDefault).SelectMany(region => region.Take(copies)).ToArray())
+            .Select(primaries => primaries.GroupBy(regionOf.GetValueOrDefault, StringComparer.Ordinal))
+            .Select(regions => regions.SelectMany(region => region.Take(copies)).ToArray())
             .ToArray();
         var serving = snapshot.Serving.Select(node => node.Name).ToArray();
         var lost = (from node in snapshot.Serving
                     where node.Self is not null
-                    let reached = node.Reached().Intersect(serving).ToHashSet()
+                    let reached = node.Reached().Intersect(serving, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal)
                     from nodes in holders
                     where nodes.Length > 0 && !reached.Overlaps(nodes)
                     select (Asked: node.Name, Holders: nodes)).ToArray();

@@ -174,7 +174,7 @@ public sealed partial class VerbTests : ClusterTest
     private Task WaitCleanAsync(ProcessCluster cluster) => Eventually.TrueAsync(
         async _ => await RunAsync(cluster, "doctor --output json") is var answer && IsWell(answer, "doctor") ? null : answer.Output, TimeSpan.FromSeconds(60), Cancel);
 
-    /// <summary>Ignores a test machine that is nearly full or slow, and changes that are still on their way to other nodes after a write.</summary>
+    /// <summary>Ignores a test machine that is nearly full or slow, and changes that are still on their way after a write.</summary>
     private static bool IsWell((int Code, string Output, string Errors) answer, string line) => line switch
     {
         "entropy" or "cluster status" => answer.Code is ExitCode.Done or ExitCode.WithFailures,

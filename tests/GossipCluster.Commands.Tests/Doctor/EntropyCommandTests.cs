@@ -49,5 +49,5 @@ public sealed class EntropyCommandTests
         new ScriptedCluster(new ScriptedNode(1) { Entropy = answer }).RunAsync("entropy");
 
     private static EntropyAnswer Lacking(long changes, double ageSeconds, bool isReachable = true) =>
-        new(changes, Synced: true, new(0, 0, 0), new(), [new() { Peers = [new("n2", isReachable, changes, OldestAgeSeconds: ageSeconds)] }]);
+        new(changes, Synced: true, new(0, 0, 0), new(), [new() { Peers = [new("n2", isReachable, changes, 0, ageSeconds)] }]);
 }

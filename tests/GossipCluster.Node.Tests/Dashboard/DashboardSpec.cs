@@ -183,6 +183,29 @@ public sealed class DashboardSpec(Application application) : ClusterTest
             route.FulfillAsync(new() { Json = new { nodes = new[] { new { name = "a", running = true, cut } } } });
     }
 
+    [Fact]
+    public async Task The_buttons_of_two_regions_leave_the_curve_in_view()
+    {
+        await using var page = await DashboardPage.StartAsync(new() { ViewportSize = new() { Width = 1280, Height = 900 } });
+        await using var node = new MemoryNode();
+        await node.InitializeAsync();
+        string[] names = ["n1", "n2", "n3", "n4", "n5", "n6"];
+        var nodes = names.Select((name, index) => new NodeOverview(name, new(name)) { Running = true, Region = index < 3 ? "eu" : "us" });
+        var overview = Answer.Serialize(new { State = "served", Statements = Array.Empty<string>(), Node = "n1", Nodes = nodes });
+        var regions = new[] { new { name = "eu" }, new { name = "us" } };
+        var dev = new { nodes = names.Select(name => new { name, running = true }), regions };
+        Dictionary<string, string> headers = new() { ["GossipCluster-Dev"] = "true" };
+        await page.Page.RouteAsync("**/cluster/overview*", route => route.FulfillAsync(new() { BodyBytes = overview, Headers = headers }));
+        await page.Page.RouteAsync("**/dev", route => route.FulfillAsync(new() { Json = dev }));
+        await page.OpenAsync(node.Address, "/dashboard");
+
+        await page.Page.GetByLabel("Kill n6").FocusAsync();
+
+        var curve = (await page.Page.Locator("#curve").BoundingBoxAsync())!;
+        var buttons = (await page.Page.Locator("#try").BoundingBoxAsync())!;
+        Assert.InRange(curve.Y, 0, buttons.Y - curve.Height);
+    }
+
     /// <summary>The ring is computed by a node. The reports are made up, because 50 processes do not fit on a test machine.</summary>
     [Fact]
     public async Task Fifty_nodes_and_1024_partitions_fit_on_a_phone()

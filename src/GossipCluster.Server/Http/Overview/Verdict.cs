@@ -72,7 +72,10 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
         if (nodes.Where(node => !node.HasLeft).MaxBy(node => node.Behind) is not { Behind: > 0 } last) yield break;
 
         // After a restart or a change of the ring, nodes do not know what an unreachable node has.
-        var isAway = nodes.Any(node => node != last && node.Report is { NotReady: null } report && !report.Reaches.Contains(last.Name));
+        var unaware = nodes.Where(node => node.Name != last.Name && node.Report is { NotReady: null } && !Reaches(node, last)).ToList();
+        var isAway = unaware.Count > 0;
+        var neighbours = nodes.Where(node => node.Region == last.Region).ToList();
+        var isRegionAway = isAway && unaware.All(node => node.Region != last.Region && !neighbours.Exists(other => Reaches(node, other)));
         var changes = Invariant($"{(isAway ? "up to " : null)}{last.Behind:N0} {(last.Behind == 1 ? "change" : "changes")}");
         var estimate = (isAway ? null : last.EqualInSeconds) switch
         {
@@ -80,8 +83,11 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
             < 120 and var seconds => Invariant($" and will be equal in about {seconds} s"),
             var seconds => Invariant($" and will be equal in about {seconds / 60} min"),
         };
-        yield return new("behind", $"{last.Name} is {changes} behind{estimate}.", "gossip entropy");
+        var subject = isRegionAway ? $"Region {last.Region}" : last.Name;
+        yield return new("behind", $"{subject} is {changes} behind{estimate}.", "gossip entropy");
     }
+
+    private static bool Reaches(NodeOverview node, NodeOverview other) => node.Report!.Reaches.Contains(other.Name, StringComparer.Ordinal);
 
     /// <summary>Fallbacks take the place of primaries, so it matters only how many nodes of the region can store a write.</summary>
     private static string? FewerCopies(ClusterSnapshot snapshot)

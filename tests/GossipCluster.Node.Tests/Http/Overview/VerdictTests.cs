@@ -29,6 +29,14 @@ public sealed class VerdictTests
         Judge(CutRegions(failures: 0)));
 
     [Fact]
+    public void A_region_that_is_cut_off_is_behind_as_a_whole()
+    {
+        var nodes = CutRegions(failures: 0).Select(node => node with { Behind = node.Region == "us" ? 7 : 0 });
+
+        Assert.EndsWith(" Region us is up to 7 changes behind.", Judge([.. nodes]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_home_that_does_not_answer_is_named_as_a_region()
     {
         var nodes = CutRegions(failures: 0).Select(node => node.Region == "eu" ? node with { Report = null, Running = false } : node);
