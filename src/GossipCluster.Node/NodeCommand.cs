@@ -30,7 +30,7 @@ internal static class NodeCommand
         ("weight", "The weight of this node when it first joins. With twice the weight it gets about twice the data. Default: 100."),
         ("partitions", "The number of partitions of the data. It cannot be changed later. Default: 64."),
         ("cluster-name", "The name of the cluster, the same on all nodes. Default: gossip."),
-        ("remove-dead-after", "How long a member must be unreachable before the cluster removes it, such as 15m. [default: off]"),
+        ("remove-dead-after", "How long a member must be unreachable before the cluster removes it, such as 15m. Default: off."),
         ("storage-provider", "sqlite or postgresql. Default: sqlite."),
         ("remote-bind", "HOST or HOST:PORT on which to listen for other nodes, if it differs from --remote."),
         ("log-format", "line for text, or json for one JSON object on each line. Default: line."),

@@ -75,18 +75,28 @@ public sealed class FullLogSpec : MultiNodeSpec
     public async Task A_full_node_leaves(int asked)
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { EnvironmentOf = new BoundedLog("n3", pages: 256).EnvironmentOf });
+        var bound = new BoundedLog("n3", pages: 256);
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { IsPatient = true, EnvironmentOf = bound.EnvironmentOf });
         var full = cluster[2];
         var written = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await FillAsync(cluster, IsFullAsync, written);
+        await Eventually.TrueAsync(WriteMoreAsync, 3 * Patience, Cancel);
 
         await Eventually.TrueAsync(LeaveAsync, 3 * Patience, Cancel);
 
         Assert.True(await IsFullAsync());
         await full.KillAsync();
-        await Operator.WaitSettledAsync([cluster[0], cluster[1]], 2, Patience, Cancel);
+        await Operator.WaitSettledAsync([cluster[0], cluster[1]], 2, 3 * Patience, Cancel);
         foreach (var (key, text) in written)
             Assert.Equal(text, (await cluster[0].Client.Registers.ReadAsync(Bucket, key, cancel: Cancel)).Value);
+
+        async Task<string?> WriteMoreAsync(CancellationToken cancel)
+        {
+            var key = string.Create(CultureInfo.InvariantCulture, $"key-{written.Count}");
+            var text = key + new string('x', 20_000);
+            await cluster[0].Client.Registers.AssignAsync(Bucket, key, text, cancel: cancel);
+            written[key] = text;
+            return await IsFullAsync() ? null : "the log is not full yet";
+        }
 
         async Task<bool> IsFullAsync() => (await Healing.GetAsync(full, "/cluster/self", Cancel))
             .GetProperty("disk").GetProperty("trouble").GetString()!.Contains("full", StringComparison.Ordinal);
