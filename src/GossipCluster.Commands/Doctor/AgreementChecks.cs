@@ -54,7 +54,8 @@ internal static class AgreementChecks
         yield return new Finding(
             "version-differs", Gravity.Care, Names(replies.Select(node => node.Name)), $"Nodes run different versions: {versions ?? "the version number is the same, but the features differ"}.",
             $"This is normal during a rolling upgrade: the nodes work together. {(lacking.Length == 0 ? "All of them support the same features." : $"Features that are off until all nodes support them: {List(lacking)}.")}",
-            "Finish the upgrade: stop, upgrade and start one node after another. Before each next node, wait until gossip cluster status exits with 0.")
+            "Finish the upgrade: stop, upgrade and start one node after another. "
+            + "Before each next node, wait until gossip cluster status exits with 0.")
         {
             Headline = Upgrade(snapshot),
         };

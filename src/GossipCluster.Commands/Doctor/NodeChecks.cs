@@ -56,7 +56,9 @@ internal static class NodeChecks
     private static IEnumerable<Finding> Hanging(ClusterSnapshot snapshot) => snapshot.Down
         .Where(node => node.IsHanging)
         .Select(node => new Finding(
-            "node-hangs", Gravity.Data, [node.Name], $"{node.Name} hangs{Since(snapshot, [node])}: its machine accepts connections, but neither nodes nor clients get an answer.", Missing(snapshot),
+            "node-hangs", Gravity.Data, [node.Name],
+            $"{node.Name} hangs{Since(snapshot, [node])}: its machine accepts connections, but neither nodes nor clients get an answer.",
+            Missing(snapshot),
             "On its machine, check what the process is doing: ps -o pid,stat,wchan:20,cmd -C dotnet (T: stopped, resume it with kill -CONT; D: waiting for the disk)",
             "If it does not recover, end it with kill -9 and start it again. No acknowledged write is lost.")
         {
@@ -160,7 +162,8 @@ internal static class NodeChecks
         .Where(node => !node.Self!.Ready)
         .Select(node => new Finding(
             "not-ready", Gravity.Service, [node.Name], $"{node.Name} is not ready: {(node.Self!.WaitsFor.Length > 0 ? node.Self.WaitsFor : "it does not say why.")}",
-            "Its clients may get status 503 until it is ready.", "After a start this is normal for a while. Check again: gossip doctor", $"If it persists, the log of {node.Name} says more.")
+            "Its clients may get status 503 until it is ready.", "After a start this is normal for a while. Check again: gossip doctor",
+            $"If it persists, the log of {node.Name} says more.")
         {
             Headline = node.IsMember ? new("not-ready", $"{Unready(snapshot).With("is", "are")} not ready.") : null,
         });

@@ -4,7 +4,7 @@ using static GossipCluster.Commands.Doctor.Phrases;
 
 namespace GossipCluster.Commands.Doctor;
 
-/// <summary>Shows what <c>remove-dead-after</c> does with unreachable members. The nodes decide that; these checks only report it.</summary>
+/// <summary>Shows what <c>remove-dead-after</c> does with unreachable members. The nodes decide that; these checks report it.</summary>
 internal static class RemovalChecks
 {
     public static ImmutableArray<Check> All { get; } =

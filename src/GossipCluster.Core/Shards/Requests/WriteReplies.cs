@@ -33,7 +33,8 @@ internal static class WriteReplies
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
-            "Nothing was taken: after a start or a change of the ring, a node must reach every member once. Try again, or start or remove the missing members.", RetryAfter),
+            "Nothing was taken: after a start or a change of the ring, a node must first reach a majority of the primaries. "
+            + "Try again, or run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
             $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
