@@ -21,7 +21,7 @@ internal sealed partial class Scenario
     public Scenario(
         Mutant mutant, int nodes, int n, int logEntriesMax = 1000, int logDeltaBytesMax = 1 << 20, int partBytesMax = 64 << 10,
         bool isWatched = false, bool expires = false, int deferredMax = 1000, int? members = null, TimeSpan? turnTime = null,
-        bool sendsEarly = false, bool hasOlderCounters = false)
+        bool sendsEarly = false, bool hasOlderCounters = false, bool usesCovers = false)
     {
         _world = new Simulation(PlanOf(nodes, n) with
         {
@@ -31,6 +31,7 @@ internal sealed partial class Scenario
             Replication = new ReplicationOptions { PartBytesMax = partBytesMax, DeferredMax = deferredMax },
             IsWatched = isWatched,
             Expires = expires,
+            UsesCovers = usesCovers,
             TurnTime = turnTime,
             SendsEarly = sendsEarly,
             HasOlderCounters = hasOlderCounters,
@@ -71,7 +72,8 @@ internal sealed partial class Scenario
     /// <summary>Writes to the set that can expire, and says when it does.</summary>
     public ClientOp WriteFor(SimNode at, TimeSpan timeToLive, Operation? operation = null)
     {
-        var op = _world.Write(at, OtherSet, DataType.Set, operation ?? Operation.Touch.Instance, timeToLive: new TimeToLive(TimeToLive.Never, timeToLive));
+        var life = new TimeToLive(_world.Plan.UsesCovers ? null : TimeToLive.Never, timeToLive);
+        var op = _world.Write(at, OtherSet, DataType.Set, operation ?? Operation.Touch.Instance, timeToLive: life);
         Settle();
         return op;
     }

@@ -252,11 +252,13 @@ internal sealed partial class Simulation
         bool IsRemoved(Oracle.LiveItem item) =>
             oracle.KillersOf(item.Dot, replica.Clock).Any(killer => killer.Op is { Operation.Removes: true });
 
-        // A cover may name only the add that replaced an item, or only what the same write added on another node.
-        bool IsAlive(Oracle.LiveItem item, List<(Write Write, Oracle.LiveItem Item)> adds) => IsTimed(key)
-            ? MustExist(key, item, replica, now)
-            : adds.Where(add => add.Item == item || add.Item.IsOfSameWrite(item)).All(add => MustExist(key, add.Item, replica, now))
-              && adds.Where(add => oracle.KillersOf(item.Dot).Contains(add.Write)).All(add => IsAlive(add.Item, adds));
+        // A repeated add takes effect once, so it expires with its first copy. A cover may name only the add that replaced an item.
+        bool IsAlive(Oracle.LiveItem item, List<(Write Write, Oracle.LiveItem Item)> adds)
+        {
+            var copies = adds.Where(add => add.Item == item || add.Item.IsOfSameWrite(item));
+            if (!copies.All(add => MustExist(key, add.Item, replica, now))) return false;
+            return IsTimed(key) || adds.Where(add => oracle.KillersOf(item.Dot).Contains(add.Write)).All(add => IsAlive(add.Item, adds));
+        }
 
         // A busy replica defers a remove. Without a context, the remove then takes what has arrived meanwhile.
         bool IsRemovedLate(Oracle.LiveItem item) => oracle.KillersOf(item.Dot, replica.Clock)

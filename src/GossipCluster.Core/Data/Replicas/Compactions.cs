@@ -59,10 +59,10 @@ internal sealed class Compactions(DurableState durable, PendingChanges pending, 
     public IReadOnlyList<Record> UnknownTo(DotSet known) =>
         Table.HasRenamings ? Where(ids => !known.Contains(Table[ids.Key], EventOf(ids.Key))) : [];
 
-    /// <summary>Adds the id compactions whose new names some deltas use for superseded dots.</summary>
+    /// <summary>Adds the id compactions whose new names some deltas use for superseded or covered dots.</summary>
     /// <remarks>
-    /// A receiver that does not know such a name would keep the item under its old one. They are added even if the receiver is known to
-    /// have them, because it may have restarted from an older disk. Few deltas need one, because each dot is superseded only once.
+    /// A receiver that does not know such a name would keep the item under its old one, or never let it expire. They are added even if
+    /// the receiver is known to have them, because it may have restarted from an older disk.
     /// </remarks>
     public void AddUsedBy(List<LogEntry> run, Delta? delta, List<Record> records)
     {
@@ -132,9 +132,30 @@ internal sealed class Compactions(DurableState durable, PendingChanges pending, 
 
     private void NoteNames(LoggedDelta logged)
     {
-        if (logged is Delta delta) foreach (var dots in delta.Superseded()) NoteNames(dots);
-        if (logged is not JoinedDelta joined) return;
-        for (var ranges = joined.Ranges; ranges.MoveNext();) NoteNames(new SlotRange(ranges.Slot, ranges.First, ranges.Last));
+        if (logged is Delta delta) NoteNames(delta);
+        if (logged is JoinedDelta joined) NoteNames(joined);
+    }
+
+    private void NoteNames(Delta delta)
+    {
+        foreach (var dots in delta.Superseded()) NoteNames(dots);
+        for (var items = delta.Items; items.MoveNext();) NoteCovered(items.Path.Span, items.Payload.Span);
+    }
+
+    private void NoteNames(JoinedDelta joined)
+    {
+        for (var pieces = joined.Pieces; pieces.MoveNext();)
+        {
+            NoteNames(new SlotRange(pieces.Slot, pieces.First, pieces.Last));
+            if (pieces.IsLive) NoteCovered(pieces.Path.Span, pieces.Payload.Span);
+        }
+    }
+
+    private void NoteCovered(ReadOnlySpan<byte> path, ReadOnlySpan<byte> storedPayload)
+    {
+        if (path is not [_, ItemPath.Cover]) return;
+        var reader = new WireReader(storedPayload[Lifespan.ByteCount..]);
+        foreach (var dots in DotSet.Read(ref reader)) NoteNames(new SlotRange(Table.SlotOf(dots.Replica), dots.First, dots.Last));
     }
 
     /// <summary>Notes the ids whose dots were renamed. New names have counters below the event of their compaction.</summary>
