@@ -108,6 +108,21 @@ public sealed class LimitMajorityTests
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void The_home_goes_on_selling_if_a_node_of_either_region_is_removed_during_the_cut(int place)
+    {
+        var s = InTwoRegionsCutApart(DecidingMutant.None);
+
+        s.World.AddRing(s.World.Rings[0].Without(s.Member(place).Name));
+        foreach (var node in s.World.Nodes.Where(node => s.World.RegionOf(node.Name) == 0)) node.See(1);
+        s.Wait(.5);
+
+        Assert.True(Take(s, s.A, Stock).IsAcknowledged);
+        Assert.Equal(OperationProblem.LimitReached, Take(s, s.Member(5), 1).Problem);
+    }
+
+    [Theory]
     [InlineData(DecidingMutant.None, false)]
     [InlineData(MutantOfVoters, true)]
     public void A_home_that_moves_on_one_side_of_a_cut_does_not_sell_the_same_stock(DecidingMutant mutant, bool sellsTwice)

@@ -63,6 +63,7 @@ internal sealed class LimitRun : ISeededRun
     {
         foreach (var node in _world.Nodes) node.Start();
         _world.Advance(TimeSpan.FromSeconds(1));
+        var copies = _world.Plan.Seed % 3 == 0 ? _world.Net.HoldCopies() : null;
         for (var step = 0; step < Steps; step++)
         {
             if (_random.Next(6) == 0) Fault(PickNode());
@@ -73,6 +74,7 @@ internal sealed class LimitRun : ISeededRun
             if (step % 10 == 0) CheckNotOversold();
         }
 
+        copies?.Close();
         _world.Quiesce();
         foreach (var key in _keys) SellTheRest(key);
         CheckNotOversold();

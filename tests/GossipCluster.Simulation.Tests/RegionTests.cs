@@ -232,7 +232,7 @@ public sealed class RegionTests
         world.Kill(world[1, 0], world[1, 1]);
         reply = world.Write(world[0, 0], world.Set, DataType.Set, Operation.AddToSet("q"), inAllRegions: true);
 
-        Assert.Equal(new WriteReply.Unsatisfied("Too few primaries in another region are available: 1/2") { IsUnapplied = true }, reply);
+        Assert.Equal(new WriteReply.Unsatisfied(Refusal("1/2", world[1, 0], world[1, 1])) { IsUnapplied = true }, reply);
         Assert.Equal("{p}", world.Read(world[0, 0]));
     }
 
@@ -267,9 +267,9 @@ public sealed class RegionTests
         Assert.Equal(("{q}", "{p q}"), (world.Read(world[0, 3]), world.Read(world[0, 3], inAllRegions: true)));
 
         world.Kill(world[1, 0], world[1, 1]);
-        Assert.Equal("Too few primaries in another region are available: 1/2", world.Read(world[0, 0], inAllRegions: true));
+        Assert.Equal(Refusal("1/2", world[1, 0], world[1, 1]), world.Read(world[0, 0], inAllRegions: true));
         world.Kill(world[1, 2]);
-        Assert.Equal("Too few primaries in another region are available: 0/2", world.Read(world[0, 0], inAllRegions: true));
+        Assert.Equal(Refusal("0/2", world[1, 0], world[1, 1], world[1, 2]), world.Read(world[0, 0], inAllRegions: true));
     }
 
     [Theory]
@@ -380,4 +380,7 @@ public sealed class RegionTests
         PeerMessage.TransferPart or PeerMessage.Repair => 1,
         _ => 0,
     };
+
+    private static string Refusal(string count, params SimNode[] away) => $"Too few primaries in another region are available: {count}. "
+        + $"Region r0 cannot reach {string.Join(", ", away.Select(node => node.Name).Order())} in r1";
 }

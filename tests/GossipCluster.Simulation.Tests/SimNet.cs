@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -43,6 +44,12 @@ internal sealed class SimNet(Simulation world)
         _holds.Add(held);
         return held;
     }
+
+    /// <summary>From now on holds the data for new primaries, as if their partitions were large. Their syncs are repeated later.</summary>
+    public HeldMessages HoldCopies() => Hold(message =>
+        message.Content is PeerMessage.SyncPart or PeerMessage.TransferNeeded or PeerMessage.TransferPart
+        && world.Node(message.To) is { IsAlive: true, View: > 0, Protocols: [{ Role: { IsPrimary: true, HasSynced: false } } only] }
+        && !only.Replica.Voters.IsListed(message.To));
 
     /// <summary>The least delay between two regions, in milliseconds. Each pair has another one.</summary>
     public int DistanceOf(int from, int to) => from == to ? 0 : world.Plan.RegionDelay * (from + to) / ((2 * world.Plan.Regions) - 3);

@@ -105,7 +105,7 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 
     public override bool MayUseRights(bool hasFinishedCensus) => base.MayUseRights(hasFinishedCensus) || world.Mutant == Mutant.NoCensus;
 
-    public override int VotesNeeded(int otherPrimaries) => world.Mutant == Mutant.RightsWithoutMajority ? 0 : base.VotesNeeded(otherPrimaries);
+    public override bool ConfirmsRights(bool isMajority) => base.ConfirmsRights(isMajority) || world.Mutant == Mutant.RightsWithoutMajority;
 
     public override bool CountsVote(bool hasItsData) => base.CountsVote(hasItsData) || world.Mutant == Mutant.VotesUnread;
 

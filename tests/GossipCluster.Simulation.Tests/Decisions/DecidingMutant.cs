@@ -95,6 +95,12 @@ public enum DecidingMutant
 
     /// <summary>The home that breaks ties for limits moves without a new list.</summary>
     TieMovesWithRing,
+
+    /// <summary>An old list decides without a majority of the new primaries.</summary>
+    OldListAlone,
+
+    /// <summary>A voter agrees with a proposer that sees other primaries.</summary>
+    AnyPrimaries,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules

@@ -37,6 +37,7 @@ internal sealed class DecidingRun : ISeededRun
     {
         foreach (var node in World.Nodes) node.Start();
         World.Advance(TimeSpan.FromMilliseconds(World.Plan.IsScheduleFast ? 300 : 2000));
+        var copies = World.Plan.Seed % 3 == 0 ? World.Net.HoldCopies() : null;
         for (var step = 0; step < Steps; step++)
         {
             _faults.Step();
@@ -45,6 +46,7 @@ internal sealed class DecidingRun : ISeededRun
         }
 
         _faults.End();
+        copies?.Close();
         World.Quiesce();
         foreach (var workload in _workloads) CheckHistory(workload);
 

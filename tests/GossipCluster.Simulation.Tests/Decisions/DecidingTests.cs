@@ -16,7 +16,8 @@ public sealed class DecidingTests
     public static TheoryData<DecidingMutant> Mutants =>
     [
         .. Enum.GetValues<DecidingMutant>().Skip(1)
-            .Except([.. StoryTests.All.Keys, .. SuccessionTests.Stories.Keys, LimitMajorityTests.MutantOfVoters]),
+            .Except([.. StoryTests.All.Keys, .. SuccessionTests.Stories.Keys, .. OldListTests.Stories.Keys])
+            .Except([LimitMajorityTests.MutantOfVoters]),
     ];
 
     [Fact]

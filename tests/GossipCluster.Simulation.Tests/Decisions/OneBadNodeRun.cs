@@ -19,11 +19,15 @@ internal sealed class OneBadNodeRun : ISeededRun
 
     // A restarted voter waits 2 s for an absent fellow.
     private static readonly TimeSpan AfterRestart = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan AfterRingChange = TimeSpan.FromSeconds(1);
+
+    // The others need a write of 1.5 s to notice a slow disk.
+    private static readonly TimeSpan AfterFault = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
     private readonly Random _random;
     private readonly Story _story;
     private readonly SimNode _bad;
+    private TimeSpan _restartedAt;
     private long _increments;
     private long _uncertainIncrements;
 
@@ -48,14 +52,14 @@ internal sealed class OneBadNodeRun : ISeededRun
     public void Run()
     {
         World.StartAll();
-        CheckServed(AfterRingChange);
+        CheckServed();
         Pick<Action>([() => _bad.Crash("dies"), () => _bad.DiskFault = DiskFault.IsSlow, FillDisk])();
-        CheckServed(AfterRestart);
+        CheckServed(AfterFault);
         for (var step = 0; step < Steps; step++)
         {
-            var bound = Pick<Func<TimeSpan>>([Restart, Restart, ChangeRing, ChangeRing, ChangeRing, ChangeRingOnBothSides])();
-            CheckServed(bound);
+            Pick<Action>([Restart, Restart, ChangeRing, ChangeRing, ChangeRingWithSlowCopy, ChangeRingOnBothSides])();
             World.Advance(World.Delay(500));
+            CheckServed();
         }
     }
 
@@ -65,24 +69,43 @@ internal sealed class OneBadNodeRun : ISeededRun
         _bad.Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
     }
 
-    private TimeSpan Restart()
+    private void Restart()
     {
         var node = Pick(HealthyMembers);
         node.Crash("is killed");
         World.Advance(World.Delay(500));
         node.Start();
-        return AfterRestart;
+        _restartedAt = World.Now;
+        CheckServed();
     }
 
-    /// <summary>A voter that has restarted shortly before may still be waiting for its fellow.</summary>
-    private TimeSpan ChangeRing()
+    private void ChangeRing()
     {
         World.AddRing(Changed(Ring));
         ShowRing(World.Nodes);
-        return AfterRestart;
+        CheckServed();
     }
 
-    private TimeSpan ChangeRingOnBothSides()
+    /// <summary>The copies of earlier changes end first. Otherwise no primary might have the data.</summary>
+    private void ChangeRingWithSlowCopy()
+    {
+        Check.That(World.AdvanceUntil(HasListOfRing, TimeSpan.FromSeconds(30)), "the primaries do not become the voters");
+        var copies = World.Net.HoldCopies();
+        ChangeRing();
+        _story.Wait(1);
+        CheckServed();
+        copies.Release();
+    }
+
+    private bool HasListOfRing()
+    {
+        var primaries = Ring.PreferenceList(0).Primaries(World.Plan.N).ToArray();
+        var healthy = primaries.Select(World.Node).Where(node => node != _bad);
+        return healthy.All(node => node.ReplicaOf(0).Voters is { Groups: [{ IsSealed: false } group] } voters
+            && group.List.Consists(primaries) && voters.IsListed(node.Name));
+    }
+
+    private void ChangeRingOnBothSides()
     {
         SimNode[] side = [.. World.Nodes.Where(_ => _random.Next(2) == 0)];
         _story.Split(side);
@@ -95,7 +118,7 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Net.HealAll();
         World.AddRing(Changed(Ring));
         ShowRing(World.Nodes);
-        return AfterRestart;
+        CheckServed();
     }
 
     /// <summary>A node joins, leaves, or gets another weight. A node that leaves keeps running, as during its handoff.</summary>
@@ -113,8 +136,16 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Advance(TimeSpan.FromMilliseconds(50));
     }
 
+    /// <summary>A voter that has restarted shortly before may still be waiting for its fellow.</summary>
+    private void CheckServed()
+    {
+        var untilRecovered = _restartedAt + AfterRestart - World.Now;
+        CheckServed(untilRecovered > PauseMax ? untilRecovered : PauseMax);
+    }
+
     private void CheckServed(TimeSpan bound)
     {
+        World.Trace($"decisions and sales must work within {bound}");
         var endsAt = World.Now + bound;
         World.Checks.That(Decides, Repeat(TryDecide, endsAt), $"nothing is decided within {bound}");
         World.Checks.That(Sells, Repeat(TrySell, endsAt), $"nothing is sold within {bound}");

@@ -7,7 +7,7 @@ using GossipCluster.Core.Shards.Voters;
 namespace GossipCluster.Simulation.Tests.Decisions;
 
 /// <summary>The rules of voters on one node, with one broken if the run asks for it.</summary>
-internal sealed class SimVoterRules(DecidingMutant mutant, SimDisk ownDisk) : VoterRules
+internal sealed class SimVoterRules(DecidingMutant mutant, NodeName self, SimDisk ownDisk) : VoterRules
 {
     public override bool HasPlace(ulong listedDisk, ulong disk) =>
         base.HasPlace(listedDisk, disk) || mutant == DecidingMutant.EmptyDiskKeepsPlace;
@@ -22,6 +22,14 @@ internal sealed class SimVoterRules(DecidingMutant mutant, SimDisk ownDisk) : Vo
     public override Successor? ToFinish(Successor? accepted) => mutant == DecidingMutant.TwoSuccessors ? null : base.ToFinish(accepted);
 
     public override bool IsSealed(VoterGroup group) => base.IsSealed(group) && mutant != DecidingMutant.SealedVoterVotes;
+
+    public override JointQuorum QuorumOf(NodeName[] voters, NodeName[] primaries) =>
+        base.QuorumOf(voters, primaries) is var quorum && mutant == DecidingMutant.OldListAlone && quorum.IsJoint
+            ? new JointQuorum(voters, Primaries: [self])
+            : quorum;
+
+    public override long HashOfPrimaries(NodeName[] primaries) =>
+        mutant == DecidingMutant.AnyPrimaries ? 0 : base.HashOfPrimaries(primaries);
 
     public override bool TrustsDisk(bool isFellowAway) =>
         (base.TrustsDisk(isFellowAway) && !ownDisk.IsKnownAsOldCopy) || mutant == DecidingMutant.RestartWithoutRecovery;

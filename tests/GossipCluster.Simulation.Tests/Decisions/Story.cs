@@ -54,6 +54,13 @@ internal sealed class Story
         foreach (var node in seenBy) node.See(World.Rings.Count - 1);
     }
 
+    /// <summary>Creates a ring without a node, and shows it to all.</summary>
+    public void Remove(SimNode leaver)
+    {
+        World.AddRing(World.Rings[^1].Without(leaver.Name));
+        foreach (var node in World.Nodes) node.See(World.Rings.Count - 1);
+    }
+
     /// <summary>Cuts some nodes off from all others. Heals all other cuts.</summary>
     public void Split(params SimNode[] side)
     {

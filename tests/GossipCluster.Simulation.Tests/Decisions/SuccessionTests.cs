@@ -60,6 +60,19 @@ public sealed class SuccessionTests
     }
 
     [Fact]
+    public void New_primaries_take_removes_without_a_context_although_a_member_is_dead()
+    {
+        var s = new Story(change: Story.SixMembers);
+        s.Run(s.A, "SET mine");
+        s.C.Crash("is killed");
+
+        s.Prefer([s.C, s.Member(3), s.Member(4)], s.World.Nodes);
+        s.Wait(3);
+
+        Assert.Equal("1", s.Run(s.Member(3), "DEL", Deciding.Never).Text);
+    }
+
+    [Fact]
     public void A_pop_does_not_become_plain_because_a_succession_is_slow()
     {
         var s = new Story(change: Story.SixMembers);
@@ -86,6 +99,28 @@ public sealed class SuccessionTests
         s.Wait(.1);
 
         Assert.Equal("mine", s.Run(s.B, "GET").Text);
+    }
+
+    [Fact]
+    public void Two_restarted_voters_forget_a_change_that_the_third_has_lost_with_its_disk()
+    {
+        var s = new Story();
+        s.Run(s.A, "SET mine");
+        var unsent = s.World.Net.Hold(message => message.Content is PeerMessage);
+        s.Run(s.C, "SET lost", Deciding.Never);
+        foreach (var node in (SimNode[])[s.A, s.B])
+        {
+            node.Crash("is killed");
+            node.Start();
+            s.Wait(.5);
+        }
+
+        s.World.LoseDisk(s.C);
+        unsent.Close();
+        s.C.Start();
+        s.Wait(30);
+
+        Assert.Equal("mine", s.Run(s.A, "GET").Text);
     }
 
     [Fact]

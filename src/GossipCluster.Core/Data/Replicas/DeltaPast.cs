@@ -53,7 +53,11 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
     }
 
     /// <summary>True if a peer's durable clock shows that it has a write, with or without a delta, and all before it on its key.</summary>
-    public bool IsKnownTo(Key key, Delta? delta, DotSet peer)
+    /// <param name="key">The key of the write.</param>
+    /// <param name="delta">Its durable delta; null if it changed nothing.</param>
+    /// <param name="peer">The clock of the peer.</param>
+    /// <param name="elsewhere">Changes on a third disk. The peer need not have those of them that the log cannot send.</param>
+    public bool IsKnownTo(Key key, Delta? delta, DotSet peer, DotSet? elsewhere)
     {
         if (delta is not null && !peer.ContainsAll(durable.Table[delta.WriterSlot], delta.First, delta.Last)) return false;
         for (var (entry, walked) = (EntryOf(delta) ?? Log.NewestOf(key), 1); entry is not null; entry = entry.OlderOfKey, walked++)
@@ -62,7 +66,7 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
             if (IsWorthChecking(walked) && AreAllOlderKnown(entry, peer, 4 * walked)) break;
         }
 
-        return Log.IsEnoughFor(peer);
+        return Log.IsEnoughFor(elsewhere is null ? peer : peer.Union(durable.Table.Resolve(elsewhere)));
     }
 
     /// <summary>While a primary is away, the log of a busy key becomes long. A write must not walk through all of it.</summary>

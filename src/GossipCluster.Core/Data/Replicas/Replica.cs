@@ -283,7 +283,7 @@ public sealed class Replica
         _past.TryFind(key, null, known, past, joins, limit);
 
     /// <inheritdoc cref="DeltaPast.IsKnownTo"/>
-    public bool HasWithPast(Key key, Delta? delta, DotSet peer) => _past.IsKnownTo(key, delta, peer);
+    public bool HasWithPast(Key key, Delta? delta, DotSet peer, DotSet? elsewhere = null) => _past.IsKnownTo(key, delta, peer, elsewhere);
 
     /// <inheritdoc cref="DeltaLog.Trim"/>
     public void Trim(DotSet knownToAll) => Log.Trim(Clock.Intersect(knownToAll));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
@@ -23,6 +24,9 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
     public VoterGroup GroupOf(string subject) => Groups[Math.Max(0, IndexOf(subject))];
 
     public bool HasGroup(string subject) => IndexOf(subject) >= 0;
+
+    /// <summary>True if any list names a node with this disk.</summary>
+    public bool IsListed(NodeName node) => Disk != 0 && Groups.Any(group => group.List.DiskOf(node) == Disk);
 
     /// <summary>Returns this object if the groups contain nothing new.</summary>
     public VoterState Join(IEnumerable<VoterGroup> groups) => groups.Aggregate(this, (state, group) => state.Join(group));

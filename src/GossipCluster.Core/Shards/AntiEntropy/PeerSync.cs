@@ -18,6 +18,9 @@ internal sealed class PeerSync
     /// <inheritdoc cref="PeerSurvey.IsRequested"/>
     public bool IsRequested { get; set; }
 
+    /// <summary>True if the last sync has ended because another peer was sending a full transfer.</summary>
+    public bool IsPostponed { get; set; }
+
     /// <summary>True while a sync is running and counts against the limit.</summary>
     public bool IsRunning { get; set; }
 

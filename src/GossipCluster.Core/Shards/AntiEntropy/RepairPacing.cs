@@ -122,7 +122,7 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
         if (!shard.Rules.IsMadeLater) return;
         var protocol = flow.Hosted.Protocol;
         flow.Waits = false;
-        var isWanted = flow.WantsChunk ? protocol.Transfers.AcceptsFrom(flow.Peer) : protocol.Role.AcceptsData;
+        var isWanted = flow.WantsChunk ? protocol.Transfers.AcceptsFrom(flow.Peer) : protocol.Role.MayFetch;
         if (!isWanted) return;
 
         // The peer was not silent while its request was held back. Otherwise a slow transfer would start again and again.

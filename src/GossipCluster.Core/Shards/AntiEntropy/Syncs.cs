@@ -52,8 +52,8 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
         routes.On<RepairOrder.ConfirmEqual>((_, order) => ConfirmEqual(replicas[order.Replica], order));
         routes.On<RepairOrder.SendClock>((_, order) => SendClock(replicas[order.Replica], order.Peer));
         routes.On<RepairOrder.ShowDue>((_, order) => DueCount = order.Count);
-        routes.On<ReplicaEffect.Synced>((at, synced) => End(replicas[at.Replica], synced.Peer, isComplete: true));
-        routes.On<ReplicaEffect.SyncPostponed>((at, postponed) => End(replicas[at.Replica], postponed.Peer, isComplete: false));
+        routes.On<ReplicaEffect.Synced>((at, synced) => Complete(replicas[at.Replica], synced.Peer));
+        routes.On<ReplicaEffect.SyncPostponed>((at, postponed) => Postpone(replicas[at.Replica], postponed.Peer));
     }
 
     /// <summary>A new primary requests its data at once and does not wait for an offer.</summary>
@@ -153,6 +153,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
         peer.IsRunning = true;
         peer.IsUntried = false;
         peer.IsRequested = false;
+        peer.IsPostponed = false;
         RunningCount++;
         pacing.NoteStart(hosted, node);
         hosted.Protocol.Sync.Start(node);
@@ -174,6 +175,29 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
 
     private void SendClock(HostedReplica hosted, NodeName node) =>
         shard.Effects.Send(node, hosted.Address, new PeerMessage.Know(hosted.Protocol.Commit.Stamp));
+
+    /// <summary>A peer needs a full transfer, but another one is sending one.</summary>
+    private void Postpone(HostedReplica hosted, NodeName node)
+    {
+        Of(hosted, node).IsPostponed = true;
+        End(hosted, node, isComplete: false);
+    }
+
+    /// <summary>A new primary resumes its postponed syncs at once. Its transfer may have come from a node that had only a part.</summary>
+    private void Complete(HostedReplica hosted, NodeName node)
+    {
+        End(hosted, node, isComplete: true);
+        if (!hosted.Protocol.IsPrimary || !IsNew(hosted) || hosted.Protocol.Transfers.Source is not null) return;
+
+        var postponed = PeersOf(hosted).Select(peer => Of(hosted, peer)).Where(peer => peer.IsPostponed).ToList();
+        foreach (var peer in postponed)
+        {
+            peer.IsPostponed = false;
+            peer.IsUntried = true;
+        }
+
+        if (postponed.Count > 0) ReportChange();
+    }
 
     private void BreakOff(HostedReplica hosted, NodeName node)
     {

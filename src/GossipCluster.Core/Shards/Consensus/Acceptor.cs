@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 
@@ -16,11 +17,13 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
     {
         var commit = hosted.Protocol.Commit;
         var reason = WhyNoVote(from, request);
+        var isLearner = reason is null && parts.IsLearner(hosted, request.Ballot.Type);
         if (reason is null && !hosted.Protocol.Ids.TryLearn(request.Ballot.Slot?.Records ?? [])) reason = RefusalReason.Busy;
 
         if (reason is not null) Refuse(from, request, reason.Value);
         else if (commit.MustDefer) Defer(from, request);
-        else if (request.Step == VoteStep.Commit) Commit(from, request);
+        else if (request.Step == VoteStep.Commit) Commit(from, request, isLearner);
+        else if (isLearner) Agree(from, request, slot: null);
         else Vote(from, request);
     }
 
@@ -35,7 +38,7 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
     private RefusalReason? WhyNoVote(NodeName from, VoteRequest request)
     {
         var type = request.Ballot.Type;
-        if (request.Ring == parts.ElectorateIdOf(hosted, type)) return parts.WhyNoVote(hosted, type);
+        if (request.Ring == parts.ElectorateIdOf(hosted, type)) return parts.WhyNoAnswer(hosted, type);
 
         parts.Voting.CompareWith(hosted, from);
         return RefusalReason.NotSynced;
@@ -57,39 +60,41 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         {
             ballots.Stage(request.Ballot);
             hosted.Protocol.Commit.PersistSoon();
-            Agree(from, request);
+            Agree(from, request, request.Step == VoteStep.Prepare ? ballots.Of(request.Ballot.Type)!.Slot : null);
         }
         else Wait(from, request);
     }
 
     /// <summary>The changes are chosen, so a higher promise does not matter.</summary>
-    private void Commit(NodeName from, VoteRequest request)
+    private void Commit(NodeName from, VoteRequest request, bool isLearner)
     {
         var commit = hosted.Protocol.Commit;
         var hasBasis = HasBasis(request);
         commit.Then(commit.StageFromPeer(request.Ballot.Slot?.Records ?? [], hasBasis), staged =>
         {
-            if (!hasBasis) Wait(from, request);
-            else if (staged.IsAccepted) Agree(from, request);
+            if (!hasBasis && !(isLearner && HasEnoughForReaders(request))) Wait(from, request);
+            else if (staged.IsAccepted) Agree(from, request, slot: null);
         });
     }
 
-    private void Agree(NodeName from, VoteRequest request)
-    {
-        var slot = request.Step == VoteStep.Prepare ? hosted.Replica.Ballots.Of(request.Ballot.Type)!.Slot : null;
-        hosted.Protocol.Commit.WhenDurable(() =>
-            _shard.Send(from, hosted.Address, new Vote(request.Call, request.Ballot with { Slot = slot }, hosted.Replica.Clock)));
-    }
+    /// <summary>A learner needs no basis while readers do not count it, if it has the chosen changes by the time that they do.</summary>
+    private bool HasEnoughForReaders(VoteRequest request) =>
+        !hosted.Protocol.Role.IsUpToDate && Has(request.Ballot.Slot?.Dots ?? DotSet.Empty);
+
+    private void Agree(NodeName from, VoteRequest request, Proposal? slot) => hosted.Protocol.Commit.WhenDurable(() =>
+        _shard.Send(from, hosted.Address, new Vote(request.Call, request.Ballot with { Slot = slot }, hosted.Replica.Clock)));
 
     /// <summary>A proposer repeats its request only if it needs this vote. Then the changes are fetched.</summary>
+    /// <remarks>Plain writes are not sent to a former primary, so it fetches them at once.</remarks>
     private void Wait(NodeName from, VoteRequest request)
     {
-        if (_waiting?.Request.Call == request.Call) hosted.Pull(from);
+        if (_waiting?.Request.Call == request.Call || !hosted.Protocol.IsPrimary) hosted.Pull(from);
         _waiting = (from, request);
     }
 
-    private bool HasBasis(VoteRequest request) =>
-        parts.Rules.MayVoteOn(hosted.Replica.Pending.Clock.Dominates(hosted.Replica.Resolve(request.Basis)));
+    private bool HasBasis(VoteRequest request) => parts.Rules.MayVoteOn(Has(request.Basis));
+
+    private bool Has(DotSet changes) => hosted.Replica.Pending.Clock.Dominates(hosted.Replica.Resolve(changes));
 
     private void Refuse(NodeName from, VoteRequest request, RefusalReason reason) =>
         _shard.Send(from, hosted.Address, new CoordinationMessage.NotTaken(request.Call, reason));

@@ -17,16 +17,26 @@ internal sealed record ConsensusParts(
 
     /// <summary>What votes carry, so that only those of the same acceptors count together.</summary>
     public long ElectorateIdOf(HostedReplica hosted, string type) =>
-        Voting.UsesLists ? hosted.Replica.Voters.GroupOf(type).List.Id : Shard.View.Ring.Version;
+        Voting.UsesLists ? Voting.ElectorateIdOf(hosted, type) : Shard.View.Ring.Version;
 
-    /// <summary>Null for an acceptor, <see cref="RefusalReason.NotSynced"/> for a replica that may soon be one.</summary>
-    public RefusalReason? WhyNoVote(HostedReplica hosted, string type)
+    /// <summary>True if a replica that answers in rounds has no vote, because it is a new primary.</summary>
+    public bool IsLearner(HostedReplica hosted, string type) =>
+        Voting.UsesLists && hosted.Replica.Voters.GroupOf(type).List.DiskOf(Shard.Self) == 0;
+
+    /// <summary>Null for a replica that answers in rounds, <see cref="RefusalReason.NotSynced"/> for one that may soon do so.</summary>
+    public RefusalReason? WhyNoAnswer(HostedReplica hosted, string type) => WhyNot(hosted, type, leads: false);
+
+    /// <summary>Like <see cref="WhyNoAnswer"/>, for a replica that leads rounds.</summary>
+    public RefusalReason? WhyNoLead(HostedReplica hosted, string type) => WhyNot(hosted, type, leads: true);
+
+    private RefusalReason? WhyNot(HostedReplica hosted, string type, bool leads)
     {
         if (!Voting.UsesLists) return Census.Continue(hosted);
         if (!Shard.DiskTakesWrites) return RefusalReason.StorageUnavailable;
         return Voting.StandingOf(hosted, type) switch
         {
             VoterStanding.Votes => null,
+            VoterStanding.Follows or VoterStanding.Learns when !leads => null,
             VoterStanding.Out => RefusalReason.NotAPrimary,
             _ => RefusalReason.NotSynced,
         };

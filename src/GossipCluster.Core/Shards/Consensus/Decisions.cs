@@ -110,12 +110,13 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     private void ReviewSeats() => Review(_seats.Values.SelectMany(seats => seats));
 
-    private static void Review(IEnumerable<Seat> seats)
+    private void Review(IEnumerable<Seat> seats)
     {
         foreach (var seat in seats)
         {
             if (seat.Acceptors.Update()) seat.Proposer.StartOver();
             else if (!seat.Acceptors.HasMajority) seat.Proposer.EndTerm(RefusalReason.NotAPrimary);
+            else if (!seat.Acceptors.IsMetBy(_shard.Reaches)) seat.Proposer.EndTerm(RefusalReason.NotSynced);
         }
     }
 

@@ -70,13 +70,15 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     /// <summary>True once the term's first proposal is chosen, until the term ends.</summary>
     public bool IsLeading { get; private set; }
 
-    /// <summary>A node with a slow disk leaves the decisions to the next acceptor. The last one takes them, however slow it is.</summary>
-    private bool GivesWay => hosted.HasSlowDisk && acceptors.Reachable.LastOrDefault() != _shard.Self;
+    /// <summary>A node with a slow disk leaves the decisions to the others. The last one takes them if no other may lead.</summary>
+    private bool GivesWay => hosted.HasSlowDisk
+        && (acceptors.Reachable.LastOrDefault() != _shard.Self || acceptors.Reachable.Any(node => parts.Voting.MayLead(hosted, node)));
 
     private Ballots Ballots => hosted.Replica.Ballots;
 
     public void Add(ClientCommand command)
     {
+        if (hosted.HasSlowDisk) parts.Voting.CompareWith(hosted, acceptors.Nodes.Where(node => node != _shard.Self));
         if (!IsBusy) _shard.AtEndOfTurn.Enqueue(this);
         _waiting.Add(command);
     }
@@ -172,9 +174,9 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private RefusalReason? WhyNot()
     {
         if (!acceptors.Nodes.Contains(_shard.Self) || !acceptors.HasMajority) return RefusalReason.NotAPrimary;
-        if (parts.WhyNoVote(hosted, type) is { } reason) return reason;
+        if (parts.WhyNoLead(hosted, type) is { } reason) return reason;
         if (GivesWay && _batch is null) return RefusalReason.NotSynced;
-        if (IsLeading) return null;
+        if (IsLeading || acceptors.Joint is not null) return null;
 
         var caughtUp = acceptors.Reachable.Count(node => node == _shard.Self || !parts.Syncs.Of(hosted, node).IsCatchingUp);
         return caughtUp >= acceptors.Majority ? null : RefusalReason.NotSynced;

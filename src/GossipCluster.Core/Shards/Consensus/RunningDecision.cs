@@ -135,7 +135,8 @@ internal sealed class RunningDecision(
         if (Origin is null && OutOfReach() is { } unmet)
         {
             End(unmet);
-            Client!.Send(new WriteReply.Unavailable($"Nothing was changed. {unmet.Sentence}", WriteReplies.RetryAfter));
+            var cause = WriteReplies.SentenceOf(unmet, this, Shard);
+            Client!.Send(new WriteReply.Unavailable($"Nothing was changed. {cause}", WriteReplies.RetryAfter));
             return;
         }
 

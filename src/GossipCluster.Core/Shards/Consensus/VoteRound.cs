@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Rounds;
+using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
@@ -19,6 +20,7 @@ internal sealed class VoteRound : IRoundReplica
     private readonly ConsensusParts _parts;
     private readonly HostedReplica _hosted;
     private readonly Electorate _acceptors;
+    private readonly JointQuorum? _joint;
     private readonly Round _others;
     private readonly Dictionary<NodeName, Vote> _votes = [];
     private Dictionary<NodeName, RefusalReason>? _refusals;
@@ -33,20 +35,21 @@ internal sealed class VoteRound : IRoundReplica
         _parts = parts;
         _hosted = hosted;
         _acceptors = acceptors;
+        _joint = acceptors.Joint;
         Request = request;
 
         var shard = parts.Shard;
         var transferTime = TimeSpan.FromSeconds(BytesOf(request, hosted) / BytesPerSecondMin);
         var terms = new RoundTerms
         {
-            Needed = parts.Rules.VotesNeeded(request, acceptors.Majority) - 1,
+            Needed = _joint is not null ? null : parts.Rules.VotesNeeded(request, acceptors.Majority) - 1,
             HedgeAfter = preferred is null ? TimeSpan.Zero : ResendAfterMin + transferTime,
             ResendAfter = ResendAfterMin + transferTime,
             BacksOff = true,
             Patience = Patience + transferTime,
             FetchesInto = request.Step is VoteStep.Prepare or VoteStep.Barrier ? this : null,
         };
-        var others = (preferred ?? []).Union(acceptors.Nodes).Where(node => node != shard.Self);
+        var others = (preferred ?? []).Union(_joint?.Nodes ?? acceptors.Nodes).Where(node => node != shard.Self);
         _others = new Round(shard, others, terms, node => shard.Send(node, hosted.Address, request));
     }
 
@@ -56,9 +59,9 @@ internal sealed class VoteRound : IRoundReplica
     public NodeName[] Fastest => [.. _others.Answered];
 
     /// <summary>The votes that count.</summary>
-    public IEnumerable<Vote> Votes => _votes.Where(vote => vote.Key == Self || _others.Counts(vote.Key)).Select(vote => vote.Value);
+    public IEnumerable<Vote> Votes => _votes.Where(vote => Counts(vote.Key)).Select(vote => vote.Value);
 
-    public bool IsWon => _votes.ContainsKey(Self) && _others.IsWon;
+    public bool IsWon => Counts(Self) && (_joint?.IsMetBy(Counts) ?? _others.IsWon);
 
     /// <summary>Why the round cannot be won; null while it can.</summary>
     public RefusalReason? Failure
@@ -92,6 +95,7 @@ internal sealed class VoteRound : IRoundReplica
     {
         _refusals ??= [];
         _refusals[from] = reason;
+        if (reason == RefusalReason.NotSynced) _others.AskSoon();
     }
 
     bool IRoundReplica.HasAll(DotSet clock) => _parts.Rules.CountsClock(Request.Step, _hosted.HasAll(clock));
@@ -105,6 +109,8 @@ internal sealed class VoteRound : IRoundReplica
         return ballot?.Slot?.Records.Sum(record => (long)record.Bytes.Length) ?? 0;
     }
 
+    private bool Counts(NodeName node) => node == Self ? _votes.ContainsKey(node) : _others.Counts(node);
+
     private bool IsLostBy(Dictionary<NodeName, RefusalReason> refusals) =>
-        refusals.ContainsKey(Self) || _acceptors.Reachable.Except(refusals.Keys).Count() < _acceptors.Majority;
+        refusals.ContainsKey(Self) || !_acceptors.IsMetBy(node => _parts.Shard.Reaches(node) && !refusals.ContainsKey(node));
 }

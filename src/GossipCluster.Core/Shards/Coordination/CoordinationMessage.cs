@@ -89,7 +89,7 @@ public abstract record CoordinationMessage(ulong Call)
 
     /// <summary>Everything that had reached the primary before the request is durable.</summary>
     /// <param name="Call">From the request.</param>
-    /// <param name="Ring">The version of the ring in which the primary confirms rights; null if it may not.</param>
+    /// <param name="Ring">The version of the ring in which it confirms rights, mixed with the id of its voters; null if it may not.</param>
     /// <param name="Clock">Its durable clock.</param>
     public sealed record RightsReply(ulong Call, long? Ring, DotSet Clock) : CoordinationMessage(Call);
 

@@ -23,7 +23,7 @@ internal enum VoteStep
 
 /// <summary>From a proposer. Answered by <see cref="Vote"/> when its effect is durable, or by a refusal.</summary>
 /// <param name="Call">The proposer's number for the round.</param>
-/// <param name="Ring">The id of its list of voters; beside older nodes, the version of its ring.</param>
+/// <param name="Ring">The id of its voters and primaries; beside older nodes, the version of its ring.</param>
 /// <param name="Step">What it asks for.</param>
 /// <param name="Ballot">The bucket type, its term and its proposal.</param>
 /// <param name="Basis">The changes on which the commands have run. An acceptor must have them first.</param>

@@ -111,8 +111,8 @@ internal class ShardRules
     /// <summary>After a start, a node goes on with its accounts only after a census, because it may lack its own last sales.</summary>
     public virtual bool KnowsOwnSales(bool hasHadCensus) => hasHadCensus;
 
-    /// <summary>So many other primaries must confirm new rights that they are a majority together with this one.</summary>
-    public virtual int VotesNeeded(int otherPrimaries) => (otherPrimaries + 1) / 2;
+    /// <summary>A majority must confirm new rights.</summary>
+    public virtual bool ConfirmsRights(bool isMajority) => isMajority;
 
     /// <summary>A confirmation counts once this replica has what the other primary had, including the requests of other nodes.</summary>
     public virtual bool CountsVote(bool hasItsData) => hasItsData;

@@ -97,7 +97,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
     private void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.RightsRequest request)
     {
         if (!request.Recalls) Prefetch(hosted, request.Key);
-        if (tenures.OfVoter(hosted) is not { } tenure)
+        if (tenures.ElectorateIdOf(hosted) is null)
         {
             var refusal = new CoordinationMessage.RightsReply(request.Call, Ring: null, DotSet.Empty);
             if (tenures.StandingOf(hosted) == VoterStanding.Out) shard.Effects.Send(from, hosted.Address, refusal);
@@ -110,23 +110,29 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         var yields = request.Recalls && (from < shard.Self || _demands.GetValueOrDefault((hosted, request.Key))?.Round is null);
         var number = shard.NextNumber();
         _answers.Add(number, (hosted, from, request.Call));
-        Write(hosted, request.Key, number, yields ? Release : Keep, tenure);
+        if (tenures.OfVoter(hosted) is { } tenure) Write(hosted, request.Key, number, yields ? Release : Keep, tenure);
+        else hosted.Protocol.AwaitDurable(number, DotSet.Empty);
+
+        // A former primary may have refused the copy of the request. Its answer then counts when the request is repeated.
+        if (!hosted.Protocol.IsPrimary) hosted.Pull(from);
     }
 
     private void Received(NodeName from, CoordinationMessage.RightsReply reply)
     {
         if (_rounds.GetValueOrDefault(reply.Call) is not { Round: { } round } demand) return;
         if (reply.Ring is null) round.Votes.Decline(from, DotSet.Empty);
-        else if (reply.Ring == round.Tenure.Ring && reply.Clock.Dominates(round.RequestDots)) round.Votes.Receive(from, reply.Clock);
+        else if (reply.Ring != round.ElectorateId) tenures.CompareWith(demand.Hosted, from);
+        else if (reply.Clock.Dominates(round.RequestDots)) round.Votes.Receive(from, reply.Clock);
         Continue(demand);
     }
 
     /// <summary>A change of rights is durable.</summary>
     private void Committed(ReplicaEffect.Committed committed)
     {
-        if (_answers.Remove(committed.Op, out var answer) && tenures.OfVoter(answer.Hosted) is { Ring: var ring })
+        if (_answers.Remove(committed.Op, out var answer) && tenures.ElectorateIdOf(answer.Hosted) is { } electorate)
         {
-            shard.Effects.Send(answer.To, answer.Hosted.Address, new CoordinationMessage.RightsReply(answer.Call, ring, answer.Hosted.Replica.Clock));
+            var reply = new CoordinationMessage.RightsReply(answer.Call, electorate, answer.Hosted.Replica.Clock);
+            shard.Effects.Send(answer.To, answer.Hosted.Address, reply);
         }
 
         if (_rounds.GetValueOrDefault(committed.Op) is not { Round: { } round } demand) return;
@@ -194,7 +200,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         {
             // While the voters change, no other coordinator can do better.
             var standing = tenures.StandingOf(hosted);
-            var patience = standing == VoterStanding.Out ? TimeSpan.Zero : ShortPatience;
+            var patience = standing is VoterStanding.Out or VoterStanding.Learns ? TimeSpan.Zero : ShortPatience;
             if (standing != VoterStanding.Changing)
                 ResumeAll(demand, write => shard.Now >= write.StartedAt + patience, RefusalReason.NotSynced);
             return;
@@ -230,10 +236,10 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
 
     private RightsRound NewRound(RightsDemand demand, Tenure tenure, bool recalls)
     {
-        var others = demand.Hosted.Protocol.Watermarks.OtherPrimaries;
+        var quorum = tenures.QuorumOf(demand.Hosted);
+        var others = quorum.Nodes.Where(node => node != shard.Self);
         var terms = new RoundTerms
         {
-            Needed = shard.Rules.VotesNeeded(others.Count),
             ResendAfter = ResendAfter,
             Patience = RoundPatience,
             FetchesInto = new VoteReader(demand.Hosted, shard.Rules),
@@ -243,6 +249,8 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         {
             Call = shard.NextNumber(),
             Tenure = tenure,
+            ElectorateId = tenures.ElectorateIdOf(demand.Hosted),
+            Quorum = quorum,
             StartedAt = shard.Now,
             Recalls = recalls,
             Askers = [.. demand.Waiting],
@@ -254,7 +262,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
     {
         if (demand.Round is not { } round) return;
         var hosted = demand.Hosted;
-        if (tenures.OfVoter(hosted)?.Ring != round.Tenure.Ring || round.Votes.IsOverdue)
+        if (tenures.ElectorateIdOf(hosted) != round.ElectorateId || round.Votes.IsOverdue)
         {
             End(demand, round, isConfirmed: false, withinReach: long.MaxValue);
             return;
@@ -263,12 +271,16 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         if (!round.IsDurable) return;
         NodeName[] voters = [.. round.Votes.Willing];
         var awaitsAll = round.Recalls && shard.Now < round.StartedAt + ShortPatience;
-        var hasMajority = voters.Length >= shard.Rules.VotesNeeded(hosted.Protocol.Watermarks.OtherPrimaries.Count);
+        var hasMajority = shard.Rules.ConfirmsRights(round.Quorum.IsMetBy(IsWilling));
         var half = hasMajority ? null : tenures.TieBreakersOf(hosted, demand.Key);
-        var isWon = half?.All(round.Votes.Counts) ?? round.Votes.IsWon;
-        if (!hasMajority && half?.All(voters.Contains) != true) EndUnconfirmed(demand, round, voters);
-        else if (isWon && (!awaitsAll || voters.All(round.Votes.Counts))) EndConfirmed(demand, round, voters, hasMajority);
+        var isWon = half?.All(Counts) ?? shard.Rules.ConfirmsRights(round.Quorum.IsMetBy(Counts));
+        if (!hasMajority && half?.All(IsWilling) != true) EndUnconfirmed(demand, round, voters);
+        else if (isWon && (!awaitsAll || voters.All(Counts))) EndConfirmed(demand, round, voters, hasMajority);
         else round.Votes.Continue();
+
+        bool IsWilling(NodeName node) => node == shard.Self || voters.Contains(node);
+
+        bool Counts(NodeName node) => node == shard.Self || round.Votes.Counts(node);
     }
 
     private void Ask(RightsDemand demand, NodeName to)

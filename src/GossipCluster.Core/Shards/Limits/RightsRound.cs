@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Rounds;
+using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Limits;
 
@@ -30,6 +31,11 @@ internal sealed class RightsRound
 
     public required Tenure Tenure { get; init; }
 
+    /// <inheritdoc cref="Tenures.ElectorateIdOf"/>
+    public required long? ElectorateId { get; init; }
+
+    public required JointQuorum Quorum { get; init; }
+
     public required TimeSpan StartedAt { get; init; }
 
     /// <summary>True if the other primaries shall give up their rights, because the rest of the stock is not enough.</summary>
@@ -44,7 +50,7 @@ internal sealed class RightsRound
     /// <summary>The dots of <see cref="Request"/>.</summary>
     public DotSet RequestDots { get; set; } = DotSet.Empty;
 
-    /// <summary>The other primaries, which must store <see cref="Request"/>. They are asked once it <see cref="IsDurable"/>.</summary>
+    /// <summary>The other nodes, which must store <see cref="Request"/>. They are asked once it <see cref="IsDurable"/>.</summary>
     public required Round Votes { get; init; }
 
     public bool IsDurable { get; set; }

@@ -33,18 +33,40 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
 
     public VoterStanding StandingOf(HostedReplica hosted)
     {
-        if (Of(hosted) is null) return census.CanFinish ? VoterStanding.CatchingUp : VoterStanding.Out;
-        return voting.UsesLists ? voting.StandingOf(hosted, VoterGroup.Limits) : VoterStanding.Votes;
+        var ofList = voting.UsesLists ? voting.StandingOf(hosted, VoterGroup.Limits) : (VoterStanding?)null;
+        if (Of(hosted) is not null) return ofList ?? VoterStanding.Votes;
+        if (!hosted.Protocol.IsPrimary && ofList is { } former && former != VoterStanding.Out) return former;
+        return census.CanFinish ? VoterStanding.CatchingUp : VoterStanding.Out;
     }
 
-    /// <summary>Null unless the replica may ask for rights, and confirm those of others.</summary>
+    /// <summary>Null unless the replica may ask for rights.</summary>
     public Tenure? OfVoter(HostedReplica hosted) => StandingOf(hosted) == VoterStanding.Votes ? Of(hosted) : null;
 
-    /// <summary>The other primaries that must all confirm rights if no majority can; null if nothing can stand for a majority.</summary>
-    public NodeName[]? TieBreakersOf(HostedReplica hosted, Key key) =>
-        voting.UsesLists && Homes.TieBreakersOf(shard.View, hosted, key.Type) is { } home && home.Contains(shard.Self)
-            ? [.. home.Where(node => node != shard.Self)]
-            : null;
+    /// <summary>What a confirmation of rights carries: the ring and the list of voters. Null if the replica may not confirm.</summary>
+    public long? ElectorateIdOf(HostedReplica hosted)
+    {
+        if (StandingOf(hosted) is not (VoterStanding.Votes or VoterStanding.Follows or VoterStanding.Learns)) return null;
+        return shard.View.Ring.Version ^ (voting.UsesLists ? voting.ElectorateIdOf(hosted, VoterGroup.Limits) : 0);
+    }
+
+    /// <summary>A confirmation has named another ring or list.</summary>
+    public void CompareWith(HostedReplica hosted, NodeName node) => voting.CompareWith(hosted, node);
+
+    /// <summary>The nodes that must confirm rights, including this one.</summary>
+    public JointQuorum QuorumOf(HostedReplica hosted)
+    {
+        if (voting.UsesLists) return voting.QuorumOf(hosted, VoterGroup.Limits);
+        NodeName[] primaries = [.. hosted.Protocol.Role.Primaries];
+        return new JointQuorum(primaries, primaries);
+    }
+
+    /// <summary>The voters that must all confirm rights if no majority can; null if nothing can stand for a majority.</summary>
+    public NodeName[]? TieBreakersOf(HostedReplica hosted, Key key)
+    {
+        if (!voting.UsesLists || !voting.HasHomesOfList(hosted)) return null;
+        var home = Homes.TieBreakersOf(shard.View, QuorumOf(hosted).Voters, key.Type);
+        return home?.Contains(shard.Self) == true ? home : null;
+    }
 
     /// <summary>Null before the census has ended.</summary>
     public EndedRights? EndedRightsOf(HostedReplica hosted) => census.ClockBeforeEnd(hosted) is { } clock

@@ -24,12 +24,18 @@ internal static class Homes
         return KeyHash.Of(Encoding.UTF8.GetBytes(string.Join('\n', types.Select(type => $"{type} {view.HomeOf(type)}")))) | 1;
     }
 
-    /// <summary>The primaries in the home of a bucket type if they are exactly half of all; otherwise null.</summary>
+    /// <summary>The voters in the home of a bucket type if they are exactly half of all; otherwise null.</summary>
     /// <remarks>They share a node with every majority, so they can stand for one while two equal regions are cut apart.</remarks>
-    public static NodeName[]? TieBreakersOf(ShardView view, HostedReplica hosted, string type)
+    public static NodeName[]? TieBreakersOf(ShardView view, NodeName[] voters, string type)
     {
-        var home = PrimariesOf(view, hosted.Address, type);
-        return view.Ring.Regions.Length == 2 && 2 * home.Length == hosted.Protocol.Role.Primaries.Count ? home : null;
+        if (view.Ring.Regions.Length != 2) return null;
+        var home = view.HomeOf(type);
+        var atHome = Array.FindAll(voters, voter => view.Ring.Find(voter)?.Region == home);
+        if (2 * atHome.Length == voters.Length) return atHome;
+
+        // The region of a removed node is unknown.
+        var abroad = Array.FindAll(voters, voter => view.Ring.Find(voter) is { } member && member.Region != home);
+        return 2 * abroad.Length == voters.Length ? [.. voters.Except(abroad)] : null;
     }
 
     /// <summary>The primaries of a replica in the home of a bucket type, in the order of the preference list.</summary>

@@ -44,6 +44,18 @@ internal static class RegionQuorums
     public static bool MayPull(HostedReplica hosted, ShardView view, NodeName from) =>
         hosted.Protocol.Role.HasSynced || hosted.Protocol.Role.IsLocal(from) || !view.Ring.Contains(from);
 
+    /// <summary>Adds to the sentence of a refusal which region cannot reach which primaries, if that is its cause.</summary>
+    public static string WithCut(string sentence, UnmetQuorum unmet, HostedReplica hosted, ShardContext shard)
+    {
+        if (unmet != UnmetQuorum.Region) return sentence;
+        var ring = shard.View.Ring;
+        var own = ring.Find(shard.Self)?.Region;
+        var away = hosted.Protocol.Role.Primaries.Where(node => !shard.Reaches(node)).Order().GroupBy(node => ring.Find(node)?.Region);
+        var cuts = away.Where(region => region.Key != own).Select(region => $"{string.Join(", ", region)} in {region.Key}").ToList();
+        var reader = own is null ? "This node" : $"Region {own}";
+        return cuts.Count == 0 ? sentence : $"{sentence}. {reader} cannot reach {string.Join("; ", cuts)}";
+    }
+
     private static int OwnPrimaries(PreferenceList list, NodeName self, WriteQuorum quorum) =>
         Math.Min(quorum.N, list.RegionsFor(self).First().Length);
 }

@@ -57,7 +57,7 @@ internal sealed class FullTransfers(
     {
         // The transfer that is ending may bring everything.
         var isEnding = commit.IsPaused && replica.Pending.IsRewriting;
-        if (role.AcceptsData && !isEnding) _source ??= peer;
+        if (role.MayFetch && !isEnding) _source ??= peer;
         if (AcceptsFrom(peer) && !isEnding) RequestNext(peer);
         else host.Report(new ReplicaEffect.SyncPostponed(peer));
     }
@@ -75,7 +75,7 @@ internal sealed class FullTransfers(
         if (_source == peer) _source = null;
     }
 
-    public bool AcceptsFrom(NodeName peer) => role.AcceptsData && _source == peer;
+    public bool AcceptsFrom(NodeName peer) => role.MayFetch && _source == peer;
 
     /// <summary>Stages a chunk or the end.</summary>
     public void Receive(NodeName from, PeerMessage.TransferPart part)

@@ -21,13 +21,13 @@ internal sealed class PairwiseSync(
     /// <summary>Requests from a peer what this replica lacks, when the rate permits it. Does nothing on a fallback.</summary>
     public void Start(NodeName peer)
     {
-        if (role.AcceptsData && host.MayRequest(peer, isTransfer: false)) StartNow(peer);
+        if (role.MayFetch && host.MayRequest(peer, isTransfer: false)) StartNow(peer);
     }
 
     /// <summary>Like <see cref="Start"/>, but ignores the rate: a client waits, or the request has waited for its turn.</summary>
     public void StartNow(NodeName peer)
     {
-        if (!role.AcceptsData) return;
+        if (!role.MayFetch) return;
 
         // The peer must first know the new names. It would otherwise not recognize its own changes in this clock, and could only send
         // everything.
@@ -74,7 +74,7 @@ internal sealed class PairwiseSync(
     }
 
     /// <summary>False for an answer to an earlier incarnation, which may use names that are not on this node's disk.</summary>
-    public bool Accepts(PeerMessage.SyncPart part) => role.AcceptsData && part.Request.Incarnation == incarnation;
+    public bool Accepts(PeerMessage.SyncPart part) => role.MayFetch && part.Request.Incarnation == incarnation;
 
     /// <summary>Stages a part. Once it is durable, requests the next one or ends the sync.</summary>
     public void Receive(NodeName from, PeerMessage.SyncPart part) =>

@@ -35,7 +35,7 @@ internal sealed class ReplicaProtocol
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options, ReplicaRules rules)
     {
         (Replica, _host, _options, _rules, _random) = (replica, host, options, rules, random);
-        Role = new ReplicaRole(self, rules);
+        Role = new ReplicaRole(self, replica, rules);
         Commit = new GroupCommit(replica, Role, host, options);
         Ids = new ReplicaIds(replica, Role, Commit, host, rules);
         Settling = new Settling(replica, Role, Commit, host, rules, random);
@@ -176,8 +176,12 @@ internal sealed class ReplicaProtocol
     public void Lost()
     {
         var hasSentDots = Commit.HasSentEarly;
+        var unanswered = _newest.Where(waiting => waiting.Value is PeerMessage.SyncRequest or PeerMessage.TransferRequest).ToList();
         Commit.Abort();
         _newest.Clear();
+
+        // After a start on a full disk, the new id is never written. Peers can fetch this node's writes only between two attempts.
+        foreach (var ((from, _), request) in unanswered) Receive(from, request);
         if (_rules.RetiresId(hasSentDots)) Ids.Assume(new ReplicaId(Role.Self, _random()));
         else Ids.StageIdentity();
     }
@@ -294,6 +298,7 @@ internal sealed class ReplicaProtocol
     {
         Transfers.NoteClock(from, stamp.Clock);
         Role.NoteStamp(from, stamp);
+        Watermarks.NoteHolder(from, stamp);
         if (!_rules.Learn(Watermarks, Replica, from, stamp)) return;
         if (!IsPrimary) Fallback.TryEmpty();
         else if (Replica.Log.EntryCount >= _trimAt) TrimLog();

@@ -1,10 +1,11 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Replication;
 
 /// <summary>What a replica is in the ring that its node sees, and how far others may rely on it (docs/design.md#0028).</summary>
-internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
+internal sealed class ReplicaRole(NodeName self, Replica replica, ReplicaRules rules)
 {
     // Peers with which a sync has completed since this replica became a primary: in any ring, in this ring, and those that were up to date.
     private readonly HashSet<NodeName> _synced = [];
@@ -38,6 +39,9 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
 
     /// <inheritdoc cref="ReplicaRules.AcceptsData"/>
     public bool AcceptsData => rules.AcceptsData(this);
+
+    /// <summary>True if the replica may run syncs. A former primary may while it votes, because it needs the basis of each vote.</summary>
+    public bool MayFetch => AcceptsData || replica.Voters.IsListed(self);
 
     /// <summary>
     /// True for a primary that has received everything that the partition held when it became a primary. Until then it coordinates no
@@ -114,6 +118,9 @@ internal sealed class ReplicaRole(NodeName self, ReplicaRules rules)
         IsUpToDate |= isUpToDate;
         IsRingConfirmed |= isRingConfirmed;
     }
+
+    /// <summary>The replica has all that a majority of the former voters had. That needs neither a synced primary nor all members.</summary>
+    public void NoteHandover() => HasSynced |= IsPrimary;
 
     /// <summary>A fallback deletes data, so readers that still use an older ring can no longer rely on it.</summary>
     public void NoteDrop() => IsUpToDate = false;

@@ -11,6 +11,9 @@ namespace GossipCluster.Core.Shards.Replication;
 public sealed class Watermarks
 {
     private readonly Dictionary<NodeName, DotSet> _known = [];
+
+    // The clocks of former primaries and fallbacks. They keep these changes until the primaries have them.
+    private readonly Dictionary<NodeName, DotSet> _held = [];
     private IReadOnlyList<NodeName> _others = [];
 
     /// <summary>The version of the ring for which reports count.</summary>
@@ -30,6 +33,7 @@ public sealed class Watermarks
         IsPrimary = primaries.Contains(self);
         _others = [.. primaries.Where(primary => primary != self)];
         _known.Clear();
+        _held.Clear();
     }
 
     /// <summary>A peer has reported its durable clock.</summary>
@@ -40,6 +44,18 @@ public sealed class Watermarks
         _known[peer] = clock;
         return true;
     }
+
+    /// <summary>A peer has reported its state. Its clock is kept if it is no primary in this ring.</summary>
+    internal void NoteHolder(NodeName peer, Stamp stamp)
+    {
+        if (stamp.IsPrimary || stamp.RingVersion != RingVersion) return;
+        if (stamp.Clock.IsEmpty) _held.Remove(peer);
+        else _held[peer] = stamp.Clock;
+    }
+
+    /// <summary>What some nodes hold for the primaries, under the names that they have reported.</summary>
+    internal DotSet HeldBy(Func<NodeName, bool> counts) =>
+        _held.Where(holder => counts(holder.Key)).Aggregate(DotSet.Empty, (all, holder) => all.Union(holder.Value));
 
     /// <summary>Forgets what a peer was known to have.</summary>
     public void Forget(NodeName peer) => _known.Remove(peer);

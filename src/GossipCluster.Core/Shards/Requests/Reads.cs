@@ -274,7 +274,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                     "Only an unreachable node can tell whether a part of the value was removed; retry later, or read without pr"));
                 break;
             case ReadOutcome.Unsatisfied unmet:
-                read.Client.Send(new ReadReply.Unsatisfied(unmet.Sentence));
+                read.Client.Send(new ReadReply.Unsatisfied(RegionQuorums.WithCut(unmet.Sentence, unmet.Kind, read.Hosted, shard)));
                 break;
             case ReadOutcome.TimedOut:
                 read.Client.Send(new ReadReply.Unsatisfied(ReadOutcome.TimedOut.Sentence));

@@ -121,7 +121,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
             return;
         }
 
-        var hasPast = Shard.Rules.Counts(answer.Counts || HasWithPast(stamp.Clock));
+        var hasPast = Shard.Rules.Counts(answer.Counts || HasWithPast(stamp));
         var counts = hasPast;
         foreach (var admission in Parts.Admissions) counts &= admission.Counts(this, stamp);
         var isContested = Shard.Rules.IsContested(stamp.IsRingConfirmed, stamp.RingVersion, RingVersion);
@@ -153,10 +153,13 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     }
 
     /// <summary>A peer can have the earlier writes although they were not sent with this one. It need not have later writes.</summary>
-    private bool HasWithPast(DotSet peer)
+    /// <remarks>Reads do not rely on a new primary. For its copy, it is enough that a former primary has the oldest writes.</remarks>
+    private bool HasWithPast(Stamp peer)
     {
         var replica = Hosted.Replica;
-        return replica.HasWithPast(Key, _delta, _found is null ? peer : peer.Union(replica.Clock.Except(replica.Resolve(_found))));
+        var clock = _found is null ? peer.Clock : peer.Clock.Union(replica.Clock.Except(replica.Resolve(_found)));
+        var elsewhere = peer is { IsPrimary: true, IsUpToDate: false } ? Hosted.Protocol.Watermarks.HeldBy(Shard.Reaches) : null;
+        return replica.HasWithPast(Key, _delta, clock, elsewhere);
     }
 
     private void Finish(WriteOutcome outcome)

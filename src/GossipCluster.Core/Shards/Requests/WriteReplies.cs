@@ -6,6 +6,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Requests;
@@ -25,11 +26,12 @@ internal static class WriteReplies
             IsIdDropped = written.IsIdDropped,
             Replies = write.Replies,
         },
-        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet => new WriteReply.Unsatisfied(unmet.Sentence) { IsUnapplied = true },
+        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet =>
+            new WriteReply.Unsatisfied(SentenceOf(unmet, write, shard)) { IsUnapplied = true },
         WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
             new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
-        WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(unmet.Sentence),
+        WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(SentenceOf(unmet, write, shard)),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
@@ -40,6 +42,9 @@ internal static class WriteReplies
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
         _ => throw new UnreachableException(outcome.GetType().Name),
     };
+
+    public static string SentenceOf(WriteOutcome.Unsatisfied unmet, KeyRequest write, ShardContext shard) =>
+        RegionQuorums.WithCut(unmet.Sentence, unmet.Kind, write.Hosted, shard);
 
     /// <summary>The value of the key now, for a client that asked for it.</summary>
     public static async Sliced<DataValue?> ValueAfter(RunningWrite write, Slicer slicer)

@@ -130,6 +130,12 @@ internal sealed class Round
     /// <summary>A peer takes no part: its answer does not count, or none is expected. Returns false like <see cref="Receive"/>.</summary>
     public bool Decline(NodeName from, DotSet clock) => Close(from, Standing.Out, clock) is not null;
 
+    /// <summary>A peer may soon answer otherwise, so the next question does not wait for the back-off.</summary>
+    public void AskSoon()
+    {
+        if (_host.Now + _terms.ResendAfter is { } soon && soon < _resendAt) _resendAt = soon;
+    }
+
     /// <summary>The patience starts again, because the round makes progress.</summary>
     public void Prolong() => _patientSince = _host.Now;
 

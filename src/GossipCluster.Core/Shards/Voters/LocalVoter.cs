@@ -12,13 +12,19 @@ internal enum VoterStanding
 {
     Votes,
 
+    /// <summary>It votes in an old list, but cannot lead: it is a former primary, or may lack plain writes.</summary>
+    Follows,
+
     /// <summary>It will vote when it has caught up. Other voters may be ready now.</summary>
     CatchingUp,
+
+    /// <summary>A new primary, while the old list still votes. It answers in rounds, but has no vote and does not lead.</summary>
+    Learns,
 
     /// <summary>A successor of the list is being chosen.</summary>
     Changing,
 
-    /// <summary>Waiting does not help: the ring does not wish for this node, or too few voters can be reached.</summary>
+    /// <summary>Waiting does not help: this node is neither a primary nor a voter, or too few voters can be reached.</summary>
     Out,
 }
 
@@ -47,11 +53,22 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
 
     public VoterStanding StandingIn(string subject)
     {
-        if (!replica.WishOf(subject).Contains(_shard.Self)) return VoterStanding.Out;
-
         var group = replica.State.GroupOf(subject);
-        if (replica.IsSettled(subject) && replica.HasPlaceIn(group.List))
-            return _recovery.IsDone && _plainWrites.TryComplete() ? VoterStanding.Votes : VoterStanding.CatchingUp;
+        var hasPlace = replica.HasPlaceIn(group.List);
+        var isSealed = replica.Rules.IsSealed(group);
+        var isPrimary = replica.WishOf(subject).Contains(_shard.Self);
+        if (!isPrimary && !hasPlace) return VoterStanding.Out;
+        if (!isPrimary) return isSealed ? VoterStanding.Changing : StandingInOldList(mayLead: false);
+
+        if (replica.IsSettled(subject))
+        {
+            if (hasPlace) return _recovery.TryComplete() && _plainWrites.TryComplete() ? VoterStanding.Votes : VoterStanding.CatchingUp;
+        }
+        else if (!isSealed && OldListServes(subject))
+        {
+            if (hasPlace) return StandingInOldList(mayLead: true);
+            if (!group.List.Names.Contains(_shard.Self)) return VoterStanding.Learns;
+        }
 
         // At first, this node may not know the present list, or not reach its voters yet.
         var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
@@ -62,7 +79,8 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
     {
         _ringSeenAt = _shard.Now;
         _plainWrites.RingChanged();
-        EndAttempts();
+        replica.ForgetReadiness();
+        foreach (var schedule in _schedules.Values) schedule.RingChanged();
     }
 
     public void EndAttempts()
@@ -81,6 +99,7 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         }
 
         replica.UpdateDisk();
+        if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
         foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
     }
 
@@ -88,21 +107,21 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
     public void AskForLists()
     {
         if (replica.State.Disk == 0) return;
-        var open = replica.Subjects.Where(subject => !replica.IsSettled(subject) || LacksPlace(subject));
+        var open = replica.Subjects.Where(subject => !replica.IsSettled(subject) || replica.LacksPlace(subject));
         replica.CompareWith(open.SelectMany(subject => replica.WishOf(subject).Concat(replica.State.GroupOf(subject).List.Names)));
     }
 
-    /// <summary>A node has used another list than this one.</summary>
-    public void CompareWith(NodeName node)
+    /// <summary>Asks nodes for their lists and their readiness, but not more often than a request is repeated.</summary>
+    public void CompareWith(IEnumerable<NodeName> nodes)
     {
         if (_shard.Now < _compareAt) return;
         _compareAt = _shard.Now + CompareInterval;
-        replica.CompareWith([node]);
+        replica.CompareWith(nodes);
     }
 
     public void Answer(NodeName from, VotersRequest request)
     {
-        Learn(from, request.State);
+        Learn(from, request.State, request.Readiness);
         if (request.Call != 0) foreach (var schedule in _schedules.Values) schedule.NoteRequest(from);
         Continue();
 
@@ -110,25 +129,51 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         var owed = _recovery.Owed;
         _hosted.Protocol.Commit.WhenDurable(() =>
         {
-            var record = request.WantsRecord ? VotingRecord.Join([VotingRecord.Of(_hosted.Replica), .. owed ?? []]) : null;
             var state = _hosted.Replica.Durable.Voters;
-            var reply = new VotersReply(request.Call, state, _shard.View.Ring.Version, IsRecovered: owed is not null, hasHandover, record);
+            var reply = new VotersReply(request.Call, state, _shard.View.Ring.Version, RecordOf(request.Wanted, owed))
+            {
+                IsRecovered = owed is not null,
+                HasHandover = hasHandover,
+                Readiness = replica.OwnReadiness,
+            };
             _shard.Send(from, _hosted.Address, reply);
         });
     }
 
     public void Receive(NodeName from, VotersReply reply)
     {
-        Learn(from, reply.State);
+        Learn(from, reply.State, reply.Readiness);
         _recovery.Receive(from, reply);
         foreach (var schedule in _schedules.Values) schedule.Receive(from, reply);
         Continue();
     }
 
-    private void Learn(NodeName from, VoterState state)
+    private VoterStanding StandingInOldList(bool mayLead)
+    {
+        if (!_recovery.TryComplete()) return VoterStanding.CatchingUp;
+        return mayLead && _plainWrites.TryCompleteInRing() ? VoterStanding.Votes : VoterStanding.Follows;
+    }
+
+    /// <summary>Limits may not need a majority, because the home breaks a tie.</summary>
+    private bool OldListServes(string subject)
+    {
+        if (!replica.LeadersOf(subject).Any()) return false;
+        if (replica.HasMajority(subject)) return true;
+        return subject == VoterGroup.Limits && !ScheduleOf(replica.State.GroupOf(subject).Subject).CanSucceed;
+    }
+
+    private VotingRecord? RecordOf(WantedRecord wanted, VotingRecord[]? owed) => wanted switch
+    {
+        WantedRecord.None => null,
+        WantedRecord.Own => VotingRecord.Of(_hosted.Replica),
+        _ => VotingRecord.Join([VotingRecord.Of(_hosted.Replica), .. owed ?? []]),
+    };
+
+    private void Learn(NodeName from, VoterState state, Readiness readiness)
     {
         replica.Learn(state.Groups);
         replica.NoteDisk(from, state.Disk);
+        replica.NoteReadiness(from, readiness);
     }
 
     private bool TryTakeOver(NodeName from, ulong call, VotingRecord handover)
@@ -136,7 +181,8 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         if (!_hosted.Protocol.IsPrimary || _hosted.Protocol.Commit.MustDefer) return false;
         if (replica.TryAdopt(handover))
         {
-            _plainWrites.HasMostData = true;
+            _hosted.Protocol.Role.NoteHandover();
+            _plainWrites.NoteData();
             return true;
         }
 
@@ -146,9 +192,6 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         else if (isNeeded && RegionQuorums.MayPull(_hosted, _shard.View, from)) _hosted.Pull(from);
         return false;
     }
-
-    private bool LacksPlace(string subject) =>
-        replica.WishOf(subject).Contains(_shard.Self) && !replica.HasPlaceIn(replica.State.GroupOf(subject).List);
 
     private SuccessionSchedule ScheduleOf(string subject)
     {

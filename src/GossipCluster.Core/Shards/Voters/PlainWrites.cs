@@ -12,27 +12,38 @@ internal sealed class PlainWrites(VoterReplica replica)
     private bool _isComplete;
     private TimeSpan _pullAt;
 
+    // The disk that has had all data. A voter deletes nothing, also as a former primary.
+    private ulong? _filledDisk;
+
     /// <summary>True if a sync has little to send, so that it need not wait for the schedule and the repair budget.</summary>
-    public bool HasMostData { get; set; }
+    private bool HasMostData => replica.Hosted.Protocol.Role.HasSynced || _filledDisk == replica.State.Disk;
+
+    /// <summary>The replica has synced.</summary>
+    public void NoteData()
+    {
+        if (replica.State.Disk != 0) _filledDisk = replica.State.Disk;
+    }
 
     public void RingChanged()
     {
-        if (replica.Hosted.Protocol.IsPrimary) return;
-        _isComplete = false;
-        HasMostData = false;
+        if (!replica.Hosted.Protocol.IsPrimary) _isComplete = false;
     }
 
     /// <summary>Returns true if the replica has them. Otherwise hastens the syncs that are missing.</summary>
     public bool TryComplete()
     {
-        var role = replica.Hosted.Protocol.Role;
-        _isComplete |= role.IsUpToDate;
-        if (replica.Rules.HasPlainWrites(_isComplete)) return true;
+        _isComplete = _isComplete || replica.Hosted.Protocol.Role.IsUpToDate || TryCompleteInRing();
+        return replica.Rules.HasPlainWrites(_isComplete);
+    }
 
+    /// <summary>For the leader of an old list. The new primaries cannot vouch for earlier rings, so it must have synced itself.</summary>
+    public bool TryCompleteInRing()
+    {
+        var role = replica.Hosted.Protocol.Role;
         var unsynced = role.OtherMembers.Where(node => !role.HasSyncedInRing(node)).ToList();
         var missing = unsynced.FindAll(replica.Shard.Reaches);
-        _isComplete = missing.Count == 0 || unsynced.Count <= replica.Hosted.Address.N / 2;
-        if (_isComplete || replica.Shard.Now < _pullAt || !(HasMostData || role.HasSynced)) return _isComplete;
+        if (replica.Rules.HasPlainWrites(missing.Count == 0 || unsynced.Count <= replica.Hosted.Address.N / 2)) return true;
+        if (replica.Shard.Now < _pullAt || !HasMostData) return false;
 
         _pullAt = replica.Shard.Now + PullInterval;
         missing.ForEach(replica.Hosted.Pull);

@@ -75,8 +75,9 @@ internal sealed class Succession
 
     public void Receive(NodeName from, VotersReply reply)
     {
-        if (reply.Call != _call || !Agrees(from, reply)) return;
-        if (_round.Receive(from, reply.Record?.Clock ?? DotSet.Empty)) _replies.Add(from, reply);
+        if (reply.Call != _call) return;
+        if (!Agrees(from, reply)) _round.AskSoon();
+        else if (_round.Receive(from, reply.Record?.Clock ?? DotSet.Empty)) _replies.Add(from, reply);
     }
 
     /// <summary>Takes the next step, if an answer, the disk or the time has made it possible.</summary>
@@ -113,7 +114,7 @@ internal sealed class Succession
         }
     }
 
-    /// <summary>The subjects that must leave a group, because the ring wishes for other voters for them.</summary>
+    /// <summary>The subjects that must leave a group, because they need other voters.</summary>
     public static IEnumerable<string> ForksOf(VoterReplica replica, string subject) => subject != VoterGroup.Common ? []
         : replica.Subjects.Where(other => !replica.State.HasGroup(other) && !HaveOneWish(replica, other, subject));
 
@@ -175,10 +176,11 @@ internal sealed class Succession
         _replies.Clear();
 
         var isPrepare = phase == Phase.Preparing;
+        var wanted = isPrepare ? WantedRecord.WithOwed : WantedRecord.None;
         var terms = Terms with { FetchesInto = isPrepare ? _replica.Hosted : null };
         _round = new Round(_shard, nodes, terms, Send);
         _round.Continue();
 
-        void Send(NodeName node) => _replica.Send(node, new VotersRequest(_call, _replica.State, WantsRecord: isPrepare, handover));
+        void Send(NodeName node) => _replica.Send(node, new VotersRequest(_call, _replica.State, wanted, handover));
     }
 }

@@ -11,7 +11,7 @@ namespace GossipCluster.Core.Shards.Voters;
 /// <summary>Decides whether a group needs a successor, and when this node proposes one. The new voters take turns.</summary>
 internal sealed class SuccessionSchedule(VoterReplica replica, Census census, string subject)
 {
-    // The head start of each node over the next one. It grows with the term, so that slow nodes stop ending each other's terms.
+    // The head start of each node over the next one. It grows with each attempt, so that slow nodes stop ending each other's terms.
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
     private const int TurnFactorMax = 8;
 
@@ -20,6 +20,9 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
 
     // Since when this node has seen no other proposer at work; null while it has nothing to propose.
     private TimeSpan? _quietSince;
+
+    // The promise when the ring last changed. Its proposer has ended that attempt.
+    private Term? _ended;
 
     public bool IsBusy => _quietSince is not null;
 
@@ -30,11 +33,17 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
 
     private NodeName[] Wish => replica.WishOf(subject);
 
-    private bool HasMajority => Group.List.Voters.Count(MayVote) >= Group.List.Majority;
+    private bool HasMajority => replica.HasMajority(subject);
 
     private bool IsDue => !replica.IsSettled(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any();
 
-    /// <summary>The ring has changed, or the disk has lost the promise of the attempt.</summary>
+    public void RingChanged()
+    {
+        _ended = Group.Promise;
+        StartOver();
+    }
+
+    /// <summary>The attempt has ended, or the disk has lost its promise.</summary>
     public void StartOver()
     {
         _attempt = null;
@@ -70,7 +79,22 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
     }
 
     /// <summary>Without a majority of old voters, only the census can find their data. Handoff may have moved it anywhere.</summary>
-    private bool MayPropose() => Wish.Contains(_shard.Self) && IsDue && CanSucceed && (HasMajority ? MayFetch() : CanAskAll());
+    private bool MayPropose() =>
+        Wish.Contains(_shard.Self) && IsDue && CanSucceed && (HasMajority ? MayFetch() && !AwaitsCopies() : CanAskAll());
+
+    /// <summary>While new primaries get their data, the old list goes on voting, unless the new one would be as strong without them.</summary>
+    private bool AwaitsCopies()
+    {
+        if (Group.IsSealed || !replica.LeadersOf(subject).Any(node => replica.ReadinessOf(node) is { MayLead: true })) return false;
+        var reachable = Wish.Where(_shard.Reaches).ToList();
+        var filled = reachable.Count(node => MayVote(node) || replica.ReadinessOf(node) is { IsFilled: true });
+        if (filled == reachable.Count) return false;
+        if (filled <= Wish.Length / 2) return true;
+
+        var losesVoter = Group.List.Names.Except(Wish).Any(MayVote);
+        var gainsVoter = reachable.Intersect(Group.List.Names).Any(node => !MayVote(node));
+        return losesVoter && !gainsVoter;
+    }
 
     private bool MayFetch() => Group.List.Names.Any(node => RegionQuorums.MayPull(replica.Hosted, _shard.View, node));
 
@@ -86,13 +110,16 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
     /// <summary>Old voters go first, because they have the data. A node with a slow disk goes last.</summary>
     private TimeSpan Delay()
     {
-        var inOrder = Wish.Where(_shard.Reaches).OrderBy(node => !MayVote(new Voter(node, Group.List.DiskOf(node)))).ToList();
+        var inOrder = Wish.Where(_shard.Reaches).OrderBy(node => !MayVote(node)).ToList();
         var place = replica.Hosted.HasSlowDisk ? Wish.Length : inOrder.IndexOf(_shard.Self);
-        return Group.Promise is { } promise ? Turn * (place + 1) * Math.Min(promise.Number, TurnFactorMax) : Turn * place;
+        if (Group.Promise is not { } promise || promise == _ended || !_shard.Reaches(promise.Proposer.Node)) return Turn * place;
+
+        var attempts = promise.Number - (_ended?.Number ?? 0);
+        return Turn * (place + 1) * Math.Clamp(attempts, 1, TurnFactorMax);
     }
 
-    private bool MayVote(Voter voter) =>
-        _shard.Reaches(voter.Name) && replica.Rules.HasPlace(voter.Disk, replica.DiskOf(voter.Name) ?? voter.Disk);
+    private bool MayVote(NodeName node) =>
+        Group.List.Names.Contains(node) && replica.MayVote(new Voter(node, Group.List.DiskOf(node)));
 
     private bool HasOtherDisk(NodeName node) =>
         replica.DiskOf(node) is { } disk && disk != 0 && !replica.Rules.HasPlace(Group.List.DiskOf(node), disk);

@@ -13,6 +13,8 @@ internal sealed class VoterRecovery(VoterReplica replica)
 
     private static readonly TimeSpan PatienceOfLaterRound = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan PullInterval = TimeSpan.FromMilliseconds(100);
+
     private static readonly RoundTerms Terms = new()
     {
         ResendAfter = TimeSpan.FromMilliseconds(100),
@@ -27,7 +29,8 @@ internal sealed class VoterRecovery(VoterReplica replica)
     private readonly List<VotingRecord> _records = [];
     private Round? _round;
     private ulong _call;
-    private TimeSpan? _patientUntil;
+    private TimeSpan _patientUntil = replica.Shard.Now + Patience;
+    private TimeSpan _pullAt;
     private bool _isComplete;
 
     // The round holds only for these lists, because other lists have other fellows.
@@ -39,10 +42,22 @@ internal sealed class VoterRecovery(VoterReplica replica)
     public bool IsBusy => !IsDone && _round is not null;
 
     /// <summary>The records that this node must report beside its own, because it has not adopted them. Null if unknown.</summary>
-    /// <remarks>A former primary fetches no data, so it may never adopt them.</remarks>
+    /// <remarks>A former primary runs no syncs, so it may never adopt them.</remarks>
     public VotingRecord[]? Owed => IsDone ? [] : IsCurrent && _round is { IsWon: true } ? [.. _records] : null;
 
     private bool IsCurrent => _listChanges == replica.ListChanges;
+
+    /// <summary>A vote is wanted. Returns <see cref="IsDone"/>, and fetches the fellows' changes if no sync has brought them.</summary>
+    public bool TryComplete()
+    {
+        if (IsDone) return true;
+        var awaitsSync = replica.Hosted.Protocol.IsPrimary && _shard.Now < _patientUntil;
+        if (awaitsSync || _shard.Now < _pullAt || _round is not { IsWon: true } round) return false;
+
+        _pullAt = _shard.Now + PullInterval;
+        foreach (var fellow in round.Answered) replica.Hosted.Pull(fellow);
+        return false;
+    }
 
     public void Continue()
     {
@@ -78,10 +93,9 @@ internal sealed class VoterRecovery(VoterReplica replica)
         var lists = replica.State.Groups.Select(group => group.List).Where(replica.HasPlaceIn).ToList();
         if (lists.Count == 0) return;
 
-        _patientUntil ??= _shard.Now + Patience;
         if (_patientUntil < _shard.Now + PatienceOfLaterRound) _patientUntil = _shard.Now + PatienceOfLaterRound;
         _call = _shard.NextNumber();
         var fellows = lists.SelectMany(list => list.Names).Distinct().Where(node => node != _shard.Self);
-        _round = new Round(_shard, fellows, Terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantsRecord: true)));
+        _round = new Round(_shard, fellows, Terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantedRecord.Own)));
     }
 }

@@ -10,13 +10,16 @@ namespace GossipCluster.Core.Shards.Voters;
 /// <summary>A replica has a new list of voters.</summary>
 internal sealed record VotersChanged : ShardEffect;
 
-/// <summary>What one replica knows about voters: the lists that are in force, and the nodes that the ring wishes for.</summary>
+/// <summary>What one replica knows about voters: the lists that are in force, and the primaries that should be in them.</summary>
 internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, VoterRules rules)
 {
     private readonly Dictionary<string, NodeName[]> _wishes = new(StringComparer.Ordinal);
 
     // The disks that other nodes have reported since the last new list. Older reports could undo what that list has corrected.
     private readonly Dictionary<NodeName, ulong> _reportedDisks = [];
+
+    // What other nodes have reported in this ring.
+    private readonly Dictionary<NodeName, Readiness?> _readiness = [];
     private ulong? _homes;
 
     public ShardContext Shard => shard;
@@ -45,8 +48,14 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         }
     }
 
-    /// <summary>True if the ring wishes for this node as a voter of any subject.</summary>
+    /// <summary>True if this node should vote on any subject.</summary>
     public bool IsWished => hosted.Protocol.IsPrimary && Subjects.Any(subject => WishOf(subject).Contains(shard.Self));
+
+    /// <summary>A replica with a full disk counts as filled, because it gets no more data.</summary>
+    public Readiness OwnReadiness => new(IsFilled || !shard.DiskTakesWrites, MayLead: shard.DiskTakesWrites && !hosted.HasSlowDisk);
+
+    private bool IsFilled => hosted.Protocol.Role is var role
+        && (role.HasSynced || (role.IsPrimary && role.OtherMembers.Where(shard.Reaches).All(role.HasSyncedInRing)));
 
     /// <summary>The nodes that should vote on a subject: all primaries for limits, otherwise the primaries in its home.</summary>
     public NodeName[] WishOf(string subject)
@@ -74,8 +83,42 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         return !rules.IsSealed(group) && group.List.Consists(WishOf(subject)) && group.List.Homes == HomesOf(subject);
     }
 
+    /// <summary>The answers that a round on a subject needs.</summary>
+    public JointQuorum QuorumOf(string subject) => rules.QuorumOf([.. State.GroupOf(subject).List.Names], WishOf(subject));
+
+    /// <summary>What requests and answers carry, so that only those for the same voters and primaries count together.</summary>
+    public long ElectorateIdOf(string subject)
+    {
+        var list = State.GroupOf(subject).List;
+        return list.Consists(WishOf(subject)) ? list.Id : list.Id ^ rules.HashOfPrimaries(WishOf(subject));
+    }
+
+    /// <summary>True if a voter is reachable, and is not known to have lost its disk.</summary>
+    public bool MayVote(Voter voter) => shard.Reaches(voter.Name) && rules.HasPlace(voter.Disk, DiskOf(voter.Name) ?? voter.Disk);
+
+    /// <summary>True if a majority of the present list may vote.</summary>
+    public bool HasMajority(string subject)
+    {
+        var list = State.GroupOf(subject).List;
+        return list.Voters.Count(MayVote) >= list.Majority;
+    }
+
+    /// <summary>The primaries that may vote in the present list. Only they can lead its rounds.</summary>
+    public IEnumerable<NodeName> LeadersOf(string subject) =>
+        State.GroupOf(subject).List.Voters.Where(MayVote).Select(voter => voter.Name).Intersect(WishOf(subject));
+
+    /// <summary>Null for a node that has not reported in this ring.</summary>
+    public Readiness? ReadinessOf(NodeName node) => node == shard.Self ? OwnReadiness : _readiness.GetValueOrDefault(node);
+
+    public void NoteReadiness(NodeName node, Readiness readiness) => _readiness[node] = readiness;
+
+    public void ForgetReadiness() => _readiness.Clear();
+
     /// <summary>True if a list names this node with its present disk.</summary>
     public bool HasPlaceIn(VoterList list) => list.Names.Contains(shard.Self) && rules.HasPlace(list.DiskOf(shard.Self), State.Disk);
+
+    /// <summary>True if this node should vote on a subject, but its list does not name it with its present disk.</summary>
+    public bool LacksPlace(string subject) => WishOf(subject).Contains(shard.Self) && !HasPlaceIn(State.GroupOf(subject).List);
 
     /// <summary>The disk that a node has now; null if that is unknown.</summary>
     public ulong? DiskOf(NodeName node) => node == shard.Self ? State.Disk : _reportedDisks.TryGetValue(node, out var disk) ? disk : null;
@@ -88,7 +131,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         if (shard.DiskTakesWrites) Stage(State.Join(groups));
     }
 
-    /// <summary>Takes an id if the ring wishes for this node. Gives it up once there are successors, so that handoff can end.</summary>
+    /// <summary>Takes an id if this node should vote. Gives it up once there are successors, so that handoff can end.</summary>
     public void UpdateDisk()
     {
         if (State.Disk == 0 && IsWished)
@@ -122,7 +165,8 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
 
     public void Send(NodeName to, VotersRequest request)
     {
-        if (to == shard.Self || shard.View.KeepsLists(to)) shard.Send(to, hosted.Address, request);
+        if (to == shard.Self || shard.View.KeepsLists(to))
+            shard.Send(to, hosted.Address, request with { Readiness = OwnReadiness });
     }
 
     /// <summary>Sends the own state to nodes, which answer with theirs.</summary>

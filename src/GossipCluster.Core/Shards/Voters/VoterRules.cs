@@ -1,3 +1,4 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -22,6 +23,12 @@ internal class VoterRules
 
     /// <summary>A voter that has promised a term for a successor votes on nothing else, because its record is final.</summary>
     public virtual bool IsSealed(VoterGroup group) => group.IsSealed;
+
+    /// <summary>An old list decides only together with a majority of the primaries, which have the plain writes.</summary>
+    public virtual JointQuorum QuorumOf(NodeName[] voters, NodeName[] primaries) => new(voters, primaries);
+
+    /// <summary>A voter that sees other primaries than the proposer does not vote, because the proposer may miss their writes.</summary>
+    public virtual long HashOfPrimaries(NodeName[] primaries) => JointQuorum.HashOf(primaries);
 
     /// <summary>After a restart, a voter trusts its disk without the records of its fellows only if one of them is away.</summary>
     public virtual bool TrustsDisk(bool isFellowAway) => isFellowAway;

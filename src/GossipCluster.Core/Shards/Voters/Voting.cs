@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Voters;
 
@@ -25,23 +26,37 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         routes.On<VotersReply>((at, reply) => Receive(replicas[at.Replica], voter => voter.Receive(at.From, reply)));
         routes.On<VotersChanged>((at, _) => Review(replicas[at.Replica]));
         routes.On<CensusFinished>((at, _) => Review(replicas[at.Replica]));
+        routes.On<ReplicaEffect.Synced>((at, _) => Synced(replicas[at.Replica]));
     }
 
     public VoterStanding StandingOf(HostedReplica hosted, string subject) => VoterOf(hosted).StandingIn(subject);
 
-    /// <summary>True if a replica votes on every subject for which the ring wishes for it.</summary>
+    /// <inheritdoc cref="VoterReplica.QuorumOf"/>
+    public JointQuorum QuorumOf(HostedReplica hosted, string subject) => VoterOf(hosted).Replica.QuorumOf(subject);
+
+    /// <inheritdoc cref="VoterReplica.ElectorateIdOf"/>
+    public long ElectorateIdOf(HostedReplica hosted, string subject) => VoterOf(hosted).Replica.ElectorateIdOf(subject);
+
+    /// <summary>True if the homes that this node sees are those with which the voters for limits were chosen.</summary>
+    public bool HasHomesOfList(HostedReplica hosted) =>
+        hosted.Replica.Voters.GroupOf(VoterGroup.Limits).List.Homes == VoterOf(hosted).Replica.HomesOf(VoterGroup.Limits);
+
+    /// <summary>True if a replica votes on every subject on which it should, in the lists of this ring.</summary>
     public bool VotesOnAll(HostedReplica hosted)
     {
         var voter = VoterOf(hosted);
         var subjects = voter.Replica.Subjects.Where(subject => voter.Replica.WishOf(subject).Contains(shard.Self));
-        return subjects.All(subject => voter.StandingIn(subject) == VoterStanding.Votes);
+        return subjects.All(subject => voter.Replica.IsSettled(subject) && voter.StandingIn(subject) == VoterStanding.Votes);
     }
 
     /// <inheritdoc cref="LocalVoter.CompareWith"/>
-    public void CompareWith(HostedReplica hosted, NodeName node)
+    public void CompareWith(HostedReplica hosted, params IEnumerable<NodeName> nodes)
     {
-        if (UsesLists) VoterOf(hosted).CompareWith(node);
+        if (UsesLists) VoterOf(hosted).CompareWith(nodes);
     }
+
+    /// <summary>False if a node is known to have a slow or full disk, or cannot be asked.</summary>
+    public bool MayLead(HostedReplica hosted, NodeName node) => UsesLists && VoterOf(hosted).Replica.ReadinessOf(node)?.MayLead != false;
 
     public override void ViewChanged(ShardView before)
     {
@@ -63,7 +78,11 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     public override void Durable(HostedReplica hosted, Batch batch)
     {
-        if (_voters.TryGetValue(hosted, out var voter) && _busy.Contains(voter)) Continue(voter);
+        if (!_voters.TryGetValue(hosted, out var voter)) return;
+        if (_busy.Contains(voter)) Continue(voter);
+
+        // The new primaries must not wait for their data while the only leader of the old list gives way.
+        if (UsesLists && hosted.HasSlowDisk) voter.AskForLists();
     }
 
     public override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
@@ -76,6 +95,13 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     public override void Review()
     {
         foreach (var hosted in replicas.All) Review(hosted);
+    }
+
+    /// <summary>A new primary that has its data can become a voter.</summary>
+    private void Synced(HostedReplica hosted)
+    {
+        if (!hosted.Protocol.IsPrimary || !_voters.TryGetValue(hosted, out var voter)) return;
+        if (voter.Replica.Subjects.Any(voter.Replica.LacksPlace)) Review(hosted);
     }
 
     private void Review(HostedReplica hosted)

@@ -1,4 +1,6 @@
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Simulation.Tests.Shards.AntiEntropy;
 
@@ -29,6 +31,23 @@ public sealed class FullDiskHandoffTests
         Assert.Equal((0, 0L, 0), (progress.Replicas, progress.Keys, progress.Moving));
         Assert.Contains(Leaver.Shard.Parts.Replicas.All, hosted => hosted.Replica.KeyCount > 0);
         _world.AssertFilled(KeyCount);
+    }
+
+    [Fact]
+    public void A_node_that_restarts_on_a_full_disk_sends_the_writes_that_only_it_has()
+    {
+        var world = new Scenario();
+        var full = world[0];
+        var unsent = world.Hold<PeerMessage>(from: full);
+        world.WriteBy(full, Scenario.KeyOf(0), new Operation.Increment(1), w: 1);
+        world.Crash(full);
+        unsent.Close();
+
+        full.DiskFault = DiskFault.RefusesWrites;
+        world.Start(full);
+        world.Pass(30);
+
+        world.AssertFilled(1);
     }
 
     [Fact]
