@@ -9,7 +9,7 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Collects the snapshot of the cluster from all nodes.</summary>
 internal static class SnapshotReader
 {
-    // What an entry of a log takes besides its change.
+    // The memory of one log entry, without its delta.
     private const int LogEntryBytes = 120;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);

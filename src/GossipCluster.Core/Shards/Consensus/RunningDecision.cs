@@ -209,19 +209,15 @@ internal sealed class RunningDecision(
 
     private WriteReply.Unavailable Undecided(RefusalReason reason)
     {
-        var ring = Shard.View.Ring;
-        var own = ring.Find(Shard.Self)?.Region;
-        var home = ring.Regions.Length > 1 ? acceptors.Nodes.Select(node => ring.Find(node)?.Region).FirstOrDefault() : null;
-        var cause = reason switch
+        var cause = Homes.CutOf(Shard, acceptors.Nodes) ?? reason switch
         {
-            _ when home is not null && own is not null && home != own && !acceptors.Reachable.Any() => $"region {own} cannot reach {home}",
             _ when !acceptors.HasMajority => $"only {acceptors.Reachable.Count()} can be reached",
             _ when Shard.IsProvisional => "this node has never reached its other seeds",
             RefusalReason.Busy => "they are too slow, or busy with other decisions such as long scripts",
             RefusalReason.StorageUnavailable => "a disk accepts no writes",
             _ => "too few can vote yet. A new primary or an empty disk must first get the data of the others. Run gossip doctor",
         };
-        var where = home is null ? string.Empty : $" in the home region {home}";
+        var where = Homes.PlaceOf(Shard.View, acceptors.Nodes);
         var majority = $"{acceptors.Majority} of {string.Join(", ", acceptors.Nodes)}";
         return new($"Nothing was changed: this request needs a majority{where} ({majority}), but {cause}.", WriteReplies.RetryAfter);
     }

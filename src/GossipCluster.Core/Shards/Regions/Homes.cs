@@ -38,10 +38,26 @@ internal static class Homes
         return 2 * abroad.Length == voters.Length ? [.. voters.Except(abroad)] : null;
     }
 
+    /// <summary>For a refusal: says in which region the acceptors are. Empty unless there are several regions.</summary>
+    public static string PlaceOf(ShardView view, NodeName[] acceptors) =>
+        RegionOf(view, acceptors) is { } home ? $" in the home region {home}" : string.Empty;
+
+    /// <summary>For a refusal: names both regions if the home is another one, and none of its acceptors can be reached.</summary>
+    public static string? CutOf(ShardContext shard, NodeName[] acceptors)
+    {
+        var own = shard.View.Ring.Find(shard.Self)?.Region;
+        var home = RegionOf(shard.View, acceptors);
+        var isCut = own is not null && home is not null && own != home && !acceptors.Any(shard.Reaches);
+        return isCut ? $"region {own} cannot reach {home}" : null;
+    }
+
     /// <summary>The primaries of a replica in the home of a bucket type, in the order of the preference list.</summary>
     public static NodeName[] PrimariesOf(ShardView view, ReplicaAddress replica, string type)
     {
         var home = view.Ring.Regions.IndexOf(view.HomeOf(type), 0, StringComparer.Ordinal);
         return home < 0 ? [] : [.. view.Ring.PreferenceList(replica.Partition).Regions[home].Take(replica.N)];
     }
+
+    private static string? RegionOf(ShardView view, NodeName[] acceptors) =>
+        view.Ring.Regions.Length > 1 && acceptors.Length > 0 ? view.Ring.Find(acceptors[0])?.Region : null;
 }
