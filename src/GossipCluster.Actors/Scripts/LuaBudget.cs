@@ -7,9 +7,8 @@ using static GossipCluster.Actors.Scripts.LuaApi;
 namespace GossipCluster.Actors.Scripts;
 
 /// <summary>Counts the memory and the work of an interpreter. A step is an instruction, or as much work inside a function.</summary>
-internal sealed unsafe class LuaBudget(ScriptMemory memory)
+internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
 {
-    private const int StepsMax = 100_000_000;
     private const int StepsPerHook = 32;
     private const int StepsPerAllocation = 4;
     private const int AllocatedBytesPerStep = 64;
@@ -89,7 +88,7 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory)
     {
         Steps += steps;
         _end ??= _refusal?.Reason;
-        if (Steps > StepsMax) _end ??= ScriptAbortedException.Exceeded($"its limit of {StepsMax} steps of computing");
+        if (Steps > stepsMax) _end ??= ScriptAbortedException.Exceeded($"its limit of {stepsMax} steps of computing");
         return MustPause;
     }
 

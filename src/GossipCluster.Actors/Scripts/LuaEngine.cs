@@ -15,6 +15,9 @@ public sealed class LuaEngine(long heapBytesMax) : IScriptEngine
 
     internal ScriptMemory Memory { get; } = new(heapBytesMax);
 
+    /// <summary>How much one script may compute. It takes about a second to reach the default.</summary>
+    internal int StepsMax { get; init; } = 100_000_000;
+
     /// <summary>Idle interpreters hold at most an eighth of the memory of scripts, unless there is only one.</summary>
     private long IdleCountMax => Math.Max(1, Memory.BytesMax / 8 / ScriptMemory.SmallBytes);
 
@@ -64,7 +67,7 @@ public sealed class LuaEngine(long heapBytesMax) : IScriptEngine
     {
         try
         {
-            return _idle.TryPop(out var idle) ? idle : new LuaInterpreter(Memory);
+            return _idle.TryPop(out var idle) ? idle : new LuaInterpreter(Memory, StepsMax);
         }
         catch (DllNotFoundException)
         {

@@ -25,12 +25,12 @@ internal sealed unsafe class LuaInterpreter : SafeHandle
     private Request _last;
     private int _pushed;
 
-    public LuaInterpreter(ScriptMemory memory)
+    public LuaInterpreter(ScriptMemory memory, int stepsMax)
         : base(0, ownsHandle: true)
     {
         // This fails if the library is missing, before anything is taken that would have to be given back.
         Marshal.Prelink(typeof(LuaApi).GetMethod(nameof(lua_close))!);
-        _budget = new LuaBudget(memory);
+        _budget = new LuaBudget(memory, stepsMax);
         _budget.Require(LibraryBytes);
         _budgetHandle = new GCHandle<LuaBudget>(_budget);
         handle = lua_newstate(&LuaBudget.Allocate, GCHandle<LuaBudget>.ToIntPtr(_budgetHandle));

@@ -47,6 +47,7 @@ end
 
 -- Moves the elements from `first` to `last` by one place, up or down. Only within the array of a table can many move at once.
 local function shift(list, first, last, by)
+  spend(last - first + 1)
   local metatable = debug.getmetatable(list)
   debug.setmetatable(list, nil)
   while first <= last do
@@ -54,7 +55,6 @@ local function shift(list, first, last, by)
     local count = by > 0 and (last <= room and last - first + 1 or 1) or math.min(last, room) - first + 1
     count = math.max(1, math.min(count, MOVED_AT_ONCE))
     local from = by > 0 and last - count + 1 or first
-    spend(count)
     table.move(list, from, from + count - 1, from + by)
     if count == 1 then afterStore(list, from + by) end
     if by > 0 then last = last - count else first = first + count end

@@ -16,8 +16,12 @@ public sealed class LuaEngineTests
 
     [Theory]
     [InlineData("while true do end")]
+    [InlineData("while true do pcall(function() while true do end end) end")]
+    [InlineData("local function f() while true do end end table.sort({1, 2}, function() while true do xpcall(f, f) end end)")]
+    [InlineData("loadstring('while true do end')()")]
     [InlineData("coroutine.wrap(function() while true do coroutine.resume(coroutine.create(function() while true do end end)) end end)()")]
     [InlineData("string.find(('a'):rep(99), ('a*'):rep(20) .. 'b')")]
+    [InlineData(Long + "s:find(('a'):rep(2e6) .. 'b', 1, true)")]
     [InlineData(Long + "while true do s:find('b') end")]
     [InlineData(Long + "while true do s:find('%d') end")]
     [InlineData(Long + "while true do s:find('^a*') end")]
@@ -32,9 +36,23 @@ public sealed class LuaEngineTests
     [InlineData("while true do loadstring(('a=1 '):rep(1e4)) end")]
     public void The_work_of_instructions_and_functions_counts_as_steps(string script)
     {
-        using var run = Start(LuaEngine.Shared, script);
+        using var run = Start(new LuaEngine(heapBytesMax: 1 << 30) { StepsMax = 10_000_000 }, script);
 
         var aborted = Assert.Throws<ScriptAbortedException>(() => Finish(run));
+
+        Assert.Contains("its limit of 10000000 steps", aborted.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_move_beyond_the_budget_is_refused_before_it_begins()
+    {
+        using var run = Start(LuaEngine.Shared, "table.insert({}, -1e9, 1)");
+
+        // A busy machine adds pauses, but they come between instructions, and the script has only a few hundred.
+        var aborted = Assert.Throws<ScriptAbortedException>(() =>
+        {
+            for (var pauses = 0; pauses < 100; pauses++) run.Advance(null);
+        });
 
         Assert.Contains("its limit of 100000000 steps", aborted.Message, StringComparison.Ordinal);
     }

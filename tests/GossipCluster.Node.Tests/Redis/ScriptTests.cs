@@ -12,18 +12,14 @@ public sealed class ScriptTests(RedisNode node)
 {
     private const string Set = "redis.call('set', KEYS[1], 'changed')";
 
+    /// <summary>Each script reaches its limit with little work. LuaEngineTests has those that compute until they reach it.</summary>
     [Theory]
-    [InlineData("while true do pcall(function() while true do end end) end")]
-    [InlineData("local function f() while true do end end table.sort({1, 2}, function() while true do xpcall(f, f) end end)")]
-    [InlineData("string.find(('a'):rep(99), ('a*'):rep(20) .. 'b')")]
-    [InlineData("string.find(('a'):rep(4e6), ('a'):rep(2e6) .. 'b', 1, true)")]
+    [InlineData("table.insert({}, -1e9, 1)")]
+    [InlineData("for i = 1, 1e5 do end while true do pcall(table.insert, {}, -1e9, 1) end")]
     [InlineData("pcall(string.rep, 'x', 1e9)")]
     [InlineData("local t, s = {}, ('x'):rep(1e6) for i = 1, 99 do t[i] = s .. i end")]
-    [InlineData("local s = ('x'):rep(4e6) while true do redis.sha1hex(s) end")]
-    [InlineData("loadstring('while true do end')()")]
     [InlineData("redis.call('del', KEYS[1]) for i = 1, 3 do redis.pcall('hset', KEYS[1], i, ('x'):rep(3e6)) end")]
-    [InlineData("table.insert({}, -1e9, 1)")]
-    [InlineData("while true do redis.pcall('get', KEYS[1]) end")]
+    [InlineData("redis.call('set', KEYS[1], ('x'):rep(1e4)) while true do redis.pcall('get', KEYS[1]) end")]
     [InlineData("local t = {} for i = 1, 9 do t[i] = t end return t")]
     public async Task A_script_that_exceeds_a_budget_changes_nothing_and_its_pipeline_goes_on(string script)
     {
