@@ -53,9 +53,6 @@ internal sealed class ImportReport(CommandRun run)
 
     public void Add(Outcome outcome, int keys = 1) => Interlocked.Add(ref _counts[(int)outcome], keys);
 
-    /// <summary>Starts a count again, for a pass that is repeated.</summary>
-    public void Reset(Outcome outcome) => Interlocked.Exchange(ref _counts[(int)outcome], 0);
-
     /// <summary>Counts a key that is not in the cluster as in the source, and lists it at once.</summary>
     public void Add(Outcome outcome, int database, byte[] name, string reason)
     {
@@ -69,14 +66,8 @@ internal sealed class ImportReport(CommandRun run)
         }
     }
 
-    /// <summary>True if the source says that clients may have written during the run.</summary>
+    /// <summary>True if clients may have written during the run before a switch. Nothing more is deleted then.</summary>
     public bool IsSourceWritten { get; set; }
-
-    /// <summary>True if the source lacks a key that it had at the start.</summary>
-    public bool HasSourceLostKeys { get; set; }
-
-    /// <summary>True if the passes so far have found all keys equal, and no change in the source.</summary>
-    public bool IsSettled => this[Outcome.Different] + this[Outcome.NotCopied] + this[Outcome.Changed] == 0 && !HasSourceLostKeys;
 
     /// <summary>Writes the result, and returns the exit code.</summary>
     public int End(ImportScope scope)
@@ -104,19 +95,13 @@ internal sealed class ImportReport(CommandRun run)
             foreach (var line in Summary(isDryRun)) run.Output.Line(line);
         }
 
-        if (HasSourceLostKeys)
+        if (IsSourceWritten)
         {
-            run.Output.Progress("Keys have disappeared from the source during the import, so it has stopped deleting. "
+            run.Output.Progress("The source was written to or saved during the import, so it has stopped deleting. "
                 + "Stop the writers of the source, check that it has all its data, and run the import again.");
-            return ExitCode.WithFailures;
         }
 
-        // The run with --delete is the last before a switch. If clients still write, their later changes would be lost.
-        var unsettled = scope.Deletes ? this[Outcome.Changed] : 0;
-        if (this[Outcome.Different] + this[Outcome.NotCopied] + unsettled > 0) return ExitCode.WithFailures;
-        if (!IsSourceWritten) return ExitCode.Done;
-        run.Output.Progress("The source was written to or saved during the import. Stop its writers, and run the import again.");
-        return ExitCode.WithFailures;
+        return IsSourceWritten || this[Outcome.Different] + this[Outcome.NotCopied] > 0 ? ExitCode.WithFailures : ExitCode.Done;
     }
 
     private static string Keys(long count) => count == 1 ? "1 key" : $"{count:N0} keys";

@@ -29,8 +29,10 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
     private const int UnitBytes = 1024;
     private const int HeldUnitsMax = 16 << 10;
 
+    // The two sides have different clocks, so a key can expire in the source first.
+    private static readonly TimeSpan ExpiryMargin = TimeSpan.FromSeconds(5);
+
     private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = HeldUnitsMax, QueueLimit = int.MaxValue });
-    private readonly ExtraKeys _extras = new(source, target, scope, report);
 
     public async Task RunAsync(CancellationToken cancel)
     {
@@ -41,27 +43,24 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
         var used = await databases.ToAsyncEnumerable()
             .Where((int number, CancellationToken stop) => target.ScanAsync(number, null, stop).AnyAsync(stop)).ToListAsync(cancel);
 
-        // A comparison misses a write to a key that it has passed. The source counts writes, but only for all its keys together.
-        var isCountExact = source.CountsWrites && scope is { Database: null, Match: null };
-        if (scope.IsLastRun && !isCountExact) await _extras.NoteStartAsync(used, sizes, cancel);
+        var changes = new SourceChanges(source, scope, DiffersAsync);
+        if (scope.IsLastRun) await changes.StartAsync(sizes.Keys, cancel);
 
         var verb = scope.IsDryRun ? "Reading" : "Copying";
         await PassAsync(verb, sizes, (database, names, stop) => CopyAsync(database, names, used.Contains(database), stop), cancel);
-        await CheckAsync(databases, used, cancel);
-        if (!scope.IsLastRun) return;
 
-        var isWritten = await source.RequireIntactAsync(cancel);
-        if (isCountExact)
-        {
-            report.IsSourceWritten = isWritten;
-        }
-        else if (report.IsSettled && (isWritten || !source.CountsWrites))
-        {
-            // If this finds no change either, all keys were equal at one moment: at the end of the first comparison.
-            report.Reset(Outcome.Equal);
-            await CheckAsync(databases, used, cancel);
-            await source.RequireIntactAsync(cancel);
-        }
+        sizes = await source.SizesAsync(cancel);
+        if (!scope.IsDryRun) await PassAsync("Comparing", sizes, CompareAsync, cancel);
+        await source.RequireIntactAsync(cancel);
+
+        // If clients still write, their later changes would be lost after a switch.
+        report.IsSourceWritten = scope.IsLastRun && report[Outcome.Changed] + report[Outcome.Different] > 0;
+        if (report.IsSourceWritten) return;
+
+        // A database that was empty has only what was just written. If the comparison has found all of that, no key is left.
+        var hasFoundAll = scope.IsDryRun || (report[Outcome.Changed] == 0 && report[Outcome.Equal] == report[Outcome.Created]);
+        await new ExtraKeys(source, target, scope, report, changes).RemoveAsync(hasFoundAll ? used : databases, sizes, cancel);
+        if (scope.IsLastRun && !report.IsSourceWritten) report.IsSourceWritten = await changes.HasAnyAsync(cancel);
     }
 
     public void Dispose() => _memory.Dispose();
@@ -71,21 +70,6 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
 
     private static IEnumerable<byte[]> Without(byte[][] names, List<RedisEntry> done) =>
         done.Count == names.Length ? [] : names.Except(done.Select(entry => entry.Name), RedisName.ByContent);
-
-    /// <summary>The second and the third pass.</summary>
-    /// <param name="databases">All databases of the scope.</param>
-    /// <param name="used">Those in which the cluster had keys at the start.</param>
-    /// <param name="cancel">Ends the passes.</param>
-    private async Task CheckAsync(List<int> databases, List<int> used, CancellationToken cancel)
-    {
-        var sizes = await source.SizesAsync(cancel);
-        if (!scope.IsDryRun) await PassAsync("Comparing", sizes, CompareAsync, cancel);
-        await source.RequireIntactAsync(cancel);
-
-        // A database that was empty has only what was just written. If the comparison has found all of that, no key is left.
-        var hasFoundAll = scope.IsDryRun || (report[Outcome.Changed] == 0 && report[Outcome.Equal] == report[Outcome.Created]);
-        await _extras.RemoveAsync(hasFoundAll ? used : databases, sizes, cancel);
-    }
 
     private async Task PassAsync(
         string verb, SortedDictionary<int, long> sizes, Func<int, byte[][], CancellationToken, Task> visit, CancellationToken cancel)
@@ -162,6 +146,11 @@ internal sealed class RedisImport(RedisSource source, RedisTarget target, Import
             report.Add(Outcome.NotCopied, database, name, refused.Message);
         }
     }
+
+    private async Task<bool> DiffersAsync(int database, byte[] name, CancellationToken cancel) =>
+        await SyncAsync(database, name, mayExist: true, writes: false, cancel) is { } state
+            ? state != KeyState.Equal
+            : await target.OutlivesAsync(database, name, ExpiryMargin, cancel);
 
     /// <summary>Reads a key of the source, and replaces that of the cluster if it differs.</summary>
     /// <returns>The state before; null if the source no longer has the key.</returns>

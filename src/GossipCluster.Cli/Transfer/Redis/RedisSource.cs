@@ -17,6 +17,8 @@ internal sealed class RedisSource : IAsyncDisposable
 
     private readonly RedisLink _link;
     private readonly SourceAddress _address;
+    private readonly List<KeyTracker> _trackers = [];
+    private readonly SortedSet<int> _usedDatabases = [];
     private IServer[] _servers;
     private bool _isCluster;
     private string _slotsAtStart = string.Empty;
@@ -63,7 +65,41 @@ internal sealed class RedisSource : IAsyncDisposable
             throw Refusal(refused);
         }
 
+        _usedDatabases.UnionWith(sizes.Keys);
         return sizes;
+    }
+
+    /// <summary>The databases to copy that have keys now, or had some when their sizes were read.</summary>
+    public async Task<int[]> UsedDatabasesAsync(CancellationToken cancel)
+    {
+        await SizesAsync(cancel);
+        return [.. _usedDatabases];
+    }
+
+    /// <summary>Lets all servers name their keys that change from now on. False if one of them cannot.</summary>
+    public async Task<bool> TryTrackAsync(Predicate<byte[]> isWanted, CancellationToken cancel)
+    {
+        foreach (var server in _servers)
+        {
+            if (await KeyTracker.StartAsync(_address.Options, server.EndPoint, isWanted, cancel) is not { } tracker) return false;
+            _trackers.Add(tracker);
+        }
+
+        return true;
+    }
+
+    /// <summary>The names of the keys that have changed or expired in any database since the last call.</summary>
+    /// <exception cref="CommandException">Some may be missing.</exception>
+    public async Task<byte[][]> TakeChangedAsync(CancellationToken cancel)
+    {
+        List<byte[]> names = [];
+        foreach (var tracker in _trackers)
+        {
+            names.AddRange(await tracker.TakeAsync(cancel));
+            if (tracker.Trouble is { } trouble) throw Stopped(trouble);
+        }
+
+        return [.. names];
     }
 
     /// <summary>Ends the import unless the source has been the same, complete and up to date since the connection was made.</summary>
@@ -75,8 +111,7 @@ internal sealed class RedisSource : IAsyncDisposable
         var trouble = states.Zip(_statesAtStart, (now, start) => now.TroubleSince(start)).FirstOrDefault(one => one is not null)
             ?? (await SlotsAsync(cancel) == _slotsAtStart ? null : "has moved slots between its nodes");
         if (trouble is null) return states.Zip(_statesAtStart).Any(both => both.First.MayBeWrittenSince(both.Second));
-        throw new CommandException($"The import has stopped, because the source {_address} {trouble}. Do not switch to the cluster yet. "
-            + "Check that the source has all its data before you run the import again.");
+        throw Stopped(trouble);
     }
 
     /// <summary>The names of the keys, page by page. A name can appear on several pages.</summary>
@@ -101,7 +136,11 @@ internal sealed class RedisSource : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync() => _link.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var tracker in _trackers) await tracker.DisposeAsync();
+        await _link.DisposeAsync();
+    }
 
     private static Task<RedisLink> LinkAsync(SourceAddress address, RetryTimes times) =>
         RedisLink.ConnectAsync(address.Options, $"the source {address}", Commands, times, AdviceOf);
@@ -119,6 +158,10 @@ internal sealed class RedisSource : IAsyncDisposable
 
     private CommandException Refusal(RedisServerException refused) =>
         new($"The source {_address} refuses: {refused.Message.TrimEnd('.')}. {AdviceOf(ConnectFailure.Password)}");
+
+    private CommandException Stopped(string trouble) =>
+        new($"The import has stopped, because the source {_address} {trouble}. Do not switch to the cluster yet. "
+            + "Check that the source has all its data before you run the import again.");
 
     private async Task FindServersAsync(CancellationToken cancel)
     {

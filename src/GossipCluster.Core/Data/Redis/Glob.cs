@@ -4,7 +4,8 @@ namespace GossipCluster.Core.Data.Redis;
 /// <param name="pattern">At most 256 bytes. A longer one throws <see cref="RedisCommandException"/>.</param>
 public sealed class Glob(ReadOnlyMemory<byte> pattern)
 {
-    private const int BytesMax = 256;
+    /// <summary>The length of the longest pattern.</summary>
+    public const int BytesMax = 256;
 
     private readonly ReadOnlyMemory<byte> _pattern = pattern.Length <= BytesMax ? pattern : throw new RedisCommandException($"ERR A pattern may have at most {BytesMax} bytes.");
 

@@ -58,8 +58,11 @@ internal sealed class RedisRelay : IDisposable
     {
         var line = await reader.ReadLineAsync() ?? throw new EndOfStreamException();
         var frame = new StringBuilder(line).Append("\r\n");
-        var count = line[0] is '$' or '*' ? int.Parse(line[1..], CultureInfo.InvariantCulture) : -1;
-        for (var i = 0; line[0] == '*' && i < count; i++) frame.Append(await ReadAsync(reader));
+        var count = line[0] is '$' or '*' or '%' or '>' ? int.Parse(line[1..], CultureInfo.InvariantCulture) : -1;
+
+        // A push of RESP3 travels with the reply that follows it.
+        var parts = line[0] switch { '*' => count, '%' => 2 * count, '>' => count + 1, _ => 0 };
+        for (var i = 0; i < parts; i++) frame.Append(await ReadAsync(reader));
         if (line[0] != '$' || count < 0) return frame.ToString();
         var text = new char[count + 2];
         return await reader.ReadBlockAsync(text) == text.Length ? frame.Append(text).ToString() : throw new EndOfStreamException();

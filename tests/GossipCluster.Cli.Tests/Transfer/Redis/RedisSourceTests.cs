@@ -89,6 +89,10 @@ public sealed class RedisSourceTests(ImportNode node) : RedisImportTest(node)
             Assert.Contains("use rediss://", await ImportAsync($"redis://127.0.0.1:{server.SecondPort}"), StringComparison.Ordinal);
             Assert.Matches("^Cannot use --cert.*\nexit 2$", await ImportAsync(url, $"--cert={authority}"));
             await ImportAllAsync(1, url, trust, identify);
+
+            // Without INFO, the import needs a further connection, on which the source names the keys that change.
+            await server.FillAsync("ACL SETUSER default -info");
+            await ImportAllAsync(1, url, trust, identify, "--delete");
         }
         finally
         {
@@ -114,7 +118,7 @@ public sealed class RedisSourceTests(ImportNode node) : RedisImportTest(node)
         }
 
         Assert.Matches(@"\+cluster\|nodes.*\nexit 1$", await ImportAsync($"redis://blind:pw@127.0.0.1:{first.Port}"));
-        await ImportAllAsync(2, $"redis://reader:pw@127.0.0.1:{first.Port}");
+        await ImportAllAsync(2, $"redis://reader:pw@127.0.0.1:{first.Port}", "--delete");
         Assert.Equal("1; *[x y]", await Ours.RunAsync("GET b; LRANGE a 0 -1"));
 
         // The import waits 15 s for a node that is down.

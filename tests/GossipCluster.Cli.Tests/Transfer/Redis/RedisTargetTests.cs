@@ -85,7 +85,7 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
-    public async Task What_changes_between_the_copy_and_the_comparison_is_copied_again_or_deleted()
+    public async Task What_changes_between_the_copy_and_the_comparison_is_copied_again_but_deleted_only_by_the_next_run()
     {
         await Source.FillAsync("MSET same 1 counter 1 gone 1");
         var scans = 0;
@@ -99,8 +99,9 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
         var output = await ImportAsync(relay.Address, "--delete");
 
         Assert.EndsWith("3 equal, 0 different, 0 not copied.\nexit 3", output, StringComparison.Ordinal);
-        Assert.Contains(
-            "Deleted 1 key that the source does not have.\n2 keys changed during the import.", output, StringComparison.Ordinal);
+        Assert.Contains("2 keys changed during the import.", output, StringComparison.Ordinal);
+        Assert.Equal("*[1 2 1 1]", await Ours.RunAsync("MGET same counter new gone"));
+        Assert.Contains("Deleted 1 key that the source", await ImportAllAsync(3, null, "--delete"), StringComparison.Ordinal);
         await AssertSameAsync("MGET same counter new gone");
     }
 

@@ -30,6 +30,7 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
         var output = await ImportAsync(relay.Address, "--delete");
 
         Assert.EndsWith("exit 3", output, StringComparison.Ordinal);
+        Assert.Equal(":1", await Ours.RunAsync("EXISTS extra"));
         Assert.EndsWith("exit 0", await ImportAsync(relay.Address, "--delete"), StringComparison.Ordinal);
     }
 
@@ -39,7 +40,7 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
     [InlineData("reader:pw@", "", "--delete", "SET a late")]
     [InlineData("reader:pw@", "", "--delete", "SELECT 1; SET new 1; SELECT 0")]
     [InlineData("reader:pw@", "", "--delete", "DEL a")]
-    public async Task Where_the_source_cannot_count_writes_a_second_comparison_finds_a_late_one(
+    public async Task Where_the_source_cannot_count_writes_it_names_the_keys(
         string user, string database, string option, string write)
     {
         await Source.FillAsync(Reader);
@@ -53,10 +54,86 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
         await AssertSameAsync("MGET a b c d new extra");
     }
 
+    [Theory]
+    [InlineData("", "/0", "--delete", "SET a late")]
+    [InlineData("", "", "--match=[an]*", "SET new 1")]
+    [InlineData("reader:pw@", "", "--delete", "DEL a")]
+    [InlineData("reader:pw@", "/0", "--delete", "EXPIRE a 1000")]
+    public async Task A_write_during_the_check_of_an_earlier_one_is_found_too(string user, string database, string option, string write)
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await AfterReadsAsync(async count =>
+        {
+            if (count is 1 or 3) await Source.Client.RunAsync(count == 1 ? "SET a 1" : write);
+        });
+        string[] options = [.. new[] { "--delete", option }.Distinct(StringComparer.Ordinal)];
+
+        Assert.EndsWith("exit 3", await ImportAsync($"redis://{user}{relay.Address}{database}", options), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Without_INFO_a_swap_of_databases_deletes_nothing()
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await AfterComparisonAsync(() => Source.Client.RunAsync("SWAPDB 0 1"));
+
+        Assert.EndsWith("exit 3", await ImportAsync($"redis://reader:pw@{relay.Address}", "--delete"), StringComparison.Ordinal);
+
+        Assert.Equal("*[1 2 3 4 5]", await Ours.RunAsync("MGET a b c d extra"));
+    }
+
+    [Fact]
+    public async Task A_source_that_neither_counts_nor_names_its_writes_is_refused()
+    {
+        await FillBothAsync();
+        await Source.FillAsync($"{Reader} -client|tracking");
+
+        await AssertStopsAsync($"redis://reader:pw@127.0.0.1:{Source.Port}", "cannot tell whether it is written to");
+        await ImportAllAsync(4, $"redis://reader:pw@127.0.0.1:{Source.Port}");
+    }
+
+    [Fact]
+    public async Task A_source_that_only_counts_its_writes_must_have_none()
+    {
+        await Source.FillAsync($"{Reader} +info -client|tracking");
+        using var relay = await AfterComparisonAsync(() => Source.Client.RunAsync("SELECT 1; SET other 1; SELECT 0"));
+        var url = $"redis://reader:pw@{relay.Address}/0";
+
+        Assert.EndsWith("exit 3", await ImportAsync(url, "--delete"), StringComparison.Ordinal);
+        await ImportAllAsync(4, url, "--delete");
+    }
+
+    [Theory]
+    [InlineData("CLIENT KILL ID TRACKING", "was disconnected")]
+    [InlineData("SELECT 1; FLUSHDB; SELECT 0", "has run FLUSHALL or FLUSHDB")]
+    public async Task Without_INFO_the_import_stops_if_it_may_have_missed_names(string commands, string reason)
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await AfterComparisonAsync(async () =>
+        {
+            var clients = (await Source.Client.RunAsync("CLIENT LIST")).Split('\n');
+            var tracking = Array.Find(clients, client => client.Contains(" flags=t", StringComparison.Ordinal)) ?? "id=0";
+            await Source.Client.RunAsync(commands.Replace("TRACKING", tracking.Split(' ')[0]["id=".Length..], StringComparison.Ordinal));
+        });
+
+        await AssertStopsAsync($"redis://reader:pw@{relay.Address}", reason);
+    }
+
+    [Fact]
+    public async Task A_key_that_expires_or_does_not_match_is_no_change()
+    {
+        await Source.FillAsync(Reader);
+        using var relay = await AfterComparisonAsync(() => Source.Client.RunAsync("SET other 1; SET ended 1; PEXPIREAT ended 1"));
+
+        await ImportAllAsync(4, $"redis://reader:pw@{relay.Address}", "--delete", "--match=[a-e]*");
+
+        Assert.Equal(":0", await Ours.RunAsync("EXISTS extra"));
+    }
+
     [Fact]
     public async Task A_write_to_another_database_is_no_change()
     {
-        using var relay = await AfterComparisonAsync(() => Source.Client.RunAsync("SELECT 1; SET other 1; SELECT 0"));
+        using var relay = await AfterComparisonAsync(() => Source.Client.RunAsync("SELECT 1; MSET other 1 a 9; SELECT 0"));
 
         await ImportAllAsync(4, $"redis://{relay.Address}/0", "--delete");
 
@@ -187,7 +264,10 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
     }
 
     /// <summary>Fills both sides, and returns a relay that does something once, after the first comparison has read the key a.</summary>
-    private async Task<RedisRelay> AfterComparisonAsync(Func<Task> act)
+    private Task<RedisRelay> AfterComparisonAsync(Func<Task> act) => AfterReadsAsync(count => count == 2 ? act() : Task.CompletedTask);
+
+    /// <summary>Fills both sides, and returns a relay that reports how often the key a has been read.</summary>
+    private async Task<RedisRelay> AfterReadsAsync(Func<int, Task> act)
     {
         await FillBothAsync();
         var reads = 0;
@@ -196,7 +276,7 @@ public sealed class SourceStateTests(ImportNode node) : RedisImportTest(node)
             var reply = await forward();
 
             // The expiry is the last that the copy and the comparison read of a string.
-            if (command == "PEXPIRETIME a" && Interlocked.Increment(ref reads) == 2) await act();
+            if (command == "PEXPIRETIME a") await act(Interlocked.Increment(ref reads));
             return reply;
         });
     }
