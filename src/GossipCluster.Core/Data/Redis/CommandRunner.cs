@@ -5,7 +5,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>The replies to commands, or why none of them counts.</summary>
-/// <param name="Replies">If a pipeline is much work, only its first commands run, and the caller sends the others again.</param>
+/// <param name="Replies">Only the first commands of a pipeline may have run. The caller then sends the others again.</param>
 /// <param name="Error">Why a transaction cannot run as a whole. The content of the delta is then void.</param>
 internal readonly record struct CommandResult(IReadOnlyList<RedisReply>? Replies, OperationError? Error);
 
@@ -71,6 +71,7 @@ internal sealed class CommandRunner(
                 break;
             }
 
+            if (!run.IsAtomic && key.Guard?.Defers(run.Commands[count - first]) == true) break;
             await key.Slicer.Visit(Slicer.LookupBytes);
             RedisReply reply;
             try

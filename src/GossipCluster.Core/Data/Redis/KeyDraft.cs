@@ -73,7 +73,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     {
         (Work, Room, IsIncomplete, _random) = (0, run.Room > 0 ? run.Room : long.MaxValue, false, run.Seed);
         _view = new KeyView(tree, table, Now);
-        Guard?.End([]);
+        if (Guard is not null) Guard = new RemovalGuard();
         return this;
     }
 
