@@ -134,7 +134,8 @@ internal sealed partial class LuaTranslator
     private Operand Suffixed()
     {
         var operand = Primary();
-        while (Suffix() is { } shape) operand = new Operand(shape);
+        for (var at = _taken.Count; Suffix() is { } shape; at = _taken.Count)
+            operand = new Operand(shape, BracketAt: _taken[at].Is("[") ? at : null);
         return operand;
     }
 
@@ -196,14 +197,24 @@ internal sealed partial class LuaTranslator
     /// <summary>The length of a table with holes depends on the size of its array, so the array gets the size of Lua 5.1.</summary>
     private void Constructor()
     {
+        var first = _taken.Count;
         Take("{");
         var count = 0;
         var hasKeys = false;
+        var computesKeys = false;
         var endsWithMany = false;
         while (!Is("}"))
         {
-            hasKeys |= Is("[");
-            var isField = TryKey() || TryFieldName();
+            var bracket = _taken.Count;
+            var hasKey = TryKey();
+            hasKeys |= hasKey;
+            if (hasKey && !IsLiteralKey(bracket))
+            {
+                WrapKey(bracket, "_51fieldKey(");
+                computesKeys = true;
+            }
+
+            var isField = hasKey || TryFieldName();
             if (isField) Take("=");
             else count++;
             endsWithMany = Expression().Shape is Shape.Call or Shape.Varargs && !isField;
@@ -214,6 +225,9 @@ internal sealed partial class LuaTranslator
         var separator = Last.Is(",") || Last.Is(";") ? "" : ", ";
         Take("}");
         if (padding > 0) Last.Before = separator + string.Join(", ", Enumerable.Repeat("nil", padding));
+
+        // The outer parentheses are for a constructor that is the argument of a call.
+        if (computesKeys) Wrap(first, "(_51built(", "))");
     }
 
     private bool TryFieldName()
@@ -227,5 +241,6 @@ internal sealed partial class LuaTranslator
 
     /// <param name="Shape">What kind of expression it is.</param>
     /// <param name="Constant">Its value, if that is a number which the compiler knows.</param>
-    private readonly record struct Operand(Shape Shape, double? Constant = null);
+    /// <param name="BracketAt">If it ends with a key in brackets, the place of the opening one among the tokens.</param>
+    private readonly record struct Operand(Shape Shape, double? Constant = null, int? BracketAt = null);
 }

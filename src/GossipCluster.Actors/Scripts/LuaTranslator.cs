@@ -12,7 +12,7 @@ internal sealed partial class LuaTranslator
 {
     private const string Reserved = "_51";
     private const string Header = "local _ENV, _51modulo, _51power, _51length, _51join, _51weigh, _51start, _51range, _51afterStore, "
-        + "_51three, _51pass, _51pack = ... return function(...) ";
+        + "_51noteKey, _51target, _51fieldKey, _51built, _51three, _51pass, _51pack = ... return function(...) ";
 
     // As in Lua 5.1.
     private const int DepthMax = 200;
@@ -69,7 +69,11 @@ internal sealed partial class LuaTranslator
         for (var isLast = false; !isLast && !IsAtEndOfBlock; TryTake(";"))
         {
             isLast = Is("return") || Is("break");
+            var first = _next;
             Statement();
+
+            // The translation of the statement before may end with a parenthesis, which this one would call.
+            if (first.Is("(")) first.Before = ";" + first.Before;
         }
 
         _depth--;
@@ -188,8 +192,13 @@ internal sealed partial class LuaTranslator
         var target = Suffixed();
         if (target.Shape == Shape.Call) return;
 
-        Require(target.Shape is Shape.Variable, "syntax error");
-        while (TryTake(",")) Require(Suffixed().Shape is Shape.Variable, "syntax error");
+        Target(target, first, statement: first);
+        while (TryTake(","))
+        {
+            var next = _taken.Count;
+            Target(Suffixed(), next, statement: first);
+        }
+
         var targets = _taken[first..];
         Take("=");
         var value = Expressions()[0];
@@ -198,6 +207,36 @@ internal sealed partial class LuaTranslator
         var mayBeNil = value.Shape != Shape.Cheap || Last.Is("nil");
         if (mayBeNil && targets is [var table, { Text: "[" }, { Kind: TokenKind.Name or TokenKind.Number } key, _])
             Last.After += $" _51afterStore({table.Text}, {key.Text});";
+    }
+
+    /// <summary>Lets a table note the key -0. A name stays in its place, because Lua reads a local variable after the value.</summary>
+    private void Target(Operand target, int first, int statement)
+    {
+        Require(target.Shape is Shape.Variable, "syntax error");
+        if (target.BracketAt is not { } bracket || IsLiteralKey(bracket)) return;
+
+        var table = bracket == first + 1 ? _taken[first].Text : null;
+        var key = _taken[(bracket + 1)..] is [{ Kind: TokenKind.Name } name, _] ? name.Text : null;
+        if (table is not null && key is not null)
+        {
+            _taken[statement].Before = $"if {key} == 0 then _51noteKey({table}, {key}) end {_taken[statement].Before}";
+            return;
+        }
+
+        if (key is null) WrapKey(bracket, $"_51noteKey({table ?? "_51range[1]"}, ");
+        if (table is not null) return;
+
+        _taken[first].Before += "_51target(";
+        _taken[bracket].Before = $", {key ?? "nil"})";
+    }
+
+    private bool IsLiteralKey(int bracket) => _taken[(bracket + 1)..] is [{ Kind: TokenKind.Number or TokenKind.String }, _];
+
+    /// <summary>Makes the key that has just ended the last argument of a call.</summary>
+    private void WrapKey(int bracket, string call)
+    {
+        _taken[bracket].After = call;
+        Last.Before = ")";
     }
 
     private void FunctionBody()

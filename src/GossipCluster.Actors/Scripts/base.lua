@@ -1,6 +1,6 @@
 -- The global functions of Lua 5.1.
 local type, numberType, toInteger, select, rawget, rawNext = type, math.type, math.tointeger, select, rawget, next
-local anyValue, tableOf, int, spend = anyValue, tableOf, int, spend
+local anyValue, tableOf, int, spend, shownKey = anyValue, tableOf, int, spend, shownKey
 local SOURCE_BYTES_MAX = 64 << 10
 
 library.type, library.rawequal = type, rawequal
@@ -8,17 +8,15 @@ library.type, library.rawequal = type, rawequal
 function library.rawget(list, ...) return rawget(tableOf(list), (anyValue(...))) end
 
 function library.rawset(list, key, ...)
-  rawset(writable(list), key, (anyValue(...)))
+  rawset(writable(list), noteKey(list, key), (anyValue(...)))
   afterStore(list, key)
   return list
 end
 
--- Lua 5.4 stores a whole number as an integer if it is a key.
 local function nextField(list, key)
   local following, value = rawNext(tableOf(list), numberType(key) and toInteger(key) or key)
   if following == nil then return nil end
-  if numberType(following) then return following + 0.0, value end
-  return following, value
+  return shownKey(list, following), value
 end
 
 local function nextElement(list, position)

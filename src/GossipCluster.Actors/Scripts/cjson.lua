@@ -62,7 +62,7 @@ local function encode(value, depth)
   local parts = {}
   for i = 1, lengthOf(value) do parts[i] = encode(rawget(value, i), depth + 1) end
   if #parts > 0 then return '[' .. table.concat(parts, ',') .. ']' end
-  for key, item in next, value do parts[#parts + 1] = encodeKey(key) .. ':' .. encode(item, depth + 1) end
+  for key, item in next, value do parts[#parts + 1] = encodeKey(shownKey(value, key)) .. ':' .. encode(item, depth + 1) end
   sortFields(parts)
   return '{' .. table.concat(parts, ',') .. '}'
 end

@@ -50,7 +50,7 @@ function events.__newindex(target, key, value)
   if key == nil or key ~= key then fail('table index is ' .. (key and 'NaN' or 'nil')) end
   if handler == nil then rawset(target, key, value)
   elseif type(handler) == 'function' then handler(target, key, value)
-  else handler[key] = value end
+  else handler[noteKey(handler, key)] = value end
 end
 
 function events.__call(target, ...)
@@ -158,9 +158,29 @@ function afterStore(list, key)
   rawset(list, key, nil)
 end
 
+-- Returns the table of a store, and leaves it in `range` for the call of noteKey that follows.
+local function target(list, key)
+  noteKey(list, key)
+  range[1] = list
+  return list
+end
+
+-- A constructor has no table yet that could note the key -0. So it stores that value under another key, from where `built` moves it.
+local MINUS_ZERO = {}
+local function fieldKey(key) return key == 0 and 1 / key < 0 and MINUS_ZERO or key end
+
+local function built(list)
+  local value = list[MINUS_ZERO]
+  if value == nil then return list end
+  if list[0] ~= nil then unsupported('the keys 0 and -0 in one constructor') end
+  list[MINUS_ZERO] = nil
+  list[noteKey(list, -0.0)] = value
+  return list
+end
+
 local function three(iterator, state, first) return iterator, state, first end
 local function pass(...) return ... end
 local function pack(...) return { n = select('#', ...) + 0.0, ... } end
 
 -- In the order of LuaTranslator.Header.
-operators = { modulo, power, length, join, weigh, start, range, afterStore, three, pass, pack }
+operators = { modulo, power, length, join, weigh, start, range, afterStore, noteKey, target, fieldKey, built, three, pass, pack }

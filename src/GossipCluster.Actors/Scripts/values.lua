@@ -20,6 +20,21 @@ function unsupported(feature)
   yield()
 end
 
+-- Lua 5.4 stores a whole number as an integer if it is a key, and so loses the sign of -0. These tables have got the key 0 as -0.
+local hasMinusZero = setmetatable({}, { __mode = 'k' })
+
+-- Call it before a store. Returns the key.
+function noteKey(list, key)
+  if key == 0 and type(list) == 'table' and rawget(list, 0) == nil then hasMinusZero[list] = 1 / key < 0 or nil end
+  return key
+end
+
+-- A key of a table as Lua 5.1 has it.
+function shownKey(list, key)
+  if not numberType(key) then return key end
+  return key == 0 and hasMinusZero[list] and -0.0 or key + 0.0
+end
+
 function isOfLibrary(frame) return frame.source == '=library' end
 
 -- The prefix of an error in the caller at this level. The library does not count as a level.

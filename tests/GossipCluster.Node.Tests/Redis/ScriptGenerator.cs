@@ -116,6 +116,8 @@ internal sealed partial class ScriptGenerator(int seed)
         ],
         ["order"] =
             ["nil", "function(x, y) return x > y end", "function(x, y) return x % 3 < y % 3 end", "function(x, y) return x <= y end"],
+        ["index"] = ["k", "k", "-k", "(k)", "t.k", "@key", "#t + 1", "log[k] or k", "-k * (function() t.u[-k] = 5 return 1 end)()"],
+        ["place"] = ["t[@index]", "t[@index]", "t.u[@index]", "(t)[@index]", "t.u.v[@index]"],
         ["data"] = ["@scalar", "@scalar", "nil", "cjson.null", "none", "{}", "{@data, @data}", "{[@key] = @data}", "{@elements}"],
         ["key"] = ["@string", "@digit", "@number", "true"],
         ["json"] =
@@ -224,6 +226,14 @@ internal sealed partial class ScriptGenerator(int seed)
             "local t = {@elements} return t, table.sort(t, @order)", "local t = @list return t, table.sort(t, logged('less', @scalar))",
             "return table.getn(@values), table.maxn({[@key] = 1})", "return table.foreach({@elements}, logged('f', @value))",
             "return table.foreachi(@value, logged('f', @small))", "return table.setn(@values)", "return table.concat(@values)",
+        ],
+
+        // No key is removed. In Redis, a key that is stored again keeps its old sign of 0 only until the table grows.
+        ["stores"] =
+        [
+            "local k, t = tonumber(@small or '-0'), {u = {v = {}}} t.k = k; @place = @digit; @place, t.x = 2, 3 return t",
+            "local k, t = tonumber('-0'), {u = {v = {}}} t.k = k; @place = 1; @place, k = 2, 3 return t, type{[@index] = 1}",
+            "local k, t = tonumber('-0'), {u = {}} t.k = k return {[@index] = {[@index] = @value}, x = 1, @digit}",
         ],
         ["holes"] =
         [

@@ -71,6 +71,7 @@ public sealed class ScriptTests(RedisNode node)
     [InlineData("pcall(cjson.encode, {1, [2 ^ 40] = 1})")]
     [InlineData("loadstring('local goto = 1')")]
     [InlineData("loadstring('return 0, -0')")]
+    [InlineData("pcall(function(zero) return {[zero] = 1, [-zero] = 2} end, 0)")]
     [InlineData("coroutine.resume(coroutine.create(function() for i = 2, 1, 0 do end end))")]
     public async Task A_script_cannot_catch_the_refusal_of_what_works_in_Redis(string script)
     {
