@@ -18,7 +18,7 @@ public sealed class RemovalGuardTests
     [Theory]
     [InlineData("70", Take + "return tonumber(v)")]
     [InlineData("1", Take + "return tonumber(v)")]
-    [InlineData("70", Read + "redis.call('set', k, 0) return v * 100")]
+    [InlineData("70", Read + "redis.call('set', k, 0) return v")]
     [InlineData("[70]", Take + "return cjson.decode(v)")]
     [InlineData("job", Take + "return 'got ' .. v")]
     [InlineData("job", Take + "return {ok = v}")]
@@ -39,6 +39,7 @@ public sealed class RemovalGuardTests
     [InlineData("ann", Read + "if v == ARGV[1] then redis.call('del', k) return 'released' end", "ann")]
     [InlineData("70", Read + "return redis.call('set', k, v + 1)", "")]
     [InlineData("70", Take + "return true", "")]
+    [InlineData("70", Read + "redis.call('set', k, v - 1) return {1, v - 1}", "")]
     public void A_script_can_remove_what_its_client_knows_or_does_not_ask_for(string value, string script, string argument)
     {
         Run(["SET", value]);

@@ -7,8 +7,9 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>Refuses a command, script or transaction that returns what it removes, if the write can fail after its effect.</summary>
 /// <remarks>
 /// The client would get an error in place of the only copy of that data. The commands that <see cref="KeyCommand.Takes"/> describes are
-/// always refused. A script can give what it has read any form. So after it has read a string or score, and then removed or replaced
-/// something, it may return only whether it succeeded. A pipeline is not refused: its removal waits for the next write.
+/// always refused. A script can give what it has read any form. So after it has read a string or score, and then deleted something, it
+/// may return only whether it succeeded. One that overwrites, as a rate limiter does, must only not return the old strings. A pipeline is
+/// not refused: its removal waits for the next write.
 /// </remarks>
 internal sealed class RemovalGuard
 {
@@ -18,9 +19,10 @@ internal sealed class RemovalGuard
     // The name, the rights, the script, the number of keys, and the key.
     private const int WordsBeforeArguments = 5;
 
-    private static readonly FrozenSet<KeyCommand> Removing =
-        ("DEL DELEX DELIFEQ SET SETEX PSETEX SETRANGE HSET HMSET HDEL LREM LTRIM SREM "
-            + "ZADD ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE ZREMRANGEBYLEX").Split(' ').Select(name => KeyCommand.All[name]).ToFrozenSet();
+    private static readonly FrozenSet<KeyCommand> Deleting =
+        Commands("DEL DELEX DELIFEQ HDEL LREM LTRIM SREM ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE ZREMRANGEBYLEX");
+
+    private static readonly FrozenSet<KeyCommand> Removing = [.. Deleting, .. Commands("SET SETEX PSETEX SETRANGE HSET HMSET ZADD")];
 
     private static readonly KeyCommand WritingScript = KeyCommand.All["EVAL.WRITE"];
 
@@ -29,6 +31,7 @@ internal sealed class RemovalGuard
     private readonly HashSet<ulong> _removed = [];
     private readonly HashSet<ulong> _sent = [];
     private bool _hasRead;
+    private bool _hasDeletedRead;
 
     /// <summary>True if the client must get the replies of a pipeline so far before this command may run.</summary>
     public bool Defers(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
@@ -43,6 +46,7 @@ internal sealed class RemovalGuard
         if (!Removing.Contains(command)) return;
         _removed.UnionWith(_read);
         _read.Clear();
+        _hasDeletedRead |= _removed.Count > 0 && Deleting.Contains(command);
     }
 
     /// <summary>A command has replied.</summary>
@@ -56,11 +60,17 @@ internal sealed class RemovalGuard
     /// <summary>A command, script or transaction ends with these replies. Throws if they can have data that it may have removed.</summary>
     public void End(IEnumerable<RedisReply> replies)
     {
-        if (_removed.Count > 0 && replies.Any(MayHaveData)) throw new ScriptAbortedException(Refusal);
+        var losesData = _hasDeletedRead
+            ? replies.Any(MayHaveData)
+            : _removed.Count > 0 && replies.SelectMany(HashesOf).Any(_removed.Contains);
+        if (losesData) throw new ScriptAbortedException(Refusal);
+        _hasDeletedRead = false;
         _read.Clear();
         _removed.Clear();
         _sent.Clear();
     }
+
+    private static FrozenSet<KeyCommand> Commands(string names) => names.Split(' ').Select(name => KeyCommand.All[name]).ToFrozenSet();
 
     private static ulong HashOf(ReadOnlySpan<byte> text) => XxHash3.HashToUInt64(text);
 
