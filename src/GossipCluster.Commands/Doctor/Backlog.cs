@@ -25,7 +25,7 @@ internal static class Backlog
         var hints = Units.Bytes(keeping.Sum(node => node.Replicas!.Hints.Bytes));
         var notes = Units.Bytes(keeping.Sum(node => node.Replicas!.UnsettledBytes));
         return $"Meanwhile the nodes keep in memory {logs} of missed changes and {hints} of hints, which have limits, "
-            + $"and about {notes} of notes about removes and idempotency keys, which have none. {Forecast(keeping)}";
+            + $"and about {notes} of notes about removes and idempotency keys, which have no limit. {Forecast(keeping)}";
     }
 
     private static IEnumerable<Finding> Large(ClusterSnapshot snapshot)

@@ -9,7 +9,7 @@ internal static class DecisionChecks
     private const string Capability = "decisions";
     private const string Refused = "Locks, leases, conditional writes, scripts and all requests to buckets with decide=all are refused";
     private const string InPartitions = Refused + " for these keys. Limits sell only the stock that these nodes already hold. "
-        + "Pops can hand out an element twice. Other requests need no majority.";
+        + "Pops can hand out an element twice. Other requests need no majority, unless they set pw, pr or regions=all.";
 
     // Fewer or older refusals are somebody who tries a command.
     private const int RefusalsMin = 10, RefusalSecondsMax = 600, CommandsMax = 5;
@@ -68,7 +68,8 @@ internal static class DecisionChecks
         var away = Names(snapshot.Down.Concat(cutOff).Select(node => node.Name));
         var why = nodes.All(withoutDisk.Contains)
             ? "cannot vote without a working disk."
-            : "cannot vote yet. A new primary needs the data of a majority of the earlier ones. If that is lost, every member must answer.";
+            : "cannot vote yet. A primary needs the data of a majority of the earlier ones. "
+                + "If that is lost, or the n_val is new, every member must answer.";
         yield return new Finding(
             "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}", InPartitions,
             away.IsEmpty

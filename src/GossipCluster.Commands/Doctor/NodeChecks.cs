@@ -69,8 +69,13 @@ internal static class NodeChecks
     private static string Since(ClusterSnapshot snapshot, NodeSnapshot[] down) =>
         Silence(snapshot, down) is { } silence ? $"; last contact {Units.Duration(silence)} ago" : string.Empty;
 
-    private static TimeSpan? Silence(ClusterSnapshot snapshot, NodeSnapshot[] down) =>
-        snapshot.Answering.SelectMany(other => other.Peers).Where(peer => down.Any(node => node.Name == peer.Name)).Min(peer => peer.Load is { } load ? TimeSpan.FromMilliseconds(load.AgeMs) : (TimeSpan?)null);
+    /// <summary>The longest that any node reports, because a node that has started since counts from its start.</summary>
+    private static TimeSpan? Silence(ClusterSnapshot snapshot, NodeSnapshot[] down)
+    {
+        var reports = snapshot.Answering.SelectMany(other => other.Peers)
+            .ToLookup(peer => peer.Name, peer => peer.Load?.AgeMs, StringComparer.Ordinal);
+        return down.Min(node => reports[node.Name].Max()) is { } ageMs ? TimeSpan.FromMilliseconds(ageMs) : null;
+    }
 
     private static string Missing(ClusterSnapshot snapshot)
     {

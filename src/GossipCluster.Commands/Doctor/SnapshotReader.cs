@@ -30,7 +30,7 @@ internal static class SnapshotReader
     /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
     public static async Task<ClusterSnapshot> ReadAsync(CommandRun run, bool skipsData, CancellationToken cancel)
     {
-        using var nodes = await NodeSet.FindAsync(run, isAll: true, Patience, cancel);
+        using var nodes = await NodeSet.FindAsync(run, isWanted: _ => true, Patience, cancel);
 
         // The slowest request comes first, so that the other answers are from about the same moment.
         var rules = skipsData ? new InvariantsAnswer?[nodes.All.Length] : await Task.WhenAll(nodes.All.Select(node => RulesAsync(node, cancel)));

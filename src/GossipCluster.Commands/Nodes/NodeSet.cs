@@ -16,10 +16,15 @@ internal sealed class NodeSet(CommandRun run, IEnumerable<Member> members, TimeS
            select new NodeInSet(member, address is null ? null : run.Node.ForOther(address, patience)),
     ];
 
-    /// <summary>Finds all members and all nodes that have left, or only the node that receives the command.</summary>
+    /// <summary>Finds all members and the removed nodes that still run, or only the node that receives the command.</summary>
     /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
-    public static async Task<NodeSet> FindAsync(CommandRun run, bool isAll, TimeSpan patience, CancellationToken cancel) =>
-        new(run, (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).All.Where(node => isAll || node.Self), patience);
+    public static Task<NodeSet> FindAsync(CommandRun run, bool isAll, TimeSpan patience, CancellationToken cancel) =>
+        FindAsync(run, node => node.Self || (isAll && (node.Standing == "member" || node.Reachable)), patience, cancel);
+
+    /// <summary>Finds some of the members and of the nodes that have left.</summary>
+    /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
+    public static async Task<NodeSet> FindAsync(CommandRun run, Func<Member, bool> isWanted, TimeSpan patience, CancellationToken cancel) =>
+        new(run, (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).All.Where(isWanted), patience);
 
     /// <summary>Sends the same GET request to all nodes at once.</summary>
     public Task<NodeReply[]> GetAsync(string path, CancellationToken cancel) => Task.WhenAll(All.Select(node => node.AskAsync(client => client.GetAsync(path, cancel))));

@@ -168,6 +168,15 @@ public sealed class CheckTests
     }
 
     [Fact]
+    public void A_node_that_has_just_started_does_not_shorten_the_time_since_the_last_contact()
+    {
+        // n2 reports one second.
+        var down = Assert.Single(Check.CheckInvariants(Keeps(noteMegabytes: 0, awaySeconds: 36)));
+
+        Assert.Contains("last contact 36 s ago", down.What, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_large_backlog_is_an_effect_of_the_member_that_is_away()
     {
         var problem = Assert.Single(Problem.AllOf(Keeps(noteMegabytes: 120, awaySeconds: 3600)));

@@ -45,6 +45,19 @@ public sealed class EntropyCommandTests
         Assert.Matches(" yes .*\nAll replicas are equal", output);
     }
 
+    [Theory]
+    [InlineData("left", ExitCode.Done)]
+    [InlineData("member", ExitCode.WithFailures)]
+    public async Task A_dead_node_is_a_failure_only_until_it_is_removed(string standing, int expected)
+    {
+        var alive = new ScriptedNode(1) { Entropy = () => Lacking(0, ageSeconds: 0) };
+        var dead = new ScriptedNode(2, standing) { Reachable = false };
+
+        var (code, _) = await new ScriptedCluster(alive, dead).RunAsync("entropy");
+
+        Assert.Equal(expected, code);
+    }
+
     private static Task<(int Code, string Output)> RunAsync(Func<EntropyAnswer> answer) =>
         new ScriptedCluster(new ScriptedNode(1) { Entropy = answer }).RunAsync("entropy");
 

@@ -53,7 +53,9 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
     /// <summary>What is served, unless the findings have said that plain requests suffer.</summary>
     private static IEnumerable<Statement> Service(ClusterSnapshot snapshot, Impact impact)
     {
-        if (impact == Impact.Refusals) return [new("served", "Other requests are served.", Command: null)];
+        var spansRegions = snapshot.Members.DistinctBy(node => node.Region, StringComparer.Ordinal).Skip(1).Any();
+        var rest = spansRegions ? "Other requests are served, unless they need another region." : "Other requests are served.";
+        if (impact == Impact.Refusals) return [new("served", rest, Command: null)];
         if (impact != Impact.None) return [];
 
         var failures = ServiceChecks.FailuresOf(snapshot);

@@ -38,7 +38,8 @@ public sealed class VerdictTests
 
     [Fact]
     public void A_region_that_refuses_locks_comes_first_and_its_cut_has_the_names_of_regions() => Assert.Equal(
-        "degraded: Region us refuses locks and other decisions. Other requests are served. Region us is cut off from region eu.",
+        "degraded: Region us refuses locks and other decisions. Other requests are served, unless they need another region. "
+            + "Region us is cut off from region eu.",
         Judge(CutRegions(failures: 0)));
 
     [Fact]
@@ -55,7 +56,8 @@ public sealed class VerdictTests
         var nodes = CutRegions(failures: 0).Select(node => node.Region == "eu" ? node with { Report = null, Running = false } : node);
 
         Assert.Equal(
-            "degraded: Region us refuses locks and other decisions. Other requests are served. Region eu does not answer.",
+            "degraded: Region us refuses locks and other decisions. Other requests are served, unless they need another region. "
+                + "Region eu does not answer.",
             Judge([.. nodes]));
     }
 
