@@ -69,6 +69,40 @@ public sealed class OldListTests
     }
 
     [Fact]
+    public void A_new_primary_that_has_not_heard_from_the_leader_does_not_end_the_old_list()
+    {
+        var s = new Story(change: Story.SixMembers);
+        s.Run(s.A, "INCR");
+        s.C.Crash("is killed");
+        s.World.Net.HoldCopies();
+        var late = s.World.Net.Hold(message => message.From == s.A.Name && message.Content is VotersRequest or VotersReply);
+
+        s.Prefer([s.A, s.C, s.Member(3)], s.World.Nodes);
+        s.Wait(2);
+        late.Release();
+
+        Assert.Equal("2", s.Run(s.A, "INCR").Text);
+    }
+
+    [Fact]
+    public void One_slow_write_of_the_leader_does_not_end_the_old_list()
+    {
+        var s = new Story(change: Story.SixMembers);
+        s.Run(s.A, "INCR");
+        s.C.Crash("is killed");
+        s.World.Net.HoldCopies();
+        s.Prefer([s.A, s.C, s.Member(3)], s.World.Nodes);
+
+        s.A.DiskFault = DiskFault.IsSlow;
+        s.Run(s.A, "INCR", Deciding.Never);
+        s.Wait(3);
+        s.A.DiskFault = DiskFault.None;
+        s.Run(s.A, "INCR", Deciding.Never);
+
+        Assert.Equal("4", s.Run(s.A, "INCR").Text);
+    }
+
+    [Fact]
     public void A_former_primary_that_restarts_votes_again()
     {
         var s = new Story(change: Story.SixMembers);

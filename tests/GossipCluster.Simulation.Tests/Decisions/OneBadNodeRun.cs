@@ -1,3 +1,4 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -28,6 +29,9 @@ internal sealed class OneBadNodeRun : ISeededRun
     private readonly Story _story;
     private readonly SimNode _bad;
     private TimeSpan _restartedAt;
+
+    // During a split, the nodes that clients ask.
+    private SimNode[]? _side;
     private long _increments;
     private long _uncertainIncrements;
 
@@ -47,7 +51,11 @@ internal sealed class OneBadNodeRun : ISeededRun
 
     private Ring Ring => World.Rings[^1];
 
-    private SimNode[] HealthyMembers => [.. World.Nodes.Where(node => node != _bad && Ring.Contains(node.Name))];
+    private SimNode[] HealthyMembers => [.. (_side ?? World.Nodes).Where(node => node != _bad && Ring.Contains(node.Name))];
+
+    private NodeName[] Primaries => [.. Ring.PreferenceList(0).Primaries(World.Plan.N)];
+
+    private SimNode[] HealthyPrimaries => [.. Primaries.Select(World.Node).Where(node => node != _bad)];
 
     public void Run()
     {
@@ -97,28 +105,35 @@ internal sealed class OneBadNodeRun : ISeededRun
         copies.Release();
     }
 
-    private bool HasListOfRing()
-    {
-        var primaries = Ring.PreferenceList(0).Primaries(World.Plan.N).ToArray();
-        var healthy = primaries.Select(World.Node).Where(node => node != _bad);
-        return healthy.All(node => node.ReplicaOf(0).Voters is { Groups: [{ IsSealed: false } group] } voters
-            && group.List.Consists(primaries) && voters.IsListed(node.Name));
-    }
+    private bool HasListOfRing() => HealthyPrimaries.All(node =>
+        node.ReplicaOf(0).Voters is { Groups: [{ IsSealed: false } group] } voters
+        && group.List.Consists(Primaries) && voters.IsListed(node.Name));
 
     private void ChangeRingOnBothSides()
     {
+        var voters = HasListOfRing() ? HealthyPrimaries : [];
         SimNode[] side = [.. World.Nodes.Where(_ => _random.Next(2) == 0)];
         _story.Split(side);
-        World.AddRing(Changed(Ring));
-        ShowRing(side);
-        World.AddRing(Changed(Ring));
-        ShowRing(World.Nodes.Except(side));
+        ChangeRingOn(side, voters);
+        ChangeRingOn([.. World.Nodes.Except(side)], voters);
         World.Advance(TimeSpan.FromMilliseconds(100) + World.Delay(1000));
 
         World.Net.HealAll();
         World.AddRing(Changed(Ring));
         ShowRing(World.Nodes);
         CheckServed();
+    }
+
+    /// <summary>A side must serve if it has a majority of the voters, and of the primaries of its new ring.</summary>
+    private void ChangeRingOn(SimNode[] side, SimNode[] voters)
+    {
+        World.AddRing(Changed(Ring));
+        ShowRing(side);
+        if (side.Intersect(voters).Count() <= World.Plan.N / 2 || side.Intersect(HealthyPrimaries).Count() <= World.Plan.N / 2) return;
+
+        _side = side;
+        CheckServed();
+        _side = null;
     }
 
     /// <summary>A node joins, leaves, or gets another weight. A node that leaves keeps running, as during its handoff.</summary>

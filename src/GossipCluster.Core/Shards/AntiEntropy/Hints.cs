@@ -58,6 +58,7 @@ internal sealed class Hints(ShardContext shard, HostedReplicas replicas, HintRoo
     {
         if (!isReachable)
         {
+            foreach (var hosted in replicas.All) hosted.Protocol.Watermarks.ForgetHolder(node);
             Report();
             return;
         }

@@ -34,7 +34,7 @@ internal enum WantedRecord
     WithOwed = 2,
 }
 
-/// <summary>What decides whether the sender's list of voters should give way to the next one.</summary>
+/// <summary>What the sender can do as a voter.</summary>
 /// <param name="IsFilled">False while it is a new primary that is getting its data.</param>
 /// <param name="MayLead">False if its disk is slow or full.</param>
 internal readonly record struct Readiness(bool IsFilled, bool MayLead)

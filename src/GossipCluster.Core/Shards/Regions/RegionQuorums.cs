@@ -50,8 +50,9 @@ internal static class RegionQuorums
         if (unmet != UnmetQuorum.Region) return sentence;
         var ring = shard.View.Ring;
         var own = ring.Find(shard.Self)?.Region;
-        var away = hosted.Protocol.Role.Primaries.Where(node => !shard.Reaches(node)).Order().GroupBy(node => ring.Find(node)?.Region);
-        var cuts = away.Where(region => region.Key != own).Select(region => $"{string.Join(", ", region)} in {region.Key}").ToList();
+        var away = hosted.Protocol.Role.Primaries.Where(node => !shard.Reaches(node)).Order();
+        var regions = away.GroupBy(node => ring.Find(node)?.Region, StringComparer.Ordinal).Where(region => region.Key != own);
+        var cuts = regions.Select(region => $"{string.Join(", ", region)} in {region.Key}").ToList();
         var reader = own is null ? "This node" : $"Region {own}";
         return cuts.Count == 0 ? sentence : $"{sentence}. {reader} cannot reach {string.Join("; ", cuts)}";
     }

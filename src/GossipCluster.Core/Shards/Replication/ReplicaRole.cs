@@ -119,7 +119,7 @@ internal sealed class ReplicaRole(NodeName self, Replica replica, ReplicaRules r
         IsRingConfirmed |= isRingConfirmed;
     }
 
-    /// <summary>The replica has all that a majority of the former voters had. That needs neither a synced primary nor all members.</summary>
+    /// <summary>The replica has all that a majority of the former voters had. That needs no other synced primary.</summary>
     public void NoteHandover() => HasSynced |= IsPrimary;
 
     /// <summary>A fallback deletes data, so readers that still use an older ring can no longer rely on it.</summary>

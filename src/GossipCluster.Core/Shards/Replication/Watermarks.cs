@@ -53,9 +53,11 @@ public sealed class Watermarks
         else _held[peer] = stamp.Clock;
     }
 
-    /// <summary>What some nodes hold for the primaries, under the names that they have reported.</summary>
-    internal DotSet HeldBy(Func<NodeName, bool> counts) =>
-        _held.Where(holder => counts(holder.Key)).Aggregate(DotSet.Empty, (all, holder) => all.Union(holder.Value));
+    /// <summary>A peer is unreachable, and may return without its disk.</summary>
+    internal void ForgetHolder(NodeName peer) => _held.Remove(peer);
+
+    /// <summary>What other nodes hold for the primaries, under the names that they have reported.</summary>
+    internal DotSet HeldElsewhere() => _held.Values.Aggregate(DotSet.Empty, (all, held) => all.Union(held));
 
     /// <summary>Forgets what a peer was known to have.</summary>
     public void Forget(NodeName peer) => _known.Remove(peer);

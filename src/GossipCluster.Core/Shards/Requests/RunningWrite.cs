@@ -158,7 +158,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     {
         var replica = Hosted.Replica;
         var clock = _found is null ? peer.Clock : peer.Clock.Union(replica.Clock.Except(replica.Resolve(_found)));
-        var elsewhere = peer is { IsPrimary: true, IsUpToDate: false } ? Hosted.Protocol.Watermarks.HeldBy(Shard.Reaches) : null;
+        var elsewhere = peer is { IsPrimary: true, IsUpToDate: false } ? Hosted.Protocol.Watermarks.HeldElsewhere() : null;
         return replica.HasWithPast(Key, _delta, clock, elsewhere);
     }
 

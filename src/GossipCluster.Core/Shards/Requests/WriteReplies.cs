@@ -14,6 +14,9 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>Turns the outcome of a write into the reply for its client.</summary>
 internal static class WriteReplies
 {
+    public const string NoEarlierVoters =
+        "too few of the earlier primaries can be reached. If they are lost, or the n_val is new, every member must answer once";
+
     /// <summary>When a client may try again.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
@@ -31,12 +34,13 @@ internal static class WriteReplies
         WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
             new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
+        WriteOutcome.Unsatisfied { Kind: UnmetQuorum.NodeConfirms } unmet when write.Operation.Takes > 0 => new WriteReply.Unsatisfied(
+            $"{unmet.Sentence}. A sale needs two disks whose nodes see the same ring. It may have taken stock"),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(SentenceOf(unmet, write, shard)),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
-            "Nothing was taken: after a start or a change of the ring, a node must first reach a majority of the primaries. "
-            + "Try again, or run gossip doctor.", RetryAfter),
+            $"Nothing was taken: a primary is still catching up, or {NoEarlierVoters}. Try again, or run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
             $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),

@@ -62,12 +62,12 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
 
         if (replica.IsSettled(subject))
         {
-            if (hasPlace) return _recovery.TryComplete() && _plainWrites.TryComplete() ? VoterStanding.Votes : VoterStanding.CatchingUp;
+            if (hasPlace) return StandingInList(group.List);
         }
         else if (!isSealed && OldListServes(subject))
         {
             if (hasPlace) return StandingInOldList(mayLead: true);
-            if (!group.List.Names.Contains(_shard.Self)) return VoterStanding.Learns;
+            if (!group.List.Names.Contains(_shard.Self)) return StandingOfLearner(subject);
         }
 
         // At first, this node may not know the present list, or not reach its voters yet.
@@ -146,6 +146,22 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         _recovery.Receive(from, reply);
         foreach (var schedule in _schedules.Values) schedule.Receive(from, reply);
         Continue();
+    }
+
+    private VoterStanding StandingInList(VoterList list)
+    {
+        if (!_recovery.TryComplete()) return VoterStanding.CatchingUp;
+        if (_plainWrites.TryComplete()) return VoterStanding.Votes;
+
+        var fellows = list.Voters.Count(voter => voter.Name != _shard.Self && replica.MayVote(voter));
+        if (fellows < list.Majority) _plainWrites.HastenCopy();
+        return VoterStanding.CatchingUp;
+    }
+
+    private VoterStanding StandingOfLearner(string subject)
+    {
+        if (replica.LeadersOf(subject).All(node => replica.ReadinessOf(node) is { MayLead: false })) _plainWrites.HastenCopy();
+        return VoterStanding.Learns;
     }
 
     private VoterStanding StandingInOldList(bool mayLead)

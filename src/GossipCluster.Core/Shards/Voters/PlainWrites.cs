@@ -1,15 +1,22 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Regions;
+
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Keeps a new primary from voting until it has the plain writes of earlier rings. Some rings never get a list.</summary>
 /// <remarks>
-/// It has them if it is up to date, or has synced with all members but too few for a write quorum. If more are away, the reachable ones
+/// It has them if it is up to date, or has synced with all members but too few for a write quorum. If more are away or slow, the others
 /// must do.
 /// </remarks>
 internal sealed class PlainWrites(VoterReplica replica)
 {
     private static readonly TimeSpan PullInterval = TimeSpan.FromMilliseconds(100);
 
+    // A member that needs longer for a short sync counts as away. A slow disk can hold up its answer.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
     private bool _isComplete;
+    private TimeSpan? _patientUntil;
     private TimeSpan _pullAt;
 
     // The disk that has had all data. A voter deletes nothing, also as a former primary.
@@ -26,6 +33,7 @@ internal sealed class PlainWrites(VoterReplica replica)
 
     public void RingChanged()
     {
+        _patientUntil = null;
         if (!replica.Hosted.Protocol.IsPrimary) _isComplete = false;
     }
 
@@ -42,11 +50,27 @@ internal sealed class PlainWrites(VoterReplica replica)
         var role = replica.Hosted.Protocol.Role;
         var unsynced = role.OtherMembers.Where(node => !role.HasSyncedInRing(node)).ToList();
         var missing = unsynced.FindAll(replica.Shard.Reaches);
-        if (replica.Rules.HasPlainWrites(missing.Count == 0 || unsynced.Count <= replica.Hosted.Address.N / 2)) return true;
-        if (replica.Shard.Now < _pullAt || !HasMostData) return false;
+        var hasEnough = missing.Count == 0 || unsynced.Count <= replica.Hosted.Address.N / 2 || replica.Shard.Now >= _patientUntil;
+        if (replica.Rules.HasPlainWrites(hasEnough)) return true;
+        if (!HasMostData) return false;
 
-        _pullAt = replica.Shard.Now + PullInterval;
-        missing.ForEach(replica.Hosted.Pull);
+        _patientUntil ??= replica.Shard.Now + Patience;
+        Pull(missing);
         return false;
+    }
+
+    /// <summary>No round can be won before this replica has its copy, so the copy ignores the repair budget.</summary>
+    public void HastenCopy()
+    {
+        var role = replica.Hosted.Protocol.Role;
+        var sources = role.OtherMembers.Where(node => replica.Shard.Reaches(node) && !role.HasSyncedInRing(node));
+        if (!HasMostData) Pull(sources.Where(node => RegionQuorums.MayPull(replica.Hosted, replica.Shard.View, node)));
+    }
+
+    private void Pull(IEnumerable<NodeName> nodes)
+    {
+        if (replica.Shard.Now < _pullAt) return;
+        _pullAt = replica.Shard.Now + PullInterval;
+        foreach (var node in nodes) replica.Hosted.Pull(node);
     }
 }

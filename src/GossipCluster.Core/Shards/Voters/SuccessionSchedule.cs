@@ -82,10 +82,10 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
     private bool MayPropose() =>
         Wish.Contains(_shard.Self) && IsDue && CanSucceed && (HasMajority ? MayFetch() && !AwaitsCopies() : CanAskAll());
 
-    /// <summary>While new primaries get their data, the old list goes on voting, unless the new one would be as strong without them.</summary>
+    /// <summary>The old list votes while new primaries get their data, unless the new one is as strong without them.</summary>
     private bool AwaitsCopies()
     {
-        if (Group.IsSealed || !replica.LeadersOf(subject).Any(node => replica.ReadinessOf(node) is { MayLead: true })) return false;
+        if (Group.IsSealed || !replica.LeadersOf(subject).Any()) return false;
         var reachable = Wish.Where(_shard.Reaches).ToList();
         var filled = reachable.Count(node => MayVote(node) || replica.ReadinessOf(node) is { IsFilled: true });
         if (filled == reachable.Count) return false;

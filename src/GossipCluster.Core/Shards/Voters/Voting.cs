@@ -81,7 +81,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (!_voters.TryGetValue(hosted, out var voter)) return;
         if (_busy.Contains(voter)) Continue(voter);
 
-        // The new primaries must not wait for their data while the only leader of the old list gives way.
+        // New primaries fetch their data at full speed while the only leader of the old list gives way.
         if (UsesLists && hosted.HasSlowDisk) voter.AskForLists();
     }
 
