@@ -52,9 +52,16 @@ internal sealed class FullTransfers(
         commit.Then(record, built => host.Send(from, new PeerMessage.TransferPart(built.Chunk, commit.Stamp)));
     }
 
-    /// <summary>Starts or resumes a transfer from a peer, unless another peer is sending one.</summary>
-    public void StartFrom(NodeName peer)
+    /// <summary>Starts or resumes a transfer from a peer, unless another peer is sending one, or this one has nothing new.</summary>
+    public void Receive(NodeName peer, PeerMessage.TransferNeeded needed)
     {
+        if (role.MayFetch && replica.HasAll(needed.Stamp.Clock))
+        {
+            EndFrom(peer);
+            sync.EndWithoutTransfer(peer, needed.Stamp);
+            return;
+        }
+
         // The transfer that is ending may bring everything.
         var isEnding = commit.IsPaused && replica.Pending.IsRewriting;
         if (role.MayFetch && !isEnding) _source ??= peer;

@@ -80,6 +80,15 @@ internal sealed class PairwiseSync(
     public void Receive(NodeName from, PeerMessage.SyncPart part) =>
         commit.Then(commit.StageFromPeer(part.Records), staged => Continue(from, part, staged.IsNew));
 
+    /// <summary>A peer has nothing new, but does not recognize its changes under their new names. A full disk never learns them.</summary>
+    /// <remarks>Its answer names no request. So it counts only for this ring, and not for a client that waits for a sync.</remarks>
+    public void EndWithoutTransfer(NodeName peer, Stamp stamp)
+    {
+        SendNewNames(peer, stamp.Clock);
+        host.Report(new ReplicaEffect.Synced(peer, Request: 0));
+        if (stamp.RingVersion == role.Watermarks.RingVersion) role.NoteSync(peer, RequestsSoFar, stamp);
+    }
+
     private void Continue(NodeName from, PeerMessage.SyncPart part, bool isNew)
     {
         // A duplicated part must not trigger a second request: only new data keeps a conversation going.

@@ -248,7 +248,7 @@ internal sealed class ReplicaProtocol
                 break;
             case PeerMessage.TransferNeeded needed:
                 NoteStamp(from, needed.Stamp);
-                Transfers.StartFrom(from);
+                Transfers.Receive(from, needed);
                 break;
             case PeerMessage.TransferRequest request:
                 if (!DefersNewest(from, message)) Transfers.Answer(from, request);

@@ -51,6 +51,26 @@ public sealed class FullDiskHandoffTests
     }
 
     [Fact]
+    public void A_sync_ends_with_a_full_node_that_cannot_learn_the_new_names_of_its_changes()
+    {
+        var world = new Scenario(Mutant.None, nodes: 2, n: 2);
+        var (healthy, full) = (world[0], world[1]);
+        world.Increment(healthy);
+        world.Sync(full, healthy);
+        world.Sync(healthy, full);
+        world.Crash(healthy);
+        world.Start(healthy);
+        world.IdCompaction(healthy);
+        full.DiskFault = DiskFault.RefusesWrites;
+        world.Sync(healthy, full);
+
+        var later = world.Hold<PeerMessage>(from: healthy);
+        world.Settle();
+
+        Assert.Equal(0, later.Count);
+    }
+
+    [Fact]
     public void The_handoff_does_not_end_while_a_primary_lacks_the_data()
     {
         Leaver.Do(shard => shard.SeeDisk(false, "It is full."));
