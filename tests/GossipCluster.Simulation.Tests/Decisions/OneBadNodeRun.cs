@@ -18,17 +18,14 @@ internal sealed class OneBadNodeRun : ISeededRun
 
     private static readonly Key Limit = Key.Of("limits", "b", "k");
 
-    // A restarted voter waits 2 s for an absent fellow.
-    private static readonly TimeSpan AfterRestart = TimeSpan.FromSeconds(3);
-
-    // The others need a write of 1.5 s to notice a slow disk.
+    // A restarted voter waits 2 s for an absent fellow, and a slow disk shows only in a write of 1.5 s.
     private static readonly TimeSpan AfterFault = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
     private readonly Random _random;
     private readonly Story _story;
     private readonly SimNode _bad;
-    private TimeSpan _restartedAt;
+    private TimeSpan _faultAt;
 
     // During a split, the nodes that clients ask.
     private SimNode[]? _side;
@@ -62,7 +59,8 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.StartAll();
         CheckServed();
         Pick<Action>([() => _bad.Crash("dies"), () => _bad.DiskFault = DiskFault.IsSlow, FillDisk])();
-        CheckServed(AfterFault);
+        _faultAt = World.Now;
+        CheckServed();
         for (var step = 0; step < Steps; step++)
         {
             Pick<Action>([Restart, Restart, ChangeRing, ChangeRing, ChangeRingWithSlowCopy, ChangeRingOnBothSides])();
@@ -83,7 +81,7 @@ internal sealed class OneBadNodeRun : ISeededRun
         node.Crash("is killed");
         World.Advance(World.Delay(500));
         node.Start();
-        _restartedAt = World.Now;
+        _faultAt = World.Now;
         CheckServed();
     }
 
@@ -151,15 +149,11 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Advance(TimeSpan.FromMilliseconds(50));
     }
 
-    /// <summary>A voter that has restarted shortly before may still be waiting for its fellow.</summary>
+    /// <summary>The time for a fault or a restart also covers the steps that follow within it.</summary>
     private void CheckServed()
     {
-        var untilRecovered = _restartedAt + AfterRestart - World.Now;
-        CheckServed(untilRecovered > PauseMax ? untilRecovered : PauseMax);
-    }
-
-    private void CheckServed(TimeSpan bound)
-    {
+        var untilNoticed = _faultAt + AfterFault - World.Now;
+        var bound = untilNoticed > PauseMax ? untilNoticed : PauseMax;
         World.Trace($"decisions and sales must work within {bound}");
         var endsAt = World.Now + bound;
         World.Checks.That(Decides, Repeat(TryDecide, endsAt), $"nothing is decided within {bound}");
