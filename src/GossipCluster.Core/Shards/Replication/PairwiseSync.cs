@@ -15,6 +15,9 @@ namespace GossipCluster.Core.Shards.Replication;
 internal sealed class PairwiseSync(
     Replica replica, ReplicaRole role, GroupCommit commit, IReplicaHost host, ReplicationOptions options, ulong incarnation)
 {
+    // The last request to each peer, and this replica's clock in it.
+    private readonly Dictionary<NodeName, (long Number, DotSet Clock)> _asked = [];
+
     /// <summary>How many requests this object has sent. The answer to a request that is sent next has a greater number.</summary>
     public long RequestsSoFar { get; private set; }
 
@@ -37,7 +40,9 @@ internal sealed class PairwiseSync(
             host.Send(peer, new PeerMessage.IdCompactions(compactions));
         }
 
-        host.Send(peer, new PeerMessage.SyncRequest(new RequestNumber(incarnation, ++RequestsSoFar), commit.Stamp));
+        RequestsSoFar++;
+        _asked[peer] = (RequestsSoFar, replica.Clock);
+        host.Send(peer, new PeerMessage.SyncRequest(new RequestNumber(incarnation, RequestsSoFar), commit.Stamp));
     }
 
     /// <summary>Asks a primary to sync with this replica now, and not at its next check.</summary>
@@ -94,6 +99,16 @@ internal sealed class PairwiseSync(
         // A duplicated part must not trigger a second request: only new data keeps a conversation going.
         if (part.IsComplete) commit.WhenDurable(() => End(from, part.Request.Number, part.Stamp));
         else if (isNew) commit.WhenDurable(() => Start(from));
+        else commit.WhenDurable(() => ContinueOvertaken(from, part));
+    }
+
+    /// <summary>The changes of a part have arrived in another way since its request. That is progress too, but only once.</summary>
+    private void ContinueOvertaken(NodeName from, PeerMessage.SyncPart part)
+    {
+        if (!_asked.TryGetValue(from, out var asked) || asked.Number != part.Request.Number) return;
+        _asked.Remove(from);
+        if (replica.HasAll(part.Stamp.Clock)) End(from, part.Request.Number, part.Stamp);
+        else if (!asked.Clock.Equals(replica.Clock)) Start(from);
     }
 
     private void End(NodeName peer, long request, Stamp stamp)
