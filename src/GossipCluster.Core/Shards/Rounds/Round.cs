@@ -118,12 +118,14 @@ internal sealed class Round
     }
 
     /// <summary>A peer has answered. Returns false if it was not to answer, or has answered before.</summary>
+    /// <remarks>The changes of a late answer are fetched as soon as those of an early one.</remarks>
     public bool Receive(NodeName from, DotSet clock)
     {
         if (Close(from, Standing.Answered, clock) is not { } index) return false;
         _peers[index].Place = _answerCount;
         _answerCount++;
         if (_terms.FetchesAtOnce) Fetch(_peers[index]);
+        else if (!Counts(_peers[index])) AskSoon();
         return true;
     }
 

@@ -136,6 +136,18 @@ public sealed class RoundTests : IRoundHost, IRoundReplica
     }
 
     [Fact]
+    public void The_changes_of_a_late_answer_do_not_wait_for_the_grown_pause()
+    {
+        var round = Begin(new RoundTerms { Needed = 1, ResendAfter = Second, BacksOff = true, FetchesInto = this });
+        Pass(round, 10);
+
+        round.Receive(B, ClockOf(B));
+        Pass(round, 1);
+
+        Assert.Equal([B], _pulled);
+    }
+
+    [Fact]
     public void The_patience_counts_from_the_last_progress()
     {
         var round = Begin(new RoundTerms { Patience = Second });
