@@ -13,7 +13,7 @@ internal sealed class DiskHealth(StorageOptions options)
 
     /// <summary>Decides again. True if <see cref="State"/> changed.</summary>
     /// <param name="problem">Why the database cannot be used; null if it can.</param>
-    /// <param name="waitingBytes">The bytes of all pending requests.</param>
+    /// <param name="waitingBytes">The bytes of the pending requests.</param>
     /// <param name="now">Monotonic time.</param>
     public bool Update(string? problem, long waitingBytes, TimeSpan now)
     {

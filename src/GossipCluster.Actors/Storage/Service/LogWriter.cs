@@ -32,6 +32,7 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
     private long _number;
     private long _end;
     private int _attempts;
+    private int _largestBytes;
     private TimeSpan _lastDurableAt;
 
     /// <summary>The event that is being written; null if there is none. Its bytes are valid until it is complete or given up.</summary>
@@ -45,6 +46,9 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
 
     /// <summary>Bytes of all pending requests.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>The bytes without those of the largest request. One large key does not show that the disk is slow.</summary>
+    public long BacklogBytes => Bytes - _largestBytes;
 
     /// <summary>How many batches the last event had.</summary>
     public int BatchCount { get; private set; }
@@ -147,6 +151,7 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
             }
         }
 
+        FindLargest();
         return refused;
     }
 
@@ -173,6 +178,7 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
     {
         _waiting.Enqueue(request);
         Bytes += request.Bytes;
+        _largestBytes = Math.Max(_largestBytes, request.Bytes);
     }
 
     private void Write(object message)
@@ -196,6 +202,13 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
         _decided.Clear();
         (_decided, _underWay) = (_underWay, _decided);
         foreach (var request in _decided) Bytes -= request.Bytes;
+        FindLargest();
         return _decided;
+    }
+
+    private void FindLargest()
+    {
+        _largestBytes = 0;
+        foreach (var request in _waiting) _largestBytes = Math.Max(_largestBytes, request.Bytes);
     }
 }

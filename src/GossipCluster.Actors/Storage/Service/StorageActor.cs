@@ -161,7 +161,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     private void PublishHealth()
     {
         var before = _health.State;
-        if (!_health.Update(_session.Problem, _writer.Bytes, Now)) return;
+        if (!_health.Update(_session.Problem, _writer.BacklogBytes, Now)) return;
         if (_health.State.TakesWrites) _log.Info("The disk takes writes again.");
         else if (before.TakesWrites) _log.Warning("Writes are refused. {Sentence} Other nodes take them meanwhile. Check the disk: free space, other programs that use it, and the kernel log", _health.State.Sentence);
         Context.System.EventStream.Publish(_health.State);
@@ -176,7 +176,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         }
 
         _writer.Add(append, Sender);
-        if (_writer.Bytes > _options.AppendBytesMax) PublishHealth();
+        if (_writer.BacklogBytes > _options.AppendBytesMax) PublishHealth();
         WriteNext();
     }
 

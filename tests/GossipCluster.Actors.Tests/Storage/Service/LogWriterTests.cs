@@ -16,6 +16,26 @@ public sealed class LogWriterTests
     private static readonly IActorRef ShardB = new DeadShard();
 
     [Fact]
+    public void The_largest_request_is_no_backlog_wherever_it_waits()
+    {
+        var writer = ReadBackWriter();
+        writer.Add(Append(), ShardA);
+        var small = writer.Bytes;
+        Assert.True(writer.TryStart(TimeSpan.Zero, out _));
+
+        writer.Add(new StorageProtocol.PutFact("large", new byte[1000]), ShardB);
+        Assert.Equal(small, writer.BacklogBytes);
+        writer.Complete(11, TimeSpan.Zero);
+        Assert.Equal(0, writer.BacklogBytes);
+
+        Assert.True(writer.TryStart(TimeSpan.Zero, out _));
+        writer.Add(Append(), ShardA);
+        writer.Add(Append(), ShardB);
+        writer.Complete(12, TimeSpan.Zero);
+        Assert.Equal(small, writer.BacklogBytes);
+    }
+
+    [Fact]
     public void Requests_that_arrive_during_a_write_share_the_next_event()
     {
         var writer = ReadBackWriter();
