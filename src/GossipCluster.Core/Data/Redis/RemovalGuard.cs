@@ -26,9 +26,11 @@ internal sealed class RemovalGuard
 
     private static readonly KeyCommand WritingScript = KeyCommand.All["EVAL.WRITE"];
 
-    // Hashes of what was read since the last removal, and before it. What the client has sent to the script is no loss.
+    // Hashes of the values that were read since the last removal, and of those that were read before it.
     private readonly List<ulong> _read = [];
     private readonly HashSet<ulong> _removed = [];
+
+    // Hashes of the script's arguments. The client has these values already, so a lost reply does not lose them.
     private readonly HashSet<ulong> _sent = [];
     private bool _hasRead;
     private bool _hasDeletedRead;
