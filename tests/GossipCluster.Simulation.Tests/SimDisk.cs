@@ -13,6 +13,9 @@ internal sealed class SimDisk(int partitions)
     /// <summary>The batches of each partition, each a list of records.</summary>
     public List<IReadOnlyList<Record>>[] Log { get; } = [.. Enumerable.Range(0, partitions).Select(_ => new List<IReadOnlyList<Record>>())];
 
+    /// <summary>The batches of the n_val 3, if the plan <see cref="SimPlan.HasFounders"/>. Such a plan has one partition.</summary>
+    public List<IReadOnlyList<Record>> FoundersLog { get; } = [];
+
     /// <summary>The facts that the shard stores in addition to its replicas.</summary>
     public Dictionary<string, ReadOnlyMemory<byte>> Facts { get; private init; } = [];
 
@@ -31,6 +34,7 @@ internal sealed class SimDisk(int partitions)
             copy.Log[i].AddRange(Log[i]);
         }
 
+        copy.FoundersLog.AddRange(FoundersLog);
         return copy;
     }
 
@@ -43,10 +47,12 @@ internal sealed class SimDisk(int partitions)
     }
 
     /// <summary>Recovers a replica from the log.</summary>
-    public Replica Recover(int partition, ReplicaOptions options)
+    public Replica Recover(int partition, ReplicaOptions options) => Recover(Log[partition], options);
+
+    public Replica Recover(List<IReadOnlyList<Record>> log, ReplicaOptions options)
     {
         var replica = new Replica(Id ?? new ReplicaId(NodeName.Of("nobody"), 1), options);
-        foreach (var batch in Log[partition])
+        foreach (var batch in log)
         {
             foreach (var record in batch) Check.That(replica.Stage(record, out var error), $"recovery: {error}");
             replica.Commit(replica.Seal());

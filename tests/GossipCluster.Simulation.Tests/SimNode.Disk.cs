@@ -47,6 +47,14 @@ internal sealed partial class SimNode
     public void Persist(ReplicaAddress replica, Batch batch)
     {
         if (Dies) return;
+        if (IsOfFounders(replica)) PersistOfFounders(batch);
+        else PersistWatched(replica, batch);
+    }
+
+    private TimeSpan WriteTime() => DiskFault == DiskFault.IsSlow ? TimeSpan.FromSeconds(1.5) : world.Delay(2);
+
+    private void PersistWatched(ReplicaAddress replica, Batch batch)
+    {
         var partition = replica.Partition;
         if (Mutant == Mutant.SpeakFirst)
         {
@@ -68,7 +76,7 @@ internal sealed partial class SimNode
         var (incarnation, view) = (Incarnation, View);
         var disk = Disk;
         var isWritten = world.Chance(.5);
-        world.After(DiskFault == DiskFault.IsSlow ? TimeSpan.FromSeconds(1.5) : world.Delay(2), () =>
+        world.After(WriteTime(), () =>
         {
             if (DiskFault == DiskFault.Hangs) return;
             if (Incarnation == incarnation && IsAlive)
@@ -110,6 +118,12 @@ internal sealed partial class SimNode
         }
     }
 
+    private void TraceVoters(Record record, string kind)
+    {
+        if (record.Kind == RecordKind.Voters && world.IsTraced && VoterState.Form.TryRead(record.Bytes.Span, out var voters, out _))
+            world.Trace($"{Name} has disk {voters.Disk % 1000}, and {kind} {string.Join(", ", voters.Groups.Select(TextOf))}");
+    }
+
     private static string TextOf(VoterGroup group)
     {
         var voters = string.Join(' ', group.List.Voters.Select(voter => $"{voter.Name}/{voter.Disk % 1000}"));
@@ -144,9 +158,7 @@ internal sealed partial class SimNode
             return;
         }
 
-        if (record.Kind == RecordKind.Voters && world.IsTraced && VoterState.Form.TryRead(record.Bytes.Span, out var voters, out _))
-            world.Trace($"{Name} has disk {voters.Disk % 1000}, and voters {string.Join(", ", voters.Groups.Select(TextOf))}");
-
+        TraceVoters(record, "voters");
         if (record.Kind != RecordKind.Delta) return;
         var table = new ReplicaTable();
         Check.That(Delta.TryRead(record.Bytes, table, null, out var delta, out var error), error.ToString());

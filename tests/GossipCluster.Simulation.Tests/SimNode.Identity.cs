@@ -23,9 +23,8 @@ internal sealed partial class SimNode
         IsAlive = true;
         world.Trace($"{Name} starts, was {Disk.Id}");
         var replicas = Enumerable.Range(0, world.Plan.Partitions).Select(partition => KeyValuePair.Create(AddressOf(partition), Disk.Recover(partition, world.Plan.Replica)));
-        Shard.Adopt(replicas, 0, Disk.Facts);
-        Protocols = [.. Enumerable.Range(0, world.Plan.Partitions)
-            .Select(partition => Shard.Parts.Replicas[AddressOf(partition)].Protocol)];
+        var hasReplicas = KnowsTypes || Disk.Log[0].Count > 0;
+        Shard.Adopt(RecoverFounders().Concat(hasReplicas ? replicas : []), 0, Disk.Facts);
         if (!world.IsScheduled) Do(shard => shard.PauseHandoff(true));
         foreach (var other in world.Nodes.Where(other => other != this)) Do(shard => shard.SeeReachability(other.Name, true));
         See(View);
@@ -42,7 +41,7 @@ internal sealed partial class SimNode
         world.Trace($"{Name} {how}");
         IsAlive = false;
         Incarnation++;
-        Protocols = [];
+        _protocols = null;
         Forget();
         world.Interrupt(this);
     }

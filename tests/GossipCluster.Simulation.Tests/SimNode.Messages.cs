@@ -26,6 +26,19 @@ internal sealed partial class SimNode : IShardEffects
     public void Send(NodeName to, ReplicaAddress replica, PeerMessage message)
     {
         if (Dies) return;
+        if (IsOfFounders(replica)) SendOfFounders(to, message);
+        else SendWatched(to, replica, message);
+    }
+
+    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
+    {
+        if (Dies) return;
+        if (IsOfFounders(replica)) SendOfFounders(to, message);
+        else SendWatched(to, replica, message);
+    }
+
+    private void SendWatched(NodeName to, ReplicaAddress replica, PeerMessage message)
+    {
         if (message is PeerMessage.ReplicateAll)
             Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} cannot read joined copies");
         if (message is PeerMessage.Copies early && Protocols[replica.Partition].Commit.HasSentEarly) RegisterEarly(replica, early);
@@ -40,9 +53,8 @@ internal sealed partial class SimNode : IShardEffects
     }
 
     /// <summary>Links deliver a message to one incarnation of a node, at most once.</summary>
-    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
+    private void SendWatched(NodeName to, ReplicaAddress replica, CoordinationMessage message)
     {
-        if (Dies) return;
         if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState or CoordinationMessage.ReadValue)
             PretendLateIsGone(to, Mutant.SlowIsGone);
         var origin = message is CoordinationMessage.Forward ? world.Attempts.GetValueOrDefault(message.Call) : null;

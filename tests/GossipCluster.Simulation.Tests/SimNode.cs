@@ -20,6 +20,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     private readonly Dictionary<ulong, ClientOp> _writes = [];
     private readonly Dictionary<ulong, ClientRead> _reads = [];
     private ShardContext _context = null!;
+    private ReplicaProtocol[]? _protocols;
     private bool _isDying;
     private long _hintBytes;
     private int _fullChecks;
@@ -40,8 +41,9 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     /// <summary>The index of the ring that the node sees.</summary>
     public int View { get; private set; }
 
-    /// <summary>The protocol of each partition; empty while the node is down.</summary>
-    public ReplicaProtocol[] Protocols { get; private set; } = [];
+    /// <summary>The protocol of each partition; empty while the node is down. Creates replicas that do not exist yet.</summary>
+    public ReplicaProtocol[] Protocols => !IsAlive ? [] : _protocols ??=
+        [.. Enumerable.Range(0, world.Plan.Partitions).Select(partition => Shard.Parts.Replicas[AddressOf(partition)].Protocol)];
 
     public Ring Ring => IsAlone ? Ring.Of([new RingMember(Name)], world.Plan.Partitions, version: 1_000_000) : world.Rings[View];
 
@@ -81,11 +83,11 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         world.Trace($"{Name} sees ring {Ring.Version}");
         var seen = new SimView(world, Name, Ring)
         {
-            NVals = [world.Plan.N],
-            LimitNVals = world.Plan.HasLimits ? [world.Plan.N] : [],
+            NVals = [.. NVals.Order()],
+            LimitNVals = world.Plan.HasLimits && KnowsTypes ? [world.Plan.N] : [],
             Departed = [.. world.Rings.Take(View).SelectMany(ring => ring.Members).Select(member => member.Name).Distinct().Where(name => !Ring.Contains(name))],
             HasOtherSeeds = IsAlone,
-            FirstRegion = $"r{View / 2 % world.Plan.Regions}", // So every second ring moves the home of decisions.
+            FirstRegion = $"r{world.DefaultHomeIn(View)}",
             EvictingTypes = ["caches", nameof(Core.Data.Items.DataType.Set)],
             HasLeft = !Ring.Contains(Name),
             Priorities = world.Plan.Priorities,

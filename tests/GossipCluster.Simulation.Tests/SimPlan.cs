@@ -133,6 +133,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if the run begins with a version that has no lists of voters.</summary>
     public bool HasOlderVoters { get; init; }
 
+    /// <summary>Nodes begin with the n_val 3, as real ones do. The run creates the bucket types with <see cref="N"/>.</summary>
+    public bool HasFounders { get; init; }
+
     /// <summary>True if a bucket type holds limits.</summary>
     public bool HasLimits { get; init; }
 

@@ -71,6 +71,9 @@ internal sealed partial class Simulation : ISeededRun
     /// <summary>For the index of a ring, the home that an operator has chosen in it for the bucket type of Redis keys.</summary>
     public Dictionary<int, string> Homes { get; } = [];
 
+    /// <summary>For the index of a ring, the default home, where the run chooses it.</summary>
+    public Dictionary<int, int> DefaultHomes { get; } = [];
+
     /// <summary>All attempts to coordinate writes, by their numbers.</summary>
     public Dictionary<ulong, WriteAttempt> Attempts { get; } = [];
 
@@ -129,6 +132,9 @@ internal sealed partial class Simulation : ISeededRun
     public SimNode Node(NodeName name) => Array.Find(_nodes, node => node.Name == name)!;
 
     public int RegionOf(NodeName name) => (name.Text[0] - 'A') % Plan.Regions;
+
+    /// <summary>Unless the run chooses it, every second ring moves the home of decisions.</summary>
+    public int DefaultHomeIn(int view) => DefaultHomes.GetValueOrDefault(view, view / 2 % Plan.Regions);
 
     public RingMember MemberOf(NodeName name) => new(name, Region: Plan.Regions > 1 ? $"r{RegionOf(name)}" : string.Empty);
 

@@ -69,7 +69,7 @@ internal static class DecisionChecks
         var why = nodes.All(withoutDisk.Contains)
             ? "cannot vote without a working disk."
             : "cannot vote yet. A primary needs the data of a majority of the earlier ones. "
-                + "If that is lost, or the n_val is new, every member must answer.";
+                + "If that is lost, every member must answer.";
         yield return new Finding(
             "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}", InPartitions,
             away.IsEmpty

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
@@ -175,6 +176,34 @@ public sealed class AvailabilityTests
         Assert.Equal(("theirs", true), (local.Text, local.End - local.Start < delay));
         Assert.Equal("ours", s.Run(s.C, "GET").Text);
         Assert.True(s.Run(away, "GET").IsRefused);
+    }
+
+    [Fact]
+    public void A_batch_that_takes_many_seconds_is_decided()
+    {
+        var slices = new ReplicaOptions { SliceBytes = 60 };
+        var s = new Story(change: plan => plan with { Replica = slices, EventsMax = 500_000 });
+        var command = $"SADD {string.Join(' ', Enumerable.Range(0, 1000))}";
+
+        var call = s.Await(new Call(s.World, "key", command, Deciding.Always) { Timeout = TimeSpan.FromMinutes(2) }.SendTo(s.A));
+
+        Assert.Equal("1000", call.Text);
+        Assert.InRange(call.End - call.Start, TimeSpan.FromSeconds(10), TimeSpan.MaxValue);
+    }
+
+    [Fact]
+    public void A_full_node_in_the_home_does_not_delay_decisions_from_another_region()
+    {
+        var s = new Story(change: Story.TwoRegions);
+        s.A.DiskFault = DiskFault.RefusesWrites;
+        s.A.Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+        s.Run(s.B, "INCR");
+        s.Wait(3);
+
+        var call = s.Run(s.Member(3), "INCR");
+
+        Assert.Equal("2", call.Text);
+        Assert.InRange(call.End - call.Start, TimeSpan.Zero, TimeSpan.FromMilliseconds(400));
     }
 
     [Fact]

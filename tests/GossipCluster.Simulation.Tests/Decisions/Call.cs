@@ -39,6 +39,8 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
 
     public string Text => string.Join(' ', Seen);
 
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(2);
+
     private SimNode At { get; set; } = null!;
 
     private int View { get; set; }
@@ -51,7 +53,7 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
         quorum ??= new WriteQuorum(n, majority, majority, Decides ? 0 : majority, 0);
         var command = new WriteCommand(Core.Data.Items.Key.Of("redis", "0", key), DataType.Map, run, quorum.Value)
         {
-            Timeout = TimeSpan.FromSeconds(2), TimeToLive = new TimeToLive(TimeToLive.Never), Deciding = deciding,
+            Timeout = Timeout, TimeToLive = new TimeToLive(TimeToLive.Never), Deciding = deciding,
         };
 
         (At, View) = (node, node.View);

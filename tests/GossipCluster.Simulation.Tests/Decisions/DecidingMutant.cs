@@ -101,6 +101,12 @@ public enum DecidingMutant
 
     /// <summary>A voter agrees with a proposer that sees other primaries.</summary>
     AnyPrimaries,
+
+    /// <summary>The successors of the founders forget a first list, and choose another.</summary>
+    FirstListForgotten,
+
+    /// <summary>The founders choose a first list for an n_val that has had votes without a list.</summary>
+    FirstListAfterVotes,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -25,6 +26,7 @@ internal sealed class DecidingRun : ISeededRun
             IsUpgrade = false, Expires = false, HasEqualClocks = true, DelayMax = Pick([3, 3, 10, 30]), Loss = Pick([0, 0, .05]),
             CrashBetweenEffects = Pick([0, 0, .001]), RetryWindow = TimeSpan.FromSeconds(2), PaceMax = 64 << 20, EventsMax = 300_000,
             SliceInterval = TimeSpan.FromMilliseconds(.1), HasOlderVoters = seed % 8 == 7 || SimDecidingRules.IsOfCensus(mutant),
+            HasFounders = n != Founding.FoundersN,
         };
         if (_random.Next(8) == 0) plan = plan.InRegions() with { FirstMembers = 6 };
         World = new Simulation(plan, trace);
@@ -36,6 +38,7 @@ internal sealed class DecidingRun : ISeededRun
     public void Run()
     {
         foreach (var node in World.Nodes) node.Start();
+        if (World.Plan.HasFounders) CreateTypesSoon();
         World.Advance(TimeSpan.FromMilliseconds(World.Plan.IsScheduleFast ? 300 : 2000));
         var copies = World.Plan.Seed % 3 == 0 ? World.Net.HoldCopies() : null;
         for (var step = 0; step < Steps; step++)
@@ -55,11 +58,19 @@ internal sealed class DecidingRun : ISeededRun
         foreach (var node in World.Nodes) World.Oracles[0].CheckState(node.ReplicaOf(0), node.Name.Text);
     }
 
+    /// <summary>Before the first list of the founders, or among the faults.</summary>
+    private void CreateTypesSoon()
+    {
+        var created = _random.Next(3) == 0 ? World.Delay(20) : World.Delay(World.Plan.IsScheduleFast ? 800 : 2500);
+        foreach (var node in World.Nodes) World.After(created + World.Delay(Pick([10, 200])), node.LearnTypes);
+    }
+
     private void Send(Workload workload, string value)
     {
         var recent = _calls.Where(call => call.Key == workload.Key && call.IsAnswered).TakeLast(2);
         var earlier = Pick([.. recent.SelectMany(call => call.Seen.Append(call.Value)).DefaultIfEmpty("0")]);
-        _calls.Add(workload.CallOf(World, _random.Next(4) == 0 ? null : Pick(workload.Writes), value, earlier).SendTo(Pick(World.Nodes)));
+        var call = workload.CallOf(World, _random.Next(4) == 0 ? null : Pick(workload.Writes), value, earlier);
+        if (Pick(World.Nodes) is { KnowsTypes: true } node) _calls.Add(call.SendTo(node));
     }
 
     private void CheckHistory(Workload workload)

@@ -51,8 +51,10 @@ public sealed class OldListTests
         AssertServedWithinASecond(s, s.A, 61);
     }
 
-    [Fact]
-    public void The_copy_on_a_new_primary_counts_if_a_leaving_node_has_what_the_log_has_lost()
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 1)]
+    public void The_copy_on_a_new_primary_counts_while_a_leaving_node_has_what_the_log_has_lost(bool isLeaverThere, int copies)
     {
         var s = new Story(change: plan => plan with { FirstMembers = 4, Replica = new ReplicaOptions { LogEntriesMax = 4 } });
         s.C.Crash("is killed");
@@ -64,8 +66,24 @@ public sealed class OldListTests
 
         s.Remove(s.B);
         s.Wait(.1);
+        if (!isLeaverThere) s.B.Crash("is killed");
+        s.Wait(.1);
 
-        Assert.Equal(2, Assert.IsType<WriteReply.Written>(s.Run(s.A, "RPUSH item", Deciding.Never).Reply).Copies);
+        var reply = s.Run(s.A, "RPUSH item", Deciding.Never, new WriteQuorum(N: 3, W: 2, Dw: 2, Pw: 0, NodeConfirms: 0)).Reply;
+        Assert.Equal(copies, (reply as WriteReply.Written)?.Copies ?? 1);
+    }
+
+    [Fact]
+    public void If_no_primary_is_in_the_old_list_the_copies_ignore_the_repair_budget()
+    {
+        var s = new Story(change: plan => Story.SixMembers(plan) with { PaceMax = 1000, Replication = new() { PartBytesMax = 1000 } });
+        for (var key = 0; key < 200; key++) s.Await(new Call(s.World, $"key{key}", "INCR", Deciding.Never).SendTo(s.A));
+        s.Run(s.A, "INCR");
+
+        s.Prefer([s.Member(3), s.Member(4), s.Member(5)], s.World.Nodes);
+        s.Wait(1);
+
+        Assert.Equal("2", s.Run(s.Member(3), "INCR").Text);
     }
 
     [Fact]

@@ -8,6 +8,7 @@ using GossipCluster.Simulation.Tests.Checks;
 namespace GossipCluster.Simulation.Tests.Decisions;
 
 /// <summary>One member is dead, slow or full for good, while others restart, join and leave. Decisions and sales must go on.</summary>
+/// <remarks>In every fourth run, the n_val is 5 and is created after the fault. In another fourth, there are two regions.</remarks>
 internal sealed class OneBadNodeRun : ISeededRun
 {
     public static readonly Promise Decides = new("a healthy majority decides in time", _ => true);
@@ -29,6 +30,7 @@ internal sealed class OneBadNodeRun : ISeededRun
 
     // During a split, the nodes that clients ask.
     private SimNode[]? _side;
+    private int _home;
     private long _increments;
     private long _uncertainIncrements;
 
@@ -40,30 +42,41 @@ internal sealed class OneBadNodeRun : ISeededRun
             Deciding = DecidingMutant.None, HasLimits = true, Nodes = 7, FirstMembers = Pick([3, 3, 4, 5]), EventsMax = 1_000_000,
             DelayMax = Pick([3, 10]),
         };
+        if (seed % 4 == 1) plan = plan with { N = 5, W = 3, FirstMembers = Pick([5, 6]), HasFounders = true };
+        if (seed % 4 == 2) plan = Story.TwoRegions(plan) with { Nodes = 8, RegionDelay = 20 };
         _story = new Story(new Simulation(plan, trace));
-        _bad = _story.Member(_random.Next(3));
+        _bad = _story.Member(_random.Next(3 * plan.Regions));
     }
 
     public Simulation World => _story.World;
 
     private Ring Ring => World.Rings[^1];
 
+    /// <summary>The time for a fault or a restart also covers the steps that follow within it.</summary>
+    private TimeSpan Bound => _faultAt + AfterFault - World.Now is var untilNoticed && untilNoticed > PauseMax ? untilNoticed : PauseMax;
+
     private SimNode[] HealthyMembers => [.. (_side ?? World.Nodes).Where(node => node != _bad && Ring.Contains(node.Name))];
 
-    private NodeName[] Primaries => [.. Ring.PreferenceList(0).Primaries(World.Plan.N)];
+    /// <summary>A client in another region also waits until changes have crossed, which does not depend on the voters.</summary>
+    private SimNode[] HealthyMembersAtHome => [.. HealthyMembers.Where(node => World.RegionOf(node.Name) == _home)];
+
+    private NodeName[] Primaries => [.. Ring.PreferenceList(0).Regions[_home].Take(World.Plan.N)];
 
     private SimNode[] HealthyPrimaries => [.. Primaries.Select(World.Node).Where(node => node != _bad)];
 
     public void Run()
     {
         World.StartAll();
-        CheckServed();
+        if (!World.Plan.HasFounders) CheckServed();
         Pick<Action>([() => _bad.Crash("dies"), () => _bad.DiskFault = DiskFault.IsSlow, FillDisk])();
         _faultAt = World.Now;
+        if (World.Plan.HasFounders) foreach (var node in World.Nodes) node.LearnTypes();
         CheckServed();
+
+        Action[] ofKind = World.Plan.Regions > 1 ? [MoveHome, ChangeHomeInCut] : [ChangeRingWithSlowCopy, ChangeRingOnBothSides];
         for (var step = 0; step < Steps; step++)
         {
-            Pick<Action>([Restart, Restart, ChangeRing, ChangeRing, ChangeRingWithSlowCopy, ChangeRingOnBothSides])();
+            Pick([Restart, Restart, ChangeRing, ChangeRing, .. ofKind])();
             World.Advance(World.Delay(500));
             CheckServed();
         }
@@ -82,12 +95,39 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Advance(World.Delay(500));
         node.Start();
         _faultAt = World.Now;
+
+        // Failure detectors notice a change only between requests.
+        World.Advance(World.Delay(50));
         CheckServed();
     }
 
     private void ChangeRing()
     {
-        World.AddRing(Changed(Ring));
+        AddRing(Changed(Ring));
+        ShowRing(World.Nodes);
+        CheckServed();
+    }
+
+    private void MoveHome()
+    {
+        _home = 1 - _home;
+        AddRing(Ring.WithWeight(_bad.Name, Ring.Find(_bad.Name)!.Weight + 1));
+        ShowRing(World.Nodes);
+        CheckServed();
+    }
+
+    /// <summary>The voters of a limit are in both regions, so only decisions have a majority.</summary>
+    private void ChangeHomeInCut()
+    {
+        AwaitListOfRing();
+        _side = [.. World.Nodes.Where(node => World.RegionOf(node.Name) == _home)];
+        _story.Split(_side);
+        AddRing(Changed(Ring));
+        ShowRing(_side);
+        CheckKept(Decides, TryDecide, World.Now + Bound);
+
+        _side = null;
+        World.Net.HealAll();
         ShowRing(World.Nodes);
         CheckServed();
     }
@@ -95,7 +135,7 @@ internal sealed class OneBadNodeRun : ISeededRun
     /// <summary>The copies of earlier changes end first. Otherwise no primary might have the data.</summary>
     private void ChangeRingWithSlowCopy()
     {
-        Check.That(World.AdvanceUntil(HasListOfRing, TimeSpan.FromSeconds(30)), "the primaries do not become the voters");
+        AwaitListOfRing();
         var copies = World.Net.HoldCopies();
         ChangeRing();
         _story.Wait(1);
@@ -103,13 +143,16 @@ internal sealed class OneBadNodeRun : ISeededRun
         copies.Release();
     }
 
+    private void AwaitListOfRing() =>
+        Check.That(World.AdvanceUntil(HasListOfRing, TimeSpan.FromSeconds(30)), "the primaries do not become the voters");
+
     private bool HasListOfRing() => HealthyPrimaries.All(node =>
-        node.ReplicaOf(0).Voters is { Groups: [{ IsSealed: false } group] } voters
-        && group.List.Consists(Primaries) && voters.IsListed(node.Name));
+        node.ReplicaOf(0).Voters is { Groups: [{ IsSealed: false } group, ..] } voters
+        && group.List.Consists(Primaries) && group.List.DiskOf(node.Name) == voters.Disk);
 
     private void ChangeRingOnBothSides()
     {
-        var voters = HasListOfRing() ? HealthyPrimaries : [];
+        var voters = HasListOfRing() ? Primaries : [];
         SimNode[] side = [.. World.Nodes.Where(_ => _random.Next(2) == 0)];
         _story.Split(side);
         ChangeRingOn(side, voters);
@@ -117,29 +160,39 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Advance(TimeSpan.FromMilliseconds(100) + World.Delay(1000));
 
         World.Net.HealAll();
-        World.AddRing(Changed(Ring));
+        AddRing(Changed(Ring));
         ShowRing(World.Nodes);
         CheckServed();
     }
 
     /// <summary>A side must serve if it has a majority of the voters, and of the primaries of its new ring.</summary>
-    private void ChangeRingOn(SimNode[] side, SimNode[] voters)
+    private void ChangeRingOn(SimNode[] side, NodeName[] voters)
     {
-        World.AddRing(Changed(Ring));
+        AddRing(Changed(Ring));
         ShowRing(side);
-        if (side.Intersect(voters).Count() <= World.Plan.N / 2 || side.Intersect(HealthyPrimaries).Count() <= World.Plan.N / 2) return;
+        if (!HasMajority(side, voters) || !HasMajority(side, Primaries)) return;
 
         _side = side;
         CheckServed();
         _side = null;
     }
 
+    private bool HasMajority(SimNode[] side, NodeName[] nodes) =>
+        side.Count(node => node != _bad && nodes.Contains(node.Name)) > nodes.Length / 2;
+
     /// <summary>A node joins, leaves, or gets another weight. A node that leaves keeps running, as during its handoff.</summary>
     private Ring Changed(Ring ring)
     {
         var node = Pick([.. World.Nodes.Where(node => node != _bad)]).Name;
         if (!ring.Contains(node)) return ring.With(World.MemberOf(node));
-        return ring.Members.Length > 3 && _random.Next(2) == 0 ? ring.Without(node) : ring.WithWeight(node, Pick([1, 100, 10_000]));
+        var inRegion = ring.Members.Count(member => World.RegionOf(member.Name) == World.RegionOf(node));
+        return inRegion > World.Plan.N && _random.Next(2) == 0 ? ring.Without(node) : ring.WithWeight(node, Pick([1, 100, 10_000]));
+    }
+
+    private void AddRing(Ring ring)
+    {
+        World.DefaultHomes[World.Rings.Count] = _home;
+        World.AddRing(ring);
     }
 
     private void ShowRing(IEnumerable<SimNode> nodes)
@@ -149,26 +202,24 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Advance(TimeSpan.FromMilliseconds(50));
     }
 
-    /// <summary>The time for a fault or a restart also covers the steps that follow within it.</summary>
     private void CheckServed()
     {
-        var untilNoticed = _faultAt + AfterFault - World.Now;
-        var bound = untilNoticed > PauseMax ? untilNoticed : PauseMax;
-        World.Trace($"decisions and sales must work within {bound}");
-        var endsAt = World.Now + bound;
-        World.Checks.That(Decides, Repeat(TryDecide, endsAt), $"nothing is decided within {bound}");
-        World.Checks.That(Sells, Repeat(TrySell, endsAt), $"nothing is sold within {bound}");
+        var endsAt = World.Now + Bound;
+        CheckKept(Decides, TryDecide, endsAt);
+        CheckKept(Sells, TrySell, endsAt);
     }
 
-    private bool Repeat(Func<SimNode, bool> succeeds, TimeSpan endsAt)
+    private void CheckKept(Promise promise, Func<bool> succeeds, TimeSpan endsAt)
     {
-        while (World.Now < endsAt && !succeeds(Pick(HealthyMembers))) _story.Wait(.05);
-        return World.Now < endsAt;
+        var bound = endsAt - World.Now;
+        World.Trace($"a request must succeed within {bound}");
+        while (World.Now < endsAt && !succeeds()) _story.Wait(.05);
+        World.Checks.That(promise, World.Now < endsAt, $"no request succeeds within {bound}");
     }
 
-    private bool TryDecide(SimNode node)
+    private bool TryDecide()
     {
-        var call = _story.Run(node, "INCR", Deciding.Always);
+        var call = _story.Run(Pick(HealthyMembersAtHome), "INCR", Deciding.Always);
         if (!call.IsAnswered)
         {
             if (!call.IsRefused) _uncertainIncrements++;
@@ -181,8 +232,9 @@ internal sealed class OneBadNodeRun : ISeededRun
         return true;
     }
 
-    private bool TrySell(SimNode node)
+    private bool TrySell()
     {
+        var node = Pick(HealthyMembers);
         var sale = World.Write(node, Limit, DataType.Limit, new Operation.ChangeLimit(-1, Stock), id: World.NewWriteId());
         World.AdvanceUntil(() => sale.Reply is not null);
         return sale.IsAcknowledged;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
@@ -35,6 +36,12 @@ internal sealed class SimVoterRules(DecidingMutant mutant, NodeName self, SimDis
         (base.TrustsDisk(isFellowAway) && !ownDisk.IsKnownAsOldCopy) || mutant == DecidingMutant.RestartWithoutRecovery;
 
     public override ulong HashOfHomes(ShardView view) => mutant == DecidingMutant.TieMovesWithRing ? 0 : base.HashOfHomes(view);
+
+    public override ImmutableArray<FirstList> PassedOn(ImmutableArray<FirstList> firstLists) =>
+        mutant == DecidingMutant.FirstListForgotten ? [] : base.PassedOn(firstLists);
+
+    public override IEnumerable<int> MayHaveVotes(IEnumerable<int> knownNVals) =>
+        mutant == DecidingMutant.FirstListAfterVotes ? [] : base.MayHaveVotes(knownNVals);
 
     public override bool HasPlainWrites(bool hasSynced) => base.HasPlainWrites(hasSynced) || mutant == DecidingMutant.UnsyncedVoterVotes;
 }

@@ -24,8 +24,12 @@ internal sealed record VoterList(long Number, long Id, ImmutableArray<Voter> Vot
     public static readonly VoterList None = new(0, 0, []);
 
     public static readonly Form<VoterList> Form = Fields(
-        Long, Long, ArrayOf(Voter.Form), Varint,
-        (number, id, voters, homes) => new VoterList(number, id, voters, homes), list => (list.Number, list.Id, list.Voters, list.Homes));
+        Long, Long, ArrayOf(Voter.Form), Varint, ArrayOf(FirstList.Form),
+        (number, id, voters, homes, firstLists) => new VoterList(number, id, voters, homes) { FirstLists = firstLists },
+        list => (list.Number, list.Id, list.Voters, list.Homes, list.FirstLists));
+
+    /// <summary>What these voters and those before them have chosen for other n_vals.</summary>
+    public ImmutableArray<FirstList> FirstLists { get; init; } = [];
 
     public int Majority => (Voters.Length / 2) + 1;
 

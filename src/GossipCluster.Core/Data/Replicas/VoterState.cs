@@ -16,7 +16,7 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
 {
     public static readonly VoterState None = new(0, [new VoterGroup(VoterGroup.Common, VoterList.None)]);
 
-    public static readonly Form<VoterState> Form = Versioned("a state of voters", 1, Fields(
+    public static readonly Form<VoterState> Form = Versioned("a state of voters", 2, Fields(
         Fixed64, ArrayOf(VoterGroup.Form), (disk, groups) => new VoterState(disk, groups), state => (state.Disk, state.Groups))
         .Where(state => state.Groups is [{ Subject: VoterGroup.Common }, ..], "the common group first"));
 

@@ -25,7 +25,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     public override void AddRoutes(Routes routes)
     {
-        routes.On<VoteRequest>((at, request) => SeatOf(replicas[at.Replica], request.Ballot.Type).Acceptor.Answer(at.From, request));
+        routes.On<VoteRequest>((at, request) => Receive(SeatOf(replicas[at.Replica], request.Ballot.Type), at.From, request));
         routes.On<Vote>((at, vote) => SeatOf(replicas[at.Replica], vote.Ballot.Type).Proposer.Received(at.From, vote));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) =>
         {
@@ -100,10 +100,17 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     /// <summary>Clears slots that stay unchanged. They keep deleted data, and hold up settling and the compaction of ids.</summary>
     public override void Check()
     {
-        foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol.IsPrimary))
+        foreach (var proposer in _busy) proposer.ReportLongBatch();
+        foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol is { IsPrimary: true, Commit.IsPaused: false }))
         {
             foreach (var ballot in hosted.Replica.Ballots.All) ClearSlot(hosted, ballot);
         }
+    }
+
+    private static void Receive(Seat seat, NodeName from, VoteRequest request)
+    {
+        if (request.Call == VoteRequest.StillWorking) seat.Checks = 0;
+        else seat.Acceptor.Answer(from, request);
     }
 
     private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;

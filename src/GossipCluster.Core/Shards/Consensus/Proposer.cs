@@ -109,6 +109,16 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
         else Prepare();
     }
 
+    /// <summary>Keeps the other acceptors from clearing their slots during a large change. That would end this term.</summary>
+    public void ReportLongBatch()
+    {
+        var isLong = _round is not null && (hosted.Protocol.Commit.IsPaused || _round.IsLarge);
+        if (!isLong) return;
+
+        var sign = new VoteRequest(VoteRequest.StillWorking, acceptors.Id, VoteStep.Barrier, new Ballot(type, _term, null), DotSet.Empty);
+        foreach (var node in acceptors.Reachable.Where(node => node != _shard.Self)) _shard.Send(node, hosted.Address, sign);
+    }
+
     public void ForgetIdle() => _drafter?.ForgetIdle();
 
     public void Received(NodeName from, Vote vote)

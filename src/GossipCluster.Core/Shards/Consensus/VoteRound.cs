@@ -9,10 +9,12 @@ namespace GossipCluster.Core.Shards.Consensus;
 /// <summary>Where votes are counted: brings one request of a proposer to a majority of the acceptors, including the own one.</summary>
 internal sealed class VoteRound : IRoundReplica
 {
-    // A slow rate for network and disk. Repeating a large proposal sooner would only delay the first copy.
+    // Slow rates for network and disk, and for joining. Repeating a large proposal sooner would only delay the first copy.
     private const double BytesPerSecondMin = 2 << 20;
+    private const double ItemsPerSecondMin = 20_000;
 
     private static readonly TimeSpan ResendAfterMin = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LargeFrom = TimeSpan.FromSeconds(1);
 
     // Changes that an acceptor has reported may have been lost with its disk.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -39,7 +41,8 @@ internal sealed class VoteRound : IRoundReplica
         Request = request;
 
         var shard = parts.Shard;
-        var transferTime = TimeSpan.FromSeconds(BytesOf(request, hosted) / BytesPerSecondMin);
+        var transferTime = TransferTimeOf(request, hosted);
+        IsLarge = transferTime >= LargeFrom;
         var terms = new RoundTerms
         {
             Needed = _joint is not null ? null : parts.Rules.VotesNeeded(request, acceptors.Majority) - 1,
@@ -54,6 +57,9 @@ internal sealed class VoteRound : IRoundReplica
     }
 
     public VoteRequest Request { get; }
+
+    /// <summary>True if the size of the proposal can explain a long round.</summary>
+    public bool IsLarge { get; }
 
     /// <summary>The other acceptors that have voted, the fastest first.</summary>
     public NodeName[] Fastest => [.. _others.Answered];
@@ -102,11 +108,15 @@ internal sealed class VoteRound : IRoundReplica
 
     void IRoundReplica.Pull(NodeName peer) => _hosted.Pull(peer);
 
-    /// <summary>The size of the proposal that travels. To a prepare, the acceptors probably answer with the same slot as the own.</summary>
-    private static long BytesOf(VoteRequest request, HostedReplica hosted)
+    /// <summary>The time for the proposal that travels. To a prepare, the acceptors probably answer with the own slot.</summary>
+    private static TimeSpan TransferTimeOf(VoteRequest request, HostedReplica hosted)
     {
         var ballot = request.Step == VoteStep.Prepare ? hosted.Replica.Ballots.Of(request.Ballot.Type) : request.Ballot;
-        return ballot?.Slot?.Records.Sum(record => (long)record.Bytes.Length) ?? 0;
+        if (ballot?.Slot is not { } proposal) return TimeSpan.Zero;
+
+        var bytes = proposal.Records.Sum(record => (long)record.Bytes.Length);
+        var joinedItems = request.Step == VoteStep.Commit ? proposal.Dots.Count : 0;
+        return TimeSpan.FromSeconds((bytes / BytesPerSecondMin) + (joinedItems / ItemsPerSecondMin));
     }
 
     private bool Counts(NodeName node) => node == Self ? _votes.ContainsKey(node) : _others.Counts(node);

@@ -29,6 +29,9 @@ internal enum VoteStep
 /// <param name="Basis">The changes on which the commands have run. An acceptor must have them first.</param>
 internal sealed record VoteRequest(ulong Call, long Ring, VoteStep Step, Ballot Ballot, DotSet Basis) : CoordinationMessage(Call)
 {
+    /// <summary>The call of a barrier that needs no answer. It says that the proposer is working on a large change.</summary>
+    public const ulong StillWorking = 0;
+
     public static readonly Form<VoteRequest> Form = Fields(
         Varint, Long, Number(0, (int)VoteStep.Commit, "the step of a decision"), Ballot.Form, DotSet.Form,
         (call, ring, step, ballot, basis) => new VoteRequest(call, ring, (VoteStep)step, ballot, basis),

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Wire;
@@ -70,14 +71,18 @@ internal sealed record VotersReply(ulong Call, VoterState State, long Ring, Voti
         Fields(Flag, Flag, (isRecovered, hasHandover) => (isRecovered, hasHandover), flags => flags);
 
     public static readonly Form<VotersReply> Form = Fields(
-        Varint, VoterState.Form, Long, VotingRecord.Form, Flags, Readiness.Form,
-        (call, state, ring, record, flags, ready) => new VotersReply(call, state, ring, record)
+        Varint, VoterState.Form, Long, VotingRecord.Form, Flags, Readiness.Form, ArrayOf(FirstList.NForm),
+        (call, state, ring, record, flags, ready, nVals) => new VotersReply(call, state, ring, record)
         {
             IsRecovered = flags.IsRecovered,
             HasHandover = flags.HasHandover,
             Readiness = ready,
+            NVals = nVals,
         },
-        m => (m.Call, m.State, m.Ring, m.Record, (m.IsRecovered, m.HasHandover), m.Readiness));
+        m => (m.Call, m.State, m.Ring, m.Record, (m.IsRecovered, m.HasHandover), m.Readiness, m.NVals));
+
+    /// <summary>The n_vals that its node knows.</summary>
+    public ImmutableArray<int> NVals { get; init; } = [];
 
     /// <summary>False while its disk may be an old copy.</summary>
     public bool IsRecovered { get; init; }

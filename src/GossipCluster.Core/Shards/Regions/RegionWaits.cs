@@ -23,8 +23,12 @@ internal sealed class RegionWaits(ShardContext shard) : ShardPart
     public override bool IsBusy => _waits.Count > 0;
 
     /// <summary>True in the home while a request waits for the changes that the region of its client has reported.</summary>
-    public bool AreChangesCrossing(HostedReplica hosted, DotSet? reported, TimeSpan startedAt, TimeSpan endsAt) =>
-        reported is not null && !hosted.HasAll(reported) && shard.Now < startedAt + PatienceOf(endsAt - startedAt);
+    /// <remarks>A full or slow disk would not take them in time. Its node passes the request on instead.</remarks>
+    public bool AreChangesCrossing(HostedReplica hosted, DotSet? reported, TimeSpan startedAt, TimeSpan endsAt)
+    {
+        if (reported is null || !shard.DiskTakesWrites || hosted.HasSlowDisk) return false;
+        return !hosted.HasAll(reported) && shard.Now < startedAt + PatienceOf(endsAt - startedAt);
+    }
 
     /// <summary>Starts a wait if this node is outside the home. Answered by <see cref="RegionAnswered"/>.</summary>
     /// <param name="request">The number of the decision.</param>

@@ -3,7 +3,6 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Core.Shards.Voters;
 
@@ -29,25 +28,22 @@ internal enum VoterStanding
 }
 
 /// <summary>One replica as a voter: says whether it may vote, answers other nodes, and drives its recovery and successions.</summary>
-internal sealed class LocalVoter(VoterReplica replica, Census census)
+internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census census)
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(100);
-
-    // A pull ignores the repair budget. So a new primary pulls a whole partition only if no majority forms without it.
-    private static readonly TimeSpan FirstPullAfter = TimeSpan.FromMilliseconds(300);
 
     private readonly ShardContext _shard = replica.Shard;
     private readonly HostedReplica _hosted = replica.Hosted;
     private readonly VoterRecovery _recovery = new(replica);
     private readonly PlainWrites _plainWrites = new(replica);
+    private readonly Handovers _handovers = new(replica);
     private readonly Dictionary<string, SuccessionSchedule> _schedules = new(StringComparer.Ordinal);
     private TimeSpan _ringSeenAt = replica.Shard.Now;
     private TimeSpan _compareAt;
 
-    // The last handover whose changes had not arrived, and when it first came.
-    private (ulong Call, TimeSpan Since) _lackedHandover;
-
     public VoterReplica Replica => replica;
+
+    public bool AwaitsFounders => founding.AwaitsFounders;
 
     public bool IsBusy => _recovery.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
 
@@ -99,7 +95,8 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         }
 
         replica.UpdateDisk();
-        if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
+        founding.Adopt();
+        if (_hosted.Protocol.Role.HasSynced || founding.HasFirstPlace) _plainWrites.NoteData();
         foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
     }
 
@@ -125,7 +122,9 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         if (request.Call != 0) foreach (var schedule in _schedules.Values) schedule.NoteRequest(from);
         Continue();
 
-        var hasHandover = request.Handover is { } handover && TryTakeOver(from, request.Call, handover);
+        var hasHandover = request.Handover is { } handover && _handovers.TryTake(from, request.Call, handover);
+        if (hasHandover) _plainWrites.NoteData();
+
         var owed = _recovery.Owed;
         _hosted.Protocol.Commit.WhenDurable(() =>
         {
@@ -135,6 +134,7 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
                 IsRecovered = owed is not null,
                 HasHandover = hasHandover,
                 Readiness = replica.OwnReadiness,
+                NVals = _shard.View.NVals,
             };
             _shard.Send(from, _hosted.Address, reply);
         });
@@ -192,28 +192,11 @@ internal sealed class LocalVoter(VoterReplica replica, Census census)
         replica.NoteReadiness(from, readiness);
     }
 
-    private bool TryTakeOver(NodeName from, ulong call, VotingRecord handover)
-    {
-        if (!_hosted.Protocol.IsPrimary || _hosted.Protocol.Commit.MustDefer) return false;
-        if (replica.TryAdopt(handover))
-        {
-            _hosted.Protocol.Role.NoteHandover();
-            _plainWrites.NoteData();
-            return true;
-        }
-
-        // The proposer repeats its request only if it needs this voter.
-        var isNeeded = _hosted.Protocol.Role.HasSynced || _shard.Now >= _lackedHandover.Since + FirstPullAfter;
-        if (_lackedHandover.Call != call) _lackedHandover = (call, _shard.Now);
-        else if (isNeeded && RegionQuorums.MayPull(_hosted, _shard.View, from)) _hosted.Pull(from);
-        return false;
-    }
-
     private SuccessionSchedule ScheduleOf(string subject)
     {
         if (!_schedules.TryGetValue(subject, out var schedule))
         {
-            schedule = new SuccessionSchedule(replica, census, subject);
+            schedule = new SuccessionSchedule(replica, founding, census, subject);
             _schedules.Add(subject, schedule);
         }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
@@ -27,22 +28,26 @@ internal sealed class Succession
     };
 
     private readonly VoterReplica _replica;
+    private readonly Founding _founding;
     private readonly ShardContext _shard;
     private readonly string _subject;
     private readonly VoterList _old;
     private readonly NodeName[]? _members;
     private readonly Term _term;
     private readonly Dictionary<NodeName, VotersReply> _replies = [];
+    private readonly HashSet<int> _knownNVals = [];
     private Phase _phase;
     private Round _round = null!;
     private ulong _call;
 
     /// <param name="replica">The replica of the proposer.</param>
+    /// <param name="founding">Its part in the first lists of other n_vals.</param>
     /// <param name="subject">The subject of the group.</param>
     /// <param name="members">Null if the old list has a majority. Otherwise all nodes that may have voted; each must answer.</param>
-    public Succession(VoterReplica replica, string subject, NodeName[]? members)
+    public Succession(VoterReplica replica, Founding founding, string subject, NodeName[]? members)
     {
         _replica = replica;
+        _founding = founding;
         _shard = replica.Shard;
         _subject = subject;
         _members = members;
@@ -76,6 +81,7 @@ internal sealed class Succession
     public void Receive(NodeName from, VotersReply reply)
     {
         if (reply.Call != _call) return;
+        _knownNVals.UnionWith(reply.NVals);
         if (!Agrees(from, reply)) _round.AskSoon();
         else if (_round.Receive(from, reply.Record?.Clock ?? DotSet.Empty)) _replies.Add(from, reply);
     }
@@ -152,7 +158,13 @@ internal sealed class Succession
     private VoterList NewList()
     {
         var voters = Wish.Select(node => new Voter(node, _replies.GetValueOrDefault(node)?.State.Disk ?? LastDiskOf(node)));
-        return new VoterList(_old.Number + 1, Id: (long)(_shard.Random() >> 2) + 1, [.. voters], _replica.HomesOf(_subject));
+        return new VoterList(_old.Number + 1, _replica.NewListId(), [.. voters], _replica.HomesOf(_subject)) { FirstLists = FirstLists() };
+    }
+
+    private ImmutableArray<FirstList> FirstLists()
+    {
+        if (_subject != VoterGroup.Common) return [];
+        return AsksVoters ? _founding.AfterVote() : _founding.AfterCensus(_knownNVals.Order());
     }
 
     private ulong LastDiskOf(NodeName node) => _replica.DiskOf(node) ?? _old.DiskOf(node);

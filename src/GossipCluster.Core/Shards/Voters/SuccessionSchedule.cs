@@ -9,7 +9,7 @@ using GossipCluster.Core.Shards.Regions;
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Decides whether a group needs a successor, and when this node proposes one. The new voters take turns.</summary>
-internal sealed class SuccessionSchedule(VoterReplica replica, Census census, string subject)
+internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding, Census census, string subject)
 {
     // The head start of each node over the next one. It grows with each attempt, so that slow nodes stop ending each other's terms.
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
@@ -27,7 +27,8 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
     public bool IsBusy => _quietSince is not null;
 
     /// <summary>True if enough old and new voters can be reached.</summary>
-    public bool CanSucceed => Wish.Count(_shard.Reaches) > Wish.Length / 2 && (HasMajority || census.CanFinish);
+    public bool CanSucceed =>
+        Wish.Count(_shard.Reaches) > Wish.Length / 2 && (HasMajority || founding.AwaitsFounders || census.CanFinish);
 
     private VoterGroup Group => replica.State.GroupOf(subject);
 
@@ -35,7 +36,8 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
 
     private bool HasMajority => replica.HasMajority(subject);
 
-    private bool IsDue => !replica.IsSettled(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any();
+    private bool IsDue => !replica.IsSettled(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any()
+        || (subject == VoterGroup.Common && founding.IsDue);
 
     public void RingChanged()
     {
@@ -75,7 +77,7 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
         }
 
         _quietSince ??= _shard.Now;
-        if (_shard.Now >= _quietSince + Delay()) _attempt = new Succession(replica, subject, HasMajority ? null : AllNodes());
+        if (_shard.Now >= _quietSince + Delay()) _attempt = new Succession(replica, founding, subject, HasMajority ? null : AllNodes());
     }
 
     /// <summary>Without a majority of old voters, only the census can find their data. Handoff may have moved it anywhere.</summary>
@@ -98,7 +100,8 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Census census, st
 
     private bool MayFetch() => Group.List.Names.Any(node => RegionQuorums.MayPull(replica.Hosted, _shard.View, node));
 
-    private bool CanAskAll() => _shard.View.Lacking(Capability.Successions).IsEmpty && census.RingOf(replica.Hosted) is not null;
+    private bool CanAskAll() =>
+        !founding.AwaitsFounders && _shard.View.Lacking(Capability.Successions).IsEmpty && census.RingOf(replica.Hosted) is not null;
 
     /// <summary>A removed node that is unreachable counts as a lost disk.</summary>
     private NodeName[] AllNodes()

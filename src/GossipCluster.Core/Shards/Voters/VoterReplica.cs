@@ -18,7 +18,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     // The disks that other nodes have reported since the last new list. Older reports could undo what that list has corrected.
     private readonly Dictionary<NodeName, ulong> _reportedDisks = [];
 
-    // What other nodes have reported in this ring.
+    // The readiness that each other node has reported since the ring last changed.
     private readonly Dictionary<NodeName, Readiness?> _readiness = [];
     private ulong? _homes;
 
@@ -124,6 +124,8 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     public ulong? DiskOf(NodeName node) => node == shard.Self ? State.Disk : _reportedDisks.TryGetValue(node, out var disk) ? disk : null;
 
     public void NoteDisk(NodeName node, ulong disk) => _reportedDisks[node] = disk;
+
+    public long NewListId() => (long)(shard.Random() >> 2) + 1;
 
     /// <summary>Joins groups with the own ones. A full disk learns nothing, so it promises nothing.</summary>
     public void Learn(IEnumerable<VoterGroup> groups)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
@@ -35,6 +36,12 @@ internal class VoterRules
 
     /// <summary>A home that breaks ties moves only with a succession. Otherwise both halves could give away the same stock.</summary>
     public virtual ulong HashOfHomes(ShardView view) => Homes.HashOf(view);
+
+    /// <summary>The founders remember each first list, so that they never choose a second one.</summary>
+    public virtual ImmutableArray<FirstList> PassedOn(ImmutableArray<FirstList> firstLists) => firstLists;
+
+    /// <summary>The founders choose no first list for an n_val that a member has known in a time without lists.</summary>
+    public virtual IEnumerable<int> MayHaveVotes(IEnumerable<int> knownNVals) => knownNVals;
 
     /// <summary>A new primary votes once it has the plain writes of earlier rings, for which there may never have been a list.</summary>
     public virtual bool HasPlainWrites(bool hasSynced) => hasSynced;

@@ -24,7 +24,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     {
         routes.On<VotersRequest>((at, request) => Receive(replicas[at.Replica], voter => voter.Answer(at.From, request)));
         routes.On<VotersReply>((at, reply) => Receive(replicas[at.Replica], voter => voter.Receive(at.From, reply)));
-        routes.On<VotersChanged>((at, _) => Review(replicas[at.Replica]));
+        routes.On<VotersChanged>((at, _) => ListChanged(replicas[at.Replica]));
         routes.On<CensusFinished>((at, _) => Review(replicas[at.Replica]));
         routes.On<ReplicaEffect.Synced>((at, _) => Synced(replicas[at.Replica]));
     }
@@ -97,6 +97,17 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         foreach (var hosted in replicas.All) Review(hosted);
     }
 
+    /// <summary>A list of the founders may hold the first lists of other n_vals.</summary>
+    private void ListChanged(HostedReplica hosted)
+    {
+        Review(hosted);
+        if (hosted.Address.N != Founding.FoundersN) return;
+        foreach (var n in shard.View.NVals.Remove(Founding.FoundersN))
+        {
+            if (Find(hosted, n) is { } other) Review(other.Replica.Hosted);
+        }
+    }
+
     /// <summary>A new primary that has its data can become a voter.</summary>
     private void Synced(HostedReplica hosted)
     {
@@ -112,6 +123,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         var voter = VoterOf(hosted);
         if (shard.LacksSuccessions && shard.DiskTakesWrites) voter.Replica.EndLists();
         Continue(voter);
+        WakeFounder(voter);
         if (UsesLists) voter.AskForLists();
     }
 
@@ -121,6 +133,13 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         var voter = VoterOf(hosted);
         handle(voter);
         if (voter.IsBusy) _busy.Add(voter);
+        WakeFounder(voter);
+    }
+
+    /// <summary>The founders wait until a new n_val knows enough disks of its primaries.</summary>
+    private void WakeFounder(LocalVoter voter)
+    {
+        if (voter.AwaitsFounders && Find(voter.Replica.Hosted, Founding.FoundersN) is { } founder) Continue(founder);
     }
 
     private void Continue(LocalVoter voter)
@@ -130,11 +149,16 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         else _busy.Remove(voter);
     }
 
+    /// <summary>The voter of the same partition for an n_val.</summary>
+    private LocalVoter? Find(HostedReplica hosted, int n) =>
+        replicas.Find(hosted.Address with { N = n }) is { } other ? _voters.GetValueOrDefault(other) : null;
+
     private LocalVoter VoterOf(HostedReplica hosted)
     {
         if (!_voters.TryGetValue(hosted, out var voter))
         {
-            voter = new LocalVoter(new VoterReplica(shard, hosted, rules), census);
+            var replica = new VoterReplica(shard, hosted, rules);
+            voter = new LocalVoter(replica, new Founding(replica, n => Find(hosted, n)?.Replica), census);
             _voters.Add(hosted, voter);
         }
 

@@ -7,7 +7,7 @@ public sealed class VoterStateTests
 {
     private static readonly ReplicaId Proposer = new(NodeName.Of("p"), 1);
     private static readonly VoterList First = new(Number: 1, Id: 7, [new Voter(NodeName.Of("a"), Disk: 5)]);
-    private static readonly VoterList Second = new(Number: 2, Id: 3, [], Homes: 9);
+    private static readonly VoterList Second = new(Number: 2, Id: 3, [], Homes: 9) { FirstLists = [new FirstList(N: 5, Id: 6, [])] };
 
     /// <summary>A state in which every field has a value.</summary>
     internal static VoterState Example =>
@@ -20,8 +20,8 @@ public sealed class VoterStateTests
 
         Assert.Equal(13, (int)record.Kind);
         Assert.Equal(
-            "01" + "0500000000000000" + "01" + "00" + "0107" + "01" + "01610500000000000000" + "00"
-            + "01" + "0401700100000000000000" + "01" + "0201700100000000000000" + "02030009" + "010174",
+            "02" + "0500000000000000" + "01" + "00" + "0107" + "01" + "01610500000000000000" + "00" + "00"
+            + "01" + "0401700100000000000000" + "01" + "0201700100000000000000" + "02030009" + "01050600" + "010174",
             Convert.ToHexString(record.Bytes.Span));
     }
 

@@ -42,6 +42,7 @@ public sealed class CoordinationWireTests
         new BallotsRequest(3, 17),
         new VotersRequest(3, Voters, WantedRecord.WithOwed, new VotingRecord([new Ballot("redis", Term, Slot: null)], Clock)),
         new VotersReply(3, Voters, 17, Record: null) { IsRecovered = true, Readiness = new Readiness(IsFilled: true, MayLead: false) },
+        new VotersReply(3, Voters, 17, Record: null) { NVals = [3, 5] },
         new BallotsReply(3, [new Ballot("redis", Term, Proposal.Empty(Term, 0))], Clock),
         new CoordinationMessage.BarrierRequest(3, 17),
         new CoordinationMessage.BarrierReply(3, Behind: true, Clock),

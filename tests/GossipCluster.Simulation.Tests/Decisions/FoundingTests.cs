@@ -1,0 +1,119 @@
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Simulation.Tests.Decisions;
+
+/// <summary>The first voters of a new n_val (docs/design.md#0057). A, B and C are the founders.</summary>
+public sealed class FoundingTests
+{
+    /// <summary>Each returns true if the promise was kept.</summary>
+    internal static readonly Dictionary<DecidingMutant, Func<Story, bool>> Stories = new()
+    {
+        [DecidingMutant.FirstListForgotten] = CountOfAbsentVoterStays,
+        [DecidingMutant.FirstListAfterVotes] = CountOfTimeWithoutListsStays,
+    };
+
+    public static TheoryData<DecidingMutant> Mutants => [.. Stories.Keys];
+
+    [Theory]
+    [MemberData(nameof(Mutants))]
+    public void A_story_ends_well_only_with_its_rule(DecidingMutant mutant)
+    {
+        Assert.True(Stories[mutant](StoryWith(n: 1)));
+        Assert.False(Stories[mutant](StoryWith(n: 1, mutant)));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 2)]
+    [InlineData(5, 0)]
+    [InlineData(5, 4)]
+    [InlineData(5, 5)]
+    public void A_new_n_val_decides_within_a_second_although_a_member_is_dead(int n, int dead)
+    {
+        var s = StoryWith(n);
+        s.Member(dead).Crash("is killed");
+        s.Wait(10);
+
+        CreateTypes(s.World.Nodes);
+
+        var write = s.Run(s.Member(3), "INCR");
+        Assert.Equal("1", write.Text);
+        Assert.InRange(write.End - write.Start, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+    }
+
+    [Fact]
+    public void A_primary_that_was_dead_at_the_founding_gets_its_place_when_it_returns()
+    {
+        var s = StoryWith(n: 5);
+        s.Member(4).Crash("is killed");
+        s.Wait(.1);
+        CreateTypes(s.World.Nodes);
+        s.Run(s.A, "SET mine");
+
+        s.Member(4).Start();
+        s.Wait(3);
+        s.A.Crash("is killed");
+        s.B.Crash("is killed");
+        s.Wait(.1);
+
+        Assert.Equal("mine", s.Run(s.C, "GET").Text);
+    }
+
+    [Fact]
+    public void Of_two_sides_that_create_an_n_val_in_different_rings_only_one_decides()
+    {
+        var s = StoryWith(n: 2);
+        SimNode[] others = [s.Member(3), s.Member(4), s.Member(5)];
+        s.Split(others);
+        s.Prefer(others, others);
+
+        CreateTypes(s.World.Nodes);
+        s.Wait(3);
+
+        Assert.Equal("1", s.Run(s.A, "INCR").Text);
+        Assert.True(s.Run(others[0], "INCR").IsRefused);
+    }
+
+    private static Story StoryWith(int n, DecidingMutant mutant = DecidingMutant.None) =>
+        new(mutant, plan => Story.SixMembers(plan) with { N = n, W = (n / 2) + 1, HasFounders = true });
+
+    private static void CreateTypes(IEnumerable<SimNode> nodes)
+    {
+        foreach (var node in nodes) node.LearnTypes();
+    }
+
+    /// <summary>A is the only voter. While it is away, the founders change, and then D takes its place in the ring.</summary>
+    private static bool CountOfAbsentVoterStays(Story s)
+    {
+        CreateTypes(s.World.Nodes);
+        s.Run(s.A, "INCR");
+        s.CutOff(s.A);
+        s.Prefer([s.A, s.B, s.Member(4)], s.World.Nodes.Except([s.A]));
+        s.Wait(3);
+        s.Prefer([s.Member(3), s.Member(4), s.Member(5)], s.World.Nodes.Except([s.A]));
+        s.Wait(5);
+
+        return s.Run(s.Member(3), "INCR").Text != "1";
+    }
+
+    /// <summary>A decides beside older nodes. B takes its place, but has no copy when the nodes are upgraded and A is cut off.</summary>
+    private static bool CountOfTimeWithoutListsStays(Story s)
+    {
+        s.World.SetOlderVoters(true);
+        s.Wait(1);
+        CreateTypes(s.World.Nodes);
+        s.Wait(3);
+        Assert.Equal("1", s.Run(s.A, "INCR").Text);
+
+        s.World.Net.Hold(message => message.Content is PeerMessage.SyncPart { Records.Count: > 0 } or PeerMessage.TransferPart);
+        s.World.AddRing(s.World.Rings[0].WithWeight(s.B.Name, RingMember.WeightMax));
+        foreach (var node in s.World.Nodes) node.See(1);
+        s.World.SetOlderVoters(false);
+        s.Wait(3);
+        s.CutOff(s.A);
+        s.Wait(3);
+
+        return s.Run(s.B, "INCR").Text != "1";
+    }
+}
