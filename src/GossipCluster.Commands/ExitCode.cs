@@ -33,4 +33,7 @@ public sealed class CommandException(string sentence, int exitCode = ExitCode.Fa
 {
     /// <summary>One of the codes in <see cref="Commands.ExitCode"/>.</summary>
     public int ExitCode { get; } = exitCode;
+
+    /// <summary>The title of the node's last refusal, if the command has given up because of it.</summary>
+    public string? RefusalTitle { get; init; }
 }

@@ -21,6 +21,7 @@ internal sealed class HttpRelay : IDisposable
     }
 
     /// <summary>Returns the body of the answer. An <see cref="IOException"/> makes it a 502, as if the answer was lost.</summary>
+    /// <remarks>An <see cref="HttpRequestException"/> with a status makes it a refusal, whose problem is the message.</remarks>
     /// <param name="request">The method, the path and the body, with spaces in between.</param>
     /// <param name="forward">Sends the request to the node, and returns its answer.</param>
     public delegate Task<string> Intercept(string request, Func<Task<string>> forward);
@@ -48,6 +49,12 @@ internal sealed class HttpRelay : IDisposable
         try
         {
             answer = await intercept($"{http.Request.HttpMethod} {http.Request.RawUrl} {body}", () => ForwardAsync(http, body));
+        }
+        catch (HttpRequestException refusal) when (refusal.StatusCode is { } status)
+        {
+            http.Response.StatusCode = (int)status;
+            http.Response.ContentType = "application/problem+json";
+            answer = refusal.Message;
         }
         catch (Exception lost) when (lost is IOException or HttpRequestException)
         {

@@ -19,6 +19,9 @@ internal sealed class JoinedOperation(OperationLimits limits)
     /// <summary>Null before the first step.</summary>
     public JsonNode? Json { get; private set; }
 
+    /// <summary>True if an ordinary operation could not hold it.</summary>
+    public bool IsLarge => Exceeds(OperationLimits.Default);
+
     /// <summary>Takes the content out of a step. Returns false, and leaves the step as it is, if it does not fit.</summary>
     public bool TryAdd(JsonNode step)
     {
@@ -31,7 +34,7 @@ internal sealed class JoinedOperation(OperationLimits limits)
         // Most values have one step, and are never measured.
         if (_items == 0) Measure(Json);
         Measure(step);
-        if (_bytes > limits.OperationBytesMax || _items > limits.OperationItemsMax || !CanJoin(Json, step)) return false;
+        if (Exceeds(limits) || !CanJoin(Json, step)) return false;
         Join(Json, step);
         return true;
     }
@@ -73,6 +76,8 @@ internal sealed class JoinedOperation(OperationLimits limits)
             else first[name] = member;
         }
     }
+
+    private bool Exceeds(OperationLimits most) => _bytes > most.OperationBytesMax || _items > most.OperationItemsMax;
 
     private void Measure(JsonNode step)
     {

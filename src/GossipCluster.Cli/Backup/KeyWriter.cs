@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Core.Data.Items;
@@ -10,13 +11,12 @@ namespace GossipCluster.Cli.Backup;
 /// <param name="progress">Receives a sentence for each key that is too large for one write, and one about older nodes.</param>
 internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, Action<string> progress) : IDisposable
 {
-    // A large value needs more than the default timeout. The client waits for 30 s.
+    // A full batch needs more than the default timeout. The client waits for 30 s.
     private const string Query = "include_context=false&timeout=25000";
-
-    private static readonly OperationLimits FirstPart = OperationLimits.Default.ForReplacement();
 
     private readonly BatchSender _writes = new(cluster, times, Query);
     private readonly BatchSender _decisions = new(cluster, times, $"{Query}&w=decide");
+    private readonly LargeWrites _large = new(cluster, times);
     private readonly Lock _gate = new();
     private volatile OlderWrites? _older;
 
@@ -26,9 +26,9 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     /// <summary>What an interruption leaves of the keys that are not done.</summary>
     public string OtherKeys => HasOlderNodes ? "Some of the others may be missing." : "The others have their old or their new value.";
 
-    /// <summary>True if one write can hold the value, so that the key never has a part of it.</summary>
+    /// <summary>True if an ordinary write can hold the value, so that the key never has a part of it.</summary>
     public static bool FitsOneWrite(BackupKey key) =>
-        Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation(FirstPart).TryAdd);
+        Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation(OperationLimits.Default).TryAdd);
 
     public static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
 
@@ -66,22 +66,11 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     {
         if (_older is { } older) return await older.TryReplaceAsync(key, expires, steps, cancel);
 
-        await using var parts = await ValueParts.OfAsync(steps, cancel);
-        var replacement = BatchEntry.Of(key, "op", await parts.NextAsync(FirstPart));
-        replacement["replace"] = true;
-        if (BatchEntry.IsNever(expires)) replacement["ttl"] = 0;
-        else if (expires is not null) replacement["expires"] = expires;
-        if (parts.HasMore)
-            progress($"{NameOf(key)} is too large for one write. Until its last part is written, readers see only the first ones.");
+        var result = await TryWriteWholeAsync(key, expires, steps, cancel) ?? await WritePartsAsync(key, expires, steps, cancel);
+        if (result.TextOf("title") != OlderWrites.Refusal) return BatchSender.RefusalOf(result);
 
-        var result = await _writes.ResultAsync(parts.HasMore ? BatchEntry.WithNewId(replacement) : replacement, cancel);
-        if (result.TextOf("title") == OlderWrites.Refusal)
-        {
-            UseOlderWrites();
-            return await TryReplaceAsync(key, expires, steps, cancel);
-        }
-
-        return BatchSender.RefusalOf(result) ?? (parts.HasMore ? await AppendAsync(key, expires, parts, cancel) : null);
+        UseOlderWrites();
+        return await TryReplaceAsync(key, expires, steps, cancel);
     }
 
     /// <summary>Adds what a key lacks, except for counts and lists, and keeps what it has. An expired key is left out.</summary>
@@ -103,6 +92,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         _older?.Dispose();
         _writes.Dispose();
         _decisions.Dispose();
+        _large.Dispose();
     }
 
     private static void ThrowIfRefused(DataKey key, string? refusal)
@@ -110,20 +100,50 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         if (refusal is not null) throw new CommandException($"{NameOf(key)} was refused: {refusal}");
     }
 
-    /// <summary>Writes the later parts of a large value.</summary>
-    private async Task<string?> AppendAsync(DataKey key, DateTimeOffset? expires, ValueParts parts, CancellationToken cancel)
+    private static JsonObject ReplacementOf(DataKey key, JoinedOperation value, DateTimeOffset? expires)
     {
-        string? refusal = null;
-        while (refusal is null && parts.HasMore)
+        var replacement = BatchEntry.Of(key, "op", value.Json!);
+        replacement["replace"] = true;
+        if (BatchEntry.IsNever(expires)) replacement["ttl"] = 0;
+        else if (expires is not null) replacement["expires"] = expires;
+        return replacement;
+    }
+
+    private static bool IsWritten(JsonElement result) => result.GetProperty("status").GetInt32() < 400;
+
+    /// <summary>Returns null, and changes nothing, if one write cannot hold the value.</summary>
+    private async Task<JsonElement?> TryWriteWholeAsync(
+        DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
+    {
+        await using var parts = await ValueParts.OfAsync(steps, cancel);
+        var value = await parts.NextAsync(LargeWrites.Limits);
+        if (parts.HasMore) return null;
+
+        var replacement = ReplacementOf(key, value, expires);
+        return value.IsLarge ? await _large.TrySendAsync(replacement, cancel) : await _writes.ResultAsync(replacement, cancel);
+    }
+
+    /// <summary>Returns the result of the last write.</summary>
+    private async Task<JsonElement> WritePartsAsync(
+        DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
+    {
+        progress($"{NameOf(key)} is too large for one write here. Until its last part is written, readers see only the first ones.");
+        await using var parts = await ValueParts.OfAsync(steps, cancel);
+        var first = ReplacementOf(key, await parts.NextAsync(OperationLimits.Default), expires);
+        var result = await _writes.ResultAsync(BatchEntry.WithNewId(first), cancel);
+        if (!IsWritten(result)) return result;
+
+        while (IsWritten(result) && parts.HasMore)
         {
             // A part decides, so that the next replacement sees it. Only a plain write can take a count beyond 64 bits.
-            var part = await parts.NextAsync(OperationLimits.Default);
+            var part = (await parts.NextAsync(OperationLimits.Default)).Json!;
             var sender = part is JsonValue ? _writes : _decisions;
-            refusal = await sender.SendAsync(BatchEntry.WithNewId(BatchEntry.Of(key, "op", part)), cancel);
+            result = await sender.ResultAsync(BatchEntry.WithNewId(BatchEntry.Of(key, "op", part)), cancel);
         }
 
         // A part would look like the whole value. And a part that came after the expiry would stay forever.
-        if (refusal is not null || expires <= DateTimeOffset.UtcNow) await _decisions.SendAsync(BatchEntry.Of(key, "delete", true), cancel);
-        return refusal;
+        var mustGo = !IsWritten(result) || expires <= DateTimeOffset.UtcNow;
+        if (mustGo) await _decisions.SendAsync(BatchEntry.Of(key, "delete", true), cancel);
+        return result;
     }
 }

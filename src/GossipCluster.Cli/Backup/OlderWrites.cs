@@ -37,7 +37,7 @@ internal sealed class OlderWrites(GossipClusterClient cluster, BatchSender write
         await using var parts = await ValueParts.OfAsync(steps, cancel);
         while (parts.HasMore)
         {
-            var entry = BatchEntry.Of(key, "op", await parts.NextAsync(OperationLimits.Default));
+            var entry = BatchEntry.Of(key, "op", (await parts.NextAsync(OperationLimits.Default)).Json!);
             if (!BatchEntry.TrySetTimeToLive(entry, expires)) return await DeleteAsync(key, type, setsExpiry: true, cancel);
             if (await writes.SendAsync(type.Adds ? BatchEntry.WithNewId(entry) : entry, cancel) is not { } refusal) continue;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -7,7 +8,7 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Writes values back: turns the value of a key into the operations that make it.</summary>
 internal static class Rebuild
 {
-    // Large values take several operations. An element has at least 3 characters, so a map stays below a node's 100,000 items.
+    // Large values take several steps. An element has at least 3 characters, so a map stays below a node's 100,000 items.
     private const int ItemsMax = 1_000;
     private const int LengthMax = 1 << 18;
 
@@ -94,7 +95,7 @@ internal static class Rebuild
     private static IEnumerable<JsonArray> PartsOf(JsonElement elements)
     {
         var (part, length) = (new JsonArray(), 0);
-        foreach (var element in elements.EnumerateArray().Select(element => element.GetRawText()))
+        foreach (var element in elements.Clone().EnumerateArray())
         {
             if (part.Count >= ItemsMax || length > LengthMax)
             {
@@ -102,13 +103,21 @@ internal static class Rebuild
                 (part, length) = ([], 0);
             }
 
-            part.Add(JsonNode.Parse(element));
-            length += element.Length;
+            part.Add(NodeOf(element));
+            length += JsonMarshal.GetRawUtf8Value(element).Length;
         }
 
         // An empty set exists, too.
         yield return part;
     }
+
+    /// <summary>The node refers to the element. A copy would take far more memory.</summary>
+    private static JsonNode? NodeOf(JsonElement element) => element.ValueKind switch
+    {
+        JsonValueKind.Array => JsonArray.Create(element),
+        JsonValueKind.Object => JsonObject.Create(element),
+        _ => JsonValue.Create(element),
+    };
 
     private static IEnumerable<JsonNode> StepsOf(Int128 count)
     {

@@ -25,7 +25,11 @@ internal sealed record RetryTimes(TimeSpan Patience, TimeSpan Pause, TimeSpan Pa
             catch (GossipClusterException failed) when (failed.Failure != Failure.Refused)
             {
                 if (failedAt is { } first && Stopwatch.GetElapsedTime(first) >= Patience)
-                    throw new CommandException($"{failed.Sentence.TrimEnd().TrimEnd('.')}. To find the cause: gossip doctor");
+                {
+                    var sentence = $"{failed.Sentence.TrimEnd().TrimEnd('.')}. To find the cause: gossip doctor";
+                    throw new CommandException(sentence) { RefusalTitle = failed.Title };
+                }
+
                 await Task.Delay(Pause, cancel);
             }
         }

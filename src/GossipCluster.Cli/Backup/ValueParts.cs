@@ -14,11 +14,11 @@ internal sealed class ValueParts(IAsyncEnumerator<JsonNode> steps, bool hasMore)
         return new ValueParts(rest, await rest.MoveNextAsync());
     }
 
-    public async Task<JsonNode> NextAsync(OperationLimits limits)
+    public async Task<JoinedOperation> NextAsync(OperationLimits limits)
     {
         var part = new JoinedOperation(limits);
         while (HasMore && part.TryAdd(steps.Current)) HasMore = await steps.MoveNextAsync();
-        return part.Json!;
+        return part;
     }
 
     public ValueTask DisposeAsync() => steps.DisposeAsync();

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Tests.Transfer;
@@ -21,7 +22,7 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
     [Fact]
     public async Task A_value_with_more_elements_than_an_operation_is_one_write()
     {
-        var key = KeyOf("maps", "map", new { n_counter = 5, s_set = Enumerable.Range(100_000, 100_001).Select(number => $"{number}") });
+        var key = KeyOf("maps", "map", new { n_counter = 5, s_set = Enumerable.Range(100_000, 300_001).Select(number => $"{number}") });
 
         await ReplaceAsync(key, (_, forward) => forward());
 
@@ -30,16 +31,66 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
     }
 
     [Fact]
-    public async Task The_parts_of_a_value_that_is_too_large_count_once_although_answers_are_lost()
+    public async Task A_value_that_is_larger_than_a_batch_is_one_write_and_counts_once_although_its_answer_is_lost()
     {
-        var key = KeyOf("lists", "list", Enumerable.Range(0, 19).Select(number => new string((char)('a' + number), 1_000_000)));
+        // JSON needs six bytes for each of these characters.
+        var key = KeyOf("lists", "list", Enumerable.Range(1, 6).Select(number => new string((char)number, 1_000_000)));
         await ReplaceAsync(KeyOf("lists", "list", JsonElement.Parse("""["old"]""")), (_, forward) => forward());
 
         await ReplaceAsync(key, LoseEveryOtherAnswerAsync);
 
+        Assert.Equal(2, _requests);
+        Assert.Empty(_notices);
+        await AssertHasAsync(key);
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.RequestEntityTooLarge, "body-too-large")]
+    [InlineData(HttpStatusCode.ServiceUnavailable, "memory-short")]
+    public async Task The_parts_of_a_value_that_the_node_cannot_take_at_once_count_once(HttpStatusCode status, string title)
+    {
+        var key = KeyOf("lists", "list", Enumerable.Range(0, 10).Select(number => $"{number}".PadRight(1_000_000)));
+        var refusal = new HttpRequestException(JsonSerializer.Serialize(new { title, detail = "No." }), inner: null, status);
+        await ReplaceAsync(KeyOf("lists", "list", JsonElement.Parse("""["old"]""")), (_, forward) => forward());
+
+        await ReplaceAsync(
+            key,
+            (request, forward) => IsLarge(request) ? throw refusal : LoseEveryOtherAnswerAsync(request, forward),
+            Quick with { Patience = TimeSpan.Zero });
+
         Assert.Contains("too large for one write", Assert.Single(_notices), StringComparison.Ordinal);
         Assert.False(KeyWriter.FitsOneWrite(key));
         await AssertHasAsync(key);
+
+        static bool IsLarge(string request) => request.Contains("large=true", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task More_than_a_million_elements_are_one_write()
+    {
+        LongTests.Require();
+        var key = KeyOf("lists", "list", Enumerable.Range(0, 1_200_000).Select(number => $"{number}"));
+
+        await ReplaceAsync(key, (_, forward) => forward());
+
+        Assert.Equal(1, _requests);
+        await AssertHasAsync(key);
+    }
+
+    [Fact]
+    public async Task The_largest_value_is_one_write_and_a_larger_one_leaves_it()
+    {
+        LongTests.Require();
+        var largest = ListOf(megabytes: 70);
+
+        await ReplaceAsync(largest, (_, forward) => forward());
+        Assert.Equal(1, _requests);
+        await Assert.ThrowsAsync<CommandException>(() => ReplaceAsync(ListOf(megabytes: 80), (_, forward) => forward()));
+
+        await AssertHasAsync(largest);
+
+        BackupKey ListOf(int megabytes) =>
+            KeyOf("lists", "list", Enumerable.Range(0, megabytes).Select(number => $"{number}".PadRight(1_000_000)));
     }
 
     [Theory]
@@ -86,7 +137,7 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
         return _requests % 2 == 0 ? answer : throw new IOException();
     }
 
-    private async Task ReplaceAsync(BackupKey key, HttpRelay.Intercept intercept)
+    private async Task ReplaceAsync(BackupKey key, HttpRelay.Intercept intercept, RetryTimes? times = null)
     {
         _requests = 0;
         using var relay = new HttpRelay(Node, (request, forward) =>
@@ -95,7 +146,7 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
             return intercept(request, forward);
         });
         using var client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url] });
-        using var writer = new KeyWriter(client, Quick, _notices.Add);
+        using var writer = new KeyWriter(client, times ?? Quick, _notices.Add);
         await writer.ReplaceAsync(key, Cancel);
     }
 

@@ -23,6 +23,8 @@ public sealed class Delta : LoggedDelta
     /// <summary>What a range of superseded dots counts for the size of a slice.</summary>
     internal const int RangeBytes = 8;
 
+    private const int FewItemsMax = 64;
+
     private readonly int _itemsOffset;
     private readonly int _groupsOffset;
 
@@ -52,8 +54,8 @@ public sealed class Delta : LoggedDelta
 
     internal override int BodyBytes => Raw.Length - _itemsOffset;
 
-    /// <summary>The number of added items and of groups.</summary>
-    internal int PlaceCount => ItemCount + Groups.Count;
+    /// <summary>The number of groups and of added items. Of many items, each run in the order of their paths counts as one.</summary>
+    internal int PlaceCount => Groups.Count + (ItemCount <= FewItemsMax ? ItemCount : CountRuns());
 
     internal int WriterSlot => Slots[0];
 
@@ -135,6 +137,18 @@ public sealed class Delta : LoggedDelta
         var key = keys?.Intern(input.Slice(keyOffset, keyLength)) ?? Key.OfFlat(input.Slice(keyOffset, keyLength));
         delta = new Delta(bytes, key, slots, first, itemCount, hasEvent, itemsOffset, groupsOffset);
         return true;
+    }
+
+    private int CountRuns()
+    {
+        var runs = 1;
+        var previous = ReadOnlyMemory<byte>.Empty;
+        for (var items = Items; items.MoveNext(); previous = items.Path)
+        {
+            if (items.Path.Span.SequenceCompareTo(previous.Span) < 0) runs++;
+        }
+
+        return runs;
     }
 
     /// <summary>Enumerates the added items. The bytes have been checked.</summary>

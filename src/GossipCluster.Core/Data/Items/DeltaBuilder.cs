@@ -17,6 +17,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     private readonly List<(int Id, long Counter)> _dots = [];
     private int _itemCount;
     private int _groupCount;
+    private int _bytesMax;
 
     public bool IsEmpty => _itemCount == 0 && _groupCount == 0;
 
@@ -26,8 +27,12 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     /// <summary>How many items were added. They get the first dots of the delta.</summary>
     public int ItemCount => _itemCount;
 
-    public void Start(int writerSlot)
+    /// <summary>True if the delta has exceeded its limit. It then takes no more items, and must not be built.</summary>
+    public bool IsTooLarge => _items.Length + _groups.Length > _bytesMax;
+
+    public void Start(int writerSlot, int bytesMax = int.MaxValue)
     {
+        _bytesMax = bytesMax;
         _items.Clear();
         _groups.Clear();
         _ids.Clear();
@@ -49,6 +54,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     /// <summary>Adds an item, which gets the next dot.</summary>
     public void Add(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)
     {
+        if (IsTooLarge) return;
         _items.WritePrefixed(path);
         _items.WritePrefixed(payload);
         _itemCount++;

@@ -41,8 +41,8 @@ public sealed record OperationLimits
     /// <value>Default: 250,000, about 6 MB: seven hours of ten increments a second.</value>
     public int IncrementIdsMax { get; init; } = 250_000;
 
-    /// <summary>The limits of an <see cref="Operation.Replace"/>. They are higher, because it carries a whole value.</summary>
-    /// <remarks>A million elements would exhaust a node with 512 MB while it stages them.</remarks>
+    /// <summary>The limits of an <see cref="Operation.Replace"/>, which carries a whole value: a full key and one operation.</summary>
+    /// <remarks>Only bytes are limited. Its delta has the same limit, because it must fit into one message between nodes.</remarks>
     public OperationLimits ForReplacement() =>
-        this with { OperationItemsMax = 3 * OperationItemsMax, OperationBytesMax = 2 * OperationBytesMax };
+        this with { OperationItemsMax = int.MaxValue, OperationBytesMax = KeyBytesMax + OperationBytesMax };
 }

@@ -32,9 +32,12 @@ internal sealed class LocalWrites
     /// <summary>True if nothing was added to the delta since <see cref="Start"/>.</summary>
     public bool IsDeltaEmpty => _delta.IsEmpty;
 
+    private int ReplacementBytesMax => _durable.Options.Limits.ForReplacement().OperationBytesMax;
+
     public Sliced<StageResult> Stage(DataType type, Key key, Operation operation, in WriteContext context, Slicer slicer)
     {
-        var (tree, own) = (Start(key), _pending.Own);
+        var tree = Start(key, operation.WithoutConditions() is Operation.Replace ? ReplacementBytesMax : int.MaxValue);
+        var own = _pending.Own;
         var invalid = context.IsValidated ? null : OperationValidator.Check(type, operation, _durable.Options.Limits);
         if ((invalid ?? Contradiction(tree, type, operation)) is { } error) return new StageResult(null, error, null);
 
@@ -57,7 +60,7 @@ internal sealed class LocalWrites
         var building = operation is Operation.RunCommands commands
             ? Commands.Stage(key, tree, commands, context, own.Source, slicer)
             : WithoutReplies(_stager.Stage(tree, type, operation, context with { Observed = observed }, own.Source, missing, slicer));
-        return StageWhenBuilt(building, key, tree, slicer);
+        return StageWhenBuilt(building, type, key, tree, slicer);
     }
 
     /// <summary>Runs Redis commands that only read, on the durable state of a key. Stages nothing, and may be called at any time.</summary>
@@ -71,10 +74,10 @@ internal sealed class LocalWrites
     }
 
     /// <summary>Starts a delta, and returns the staged items of its key.</summary>
-    public ItemTree Start(Key key)
+    public ItemTree Start(Key key, int bytesMax = int.MaxValue)
     {
         _pending.RequireOpen();
-        _delta.Start(_pending.Own.Slot);
+        _delta.Start(_pending.Own.Slot, bytesMax);
         _hasUsedBuffers = true;
         return _pending.TreeOf(key);
     }
@@ -101,9 +104,10 @@ internal sealed class LocalWrites
 
     private static async Sliced<CommandResult> WithoutReplies(Sliced<OperationError?> building) => new(null, await building);
 
-    private async Sliced<StageResult> StageWhenBuilt(Sliced<CommandResult> building, Key key, ItemTree tree, Slicer slicer)
+    private async Sliced<StageResult> StageWhenBuilt(Sliced<CommandResult> building, DataType type, Key key, ItemTree tree, Slicer slicer)
     {
         var (replies, error) = await building;
+        if (_delta.IsTooLarge) error ??= OperationError.TooLarge($"The value takes more than {ReplacementBytesMax} bytes in a key.", type);
         if (error is not null || _delta.IsEmpty) return new StageResult(null, error, null) { Replies = replies };
         _delta.SupersedeVoid(_pending.Own.Void);
         _pending.Own.Void = DotSet.Empty;

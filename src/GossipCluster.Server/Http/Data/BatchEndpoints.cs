@@ -5,6 +5,7 @@ using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Logging;
 using GossipCluster.Node.Security;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node.Http.Data;
 
@@ -19,10 +20,13 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     // The store works on one group of writes while the results of another are sent.
     private const int GroupMax = RunningMax / 2;
 
+    private static readonly Refusal BadLarge =
+        Refusal.BadParameter("large query parameter must be 'true', and the batch must be one operation with \"replace\":true");
+
     public void Map(IEndpointRouteBuilder data) => data.MapPost("/batch", (Delegate)RunAsync)
         .WithQuery(
             "w", "dw", "pw", "node_confirms", "regions", "r", "pr", "n_val", "returnbody", "include_context", "value", "read_repair",
-            "timeout", "view")
+            "timeout", "view", "large")
         .RequireAuthorization(AccessRules.AnyToken)
         .WithExamples(("three operations", """{"operations":[{"type":"counters","bucket":"pages","key":"home","op":{"increment":1}},{"type":"sets","bucket":"tags","key":"home","read":true},{"type":"sets","bucket":"tags","key":"old","delete":true}]}"""));
 
@@ -34,15 +38,21 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     internal async Task<IResult> RunAsync(HttpContext http)
     {
         var isLines = http.Request.ContentType?.StartsWith(Negotiation.JsonLines, StringComparison.OrdinalIgnoreCase) == true;
-        if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
+        var large = http.Request.QueryString.HasValue ? http.Request.Query.First("large") : null;
+        if (large is not (null or "true")) return BadLarge;
+        var options = large is null ? gateway.Options : ForLarge(gateway.Options);
+        if (RequestParameters.Parse(http.Request, options, out var parameters) is { } badParameter) return badParameter;
         if (FullView.Parse(http.Request, out var isFull) is { } badView) return badView;
         if (!isLines && !Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
         if (!isLines && !http.Request.HasJsonContentType()) return Refusal.NotJson;
         if (http.Request.Headers.ContainsKey(Answer.IdempotencyHeader)) return Refusal.OneKeyForABatch;
         if (Conditions.AreIn(http.Request)) return Conditions.InBatch;
-        using var body = await gateway.Bodies.ReadAsync(http, gateway.Options.BatchBodyBytesMax);
+        using var body = await gateway.Bodies.ReadAsync(http, options.BatchBodyBytesMax);
         List<BatchEntry> entries = [];
-        if ((body.Refusal ?? new BatchParser(gateway, parameters, (Caller)http.User).Parse(body.Bytes, isLines, entries)) is { } bad) return bad;
+        var bad = body.Refusal ?? new BatchParser(gateway, parameters, (Caller)http.User, body).Parse(isLines, entries);
+        if (large is not null && bad == RequestBodies.MemoryShort) return Refusal.Again("memory-short", bad.Sentence);
+        if (bad is not null) return bad;
+        if (large is not null && entries is not [{ IsReplacement: true } or { Refusal: not null }]) return BadLarge;
 
         using var json = new JsonBuffer();
         var contentType = isLines ? Negotiation.JsonLines : Negotiation.Json;
@@ -66,6 +76,13 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         else await new Answer(StatusCodes.Status200OK, contentType, json.Written).ExecuteAsync(http);
         return Results.Empty;
     }
+
+    /// <summary>The limits of a batch that is one whole value. Millions of elements can take minutes on a busy machine.</summary>
+    private static HttpOptions ForLarge(HttpOptions options) => options with
+    {
+        BatchBodyBytesMax = (int)Math.Min(options.BodiesBytesMax, 1 << 30),
+        TimeoutMax = TimeSpan.FromMinutes(10),
+    };
 
     /// <summary>Sends and clears a buffer. False if the client has disconnected; operations that have started continue.</summary>
     private static async Task<bool> SendAsync(HttpContext http, JsonBuffer json, string? contentType)

@@ -14,7 +14,7 @@ namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Parses a batch: <c>{"operations":[…]}</c>, or one operation on each line.</summary>
 /// <remarks>Invalid JSON refuses the whole batch before any operation runs. An invalid operation refuses only that operation.</remarks>
-internal sealed class BatchParser(StoreGateway gateway, RequestParameters parameters, Caller caller)
+internal sealed class BatchParser(StoreGateway gateway, RequestParameters parameters, Caller caller, RequestBody request)
 {
     // The depth of an operation plus the levels around it.
     private const int JsonDepthMax = (2 * OperationLimits.DepthMax) + 12;
@@ -32,14 +32,18 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
 
     private readonly Dictionary<(string Type, string Bucket), Target> _targets = [];
 
-    /// <summary>Parses a batch.</summary>
+    // The answer to the whole batch if a replacement has got no memory.
+    private Refusal? _memoryShort;
+
+    /// <summary>Parses the batch.</summary>
     /// <returns>Null, or the error that refuses the whole batch.</returns>
-    public Refusal? Parse(ReadOnlyMemory<byte> body, bool isLines, List<BatchEntry> entries)
+    public Refusal? Parse(bool isLines, List<BatchEntry> entries)
     {
+        var body = request.Bytes;
         if (!Utf8.IsValid(body.Span)) return Refusal.NotUtf8;
         try
         {
-            return isLines ? ParseLines(body, entries) : ParseObject(body, entries);
+            return (isLines ? ParseLines(body, entries) : ParseObject(body, entries)) ?? _memoryShort;
         }
         catch (JsonException bad)
         {
@@ -82,6 +86,19 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         while (reader.Read()) reader.Skip();
     }
 
+    /// <summary>About how many elements, names and values an operation has. It takes no memory, unlike parsing them.</summary>
+    private static int CountItems(ReadOnlySpan<byte> operation)
+    {
+        var reader = new Utf8JsonReader(operation, ReaderOptions);
+        var count = 0;
+        while (reader.Read())
+        {
+            if (reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.String or JsonTokenType.Number) count++;
+        }
+
+        return count;
+    }
+
     private Refusal TooMany() => new(413, "too-many-operations", $"The batch has more than {gateway.Options.BatchOperationsMax} operations. Split it into several requests.");
 
     private BatchEntry ParseEntry(ReadOnlyMemory<byte> json)
@@ -99,6 +116,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         Operation operation = Operation.Delete.Instance;
         if (given.Op is { } op)
         {
+            if (given.Replace) _memoryShort ??= request.ReserveReplacement(json[op].Length, CountItems(json.Span[op]));
+            if (_memoryShort is not null) return new BatchEntry(_memoryShort);
             var limits = given.Replace ? gateway.Options.Limits.ForReplacement() : gateway.Options.Limits;
             var bad = OperationParser.Parse(type.DataType, json[op], limits, out operation, out var inner, type.IsRedis);
             if (bad is not null) return new BatchEntry(bad);
@@ -158,6 +177,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
 internal readonly record struct BatchEntry(Refusal? Refusal, BucketType? Type = null, ReadCommand? Read = null, WriteCommand? Write = null)
 {
     public bool ReadDecides { get; init; }
+
+    public bool IsReplacement => Write?.Operation.WithoutConditions() is Operation.Replace;
 
     /// <summary>Its share of the limit on concurrent operations. One that returns a value counts more, as it may be large.</summary>
     public int Weight => Read is not null || Write is { ReturnValue: true } ? 16 : 1;

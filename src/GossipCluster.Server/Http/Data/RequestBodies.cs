@@ -1,6 +1,7 @@
 using System.Buffers;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace GossipCluster.Node.Http.Data;
 
@@ -10,10 +11,13 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     // Smaller bodies do not count towards the limit, because the number of connections limits them. Over HTTP/2, one connection can have many requests at once, so all bodies count.
     private const int CountedBytesMin = 64 << 10;
 
-    private static readonly Refusal MemoryShort = Refusal.Unavailable(
+    public static readonly Refusal MemoryShort = Refusal.Unavailable(
         "This node does not have enough memory for the write. Send smaller requests or fewer at once, give the node more memory, or delete data.");
 
     private long _bytes;
+
+    // Counts towards the memory, but not towards the limit of bodies.
+    private long _extraBytes;
 
     /// <summary>The total size of the large bodies in memory.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
@@ -23,6 +27,10 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     {
         var (request, body) = (http.Request, new RequestBody(this, bytesMax, HttpProtocol.IsHttp2(http.Request.Protocol) ? 0 : CountedBytesMin));
         if (request.ContentLength > bytesMax) return body.Refuse(Refusal.BodyTooLarge(bytesMax));
+
+        // The limit of the web server is that of ordinary requests.
+        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size && size.MaxRequestBodySize < bytesMax)
+            size.MaxRequestBodySize = bytesMax;
 
         // Requests that carry no data have small bodies. They are accepted even if memory is short, so that operators can still act.
         if (bytesMax > CountedBytesMin && !memory.Has(0)) return body.Refuse(MemoryShort);
@@ -39,7 +47,7 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
 
                 // A large body must not be copied and parsed on a thread that serves other connections.
                 if (!Thread.CurrentThread.IsThreadPoolThread && body.Bytes.Length + read.Buffer.Length > DatatypeEndpoints.SmallBytesMax) await Task.Yield();
-                var refusal = body.Add(read.Buffer, read.IsCompleted);
+                var refusal = body.Add(read.Buffer, read.IsCompleted, request.ContentLength);
                 request.BodyReader.AdvanceTo(read.Buffer.End);
                 if (refusal is not null) return body.Refuse(refusal);
                 if (read.IsCompleted || read.IsCanceled) return body;
@@ -65,18 +73,36 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     {
         var all = Interlocked.Add(ref _bytes, more);
         if (more <= 0) return null;
-        var refusal = all > options.BodiesBytesMax ? Refusal.Again("bodies-full", "This node is processing too many large requests. Try again later.") : memory.Has(all) ? null : MemoryShort;
+        var refusal = all > options.BodiesBytesMax
+            ? Refusal.Again("bodies-full", "This node is processing too many large requests. Try again later.")
+            : memory.Has(all + Interlocked.Read(ref _extraBytes)) ? null : MemoryShort;
         if (refusal is not null) Interlocked.Add(ref _bytes, -more);
         return refusal;
+    }
+
+    /// <summary>Like <see cref="Reserve"/>, for a body that needs as much memory as one that is so much longer.</summary>
+    public Refusal? ReserveExtra(long more)
+    {
+        var extra = Interlocked.Add(ref _extraBytes, more);
+        if (more <= 0 || memory.Has(Bytes + extra)) return null;
+        Interlocked.Add(ref _extraBytes, -more);
+        return MemoryShort;
     }
 }
 
 /// <summary>The body of a request, or an error.</summary>
 internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int countedBytesMin) : IDisposable
 {
+    // An element or field takes as much memory as so many bytes of a body, while it is parsed, staged and joined.
+    private const int BytesPerItem = 48;
+
+    // Beyond this size, a replacement takes twice the memory of other bodies: its proposal is copied too, and no buffer is reused.
+    private const int LargeBytesMin = 8 << 20;
+
     private byte[] _bytes = [];
     private int _length;
     private long _reserved;
+    private long _reservedExtra;
 
     public ReadOnlyMemory<byte> Bytes => _bytes.AsMemory(0, _length);
 
@@ -90,14 +116,15 @@ internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int counte
     }
 
     /// <summary>Adds bytes that have arrived. Returns an error if there is no room for them.</summary>
-    public Refusal? Add(in ReadOnlySequence<byte> arrived, bool isLast)
+    public Refusal? Add(in ReadOnlySequence<byte> arrived, bool isLast, long? announced)
     {
         if (_length + arrived.Length > bytesMax) return Refusal.BodyTooLarge(bytesMax);
         var needed = _length + (int)arrived.Length;
         if (needed > _bytes.Length)
         {
             // The first read usually contains the whole body.
-            var capacity = isLast ? needed : Math.Min(bytesMax, Math.Max(needed, 2 * _bytes.Length));
+            var capacityMax = announced >= needed ? (int)announced.Value : bytesMax;
+            var capacity = isLast ? needed : Math.Min(capacityMax, Math.Max(needed, 2 * _bytes.Length));
             if (capacity >= countedBytesMin)
             {
                 if (bodies.Reserve(capacity - _reserved) is { } refusal) return refusal;
@@ -112,9 +139,20 @@ internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int counte
         return null;
     }
 
+    /// <summary>Reserves the further memory that a replacement takes. Returns an error if there is too little.</summary>
+    public Refusal? ReserveReplacement(int length, int items)
+    {
+        var bytes = ((long)items * BytesPerItem) + (length >= LargeBytesMin ? length : 0);
+        var refusal = bodies.ReserveExtra(bytes);
+        if (refusal is null) _reservedExtra += bytes;
+        return refusal;
+    }
+
     public void Dispose()
     {
         bodies.Reserve(-_reserved);
         _reserved = 0;
+        bodies.ReserveExtra(-_reservedExtra);
+        _reservedExtra = 0;
     }
 }

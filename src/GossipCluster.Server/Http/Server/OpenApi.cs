@@ -38,6 +38,7 @@ internal static class OpenApi
         ["read_repair"] = "`blocking`: answer only when replicas with an old value are repaired.",
         ["value"] = "`multi`: a register is an array of all concurrently written values, the winner first.",
         ["view"] = "`full`: a read also returns when the key expires, and shows a key of Redis clients as its Redis value.",
+        ["large"] = "`true`: the batch is one replacement. It can be as large as `http-server.bodies-bytes-max`, and take ten minutes.",
         ["context"] = "A context from an earlier answer. The value is at least as new as that answer.",
         ["If-Match"] = "Write only if the key has this `ETag`, or with `*` if it exists. Otherwise the answer is 412. Implies `w=decide`.",
         ["If-None-Match"] = "`*`: write only if the key does not exist. Otherwise the answer is 412. Implies `w=decide`.",

@@ -104,14 +104,28 @@ public sealed class ReplaceTests
     }
 
     [Fact]
-    public void It_holds_three_times_the_elements_of_an_operation_and_shrinks_a_key_that_is_too_large()
+    public void Elements_in_order_count_as_one_place_so_that_no_replica_sorts_them()
     {
-        var replica = New(0, new ReplicaOptions { Limits = new OperationLimits { OperationItemsMax = 2, KeyBytesMax = 10 } });
+        string[] ascending = [.. Enumerable.Range(1000, 2000).Select(number => $"{number}")];
+
+        Assert.Equal(1, PlacesOf(ascending));
+        Assert.Equal(2000, PlacesOf([.. ascending.Reverse()]));
+
+        static int PlacesOf(string[] elements) =>
+            New(0).Stage(DataType.Set, Key, new Operation.Replace(Operation.AddToSet(elements)), Now).Delta!.PlaceCount;
+    }
+
+    [Fact]
+    public void It_holds_as_much_as_a_key_can_and_shrinks_a_key_that_is_too_large()
+    {
+        var limits = new OperationLimits { OperationItemsMax = 20, OperationBytesMax = 100, KeyBytesMax = 1000 };
+        var replica = New(0, new ReplicaOptions { Limits = limits });
         static Operation ReplaceWith(int count) =>
             new Operation.Replace(Operation.AddToSet([.. Enumerable.Range(0, count).Select(number => $"{number}")]));
 
-        Assert.Equal(OperationProblem.TooLarge, replica.Stage(DataType.Set, Key, ReplaceWith(7), Now).Error?.Problem);
-        replica.Write(DataType.Set, Key, ReplaceWith(6));
+        replica.Write(DataType.Set, Key, ReplaceWith(150));
+        Assert.Equal(OperationProblem.TooLarge, replica.Stage(DataType.Set, Key, Operation.AddToSet(["more"]), Now).Error?.Problem);
+        Assert.Equal(OperationProblem.TooLarge, replica.Stage(DataType.Set, Key, ReplaceWith(200), Now).Error?.Problem);
         replica.Write(DataType.Set, Key, ReplaceWith(1));
 
         Assert.Equal("[30]", replica.Value(Key));

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Node.Http.Data;
 
 namespace GossipCluster.Node.Tests.Http.Data;
 
@@ -56,6 +57,52 @@ public class BatchTests(MemoryNode node) : BatchContract(node), IClassFixture<Me
         Assert.Equal(413, (await own.PostAsync("/batch", Batch(Enumerable.Range(0, 4).Select(i => Increment($"b{i}"))))).Status);
         Assert.Equal(413, (await own.PostAsync("/batch", Batch([Increment(new string('x', 2048))]))).Status);
         Assert.Equal(404, (await own.GetAsync("/types/counters/buckets/b/datatypes/b0")).Status);
+    }
+
+    [Fact]
+    public async Task Only_a_single_replacement_can_be_larger_than_a_batch()
+    {
+        var limits = MemoryNode.Options with { BodyBytesMax = 2048, BatchBodyBytesMax = 2048, BodiesBytesMax = 1 << 20 };
+        await using var own = new MemoryNode(limits);
+        await own.InitializeAsync();
+
+        Assert.Equal(413, (await own.PostAsync("/batch", Batch([Replacement(1000)]))).Status);
+        Assert.Contains("204", Results(await own.PostAsync("/batch?large=true", Batch([Replacement(1000)])))[0], StringComparison.Ordinal);
+        Assert.Equal(400, (await own.PostAsync("/batch?large=true", Batch([Increment("a")]))).Status);
+        Assert.Equal(400, (await own.PostAsync("/batch?large=true", Batch([Replacement(1), Replacement(1)]))).Status);
+        Assert.Equal(400, (await own.PostAsync("/batch?large=yes", Batch([Replacement(1)]))).Status);
+    }
+
+    [Fact]
+    public async Task A_replacement_is_refused_if_the_node_has_memory_for_its_body_but_not_for_its_elements()
+    {
+        await using var own = new MemoryNode { Room = new MemoryRoom(() => (Free: 100L << 20, Total: 200L << 20)) };
+        await own.InitializeAsync();
+
+        var refused = await own.PostAsync("/batch", Batch([Replacement(290_000)]));
+
+        Assert.Equal(503, refused.Status);
+        Assert.Contains("not have enough memory", refused.Body, StringComparison.Ordinal);
+        Assert.Equal(404, (await own.GetAsync("/types/sets/buckets/b/datatypes/k")).Status);
+        Assert.Contains("204", Results(await own.PostAsync("/batch", Batch([Replacement(1000)])))[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_large_replacement_needs_twice_the_memory_of_another_body()
+    {
+        await using var own = new MemoryNode { Room = new MemoryRoom(() => (Free: 150L << 20, Total: 200L << 20)) };
+        await own.InitializeAsync();
+        var op = new { append = Enumerable.Repeat(new string('x', 1 << 20), 9) };
+        var replacement = JsonSerializer.Serialize(new { type = "lists", bucket = "b", key = "k", op, replace = true });
+
+        Assert.Equal(503, (await own.PostAsync("/batch?large=true", Batch([replacement]))).Status);
+        Assert.Equal(200, (await own.PostAsync("/batch", Batch([]).PadRight(replacement.Length))).Status);
+    }
+
+    private static string Replacement(int elements)
+    {
+        var op = new { add_all = Enumerable.Range(0, elements).Select(number => $"{number}") };
+        return JsonSerializer.Serialize(new { type = "sets", bucket = "b", key = "k", op, replace = true });
     }
 }
 
