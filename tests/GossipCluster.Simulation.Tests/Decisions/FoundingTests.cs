@@ -1,5 +1,7 @@
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -73,6 +75,38 @@ public sealed class FoundingTests
 
         Assert.Equal("1", s.Run(s.A, "INCR").Text);
         Assert.True(s.Run(others[0], "INCR").IsRefused);
+    }
+
+    [Fact]
+    public void Without_a_majority_of_the_founders_the_refusal_names_them()
+    {
+        var s = StoryWith(n: 5);
+        s.Split(s.A, s.B);
+        CreateTypes(s.World.Nodes);
+        s.Wait(3);
+
+        var sentence = Assert.IsType<WriteReply.Unavailable>(s.Run(s.C, "INCR").Reply).Sentence;
+
+        Assert.Contains("for a new n_val: of those for n_val 3", sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_first_voter_waits_for_the_plain_writes_of_an_earlier_ring()
+    {
+        var s = StoryWith(n: 1);
+        var founding = s.World.Net.Hold(message => message.Content is VotersRequest);
+        CreateTypes(s.World.Nodes);
+        s.Wait(3);
+        s.Run(s.A, "INCR", Deciding.Never);
+        s.World.Net.Hold(message => message.Content is PeerMessage.SyncPart { Records.Count: > 0 } or PeerMessage.TransferPart);
+
+        s.World.AddRing(s.World.Rings[0].WithWeight(s.B.Name, RingMember.WeightMax));
+        foreach (var node in s.World.Nodes) node.See(1);
+        founding.Close();
+        s.Wait(10);
+
+        Assert.True(s.B.ReplicaOf(0).Voters.IsListed(s.B.Name));
+        Assert.True(s.Run(s.B, "INCR").IsRefused);
     }
 
     private static Story StoryWith(int n, DecidingMutant mutant = DecidingMutant.None) =>

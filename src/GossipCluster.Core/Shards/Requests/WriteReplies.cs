@@ -15,7 +15,8 @@ namespace GossipCluster.Core.Shards.Requests;
 internal static class WriteReplies
 {
     public const string NoEarlierVoters =
-        "too few of the earlier primaries can be reached. If they are lost, every member must answer once";
+        "too few of the earlier primaries can be reached (for a new n_val: of those for n_val 3). "
+        + "If they are lost, every member must answer once";
 
     /// <summary>When a client may try again.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);

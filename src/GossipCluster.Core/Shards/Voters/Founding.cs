@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Core.Shards.Voters;
 
@@ -20,8 +22,13 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     /// <summary>True while this replica has no list, and the members may not choose one.</summary>
     public bool AwaitsFounders => HasFounders && HasNoList && Chosen is not { IsLeftToMembers: true };
 
-    /// <summary>True if this replica has been a voter since its n_val was new. It then has no large copy to wait for.</summary>
+    /// <summary>True if this replica has been a voter since its n_val was new. Its fellows are then as new, and all wait for a sync.</summary>
     public bool HasFirstPlace => HasFounders && CommonListOf(replica) is { Number: 1 } list && replica.HasPlaceIn(list);
+
+    /// <summary>True if the founders will soon choose a list for this replica.</summary>
+    public bool IsExpected => AwaitsFounders && Founders is var founders && founders.Count(replica.Shard.Reaches) > founders.Length / 2;
+
+    private NodeName[] Founders => Homes.PrimariesOf(replica.Shard.View, replica.Hosted.Address with { N = FoundersN }, VoterGroup.Common);
 
     private int N => replica.Hosted.Address.N;
 
@@ -40,7 +47,7 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     }
 
     /// <summary>The first lists in a successor that a majority of the present voters chooses.</summary>
-    public ImmutableArray<FirstList> AfterVote()
+    public ImmutableArray<FirstList> ChosenByVoters()
     {
         var firstLists = replica.Rules.PassedOn(CommonListOf(replica).FirstLists);
         foreach (var n in OpenNVals(replica.Shard.View.NVals))
@@ -52,7 +59,7 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     }
 
     /// <summary>The first lists in a successor that all members choose. The n_vals that they know may have had votes.</summary>
-    public ImmutableArray<FirstList> AfterCensus(IEnumerable<int> knownNVals)
+    public ImmutableArray<FirstList> ChosenByMembers(IEnumerable<int> knownNVals)
     {
         var used = OpenNVals(replica.Rules.MayHaveVotes(knownNVals));
         return CommonListOf(replica).FirstLists.AddRange(used.Select(FirstList.LeftToMembers));

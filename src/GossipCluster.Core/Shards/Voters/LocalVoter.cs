@@ -64,6 +64,9 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         {
             if (hasPlace) return StandingInOldList(mayLead: true);
             if (!group.List.Names.Contains(_shard.Self)) return StandingOfLearner(subject);
+
+            // The list names this node without its disk, so it can neither vote nor learn before the next list.
+            if (!HasMajorityWithoutSelf(replica.WishOf(subject))) _plainWrites.HastenCopy();
         }
 
         // At first, this node may not know the present list, or not reach its voters yet.
@@ -96,7 +99,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
         replica.UpdateDisk();
         founding.Adopt();
-        if (_hosted.Protocol.Role.HasSynced || founding.HasFirstPlace) _plainWrites.NoteData();
+        if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
         foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
     }
 
@@ -154,7 +157,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         if (_plainWrites.TryComplete()) return VoterStanding.Votes;
 
         var fellows = list.Voters.Count(voter => voter.Name != _shard.Self && replica.MayVote(voter));
-        if (fellows < list.Majority) _plainWrites.HastenCopy();
+        if (fellows < list.Majority || founding.HasFirstPlace) _plainWrites.HastenCopy();
         return VoterStanding.CatchingUp;
     }
 
@@ -168,6 +171,12 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (!_recovery.TryComplete()) return VoterStanding.CatchingUp;
         return mayLead && _plainWrites.TryCompleteInRing() ? VoterStanding.Votes : VoterStanding.Follows;
+    }
+
+    private bool HasMajorityWithoutSelf(NodeName[] primaries)
+    {
+        var others = primaries.Where(node => node != _shard.Self && _shard.Reaches(node));
+        return others.Count(node => replica.ReadinessOf(node) is not { MayLead: false }) > primaries.Length / 2;
     }
 
     /// <summary>Limits may not need a majority, because the home breaks a tie.</summary>

@@ -164,7 +164,7 @@ internal sealed class Succession
     private ImmutableArray<FirstList> FirstLists()
     {
         if (_subject != VoterGroup.Common) return [];
-        return AsksVoters ? _founding.AfterVote() : _founding.AfterCensus(_knownNVals.Order());
+        return AsksVoters ? _founding.ChosenByVoters() : _founding.ChosenByMembers(_knownNVals.Order());
     }
 
     private ulong LastDiskOf(NodeName node) => _replica.DiskOf(node) ?? _old.DiskOf(node);

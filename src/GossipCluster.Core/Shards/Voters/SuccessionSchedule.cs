@@ -28,7 +28,7 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
 
     /// <summary>True if enough old and new voters can be reached.</summary>
     public bool CanSucceed =>
-        Wish.Count(_shard.Reaches) > Wish.Length / 2 && (HasMajority || founding.AwaitsFounders || census.CanFinish);
+        Wish.Count(_shard.Reaches) > Wish.Length / 2 && (HasMajority || founding.IsExpected || census.CanFinish);
 
     private VoterGroup Group => replica.State.GroupOf(subject);
 
