@@ -27,6 +27,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     /// <summary>The name of the client's activity source and of its meter.</summary>
     public const string TelemetryName = "GossipCluster.Client";
 
+    // A server that refuses a long body closes the connection. The client gets that refusal only if it has not begun to send.
+    private const int AnnouncedLengthMin = 8 << 20;
+
     private const string ContextHeader = "GossipCluster-Context";
     private const string ReadyPath = "/health/ready";
     private const string CopiesHeader = "GossipCluster-Copies";
@@ -241,6 +244,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             if (context is not null) request.Headers.Add(ContextHeader, context);
             if (id is not null) request.Headers.Add(IdempotencyHeader, id.ToString());
             if (conditions is not null) AddConditions(request.Headers, conditions);
+            if (body?.Length >= AnnouncedLengthMin) request.Headers.ExpectContinue = true;
             request.Options.Set(MayBeDone, mayBeDone);
             try
             {

@@ -19,12 +19,15 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     private readonly LargeWrites _large = new(cluster, times);
     private readonly Lock _gate = new();
     private volatile OlderWrites? _older;
+    private volatile bool _hasParts;
 
     /// <summary>True if keys are deleted and then written, and get their expiry only in whole seconds.</summary>
     public bool HasOlderNodes => _older is not null;
 
     /// <summary>What an interruption leaves of the keys that are not done.</summary>
-    public string OtherKeys => HasOlderNodes ? "Some of the others may be missing." : "The others have their old or their new value.";
+    public string OtherKeys => HasOlderNodes ? "Some of the others may be missing."
+        : _hasParts ? "A key that was too large for one write may have a part of its new value. The others have their old or their new one."
+        : "The others have their old or their new value.";
 
     /// <summary>True if an ordinary write can hold the value, so that the key never has a part of it.</summary>
     public static bool FitsOneWrite(BackupKey key) =>
@@ -66,7 +69,14 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     {
         if (_older is { } older) return await older.TryReplaceAsync(key, expires, steps, cancel);
 
-        var result = await TryWriteWholeAsync(key, expires, steps, cancel) ?? await WritePartsAsync(key, expires, steps, cancel);
+        var whole = await WriteWholeAsync(key, expires, steps, cancel);
+        if (whole.Obstacle is { } obstacle)
+        {
+            _hasParts = true;
+            progress($"{NameOf(key)} is too large for one write: {obstacle}. Until its last part is written, readers see the first ones.");
+        }
+
+        var result = whole.Result ?? await WritePartsAsync(key, expires, steps, cancel);
         if (result.TextOf("title") != OlderWrites.Refusal) return BatchSender.RefusalOf(result);
 
         UseOlderWrites();
@@ -111,23 +121,21 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
 
     private static bool IsWritten(JsonElement result) => result.GetProperty("status").GetInt32() < 400;
 
-    /// <summary>Returns null, and changes nothing, if one write cannot hold the value.</summary>
-    private async Task<JsonElement?> TryWriteWholeAsync(
+    private async Task<WholeWrite> WriteWholeAsync(
         DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
     {
         await using var parts = await ValueParts.OfAsync(steps, cancel);
         var value = await parts.NextAsync(LargeWrites.Limits);
-        if (parts.HasMore) return null;
+        if (parts.HasMore) return WholeWrite.Impossible("it has a count beyond 64 bits, or more than 512 MiB of JSON");
 
         var replacement = ReplacementOf(key, value, expires);
-        return value.IsLarge ? await _large.TrySendAsync(replacement, cancel) : await _writes.ResultAsync(replacement, cancel);
+        return value.IsLarge ? await _large.SendAsync(replacement, cancel) : new(await _writes.ResultAsync(replacement, cancel));
     }
 
     /// <summary>Returns the result of the last write.</summary>
     private async Task<JsonElement> WritePartsAsync(
         DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
     {
-        progress($"{NameOf(key)} is too large for one write here. Until its last part is written, readers see only the first ones.");
         await using var parts = await ValueParts.OfAsync(steps, cancel);
         var first = ReplacementOf(key, await parts.NextAsync(OperationLimits.Default), expires);
         var result = await _writes.ResultAsync(BatchEntry.WithNewId(first), cancel);

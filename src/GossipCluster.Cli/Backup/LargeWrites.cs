@@ -19,20 +19,24 @@ internal sealed class LargeWrites(GossipClusterClient cluster, RetryTimes times)
 
     private readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>Returns the result; null if the node lacks the memory, or if it or a proxy takes no request of this size.</summary>
+    /// <summary>Returns the result, or why the node cannot take the value in one write.</summary>
     /// <exception cref="CommandException">The cluster does not answer.</exception>
-    public async Task<JsonElement?> TrySendAsync(JsonObject replacement, CancellationToken cancel)
+    public async Task<WholeWrite> SendAsync(JsonObject replacement, CancellationToken cancel)
     {
         await _turn.WaitAsync(cancel);
         try
         {
             using var patient = new GossipClusterClient(cluster.Options with { RequestTimeout = Timeout });
             using var sender = new BatchSender(patient, times, Query);
-            return await sender.ResultAsync(replacement, cancel);
+            return new WholeWrite(await sender.ResultAsync(replacement, cancel));
         }
-        catch (Exception failed) when (IsTooLarge(failed))
+        catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.RequestEntityTooLarge)
         {
-            return null;
+            return WholeWrite.Impossible("it exceeds the setting http-server.bodies-bytes-max, or the limit of a proxy");
+        }
+        catch (CommandException refused) when (refused.RefusalTitle == "memory-short")
+        {
+            return WholeWrite.Impossible("the node has too little free memory");
         }
         finally
         {
@@ -41,8 +45,12 @@ internal sealed class LargeWrites(GossipClusterClient cluster, RetryTimes times)
     }
 
     public void Dispose() => _turn.Dispose();
+}
 
-    private static bool IsTooLarge(Exception failed) =>
-        failed is GossipClusterException { Status: HttpStatusCode.RequestEntityTooLarge }
-            or CommandException { RefusalTitle: "memory-short" };
+/// <summary>The end of an attempt to replace a key in one write.</summary>
+/// <param name="Result">The result of the write; null if one write cannot hold the value. The key is then unchanged.</param>
+/// <param name="Obstacle">Why it cannot, as a part of a sentence.</param>
+internal readonly record struct WholeWrite(JsonElement? Result, string? Obstacle = null)
+{
+    public static WholeWrite Impossible(string obstacle) => new(Result: null, obstacle);
 }

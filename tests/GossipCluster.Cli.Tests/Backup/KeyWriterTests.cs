@@ -44,25 +44,39 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
         await AssertHasAsync(key);
     }
 
-    [Theory]
-    [InlineData(HttpStatusCode.RequestEntityTooLarge, "body-too-large")]
-    [InlineData(HttpStatusCode.ServiceUnavailable, "memory-short")]
-    public async Task The_parts_of_a_value_that_the_node_cannot_take_at_once_count_once(HttpStatusCode status, string title)
+    [Fact]
+    public async Task The_parts_of_a_value_count_once_although_answers_are_lost()
     {
-        var key = KeyOf("lists", "list", Enumerable.Range(0, 10).Select(number => $"{number}".PadRight(1_000_000)));
-        var refusal = new HttpRequestException(JsonSerializer.Serialize(new { title, detail = "No." }), inner: null, status);
+        var key = ListOf(megabytes: 10);
+        var refusal = new HttpRequestException("{}", inner: null, HttpStatusCode.RequestEntityTooLarge);
         await ReplaceAsync(KeyOf("lists", "list", JsonElement.Parse("""["old"]""")), (_, forward) => forward());
 
-        await ReplaceAsync(
-            key,
-            (request, forward) => IsLarge(request) ? throw refusal : LoseEveryOtherAnswerAsync(request, forward),
-            Quick with { Patience = TimeSpan.Zero });
+        await ReplaceAsync(key, (request, forward) => IsLarge(request) ? throw refusal : LoseEveryOtherAnswerAsync(request, forward));
 
         Assert.Contains("too large for one write", Assert.Single(_notices), StringComparison.Ordinal);
         Assert.False(KeyWriter.FitsOneWrite(key));
         await AssertHasAsync(key);
 
         static bool IsLarge(string request) => request.Contains("large=true", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("GOSSIPCLUSTER__HTTP_SERVER__BODIES_BYTES_MAX", "34MiB", "http-server.bodies-bytes-max")]
+    [InlineData("DOTNET_GCHeapHardLimit", "0x28000000", "too little free memory")]
+    public async Task A_node_that_cannot_take_a_value_at_once_gets_parts_and_the_cause_is_named(string variable, string value, string cause)
+    {
+        LongTests.Require();
+        var environment = new Dictionary<string, string>(StringComparer.Ordinal) { [variable] = value };
+        await using var cluster = ProcessCluster.Start(1, new ClusterPlan { IsPatient = true, Environment = environment });
+        await cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), Cancel);
+        using var writer = new KeyWriter(cluster[0].Client, RetryTimes.Default with { Patience = TimeSpan.FromSeconds(15) }, _notices.Add);
+        var key = ListOf(megabytes: 37);
+
+        await writer.ReplaceAsync(key, Cancel);
+
+        Assert.Contains(cause, Assert.Single(_notices), StringComparison.Ordinal);
+        Assert.Contains("may have a part", writer.OtherKeys, StringComparison.Ordinal);
+        Assert.True(JsonElement.DeepEquals(key.Value, (await cluster[0].Client.ReadJsonAsync(key.Name, cancel: Cancel)).Value));
     }
 
     [Fact]
@@ -88,9 +102,6 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
         await Assert.ThrowsAsync<CommandException>(() => ReplaceAsync(ListOf(megabytes: 80), (_, forward) => forward()));
 
         await AssertHasAsync(largest);
-
-        BackupKey ListOf(int megabytes) =>
-            KeyOf("lists", "list", Enumerable.Range(0, megabytes).Select(number => $"{number}".PadRight(1_000_000)));
     }
 
     [Theory]
@@ -131,13 +142,16 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
     private BackupKey KeyOf(string type, string datatype, object value) =>
         new(0, type, _bucket, "k", datatype, JsonSerializer.SerializeToElement(value));
 
+    private BackupKey ListOf(int megabytes) =>
+        KeyOf("lists", "list", Enumerable.Range(0, megabytes).Select(number => $"{number}".PadRight(1_000_000)));
+
     private async Task<string> LoseEveryOtherAnswerAsync(string request, Func<Task<string>> forward)
     {
         var answer = await forward();
         return _requests % 2 == 0 ? answer : throw new IOException();
     }
 
-    private async Task ReplaceAsync(BackupKey key, HttpRelay.Intercept intercept, RetryTimes? times = null)
+    private async Task ReplaceAsync(BackupKey key, HttpRelay.Intercept intercept)
     {
         _requests = 0;
         using var relay = new HttpRelay(Node, (request, forward) =>
@@ -146,7 +160,7 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
             return intercept(request, forward);
         });
         using var client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url] });
-        using var writer = new KeyWriter(client, times ?? Quick, _notices.Add);
+        using var writer = new KeyWriter(client, Quick, _notices.Add);
         await writer.ReplaceAsync(key, Cancel);
     }
 

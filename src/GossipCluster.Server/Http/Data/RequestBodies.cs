@@ -80,7 +80,7 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
         return refusal;
     }
 
-    /// <summary>Like <see cref="Reserve"/>, for a body that needs as much memory as one that is so much longer.</summary>
+    /// <summary>Like <see cref="Reserve"/>, but the bytes count only against the memory, and not against the limit of bodies.</summary>
     public Refusal? ReserveExtra(long more)
     {
         var extra = Interlocked.Add(ref _extraBytes, more);
@@ -93,7 +93,7 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
 /// <summary>The body of a request, or an error.</summary>
 internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int countedBytesMin) : IDisposable
 {
-    // An element or field takes as much memory as so many bytes of a body, while it is parsed, staged and joined.
+    // What an element or field counts for while it is parsed, staged and joined. MemoryRoom multiplies it like the bytes of a body.
     private const int BytesPerItem = 48;
 
     // Beyond this size, a replacement takes twice the memory of other bodies: its proposal is copied too, and no buffer is reused.
