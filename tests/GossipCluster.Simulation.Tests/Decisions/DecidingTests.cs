@@ -28,9 +28,6 @@ public sealed class DecidingTests
     public void Decisions_and_sales_go_on_beside_one_bad_node() =>
         Seeds.Run(countDefault: 50, [OneBadNodeRun.Decides, OneBadNodeRun.Sells], (seed, trace) => new OneBadNodeRun(seed, trace));
 
-    [Fact]
-    public void A_primary_with_a_vacant_place_syncs_at_once_if_the_majority_needs_it() => new OneBadNodeRun(seed: 7_003_316).Run();
-
     [Theory]
     [MemberData(nameof(Mutants))]
     public void Clients_notice_a_broken_rule(DecidingMutant mutant) =>

@@ -45,6 +45,20 @@ public sealed class FoundingTests
     }
 
     [Fact]
+    public void A_new_n_val_takes_removes_without_a_context_although_a_member_is_dead()
+    {
+        var s = StoryWith(n: 5);
+        s.Member(5).Crash("is killed");
+        s.Wait(.1);
+        CreateTypes(s.World.Nodes);
+        s.Wait(.5);
+
+        s.Run(s.A, "SET plain", Deciding.Never);
+
+        Assert.Equal("1", s.Run(s.A, "DEL", Deciding.Never).Text);
+    }
+
+    [Fact]
     public void A_primary_that_was_dead_at_the_founding_gets_its_place_when_it_returns()
     {
         var s = StoryWith(n: 5);

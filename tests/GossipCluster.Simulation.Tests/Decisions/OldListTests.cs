@@ -76,14 +76,28 @@ public sealed class OldListTests
     [Fact]
     public void If_no_primary_is_in_the_old_list_the_copies_ignore_the_repair_budget()
     {
-        var s = new Story(change: plan => Story.SixMembers(plan) with { PaceMax = 1000, Replication = new() { PartBytesMax = 1000 } });
-        for (var key = 0; key < 200; key++) s.Await(new Call(s.World, $"key{key}", "INCR", Deciding.Never).SendTo(s.A));
-        s.Run(s.A, "INCR");
+        var s = WithSlowRepair();
 
         s.Prefer([s.Member(3), s.Member(4), s.Member(5)], s.World.Nodes);
         s.Wait(1);
 
         Assert.Equal("2", s.Run(s.Member(3), "INCR").Text);
+    }
+
+    [Fact]
+    public void The_copy_of_a_primary_with_a_vacant_place_ignores_the_repair_budget_if_the_majority_needs_it()
+    {
+        var s = WithSlowRepair();
+        var late = s.Member(3);
+        s.C.Crash("is killed");
+        s.CutOff(late);
+        s.Prefer([s.A, s.B, late], s.World.Nodes.Except([late]));
+        s.Wait(2);
+
+        s.CutOff(null);
+        s.Prefer([s.A, s.C, late], s.World.Nodes);
+
+        Assert.Equal("2", s.Run(s.A, "INCR").Text);
     }
 
     [Fact]
@@ -153,6 +167,15 @@ public sealed class OldListTests
         s.Wait(3);
 
         Assert.Equal("mine", s.Run(s.A, "GET").Text);
+    }
+
+    /// <summary>The count is 1, and a copy within the repair budget takes many seconds.</summary>
+    private static Story WithSlowRepair()
+    {
+        var s = new Story(change: plan => Story.SixMembers(plan) with { PaceMax = 1000, Replication = new() { PartBytesMax = 1000 } });
+        for (var key = 0; key < 200; key++) s.Await(new Call(s.World, $"key{key}", "INCR", Deciding.Never).SendTo(s.A));
+        s.Run(s.A, "INCR");
+        return s;
     }
 
     private static void AssertServedWithinASecond(Story s, SimNode node, int count)

@@ -95,9 +95,6 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Advance(World.Delay(500));
         node.Start();
         _faultAt = World.Now;
-
-        // Failure detectors notice a change only between requests.
-        World.Advance(World.Delay(50));
         CheckServed();
     }
 
@@ -124,7 +121,7 @@ internal sealed class OneBadNodeRun : ISeededRun
         _story.Split(_side);
         AddRing(Changed(Ring));
         ShowRing(_side);
-        CheckKept(Decides, TryDecide, World.Now + Bound);
+        Probe.CheckAll(World, Bound, new Probe(Decides, BeginDecision));
 
         _side = null;
         World.Net.HealAll();
@@ -202,24 +199,17 @@ internal sealed class OneBadNodeRun : ISeededRun
         World.Advance(TimeSpan.FromMilliseconds(50));
     }
 
-    private void CheckServed()
+    private void CheckServed() => Probe.CheckAll(World, Bound, new Probe(Decides, BeginDecision), new Probe(Sells, BeginSale));
+
+    private Func<bool?> BeginDecision()
     {
-        var endsAt = World.Now + Bound;
-        CheckKept(Decides, TryDecide, endsAt);
-        CheckKept(Sells, TrySell, endsAt);
+        var call = new Call(World, "key", "INCR", Deciding.Always).SendTo(Pick(HealthyMembersAtHome));
+        return () => call.Reply is null ? null : Count(call);
     }
 
-    private void CheckKept(Promise promise, Func<bool> succeeds, TimeSpan endsAt)
+    /// <summary>Returns true if the increment was answered.</summary>
+    private bool Count(Call call)
     {
-        var bound = endsAt - World.Now;
-        World.Trace($"a request must succeed within {bound}");
-        while (World.Now < endsAt && !succeeds()) _story.Wait(.05);
-        World.Checks.That(promise, World.Now < endsAt, $"no request succeeds within {bound}");
-    }
-
-    private bool TryDecide()
-    {
-        var call = _story.Run(Pick(HealthyMembersAtHome), "INCR", Deciding.Always);
         if (!call.IsAnswered)
         {
             if (!call.IsRefused) _uncertainIncrements++;
@@ -232,12 +222,10 @@ internal sealed class OneBadNodeRun : ISeededRun
         return true;
     }
 
-    private bool TrySell()
+    private Func<bool?> BeginSale()
     {
-        var node = Pick(HealthyMembers);
-        var sale = World.Write(node, Limit, DataType.Limit, new Operation.ChangeLimit(-1, Stock), id: World.NewWriteId());
-        World.AdvanceUntil(() => sale.Reply is not null);
-        return sale.IsAcknowledged;
+        var sale = World.Write(Pick(HealthyMembers), Limit, DataType.Limit, new Operation.ChangeLimit(-1, Stock), id: World.NewWriteId());
+        return () => sale.Reply is null ? null : sale.IsAcknowledged;
     }
 
     private T Pick<T>(IReadOnlyList<T> from) => from[_random.Next(from.Count)];

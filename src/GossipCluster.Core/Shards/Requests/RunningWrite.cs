@@ -133,7 +133,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
             return;
         }
 
-        if (!hasPast && (_lagging ??= new(Shard, Hosted, Key, Parts.CatchUpOffers)).TryAdd(peer, stamp.Clock)) return;
+        if (!hasPast && (_lagging ??= new(Shard, Hosted, Key, Parts.CatchUpOffers)).TryAdd(peer, stamp)) return;
         Parts.Latency.Record(Shard.Now - StartedAt);
         Advance(WriteInput.Acked(peer, counts, isContested));
     }

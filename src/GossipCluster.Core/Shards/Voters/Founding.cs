@@ -22,7 +22,7 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     /// <summary>True while this replica has no list, and the members may not choose one.</summary>
     public bool AwaitsFounders => HasFounders && HasNoList && Chosen is not { IsLeftToMembers: true };
 
-    /// <summary>True if this replica is in the first list of a new n_val. Its fellows are then new too, and all wait for a sync.</summary>
+    /// <summary>True if this replica is in the first list of a new n_val.</summary>
     public bool HasFirstPlace => HasFounders && CommonListOf(replica) is { Number: 1 } list && replica.HasPlaceIn(list);
 
     /// <summary>True if the founders will soon choose a list for this replica.</summary>

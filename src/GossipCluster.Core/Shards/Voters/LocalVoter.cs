@@ -45,6 +45,9 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     public bool AwaitsFounders => founding.AwaitsFounders;
 
+    /// <summary>True for a first voter of a new n_val until it has synced. No earlier voters hand anything over to it.</summary>
+    public bool AwaitsFirstSync => !_hosted.Protocol.Role.HasSynced && _hosted.Protocol.IsPrimary && founding.HasFirstPlace;
+
     public bool IsBusy => _recovery.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
 
     public VoterStanding StandingIn(string subject)
@@ -99,6 +102,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
         replica.UpdateDisk();
         founding.Adopt();
+        if (AwaitsFirstSync) SyncAsFirstVoter();
         if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
         foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
     }
@@ -151,13 +155,20 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         Continue();
     }
 
+    /// <summary>The members that can be reached stand for the handover. They have little, so it does not wait for the budget.</summary>
+    private void SyncAsFirstVoter()
+    {
+        if (_plainWrites.TryCompleteInRing()) _hosted.Protocol.Role.NoteHandover();
+        else _plainWrites.HastenCopy();
+    }
+
     private VoterStanding StandingInList(VoterList list)
     {
         if (!_recovery.TryComplete()) return VoterStanding.CatchingUp;
         if (_plainWrites.TryComplete()) return VoterStanding.Votes;
 
         var fellows = list.Voters.Count(voter => voter.Name != _shard.Self && replica.MayVote(voter));
-        if (fellows < list.Majority || founding.HasFirstPlace) _plainWrites.HastenCopy();
+        if (fellows < list.Majority) _plainWrites.HastenCopy();
         return VoterStanding.CatchingUp;
     }
 

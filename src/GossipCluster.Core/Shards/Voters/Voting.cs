@@ -112,7 +112,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     private void Synced(HostedReplica hosted)
     {
         if (!hosted.Protocol.IsPrimary || !_voters.TryGetValue(hosted, out var voter)) return;
-        if (voter.Replica.Subjects.Any(voter.Replica.LacksPlace)) Review(hosted);
+        if (voter.AwaitsFirstSync || voter.Replica.Subjects.Any(voter.Replica.LacksPlace)) Review(hosted);
     }
 
     private void Review(HostedReplica hosted)
