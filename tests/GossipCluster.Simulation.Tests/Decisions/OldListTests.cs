@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 
@@ -172,7 +173,11 @@ public sealed class OldListTests
     /// <summary>The count is 1, and a copy within the repair budget takes many seconds.</summary>
     private static Story WithSlowRepair()
     {
-        var s = new Story(change: plan => Story.SixMembers(plan) with { PaceMax = 1000, Replication = new() { PartBytesMax = 1000 } });
+        var repair = new RepairOptions { BytesPerSecondMax = 1000, BytesPerSecondMin = 1000 };
+        var s = new Story(change: plan => Story.SixMembers(plan) with
+        {
+            Shard = plan.Shard with { Repair = repair, Replication = new() { PartBytesMax = 1000 } },
+        });
         for (var key = 0; key < 200; key++) s.Await(new Call(s.World, $"key{key}", "INCR", Deciding.Never).SendTo(s.A));
         s.Run(s.A, "INCR");
         return s;

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Regions;
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Lets a future voter adopt the records of the old ones, and fetches the changes on which they rest.</summary>
-internal sealed class Handovers(VoterReplica replica)
+internal sealed class Handovers(VoterReplica replica, PlainWrites plainWrites)
 {
     // A pull ignores the repair budget. So a new primary pulls a whole partition only if no majority forms without it.
     private static readonly TimeSpan FirstPullAfter = TimeSpan.FromMilliseconds(300);
@@ -26,6 +26,7 @@ internal sealed class Handovers(VoterReplica replica)
         if (replica.TryAdopt(handover))
         {
             protocol.Role.NoteHandover();
+            plainWrites.NoteData();
             return true;
         }
 
@@ -45,8 +46,10 @@ internal sealed class Handovers(VoterReplica replica)
         _lackedSince.Add(call, Now);
     }
 
+    /// <summary>A replica takes one full transfer at a time, and that may come from another node than the proposer.</summary>
     private void Pull(NodeName from)
     {
+        plainWrites.HastenCopy();
         if (RegionQuorums.MayPull(replica.Hosted, replica.Shard.View, from)) replica.Hosted.Pull(from);
     }
 }

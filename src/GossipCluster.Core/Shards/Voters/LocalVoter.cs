@@ -36,7 +36,6 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     private readonly HostedReplica _hosted = replica.Hosted;
     private readonly VoterRecovery _recovery = new(replica);
     private readonly PlainWrites _plainWrites = new(replica);
-    private readonly Handovers _handovers = new(replica);
     private readonly Dictionary<string, SuccessionSchedule> _schedules = new(StringComparer.Ordinal);
     private TimeSpan _ringSeenAt = replica.Shard.Now;
     private TimeSpan _compareAt;
@@ -49,6 +48,8 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     public bool AwaitsFirstSync => !_hosted.Protocol.Role.HasSynced && _hosted.Protocol.IsPrimary && founding.HasFirstPlace;
 
     public bool IsBusy => _recovery.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
+
+    private Handovers Handovers => field ??= new Handovers(replica, _plainWrites);
 
     public VoterStanding StandingIn(string subject)
     {
@@ -129,9 +130,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         if (request.Call != 0) foreach (var schedule in _schedules.Values) schedule.NoteRequest(from);
         Continue();
 
-        var hasHandover = request.Handover is { } handover && _handovers.TryTake(from, request.Call, handover);
-        if (hasHandover) _plainWrites.NoteData();
-
+        var hasHandover = request.Handover is { } handover && Handovers.TryTake(from, request.Call, handover);
         var owed = _recovery.Owed;
         _hosted.Protocol.Commit.WhenDurable(() =>
         {
