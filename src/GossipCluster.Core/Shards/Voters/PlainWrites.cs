@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Regions;
+using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Voters;
 
@@ -23,7 +24,11 @@ internal sealed class PlainWrites(VoterReplica replica)
     private ulong? _filledDisk;
 
     /// <summary>True if a sync has little to send, so that it need not wait for the schedule and the repair budget.</summary>
-    private bool HasMostData => replica.Hosted.Protocol.Role.HasSynced || _filledDisk == replica.State.Disk;
+    private bool HasMostData => Role.HasSynced || _filledDisk == replica.State.Disk;
+
+    private IEnumerable<NodeName> Missing => Role.OtherMembers.Where(node => replica.Shard.Reaches(node) && !Role.HasSyncedInRing(node));
+
+    private ReplicaRole Role => replica.Hosted.Protocol.Role;
 
     /// <summary>The replica has synced.</summary>
     public void NoteData()
@@ -40,31 +45,25 @@ internal sealed class PlainWrites(VoterReplica replica)
     /// <summary>Returns true if the replica has them. Otherwise hastens the syncs that are missing.</summary>
     public bool TryComplete()
     {
-        _isComplete = _isComplete || replica.Hosted.Protocol.Role.IsUpToDate || TryCompleteInRing();
+        _isComplete = _isComplete || Role.IsUpToDate || TryCompleteInRing();
         return replica.Rules.HasPlainWrites(_isComplete);
     }
 
     /// <summary>For the leader of an old list. The new primaries cannot vouch for earlier rings, so it must have synced itself.</summary>
     public bool TryCompleteInRing()
     {
-        var role = replica.Hosted.Protocol.Role;
-        var unsynced = role.OtherMembers.Where(node => !role.HasSyncedInRing(node)).ToList();
-        var missing = unsynced.FindAll(replica.Shard.Reaches);
-        var hasEnough = missing.Count == 0 || unsynced.Count <= replica.Hosted.Address.N / 2 || replica.Shard.Now >= _patientUntil;
-        if (replica.Rules.HasPlainWrites(hasEnough)) return true;
+        if (replica.Rules.HasPlainWrites(replica.HasSyncedEnough || replica.Shard.Now >= _patientUntil)) return true;
         if (!HasMostData) return false;
 
         _patientUntil ??= replica.Shard.Now + Patience;
-        Pull(missing);
+        Pull(Missing);
         return false;
     }
 
     /// <summary>No round can be won before this replica has its copy, so the copy ignores the repair budget.</summary>
     public void HastenCopy()
     {
-        var role = replica.Hosted.Protocol.Role;
-        var sources = role.OtherMembers.Where(node => replica.Shard.Reaches(node) && !role.HasSyncedInRing(node));
-        if (!HasMostData) Pull(sources.Where(node => RegionQuorums.MayPull(replica.Hosted, replica.Shard.View, node)));
+        if (!HasMostData) Pull(Missing.Where(node => RegionQuorums.MayPull(replica.Hosted, replica.Shard.View, node)));
     }
 
     private void Pull(IEnumerable<NodeName> nodes)

@@ -113,7 +113,8 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
     /// <summary>Old voters go first, because they have the data. A node with a slow disk goes last.</summary>
     private TimeSpan Delay()
     {
-        var inOrder = Wish.Where(_shard.Reaches).OrderBy(node => !MayVote(node)).ToList();
+        var able = Wish.Where(node => _shard.Reaches(node) && replica.ReadinessOf(node) is not { MayLead: false });
+        var inOrder = able.OrderBy(node => !MayVote(node)).ToList();
         var place = replica.Hosted.HasSlowDisk ? Wish.Length : inOrder.IndexOf(_shard.Self);
         if (Group.Promise is not { } promise || promise == _ended || !_shard.Reaches(promise.Proposer.Node)) return Turn * place;
 

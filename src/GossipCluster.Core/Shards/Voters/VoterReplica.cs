@@ -54,8 +54,18 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     /// <summary>A replica with a full disk counts as filled, because it gets no more data.</summary>
     public Readiness OwnReadiness => new(IsFilled || !shard.DiskTakesWrites, MayLead: shard.DiskTakesWrites && !hosted.HasSlowDisk);
 
-    private bool IsFilled => hosted.Protocol.Role is var role
-        && (role.HasSynced || (role.IsPrimary && role.OtherMembers.Where(shard.Reaches).All(role.HasSyncedInRing)));
+    /// <summary>True if the replica has synced in this ring with all reachable members, or with all but a minority of n_val.</summary>
+    public bool HasSyncedEnough
+    {
+        get
+        {
+            var role = hosted.Protocol.Role;
+            var unsynced = role.OtherMembers.Where(node => !role.HasSyncedInRing(node)).ToList();
+            return unsynced.Count <= hosted.Address.N / 2 || !unsynced.Exists(shard.Reaches);
+        }
+    }
+
+    private bool IsFilled => hosted.Protocol.Role.HasSynced || (hosted.Protocol.IsPrimary && HasSyncedEnough);
 
     /// <summary>The nodes that should vote on a subject: all primaries for limits, otherwise the primaries in its home.</summary>
     public NodeName[] WishOf(string subject)
