@@ -21,7 +21,10 @@ internal sealed class SnapshotRenewal(long slackBytes)
     private long _unfreedBytes;
 
     /// <summary>Takes the size of a shard's data, and begins or ends a round.</summary>
-    public void Measure(StorageProtocol.ShardMeasured measured, SnapshotCatalogue catalogue)
+    /// <param name="measured">The size.</param>
+    /// <param name="catalogue">The complete snapshots.</param>
+    /// <param name="lastSet">The newest snapshot, complete or not. One that is under way may still hold the deleted data.</param>
+    public void Measure(StorageProtocol.ShardMeasured measured, SnapshotCatalogue catalogue, long lastSet)
     {
         _heldBytes[measured.Shard] = measured.HeldBytes;
         if (_heldBytes.Count < measured.ShardCount) return;
@@ -35,7 +38,7 @@ internal sealed class SnapshotRenewal(long slackBytes)
 
         var surplus = Surplus(catalogue, held);
         _unfreedBytes = Math.Min(_unfreedBytes, surplus);
-        if (surplus > _unfreedBytes + slackBytes) (_lastOldSet, _roundHeldBytesMax) = (catalogue.LastSet, held);
+        if (surplus > _unfreedBytes + slackBytes) (_lastOldSet, _roundHeldBytesMax) = (lastSet, held);
     }
 
     /// <summary>The replicas that still need a new snapshot in this round, the largest first.</summary>

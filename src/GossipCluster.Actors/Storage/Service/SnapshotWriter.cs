@@ -52,7 +52,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     }
 
     /// <summary>A shard has reported the size of its data.</summary>
-    public void Measure(StorageProtocol.ShardMeasured measured) => _renewal.Measure(measured, _catalogue);
+    public void Measure(StorageProtocol.ShardMeasured measured) => _renewal.Measure(measured, _catalogue, _lastSet);
 
     /// <summary>A shard started. It provides the snapshots of its replicas.</summary>
     public void Register(int shard, int shardCount, IActorRef owner)

@@ -39,9 +39,18 @@ public sealed class SnapshotRenewalTests
         Assert.NotEmpty(DueAfter(new(0, 1, HeldBytes: 0), Catalogue((2, 400))));
     }
 
+    [Fact]
+    public void A_snapshot_that_began_before_the_round_is_written_again()
+    {
+        _renewal.Measure(new(0, 1, HeldBytes: 10), Catalogue((1, 1000)), lastSet: 2);
+
+        Assert.NotEmpty(DueAfter(new(0, 1, HeldBytes: 10), Catalogue((2, 1000))));
+        Assert.Empty(DueAfter(new(0, 1, HeldBytes: 10), Catalogue((3, 10))));
+    }
+
     private IEnumerable<int> DueAfter(StorageProtocol.ShardMeasured measured, SnapshotCatalogue catalogue)
     {
-        _renewal.Measure(measured, catalogue);
+        _renewal.Measure(measured, catalogue, catalogue.LastSet);
         return _renewal.Due(catalogue).Select(replica => replica.Partition);
     }
 
