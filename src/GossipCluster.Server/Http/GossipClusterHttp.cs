@@ -98,6 +98,7 @@ internal static class GossipClusterHttp
     public static void MapGossipClusterHttp(this WebApplication app)
     {
         var (services, options) = (app.Services, app.Services.GetRequiredService<HttpOptions>());
+        app.UseMiddleware<OversizedBodyMiddleware>();
         if (!options.CorsOrigins.IsEmpty) app.UseCors();
         app.UseMiddleware<OriginMiddleware>();
         app.UseMiddleware<PathMiddleware>();

@@ -93,7 +93,7 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
 /// <summary>The body of a request, or an error.</summary>
 internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int countedBytesMin) : IDisposable
 {
-    // What an element or field counts for while it is parsed, staged and joined. MemoryRoom multiplies it like the bytes of a body.
+    // An element or field needs as much memory as this many bytes of a body, while it is parsed, staged and joined.
     private const int BytesPerItem = 48;
 
     // Beyond this size, a replacement takes twice the memory of other bodies: its proposal is copied too, and no buffer is reused.

@@ -40,6 +40,29 @@ public sealed class HostileTests : IAsyncLifetime
         Assert.Equal(404, (await _node.GetAsync(path)).Status);
     }
 
+    [Theory]
+    [InlineData("/batch", 413)]
+    [InlineData("/no/such/path", 404)]
+    public async Task A_client_that_sends_far_too_much_gets_its_answer_and_learns_that_the_connection_closes(string path, int status)
+    {
+        var reply = await _node.SendAsync("POST", path, new byte[2 * MemoryNode.Options.BatchBodyBytesMax], "application/json");
+
+        Assert.Equal(status, reply.Status);
+        Assert.Equal("close", reply.Header("Connection"));
+    }
+
+    [Fact]
+    public async Task An_answer_to_too_many_chunks_says_that_the_connection_closes()
+    {
+        var chunk = $"180000\r\n{new string('x', 0x180000)}\r\n";
+        var head = $"POST {_node.PathOf("registers")} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
+
+        var answer = await _node.RawAsync($"{head}Transfer-Encoding: chunked\r\n\r\n{chunk}0\r\n\r\n");
+
+        Assert.StartsWith("HTTP/1.1 413 ", answer, StringComparison.Ordinal);
+        Assert.Contains("\r\nConnection: close\r\n", answer, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_body_at_the_limit_is_accepted()
     {
