@@ -159,6 +159,7 @@ internal sealed partial class SimNode
         }
 
         TraceVoters(record, "voters");
+        if (world.Plan.Deciding is not null) world.Voters.NoteDurable(record);
         if (record.Kind != RecordKind.Delta) return;
         var table = new ReplicaTable();
         Check.That(Delta.TryRead(record.Bytes, table, null, out var delta, out var error), error.ToString());

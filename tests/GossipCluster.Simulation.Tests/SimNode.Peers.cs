@@ -55,6 +55,7 @@ internal sealed partial class SimNode
     private void Judge(NodeName other, bool reachable)
     {
         if (reachable ? !_unreachable.Remove(other) : !_unreachable.Add(other)) return;
+        world.Voters.NoteAway(other);
         if (!reachable)
         {
             _suspected.Add(other);

@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
@@ -31,8 +32,11 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
 
     public bool IsRefused => Reply is WriteReply.Unavailable or WriteReply.Refused;
 
-    /// <summary>For a plain write: true if the majority that has acknowledged it are the voters.</summary>
+    /// <summary>For a plain write: true if the primaries of the latest ring have acknowledged it, and no others can decide.</summary>
     public bool IsOnVoters { get; private set; }
+
+    /// <summary>The primaries in the ring of the node that got the call.</summary>
+    public NodeName[] Primaries => PrimariesIn(View);
 
     /// <summary>The reply to the first command.</summary>
     public string[] Seen { get; private set; } = [];
@@ -69,6 +73,7 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
         Reply = reply;
         if (reply is WriteReply.Written { Replies: [var first, ..] }) (End, Seen) = (world.Now, [.. TextsOf(first)]);
         IsOnVoters = IsAnswered && View == world.Rings.Count - 1 && world.Plan.Regions == 1 && !Enumerable.Range(0, View).Any(CanDecide);
+        if (Decides && IsAnswered) NoteAbsentNodes();
         world.Trace($"{At.Name} answers {this}: {(IsAnswered ? Text : reply.ToString())}");
     }
 
@@ -77,8 +82,16 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
     /// <summary>True while most voters of an earlier ring have not learned of a later one.</summary>
     private bool CanDecide(int view)
     {
-        var voters = world.Rings[view].PreferenceList(0).Primaries(world.Plan.N).ToArray();
+        var voters = PrimariesIn(view);
         return voters.Count(voter => world.Node(voter).View <= view) > voters.Length / 2;
+    }
+
+    private NodeName[] PrimariesIn(int view) => world.Rings[view].PreferenceList(0).Primaries(world.Plan.N).ToArray();
+
+    private void NoteAbsentNodes()
+    {
+        var absent = world.Nodes.Where(node => world.Nodes.Any(other => other.IsAlive && other.Suspects(node.Name)));
+        foreach (var node in absent) world.Voters.NoteAway(node.Name);
     }
 
     private static IEnumerable<string> TextsOf(RedisReply reply) => reply switch

@@ -29,6 +29,45 @@ public sealed class SuccessionTests
         Assert.False(Stories[mutant](new Story(mutant, Story.SixMembers)));
     }
 
+    [Theory]
+    [InlineData(1, "plain")]
+    [InlineData(3, "")]
+    public void Voters_do_not_wait_for_dead_primaries_that_never_voted(int dead, string seen)
+    {
+        var s = new Story(change: Story.SixMembers);
+        var others = Others(s);
+        var write = WriteInRingWithoutList(s);
+        foreach (var node in others.Take(dead)) node.Crash("is killed");
+        s.Prefer([s.A, s.B, s.C], s.World.Nodes);
+        s.Wait(1);
+
+        var read = s.Run(s.A, "GET");
+
+        Assert.True(read.IsAnswered);
+        Assert.Equal(seen, read.Text);
+        Assert.Equal(seen.Length == 0, s.World.Voters.IsOutOfReach(write, read));
+
+        foreach (var node in others) node.Start();
+        s.Wait(15);
+        Assert.Equal("plain", s.Run(s.A, "GET").Text);
+    }
+
+    [Fact]
+    public void A_plain_write_that_the_voters_have_acknowledged_is_never_excused()
+    {
+        var s = new Story(change: Story.SixMembers);
+        var write = s.Run(s.A, "SET plain", Deciding.Never);
+        s.Split(s.A, s.B);
+        s.Split();
+        s.Prefer(Others(s), s.World.Nodes);
+        s.Wait(3);
+
+        var read = s.Run(s.A, "GET");
+
+        Assert.Equal("plain", read.Text);
+        Assert.False(s.World.Voters.IsOutOfReach(write, read));
+    }
+
     [Fact]
     public void A_partition_whose_primaries_stay_keeps_its_term_through_a_change_of_the_ring()
     {
@@ -327,13 +366,18 @@ public sealed class SuccessionTests
         return s.Run(s.A, "GET").Text == "mine";
     }
 
-    private static bool PlainWriteOfRingWithoutListIsSeen(Story s)
+    private static Call WriteInRingWithoutList(Story s)
     {
         var others = Others(s);
         s.World.Net.Hold(message => message.Content is VotersRequest);
         s.Prefer(others, s.World.Nodes);
         s.Wait(3);
-        s.Run(others[0], "SET plain", Deciding.Never);
+        return s.Run(others[0], "SET plain", Deciding.Never);
+    }
+
+    private static bool PlainWriteOfRingWithoutListIsSeen(Story s)
+    {
+        WriteInRingWithoutList(s);
 
         var slow = s.World.Net.Hold(message => message.Content is PeerMessage);
         s.Prefer([s.A, s.B, s.C], s.World.Nodes);

@@ -68,15 +68,19 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
         {
             var seeing = answered.FindAll(call => call.Seen.Contains(add.Value));
             var removes = calls.FindAll(call => Has(call, "SREM") && call.Value == add.Value);
-            var from = Earliest(seeing.Concat(add.IsOnVoters ? [add] : []).Select(call => call.End));
+            var seenFrom = Earliest(seeing.Select(call => call.End));
             var until = Earliest(removes.Select(call => call.Start));
             var gone = Earliest(removes.Intersect(seeing).Select(call => call.End));
 
-            if (answered.Except(seeing).FirstOrDefault(call => call.Start > from && call.End < until) is { } blind)
+            var mustSee = (Call call) => call.Start > seenFrom || MustSeeAcknowledged(world, add, call);
+            if (answered.Except(seeing).FirstOrDefault(call => call.End < until && mustSee(call)) is { } blind)
                 yield return $"{blind} does not see {add.Value}";
             if (removes.Intersect(seeing).Skip(1).Any() || seeing.Exists(call => call.Start > gone)) yield return $"{add.Value} returns";
         }
     }
+
+    private static bool MustSeeAcknowledged(Simulation world, Call write, Call decision) =>
+        write.IsOnVoters && decision.Start > write.End && !world.Checks.Excuses(Kept, world.Voters.IsOutOfReach(write, decision));
 
     private static IEnumerable<string> OfQueue(Simulation world, List<Call> calls)
     {
