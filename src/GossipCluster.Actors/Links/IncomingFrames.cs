@@ -11,14 +11,14 @@ internal sealed class IncomingFrames(
 {
     private static TimeSpan Now => NodeClock.Now;
 
-    /// <summary>Reads a frame and releases it. Returns true if a link has accepted it, and so may have something to send.</summary>
-    public bool Receive(PooledBytes frame, bool usesRemote)
+    /// <summary>Reads a frame and releases it. Returns the link that has accepted it, and so may have something to send.</summary>
+    public PeerLink? Receive(PooledBytes frame, bool usesRemote)
     {
         var expanded = FrameCompression.Expand(frame.Memory.Span);
-        var isAccepted = TakeApart(expanded ?? frame, usesRemote);
+        var link = TakeApart(expanded ?? frame, usesRemote);
         expanded?.Release();
         frame.Release();
-        return isAccepted;
+        return link;
     }
 
     private static ClusterOrigin? OriginIn(ReadOnlyMemory<byte> messages) =>
@@ -26,7 +26,7 @@ internal sealed class IncomingFrames(
             ? ClusterOrigin.FromBytes(body.Span)
             : null;
 
-    private bool TakeApart(PooledBytes frame, bool usesRemote)
+    private PeerLink? TakeApart(PooledBytes frame, bool usesRemote)
     {
         var reader = new WireReader(frame.Memory.Span);
         var head = FrameHead.Read(ref reader);
@@ -34,17 +34,17 @@ internal sealed class IncomingFrames(
         {
             var reason = reader.Failed ? reader.Error.ToString() : $"it is for {head.To}";
             log.Debug("Ignored a frame that is not for this node: {Reason}", reason);
-            return false;
+            return null;
         }
 
         var messages = frame.Memory[reader.Position..];
-        if (Admit(head, messages) is not { } link || !link.Receive(head, Now)) return false;
+        if (Admit(head, messages) is not { } link || !link.Receive(head, Now)) return null;
         link.UsesRemote = usesRemote;
         if (!link.IsReachable && head.AckedIncarnation == incarnation) ReadClock(head, messages);
         links.Judge(link);
 
         // Messages for an earlier incarnation of this node must not be carried out by this one: some may be carried out only once.
-        if (head.AckedIncarnation != incarnation) return true;
+        if (head.AckedIncarnation != incarnation) return link;
         while (!messages.IsEmpty && MessageRun.TryNext(ref messages, out var kind, out var body))
         {
             if (kind == (byte)MessageKind.Clock) state.Clock.Receive(head, body.Span, Now);
@@ -53,7 +53,7 @@ internal sealed class IncomingFrames(
         }
 
         delivery.EndFrame(head, frame);
-        return true;
+        return link;
     }
 
     /// <summary>The link to the sender; null if this node does not read its frames.</summary>

@@ -32,7 +32,9 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private readonly RemoteConnections _remote;
     private readonly IncomingFrames _incoming;
     private readonly OutgoingFrames _outgoing;
-    private bool _flushing;
+
+    // The links that may have something to send. A flush is on its way while there are any.
+    private readonly HashSet<PeerLink> _unflushed = [];
 
     public LinksActor(
         NodeName self, long incarnation, LinkOptions options, IFrameTransport? transport, RegionTraffic traffic, LinkState state)
@@ -114,8 +116,11 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private void Add(IFrameConnection connection)
     {
         _direct.Add(connection, Now);
-        foreach (var link in _links.At(connection.Address)) link.Greet();
-        FlushSoon();
+        foreach (var link in _links.At(connection.Address))
+        {
+            link.Greet();
+            FlushSoon(link);
+        }
     }
 
     private void Remove(IFrameConnection connection)
@@ -139,27 +144,25 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private void Enqueue(NodeName to, Lane lane, PooledBytes run)
     {
         var link = _links.To(to);
-        if (!link.IsReachable || !link.Enqueue(lane, run)) return;
-        FlushSoon();
+        if (link.IsReachable && link.Enqueue(lane, run)) FlushSoon(link);
     }
 
     private void ReceiveFrame(PooledBytes frame, bool usesRemote)
     {
-        if (_incoming.Receive(frame, usesRemote)) FlushSoon();
+        if (_incoming.Receive(frame, usesRemote) is { } link) FlushSoon(link);
     }
 
     /// <summary>Sends when the mailbox is worked off, so that messages leave together.</summary>
-    private void FlushSoon()
+    private void FlushSoon(PeerLink link)
     {
-        if (_flushing) return;
-        _flushing = true;
-        Self.Tell(Flush.Instance);
+        if (_unflushed.Count == 0) Self.Tell(Flush.Instance);
+        _unflushed.Add(link);
     }
 
     private void SendFrames()
     {
-        _flushing = false;
-        foreach (var link in _links.All) _outgoing.Send(link);
+        foreach (var link in _unflushed) _outgoing.Send(link);
+        _unflushed.Clear();
     }
 
     private void JudgeAll()
