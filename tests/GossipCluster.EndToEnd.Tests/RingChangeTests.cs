@@ -130,7 +130,10 @@ public sealed class RingChangeTests : ClusterTest
 
     private static void AssertNoErrors(Load load)
     {
-        Assert.True(!load.Failures.Any(), $"{load.Failures.Count()} of the requests failed, the first at {load.Failures.FirstOrDefault().Node}: {load.Failures.FirstOrDefault().Failure?.Message}");
+        var (node, at, failure) = load.Failures.FirstOrDefault();
+        Assert.True(
+            failure is null,
+            $"{load.Failures.Count()} requests failed, the first at {node} after {at}; {load.SlowPart:P1} were slow: {failure?.Message}");
         Assert.True(load.StaleReads == 0, $"{load.StaleReads} reads lacked acknowledged writes");
         Assert.True(load.StalePlainReads == 0, $"{load.StalePlainReads} reads without a token lacked acknowledged writes");
     }

@@ -8,7 +8,8 @@ namespace GossipCluster.Simulation.Tests;
 
 /// <summary>
 /// Nodes join, leave and change their weight while clients write and read. There are no faults except message delays, and sometimes one
-/// node is slow to store writes of others. So every read must include everything that was acknowledged before it started.
+/// node is slow to store writes of others. So no request may time out, and every read must include everything that was
+/// acknowledged before it started.
 /// </summary>
 internal sealed class RingChangeRun
 {
@@ -16,6 +17,8 @@ internal sealed class RingChangeRun
 
     private readonly Random _random;
     private readonly Simulation _world;
+
+    private readonly List<ClientRead> _reads = [];
 
     // The node that is slow to store writes of others.
     private SimNode _slow;
@@ -52,11 +55,15 @@ internal sealed class RingChangeRun
             }
 
             _world.Write(Pick(_world.Nodes), _world.KeyOf(DataType.Set), DataType.Set, Operation.AddToSet(Pick(["p", "q", "r", "s"])));
-            for (var read = 0; read < 3; read++) _world.Read(PickOften(_slow), _world.KeyOf(DataType.Set), new ReadQuorum(_world.Plan.N, _world.Plan.N - _world.Plan.W + 1, 0));
+            var quorum = new ReadQuorum(_world.Plan.N, _world.Plan.N - _world.Plan.W + 1, 0);
+            for (var read = 0; read < 3; read++) _reads.Add(_world.Read(PickOften(_slow), _world.KeyOf(DataType.Set), quorum));
             foreach (var node in _world.Nodes.Where(_ => _random.Next(3) == 0)) LookAfter(node);
             _world.Advance(_world.Delay(10));
         }
 
+        _world.Advance(TimeSpan.FromSeconds(1));
+        Check.That(!_world.Ops.Exists(op => op.Outcome is WriteOutcome.TimedOut), $"a write times out with seed {_world.Plan.Seed}");
+        Check.That(!_reads.Exists(read => read.Outcome is ReadOutcome.TimedOut), $"a read times out with seed {_world.Plan.Seed}");
         _world.End();
     }
 
