@@ -263,4 +263,7 @@ public enum Mutant
 
     /// <summary>Counters: a reset does not hide a fold that is made at the same time.</summary>
     ResetIgnoresFolds,
+
+    /// <summary>An inventory leaves out what fallbacks and former primaries hold.</summary>
+    FallbacksUnlisted,
 }

@@ -89,6 +89,8 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
     public override bool SyncsWith(NodeName peer) =>
         world.IsScheduled && !(world.Mutant == Mutant.PeerStarved && peer == world.Nodes[0].Name);
 
+    public override bool IsListed(bool holdsSomething) => base.IsListed(holdsSomething) && world.Mutant != Mutant.FallbacksUnlisted;
+
     public override DotSet Summarized(DotSet clock) => world.Mutant == Mutant.SummariesAlike ? DotSet.Empty : base.Summarized(clock);
 
     public override bool RepeatsOffers => world.Mutant != Mutant.HintsOfferedOnce;

@@ -70,7 +70,9 @@ internal sealed class PendingListing(int n, string type, string? bucket, int? pa
 {
     public bool IsAnswered { get; private set; }
 
-    public void Start(Shard shard, Outbox outbox) => shard.Parts.Listing.Begin(this, n, type, bucket, partition);
+    public ListingScope? Scope { get; init; }
+
+    public void Start(Shard shard, Outbox outbox) => shard.Parts.Listing.Begin(this, n, type, bucket, partition, Scope);
 
     public void Add(IReadOnlyList<string>? names) => parts.TryWrite(names);
 

@@ -128,17 +128,23 @@ public sealed class NodeStore : IStore
     }
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<IReadOnlyList<string>?> KeysAsync(string type, string bucket, CancellationToken cancel) => List(type, bucket, null, cancel);
+    public IAsyncEnumerable<IReadOnlyList<string>?> KeysAsync(string type, string bucket, CancellationToken cancel) =>
+        List(type, bucket, partition: null, walk: null, cancel);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(string type, string? bucket, int partition, CancellationToken cancel) =>
-        List(type, bucket, partition, cancel);
+        List(type, bucket, partition, walk: null, cancel);
+
+    /// <summary>The keys in one of several partitions that a request lists. Only the first listing asks all members.</summary>
+    public IAsyncEnumerable<IReadOnlyList<string>?> KeysInAsync(
+        string type, string bucket, int partition, PartitionWalk walk, CancellationToken cancel) =>
+        List(type, bucket, partition, walk, cancel);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<string>?> BucketsAsync(string type, CancellationToken cancel)
     {
         var buckets = new SortedSet<string>(StringComparer.Ordinal);
-        await foreach (var part in List(type, null, null, cancel))
+        await foreach (var part in List(type, bucket: null, partition: null, walk: null, cancel))
         {
             if (part is null) return null;
             buckets.UnionWith(part);
@@ -148,7 +154,8 @@ public sealed class NodeStore : IStore
     }
 
     private async IAsyncEnumerable<IReadOnlyList<string>?> List(
-        string type, string? bucket, int? partition, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
+        string type, string? bucket, int? partition, PartitionWalk? walk,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
     {
         var state = _shards.Current;
         if (Schema.Find(type) is not { } bucketType) yield break;
@@ -157,7 +164,7 @@ public sealed class NodeStore : IStore
         {
             // Unbounded, because the names of one bucket limit it. If the client is slow, the names wait here; each node sends 48 KiB at a time.
             var parts = Channel.CreateUnbounded<IReadOnlyList<string>?>(new UnboundedChannelOptions { SingleReader = true });
-            var listing = new PendingListing(bucketType.N, type, bucket, partition, parts.Writer);
+            var listing = new PendingListing(bucketType.N, type, bucket, partition, parts.Writer) { Scope = walk?.ScopeIn(shard) };
             shard.Tell(listing, ActorRefs.NoSender);
             if (_shards.HaveChanged(state)) listing.Abandon();
             await foreach (var part in parts.Reader.ReadAllAsync(cancel)) yield return part;

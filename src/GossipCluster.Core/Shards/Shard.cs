@@ -32,6 +32,7 @@ internal sealed class Shard
         Parts = new ShardParts(shard, journal, deciding ?? DecidingRules.Default, voters ?? VoterRules.Default);
         foreach (var part in shard.Parts) part.AddRoutes(Routes);
         Routes.On<OwnMessage>((at, own) => Routes.Deliver(at, own.Message));
+        Routes.On<ImpliedAnswer>((at, answer) => Routes.Deliver(at with { From = answer.From }, answer.Message));
     }
 
     public ShardParts Parts { get; }
@@ -200,8 +201,8 @@ internal sealed class Shard
     private void Receive(in Arrival arrival, object message)
     {
         var replica = arrival.Replica;
-        if (replica.Partition < Math.Max(1, _shard.View.Ring.PartitionCount) && _shard.Owns(replica)) Routes.Deliver(arrival, message);
-        else Malformed++;
+        if (replica.Partition >= Math.Max(1, _shard.View.Ring.PartitionCount) || !_shard.Owns(replica)) Malformed++;
+        else if (!Parts.Holdings.TryHandleWithoutReplica(arrival, message)) Routes.Deliver(arrival, message);
     }
 
     private void Review()

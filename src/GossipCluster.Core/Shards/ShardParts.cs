@@ -24,11 +24,14 @@ internal sealed class ShardParts
         // The relay reads a durable batch before its replica applies it.
         var relay = Add(new RegionRelay(shard));
         var pacing = Add(new RepairPacing(shard));
-        Replicas = Add(new HostedReplicas(shard, hintRoom, pacing));
+        var inquiries = Add(new Inquiries(shard));
+        Replicas = Add(new HostedReplicas(shard, hintRoom, pacing, inquiries));
+        Holdings = Add(new Holdings(shard, Replicas));
         Work = Add(new SlicedWork(shard, Replicas));
         var regionWaits = Add(new RegionWaits(shard));
 
-        Syncs = Add(new Syncs(shard, Replicas, pacing));
+        var sources = Add(new SyncSources(shard, Replicas, inquiries));
+        Syncs = Add(new Syncs(shard, Replicas, pacing, sources));
         Handoff = Add(new Handoff(shard, Replicas));
         Hints = Add(new Hints(shard, Replicas, hintRoom, Handoff));
         Draining = Add(new Draining(shard, Replicas, Handoff));
@@ -53,7 +56,7 @@ internal sealed class ShardParts
         Waits = Add(new ConvergenceWaits(shard, Replicas));
         Reads = Add(new Reads(shard, Replicas, Waits, pacing, Work));
         Add(new ReadAnswers(shard, Replicas, Work));
-        Listing = Add(new Listing(shard, Replicas, Work));
+        Listing = Add(new Listing(shard, Replicas, Work, inquiries));
 
         FeedSources = Add(new FeedSources(shard, Replicas, Work));
         Subscriptions = Add(new FeedSubscriptions(shard, Replicas));
@@ -79,6 +82,8 @@ internal sealed class ShardParts
     }
 
     public HostedReplicas Replicas { get; }
+
+    public Holdings Holdings { get; }
 
     public SlicedWork Work { get; }
 

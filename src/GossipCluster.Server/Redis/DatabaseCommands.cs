@@ -1,4 +1,5 @@
 using System.Globalization;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Core.Data.Redis.RedisReply;
@@ -29,9 +30,10 @@ internal static class DatabaseCommands
     {
         client.Require(Access.Read, client.Bucket);
         var (keyspace, found, partition) = (client.Server.Keyspace, new List<RedisReply>(), scan.Cursor);
+        var walk = new PartitionWalk();
         for (long seen = 0, bytes = 0; seen < scan.Count && partition < keyspace.PartitionCount; partition++)
         {
-            var keys = await keyspace.ListAsync(client.Bucket, (int)partition, client.Server.Stopping);
+            var keys = await keyspace.ListAsync(client.Bucket, (int)partition, walk, client.Server.Stopping);
             seen += keys.Count;
             keys.RemoveAll(key => scan.Match?.Matches(key.Span) == false);
             var existing = (Aggregate)await client.RunAsync(CommandPlan.Of<Status>(MultiKeyCommands.Each("TYPE", keys), types =>
@@ -64,9 +66,10 @@ internal static class DatabaseCommands
     {
         client.Require(Access.Read, bucket);
         var count = 0L;
+        var walk = new PartitionWalk();
         for (var partition = 0; partition < client.Server.Keyspace.PartitionCount; partition++)
         {
-            var keys = await client.Server.Keyspace.ListAsync(bucket, partition, client.Server.Stopping);
+            var keys = await client.Server.Keyspace.ListAsync(bucket, partition, walk, client.Server.Stopping);
             count += ((Whole)await client.RunAsync(MultiKeyCommands.Count(command, keys), bucket)).Value;
         }
 

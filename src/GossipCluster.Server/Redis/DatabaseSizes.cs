@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Settings;
 
@@ -64,9 +65,10 @@ internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimePro
     private async Task<DatabaseSize> CountAsync(string bucket)
     {
         var (count, sample) = (0L, new List<KeyCall>());
+        var walk = new PartitionWalk();
         for (var partition = 0; partition < keyspace.PartitionCount; partition++)
         {
-            var keys = await keyspace.ListAsync(bucket, partition, lifetime.ApplicationStopping);
+            var keys = await keyspace.ListAsync(bucket, partition, walk, lifetime.ApplicationStopping);
             sample.AddRange(MultiKeyCommands.Each("PTTL", keys.Shuffle().Take(SampleKeysMax - sample.Count)));
             count += keys.Count;
         }

@@ -83,11 +83,11 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
     }
 
     /// <summary>The keys in a partition. One that was just deleted may be among them.</summary>
-    public async Task<List<ReadOnlyMemory<byte>>> ListAsync(string bucket, int partition, CancellationToken cancel)
+    public async Task<List<ReadOnlyMemory<byte>>> ListAsync(string bucket, int partition, PartitionWalk walk, CancellationToken cancel)
     {
         var keys = new List<ReadOnlyMemory<byte>>();
         if (!Status.IsReady) throw Incomplete;
-        await foreach (var part in store.NamesInAsync(BucketType.Redis.Name, bucket, partition, cancel))
+        await foreach (var part in store.KeysInAsync(BucketType.Redis.Name, bucket, partition, walk, cancel))
         {
             keys.AddRange((part ?? throw Incomplete).Select(name => RedisText.FromStored(Encoding.UTF8.GetBytes(name))));
         }

@@ -81,6 +81,9 @@ public enum Capability : byte
 
     /// <summary>Votes on the removal of dead members, reads such removals, and joins again after its own.</summary>
     Removals = 24,
+
+    /// <summary>Says in one message of which partitions it holds something.</summary>
+    Inventories = 25,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -92,6 +95,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
+        "inventories",
     ];
 
     /// <summary>All capabilities of this version.</summary>

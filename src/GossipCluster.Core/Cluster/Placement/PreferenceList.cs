@@ -53,16 +53,34 @@ public sealed class PreferenceList
     internal static PreferenceList Of(ImmutableArray<RingMember> members, int partition)
     {
         var bids = new Rendezvous.Bid[members.Length];
-        for (var place = 0; place < bids.Length; place++)
-        {
-            var member = members[place];
-            bids[place] = new Rendezvous.Bid(Rendezvous.Cost(Rendezvous.Draw(member.Name, partition)), member.Weight, place);
-        }
+        for (var place = 0; place < bids.Length; place++) bids[place] = BidOf(members, place, partition);
 
         Array.Sort(bids, Rendezvous.Compare);
         var regions = bids.Select(bid => members[bid.Place]).GroupBy(member => member.Region, StringComparer.Ordinal);
         return new PreferenceList([.. regions.OrderBy(region => region.Key, StringComparer.Ordinal).Select(SpreadOverZones)]);
     }
+
+    /// <summary>True only if a member is no primary. For most members, a few bids show that.</summary>
+    /// <remarks>Better bids of its own zone come before it, and so does the best member of each zone with a better bid.</remarks>
+    internal static bool IsOutbid(ImmutableArray<RingMember> members, int place, int partition, int n)
+    {
+        var member = members[place];
+        var bid = BidOf(members, place, partition);
+        var betterInZone = 0;
+        var betterZones = new HashSet<string>(StringComparer.Ordinal);
+        for (var other = 0; other < members.Length; other++)
+        {
+            if (members[other].Region != member.Region || Rendezvous.Compare(BidOf(members, other, partition), bid) >= 0) continue;
+            if (members[other].Zone == member.Zone) betterInZone++;
+            betterZones.Add(members[other].Zone);
+            if (betterInZone >= n || betterZones.Count >= n) return true;
+        }
+
+        return false;
+    }
+
+    private static Rendezvous.Bid BidOf(ImmutableArray<RingMember> members, int place, int partition) =>
+        new(Rendezvous.Cost(Rendezvous.Draw(members[place].Name, partition)), members[place].Weight, place);
 
     // Taking the best member of each unused zone, and starting over when all zones are used, is the same as ordering by rank within the zone, then by bid.
     private static ImmutableArray<NodeName> SpreadOverZones(IEnumerable<RingMember> region)

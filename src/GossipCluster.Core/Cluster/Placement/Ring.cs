@@ -25,6 +25,9 @@ public sealed class Ring : IEquatable<Ring>
     /// <summary>The greatest number of members.</summary>
     public const int MembersMax = 1_024;
 
+    // Up to this size, a whole list costs hardly more than ruling a node out.
+    private const int SmallMembersMax = 16;
+
     private readonly PreferenceList?[] _lists;
 
     private Ring(ImmutableArray<RingMember> members, int partitionCount, long version)
@@ -96,6 +99,18 @@ public sealed class Ring : IEquatable<Ring>
         return Volatile.Read(ref _lists[partition])
             ?? Interlocked.CompareExchange(ref _lists[partition], Core.Cluster.Placement.PreferenceList.Of(Members, partition), null)
             ?? _lists[partition]!;
+    }
+
+    /// <summary>True if a node is a primary of a partition. In a large ring, most answers need no preference list.</summary>
+    public bool IsPrimary(NodeName node, int partition, int n)
+    {
+        if (Members.Length > SmallMembersMax && Volatile.Read(ref _lists[partition]) is null)
+        {
+            var place = IndexOf(node);
+            if (place < 0 || Core.Cluster.Placement.PreferenceList.IsOutbid(Members, place, partition, n)) return false;
+        }
+
+        return PreferenceList(partition).IsPrimary(node, n);
     }
 
     /// <summary>Makes the ring of the next version with this member, which is added or replaces the member of the same name.</summary>

@@ -32,6 +32,9 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>The memory that all keys take, see <see cref="BytesOf"/>.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>True once the table has had a limit.</summary>
+    public bool HasHadLimits { get; private set; }
+
     // Several directory entries may lead to the same table. Only the first counts.
     private IEnumerable<Bucket> Buckets => _directory.Where((bucket, index) => index < 1 << bucket.Depth);
 
@@ -55,6 +58,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
             (before, kept) = (kept, tree);
         }
 
+        if (before.IsEmpty && !tree.IsEmpty) HasHadLimits |= tree.Type == DataType.Limit;
         Count += (tree.IsEmpty ? 0 : 1) - (before.IsEmpty ? 0 : 1);
         Bytes += tree.IsEmpty || before.IsEmpty ? BytesOf(key, tree) - BytesOf(key, before) : tree.ByteCount - before.ByteCount;
         for (; bucket.Trees.Count > BucketKeysMax && bucket.Depth < DepthMax; bucket = BucketOf(hash)) Split(bucket, hash);

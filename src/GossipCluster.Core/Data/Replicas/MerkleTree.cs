@@ -42,7 +42,10 @@ public sealed class MerkleTree
     /// <summary>The number of leaves. With a million keys in a partition, the tree narrows a difference to a thousand keys.</summary>
     public const int LeafCount = FanOut * FanOut;
 
-    private readonly UInt128[] _leaves = new UInt128[LeafCount];
+    private static readonly UInt128[] NoLeaves = new UInt128[LeafCount];
+
+    // Empty replicas share their 16 KiB of leaves.
+    private UInt128[] _leaves = NoLeaves;
 
     /// <summary>The hash of the whole tree.</summary>
     public UInt128 Root => Node(0, 0);
@@ -64,6 +67,7 @@ public sealed class MerkleTree
     /// <param name="itemHash">The result of <see cref="ItemHash"/>.</param>
     public void Add(ulong keyHash, UInt128 itemHash)
     {
+        if (_leaves == NoLeaves) _leaves = new UInt128[LeafCount];
         ref var leaf = ref _leaves[LeafOf(keyHash)];
         leaf = unchecked(leaf + itemHash);
     }

@@ -78,6 +78,9 @@ public sealed class Replica
     /// <summary>The number of keys, including deleted ones with notes about writes that may be repeated.</summary>
     public int KeyCount => Durable.Keys.Count;
 
+    /// <summary>False if no durable key is a limit.</summary>
+    public bool MayHaveLimits => Durable.Keys.HasHadLimits;
+
     /// <summary>For tests: the keys that exist in the durable state. Do not change the replica while you enumerate them.</summary>
     public IEnumerable<Key> Keys => Durable.Keys.Select(entry => entry.Key).Where(Has);
 

@@ -11,6 +11,7 @@ internal sealed record CensusFinished : ShardEffect;
 /// Finds out when a primary has everything that any member had after this node started and the ring last changed. Until then, its disk
 /// may lack its own sales, and members with an older ring may still take stock (docs/design.md#0037).
 /// </summary>
+/// <remarks>After its first census, a primary without limits takes another one only if a part asks for it.</remarks>
 internal sealed class Census(ShardContext shard, HostedReplicas replicas) : ShardPart
 {
     private readonly Dictionary<HostedReplica, Progress> _progress = [];
@@ -22,7 +23,7 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
     public override void AddRoutes(Routes routes)
     {
         routes.On<PeerMessage.StampReply>((at, reply) => Received(replicas[at.Replica], at.From, reply));
-        routes.On<ReplicaEffect.Synced>((at, _) => RingOf(replicas[at.Replica]));
+        routes.On<ReplicaEffect.Synced>((at, _) => ContinueIfDue(replicas[at.Replica]));
     }
 
     /// <summary>True if a census has ended since the replica became a primary in this process, in whichever ring.</summary>
@@ -36,13 +37,12 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
 
     public override void ViewChanged(ShardView before) => _everFinished.RemoveWhere(hosted => !hosted.Protocol.IsPrimary);
 
-    /// <summary>Continues the census of all replicas that can vote or hold limits.</summary>
     public override void Review()
     {
-        foreach (var hosted in replicas.All) RingOf(hosted);
+        foreach (var hosted in replicas.All) ContinueIfDue(hosted);
     }
 
-    /// <summary>Continues the census of a replica. Returns the version of the ring if it has finished; otherwise null.</summary>
+    /// <summary>Begins or continues the census of a replica. Returns the version of the ring if it has finished; otherwise null.</summary>
     public long? RingOf(HostedReplica hosted)
     {
         var protocol = hosted.Protocol;
@@ -58,6 +58,13 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
 
         Continue(hosted, progress);
         return shard.Rules.MayUseRights(progress.Round is null) ? ring : null;
+    }
+
+    /// <summary>Rights must not wait for a sale, because a member may be away by then. Older nodes vote only after a census.</summary>
+    private void ContinueIfDue(HostedReplica hosted)
+    {
+        var hasBegun = _progress.GetValueOrDefault(hosted)?.Ring == shard.View.Ring.Version;
+        if (hasBegun || !HasEverFinished(hosted) || hosted.Replica.MayHaveLimits || shard.LacksSuccessions) RingOf(hosted);
     }
 
     private void Received(HostedReplica hosted, NodeName from, PeerMessage.StampReply reply)
@@ -90,7 +97,7 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
     }
 
     private CensusRound NewRound(HostedReplica hosted) =>
-        new(shard, (node, call) => shard.Effects.Send(node, hosted.Address, new PeerMessage.StampRequest(call)));
+        new(shard, (node, call) => hosted.AskMember(node, new PeerMessage.StampRequest(call)));
 
     private sealed record Progress(long Ring)
     {

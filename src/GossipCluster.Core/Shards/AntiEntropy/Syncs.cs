@@ -6,7 +6,7 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.AntiEntropy;
 
 /// <summary>The shard's side of pairwise sync: reports to the <see cref="SyncSchedule"/>, and runs the syncs that it orders.</summary>
-internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairPacing pacing) : ShardPart
+internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairPacing pacing, SyncSources sources) : ShardPart
 {
     // How long a peer that failed during a full transfer may take to come back and resume it.
     private static readonly TimeSpan TransferKeptFor = TimeSpan.FromMinutes(10);
@@ -93,13 +93,9 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
         }
     }
 
-    /// <summary>None of the three implies another, and syncs with the other primaries alone may never bring the missing one.</summary>
-    private static bool IsNew(HostedReplica hosted) =>
-        hosted.Protocol.Role is not { HasSynced: true, IsUpToDate: true, IsRingConfirmed: true };
-
-    /// <summary>A primary that is still new asks every member, because nodes that are no longer primaries may hold its data.</summary>
-    private static IReadOnlyList<NodeName> PeersOf(HostedReplica hosted) =>
-        IsNew(hosted) ? hosted.Protocol.Role.OtherMembers : hosted.Protocol.Watermarks.OtherPrimaries;
+    /// <summary>A primary that is still new also asks nodes that are no primaries, because they may hold its data.</summary>
+    private IEnumerable<NodeName> PeersOf(HostedReplica hosted) =>
+        hosted.Protocol.Role.IsNew ? sources.Of(hosted) : hosted.Protocol.Watermarks.OtherPrimaries;
 
     private void ReportChange() => shard.Effects.Report(new SyncsChanged(shard.Index));
 
@@ -116,7 +112,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
         return new ReplicaSurvey(hosted.Address, role.Watermarks.RingVersion, hosted.Replica.Clock, [.. peers])
         {
             HasSynced = role.HasSynced,
-            IsNew = IsNew(hosted),
+            IsNew = role.IsNew,
             WasAlone = role.WasAlone,
             IsGateway = hosted.Candidates.FirstReachablePrimary == shard.Self,
         };
@@ -187,7 +183,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
     private void Complete(HostedReplica hosted, NodeName node)
     {
         End(hosted, node, isComplete: true);
-        if (!hosted.Protocol.IsPrimary || !IsNew(hosted) || hosted.Protocol.Transfers.Source is not null) return;
+        if (hosted.Protocol.Role is not { IsPrimary: true, IsNew: true } || hosted.Protocol.Transfers.Source is not null) return;
 
         var postponed = PeersOf(hosted).Select(peer => Of(hosted, peer)).Where(peer => peer.IsPostponed).ToList();
         foreach (var peer in postponed)

@@ -26,13 +26,13 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     {
         routes.On<BallotsRequest>((at, request) => Answer(at.From, replicas[at.Replica], request));
         routes.On<BallotsReply>((at, reply) => Received(at.From, replicas[at.Replica], reply));
-        routes.On<PeerMessage.StampReply>((at, _) => Continue(replicas[at.Replica]));
-        routes.On<ReplicaEffect.Synced>((at, _) => Continue(replicas[at.Replica]));
+        routes.On<PeerMessage.StampReply>((at, _) => ContinueIfWanted(replicas[at.Replica]));
+        routes.On<ReplicaEffect.Synced>((at, _) => ContinueIfWanted(replicas[at.Replica]));
     }
 
     public override void Review()
     {
-        foreach (var hosted in replicas.All) Continue(hosted);
+        foreach (var hosted in replicas.All) ContinueIfWanted(hosted);
     }
 
     public override void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
@@ -65,10 +65,23 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
 
     /// <summary>False while a proposal, here or on any member, may add dots to a retired id of this node.</summary>
     public bool MayCompact(HostedReplica hosted) => rules.MayCompact(
-        StandingOf(hosted) is not { HasAllBallots: false } && !hosted.Replica.Ballots.All.Any(hosted.Replica.Ballots.KeepsIdOpen));
+        Want(hosted) is not { HasAllBallots: false } && !hosted.Replica.Ballots.All.Any(hosted.Replica.Ballots.KeepsIdOpen));
 
     /// <summary>Asks all members again. A primary outside the home region learns of later proposals in no other way.</summary>
-    public void Repeat(HostedReplica hosted) => StandingOf(hosted)?.Round ??= NewRound(hosted);
+    public void Repeat(HostedReplica hosted) => Want(hosted)?.Round ??= NewRound(hosted);
+
+    /// <summary>With lists of voters, a change of the ring is no reason to ask all members.</summary>
+    private void ContinueIfWanted(HostedReplica hosted)
+    {
+        if (!voting.UsesLists || StandingOf(hosted) is { IsWanted: true }) Continue(hosted);
+    }
+
+    private Standing? Want(HostedReplica hosted)
+    {
+        var standing = StandingOf(hosted);
+        standing?.IsWanted = true;
+        return standing;
+    }
 
     /// <summary>A node that answers has stopped voting in earlier rings, and has stored everything that it voted for.</summary>
     private void Answer(NodeName from, HostedReplica hosted, BallotsRequest request)
@@ -88,7 +101,7 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     private CensusRound NewRound(HostedReplica hosted)
     {
         var ring = shard.View.Ring.Version;
-        return new CensusRound(shard, (node, call) => shard.Send(node, hosted.Address, new BallotsRequest(call, ring)));
+        return new CensusRound(shard, (node, call) => hosted.AskMember(node, new BallotsRequest(call, ring)));
     }
 
     private void Collect(HostedReplica hosted, Standing standing, CensusRound round)
@@ -129,7 +142,7 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
         var ring = shard.View.Ring.Version;
         if (_standings.TryGetValue(hosted, out var standing) && standing.Ring == ring) return standing;
 
-        standing = new Standing(ring, shard.Now) { Round = NewRound(hosted) };
+        standing = new Standing(ring, shard.Now) { Round = NewRound(hosted), IsWanted = !census.HasEverFinished(hosted) };
         _standings[hosted] = standing;
         return standing;
     }
@@ -140,6 +153,9 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
 
         /// <summary>What the nodes have reported in that round.</summary>
         public List<Ballot> Ballots { get; } = [];
+
+        /// <summary>True for the first census of a primary, and once a part waits for the ballots.</summary>
+        public bool IsWanted { get; set; }
 
         public bool HasAllBallots { get; set; }
 

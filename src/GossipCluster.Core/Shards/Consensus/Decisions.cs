@@ -67,8 +67,8 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         return false;
     }
 
-    public override long OldestRunningId(HostedReplica hosted) =>
-        hosted.Protocol.IsPrimary ? parts.Rules.SettlesUpTo(hosted.Replica.Ballots) : long.MaxValue;
+    public override long OldestRunningId(HostedReplica? hosted) =>
+        hosted is { Protocol.IsPrimary: true } ? parts.Rules.SettlesUpTo(hosted.Replica.Ballots) : long.MaxValue;
 
     /// <summary>A replica has more durable changes, for which votes may have waited.</summary>
     public override void Durable(HostedReplica hosted, Batch batch)

@@ -135,7 +135,9 @@ public static class CoordinationWire
             (call, key, ring, including) => new ReadValue(call, key, ring, including), m => (m.Call, m.Key, m.RingVersion, m.Including))),
         (28, StateAnswer.As(answer => new CondensedRead(answer), m => m.Answer)),
         (29, VotersRequest.Form),
-        (30, VotersReply.Form)));
+        (30, VotersReply.Form),
+        (31, InventoryRequest.Form),
+        (32, InventoryReply.Form)));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

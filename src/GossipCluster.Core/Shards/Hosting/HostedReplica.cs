@@ -22,14 +22,17 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     private readonly ShardContext _shard;
     private readonly HintRoom _hintRoom;
     private readonly IRepairRate _rate;
+    private readonly Inquiries _inquiries;
     private Candidates[]? _regions;
     private TimeSpan _writingSince;
 
-    public HostedReplica(ShardContext shard, ReplicaAddress address, Replica replica, HintRoom hintRoom, IRepairRate rate)
+    public HostedReplica(
+        ShardContext shard, ReplicaAddress address, Replica replica, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries)
     {
         _shard = shard;
         _hintRoom = hintRoom;
         _rate = rate;
+        _inquiries = inquiries;
         Address = address;
         Protocol = shard.Rules.ProtocolFor(shard.Self, replica, this, shard.Random, shard.Options.Replication);
     }
@@ -83,6 +86,9 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <inheritdoc cref="IRepairRate.Pull"/>
     public void Pull(NodeName peer) => _rate.Pull(this, peer);
 
+    /// <summary>Sends one of the questions that all members get: see <see cref="Inquiries.Send"/>.</summary>
+    public void AskMember(NodeName member, object question) => _inquiries.Send(member, Address, question);
+
     /// <summary>The batch that was being written is on disk.</summary>
     public void Durable(Batch batch)
     {
@@ -105,7 +111,11 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
 
     bool IReplicaHost.MayRequest(NodeName peer, bool isTransfer) => _rate.MayRequest(this, peer, isTransfer);
 
-    void IReplicaHost.Send(NodeName to, PeerMessage message) => _shard.Effects.Send(to, Address, message);
+    void IReplicaHost.Send(NodeName to, PeerMessage message)
+    {
+        if (message is PeerMessage.StampRequest) AskMember(to, message);
+        else _shard.Effects.Send(to, Address, message);
+    }
 
     void IReplicaHost.Persist(Batch batch)
     {

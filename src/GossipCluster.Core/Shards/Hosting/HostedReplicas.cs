@@ -5,9 +5,10 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>The replicas of a shard: creates them, and passes the ring, the replica id and the results of the disk to them.</summary>
-internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRepairRate rate) : ShardPart
+internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries) : ShardPart
 {
     private readonly Dictionary<ReplicaAddress, HostedReplica> _all = [];
+    private NodeName[] _otherMembers = [];
 
     public Dictionary<ReplicaAddress, HostedReplica>.ValueCollection All => _all.Values;
 
@@ -18,7 +19,7 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     {
         replica.Log.Prioritize(shard.View.Priorities);
         replica = replica.WithTime(() => shard.WallClock.ToUnixTimeMilliseconds());
-        var hosted = new HostedReplica(shard, address, replica, hintRoom, rate);
+        var hosted = new HostedReplica(shard, address, replica, hintRoom, rate, inquiries);
         _all[address] = hosted;
         return hosted;
     }
@@ -50,6 +51,7 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
 
     public override void ViewChanged(ShardView before)
     {
+        _otherMembers = [.. shard.View.Ring.Members.Select(member => member.Name).Where(name => name != shard.Self)];
         var priorities = shard.View.Priorities;
         var hasOtherPriorities = before.Priorities.Count != priorities.Count || !before.Priorities.All(priorities.Contains);
         foreach (var hosted in _all.Values)
@@ -113,8 +115,8 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
         var ring = shard.View.Ring;
         if (!shard.View.HasRing || hosted.Address.Partition >= ring.PartitionCount) return;
         var list = ring.PreferenceList(hosted.Address.Partition);
-        NodeName[] members = [.. ring.Members.Select(member => member.Name)];
-        hosted.Protocol.ChangeRing(ring.Version, [.. list.Primaries(hosted.Address.N)], members, list.RegionsFor(shard.Self).First());
+        NodeName[] primaries = [.. list.Primaries(hosted.Address.N)];
+        hosted.Protocol.ChangeRing(ring.Version, primaries, _otherMembers, list.RegionsFor(shard.Self).First());
         hosted.Protocol.Role.WasAlone |= shard.IsProvisional;
         hosted.Protocol.Role.Resume(hosted.SyncedOnDisk.Version, hosted.SyncedOnDisk.IsUpToDate, hosted.SyncedOnDisk.IsRingConfirmed);
         SyncedFacts.Note(shard, hosted);

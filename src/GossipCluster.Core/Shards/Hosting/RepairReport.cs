@@ -43,7 +43,7 @@ internal sealed record ReplicaSurvey(ReplicaAddress Address, long RingVersion, D
     /// <inheritdoc cref="ReplicaRole.HasSynced"/>
     public bool HasSynced { get; init; }
 
-    /// <summary>True until the replica has synced, is up to date and is ring-confirmed. Only syncs can bring that about.</summary>
+    /// <inheritdoc cref="ReplicaRole.IsNew"/>
     public bool IsNew { get; init; }
 
     /// <inheritdoc cref="ReplicaRole.WasAlone"/>

@@ -157,6 +157,13 @@ internal sealed class ShardContext(
         else Effects.Send(to, replica, message);
     }
 
+    /// <summary>Sends a <see cref="PeerMessage"/> or a <see cref="CoordinationMessage"/> to another node.</summary>
+    public void SendAny(NodeName to, ReplicaAddress replica, object message)
+    {
+        if (message is PeerMessage ofPeer) Effects.Send(to, replica, ofPeer);
+        else Effects.Send(to, replica, (CoordinationMessage)message);
+    }
+
     /// <summary>Returns the nodes that were removed from the ring, and from which data may still arrive.</summary>
     public IEnumerable<NodeName> FindDeparted()
     {
@@ -182,7 +189,7 @@ internal sealed class ShardContext(
 
     public bool Owns(ReplicaAddress replica) => replica.Partition % Count == Index;
 
-    public bool IsPrimary(ReplicaAddress replica, NodeName node) => View.Ring.PreferenceList(replica.Partition).IsPrimary(node, replica.N);
+    public bool IsPrimary(ReplicaAddress replica, NodeName node) => View.Ring.IsPrimary(node, replica.Partition, replica.N);
 }
 
 /// <summary>A message that this node has sent to itself.</summary>

@@ -60,5 +60,6 @@ internal abstract class ShardPart
     }
 
     /// <inheritdoc cref="IReplicaHost.OldestRunningId"/>
-    public virtual long OldestRunningId(HostedReplica hosted) => long.MaxValue;
+    /// <param name="hosted">Null for a partition of which the shard has no replica.</param>
+    public virtual long OldestRunningId(HostedReplica? hosted) => long.MaxValue;
 }

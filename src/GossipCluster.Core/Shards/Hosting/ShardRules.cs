@@ -90,6 +90,9 @@ internal class ShardRules
     /// <summary>The schedule syncs with every peer in its turn.</summary>
     public virtual bool SyncsWith(NodeName peer) => true;
 
+    /// <summary>An inventory lists every fallback that holds something.</summary>
+    public virtual bool IsListed(bool holdsSomething) => holdsSomething;
+
     /// <summary>Summaries are equal only if the clocks are.</summary>
     public virtual DotSet Summarized(DotSet clock) => clock;
 

@@ -21,6 +21,9 @@ internal sealed class PairwiseSync(
     /// <summary>How many requests this object has sent. The answer to a request that is sent next has a greater number.</summary>
     public long RequestsSoFar { get; private set; }
 
+    /// <summary>Returns the number of a request that is sent now, by this object or as a part of another message.</summary>
+    public long NextRequest() => ++RequestsSoFar;
+
     /// <summary>Requests from a peer what this replica lacks, when the rate permits it. Does nothing on a fallback.</summary>
     public void Start(NodeName peer)
     {
@@ -40,9 +43,9 @@ internal sealed class PairwiseSync(
             host.Send(peer, new PeerMessage.IdCompactions(compactions));
         }
 
-        RequestsSoFar++;
-        _asked[peer] = (RequestsSoFar, replica.Clock);
-        host.Send(peer, new PeerMessage.SyncRequest(new RequestNumber(incarnation, RequestsSoFar), commit.Stamp));
+        var number = NextRequest();
+        _asked[peer] = (number, replica.Clock);
+        host.Send(peer, new PeerMessage.SyncRequest(new RequestNumber(incarnation, number), commit.Stamp));
     }
 
     /// <summary>Asks a primary to sync with this replica now, and not at its next check.</summary>

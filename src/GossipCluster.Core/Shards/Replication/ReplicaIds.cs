@@ -72,7 +72,8 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
             return true;
         }
 
-        foreach (var member in role.OtherMembers) host.Send(member, new PeerMessage.StampRequest(0));
+        var open = role.OtherMembers.Where(member => host.Reaches(member) && !Agrees(member));
+        foreach (var member in open) host.Send(member, new PeerMessage.StampRequest(0));
         return false;
     }
 

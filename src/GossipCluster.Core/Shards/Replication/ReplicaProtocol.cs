@@ -71,13 +71,13 @@ internal sealed class ReplicaProtocol
     /// <summary>This node sees a new ring.</summary>
     /// <param name="ringVersion">Its version.</param>
     /// <param name="primaries">The partition's primaries in that ring.</param>
-    /// <param name="members">All members of that ring.</param>
+    /// <param name="otherMembers">All members of that ring except this node.</param>
     /// <param name="region">The members in this node's region; null if the ring has no regions.</param>
     public void ChangeRing(
-        long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> members, IReadOnlyList<NodeName>? region = null)
+        long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> otherMembers, IReadOnlyList<NodeName>? region = null)
     {
         if (ringVersion == Watermarks.RingVersion) return;
-        var startsAgain = Role.ChangeRing(ringVersion, primaries, members, region ?? members, Sync.RequestsSoFar);
+        var startsAgain = Role.ChangeRing(ringVersion, primaries, otherMembers, region ?? otherMembers, Sync.RequestsSoFar);
         Settling.CancelRound();
         Transfers.EndToAllBut(startsAgain ? [] : Role.OtherMembers);
     }

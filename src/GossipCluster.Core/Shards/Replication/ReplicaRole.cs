@@ -72,6 +72,9 @@ internal sealed class ReplicaRole(NodeName self, Replica replica, ReplicaRules r
     /// </summary>
     public bool WasAlone { get; set; }
 
+    /// <summary>True until the replica has synced, is up to date and is ring-confirmed. None of the three implies another.</summary>
+    public bool IsNew => !(HasSynced && IsUpToDate && IsRingConfirmed);
+
     /// <summary>True if a sync has completed with a peer that saw this ring.</summary>
     public bool HasSyncedInRing(NodeName peer) => _syncedInRing.Contains(peer);
 
@@ -83,17 +86,18 @@ internal sealed class ReplicaRole(NodeName self, Replica replica, ReplicaRules r
     /// </summary>
     /// <param name="ringVersion">Its version.</param>
     /// <param name="primaries">The partition's primaries in that ring.</param>
-    /// <param name="members">All members of that ring.</param>
+    /// <param name="otherMembers">All members of that ring except this node. The replicas of a shard share the list.</param>
     /// <param name="region">The members in this node's region.</param>
     /// <param name="requestsSoFar">The number of the last sync request.</param>
     public bool ChangeRing(
-        long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> members, IReadOnlyList<NodeName> region,
+        long ringVersion, IReadOnlyList<NodeName> primaries, IReadOnlyList<NodeName> otherMembers, IReadOnlyList<NodeName> region,
         long requestsSoFar)
     {
         var wasPrimary = IsPrimary;
         Watermarks.ChangeRing(ringVersion, self, primaries);
-        (Primaries, OtherMembers) = (primaries, [.. members.Where(member => member != self)]);
-        (_region, LocalPrimaries) = (region, [.. Watermarks.OtherPrimaries.Intersect(region)]);
+        Primaries = primaries;
+        OtherMembers = otherMembers;
+        (_region, LocalPrimaries) = (region, [.. Watermarks.OtherPrimaries.Where(region.Contains)]);
         _sawRing.Clear();
         _syncedInRing.Clear();
         WasAlone &= IsPrimary && primaries.Count > 1;
@@ -151,13 +155,15 @@ internal sealed class ReplicaRole(NodeName self, Replica replica, ReplicaRules r
         var isCurrent = stamp.RingVersion == Watermarks.RingVersion;
         if (isCurrent) _syncedInRing.Add(peer);
         if (isCurrent && stamp.IsUpToDate && Vouches(peer)) _syncedUpToDate.Add(peer);
-        HasSynced |= OtherMembers.All(_synced.Contains) || (isCurrent && stamp is { IsPrimary: true, HasSynced: true });
+        HasSynced |= HasAllMembers(_synced) || (isCurrent && stamp is { IsPrimary: true, HasSynced: true });
 
         // A member that does not see this ring yet still takes part in writes and reads by an older one.
-        var hasAll = OtherMembers.All(_syncedInRing.Contains);
+        var hasAll = HasAllMembers(_syncedInRing);
         IsUpToDate |= hasAll || _syncedUpToDate.Count >= rules.UpToDateNeeded(LocalPrimaries.Count);
         IsRingConfirmed |= hasAll;
     }
+
+    private bool HasAllMembers(HashSet<NodeName> nodes) => nodes.Count >= OtherMembers.Count && OtherMembers.All(nodes.Contains);
 
     /// <summary>
     /// Only replicas of this region know what it has acknowledged. With regions, the region of a removed node is unknown.

@@ -36,8 +36,8 @@ internal sealed class Settling(
     /// <summary>True while some node has not answered in the current round. A new round would discard its answer.</summary>
     public bool IsWaiting => _round is { IsWon: false };
 
-    /// <summary>This node starts no more attempts of writes with ids up to then.</summary>
-    private long FinishedUpTo => Math.Min(host.RefusedUpTo, Math.Max(0, host.OldestRunningId - 1));
+    /// <summary>A node starts no more attempts of writes with ids up to then.</summary>
+    public static long FinishedUpTo(long refusedUpTo, long oldestRunningId) => Math.Min(refusedUpTo, Math.Max(0, oldestRunningId - 1));
 
     /// <summary>True if the write may no longer be applied.</summary>
     public bool IsExpired(WriteId id) => rules.IsExpired(id, host.RefusedUpTo);
@@ -54,7 +54,7 @@ internal sealed class Settling(
         if (!cleanup.HasUnsettled && !cleanup.HasNotes && !cleanup.HasEnded && !replica.Settled.AwaitsAgreement) return;
         _startedAt = replica.Now();
         _number = random();
-        _upTo = FinishedUpTo;
+        _upTo = FinishedUpTo(host.RefusedUpTo, host.OldestRunningId);
         _clockAtStart = replica.Clock;
         _commonClock = _clockAtStart;
 
@@ -71,7 +71,7 @@ internal sealed class Settling(
     /// <summary>Reports this replica's state once everything that has reached it is durable.</summary>
     public void Answer(NodeName from, PeerMessage.StampRequest request)
     {
-        var finishedUpTo = FinishedUpTo;
+        var finishedUpTo = FinishedUpTo(host.RefusedUpTo, host.OldestRunningId);
         commit.WhenDurable(() =>
             host.Send(from, new PeerMessage.StampReply(request.Number, commit.Stamp, replica.HashTree.Root, finishedUpTo)));
     }

@@ -9,12 +9,14 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Lists keys and buckets: one partition after another, from every reachable node, each name once.</summary>
+/// <summary>Lists keys and buckets: one partition after another, from the reachable nodes that hold it, each name once.</summary>
 /// <remarks>Other regions are asked only if no primary of the own one has answered, or if one of them is still being filled.</remarks>
-internal sealed class Listing(ShardContext shard, HostedReplicas replicas, SlicedWork work) : ShardPart
+internal sealed class Listing(ShardContext shard, HostedReplicas replicas, SlicedWork work, Inquiries inquiries) : ShardPart
 {
     private const int NamesBytesMax = 48 << 10;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    private static readonly RoundTerms InventoryTerms = new() { Patience = Patience, ResendAfter = Patience / 5 };
 
     // After this time, nobody waits for the names in a partition any more.
     private static readonly TimeSpan WalkTimeMax = TimeSpan.FromMinutes(1);
@@ -24,9 +26,15 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
     public override bool IsBusy => _running.Count > 0;
 
     /// <summary>A client of this node lists the keys of a bucket, or the buckets of a type, in all partitions or in one.</summary>
-    public void Begin(IListReply reply, int n, string type, string? bucket, int? partition)
+    /// <remarks>Without a scope, a listing of one partition asks every member for its names.</remarks>
+    public void Begin(IListReply reply, int n, string type, string? bucket, int? partition, ListingScope? scope = null)
     {
-        var list = new RunningList(reply, n, type, bucket) { Partition = partition ?? shard.Index, LastPartition = partition };
+        var list = new RunningList(reply, n, type, bucket)
+        {
+            Partition = partition ?? shard.Index,
+            LastPartition = partition,
+            Scope = scope ?? (partition is null ? new ListingScope() : null),
+        };
         _running.Add(list);
         BeginPartition(list);
     }
@@ -76,12 +84,42 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         }
 
         var regions = shard.View.Ring.PreferenceList(list.Partition).RegionsFor(shard.Self).ToArray();
+        var region = regions.FirstOrDefault([]);
         list.Call = shard.NextNumber();
+        list.AwaitsInventories = list.Scope is { } scope && scope.RingVersion != shard.View.Ring.Version;
+        if (list.AwaitsInventories)
+        {
+            AskForInventories(list, list.Scope!, region.Length > list.Address.N ? region : []);
+            return;
+        }
+
         list.HasPrimary = false;
         list.IsPrimaryBehind = IsBehind(list.Address);
         list.Farther = [.. regions.Skip(1).SelectMany(nodes => nodes)];
         list.Seen.Clear();
-        BeginRound(list, regions.FirstOrDefault([]).Union([shard.Self]));
+        var holders = region.Where((node, place) => list.Scope?.MayHold(node, list.Address, isPrimary: place < list.Address.N) != false);
+        BeginRound(list, holders.Union([shard.Self]));
+    }
+
+    private void AskForInventories(RunningList list, ListingScope scope, IEnumerable<NodeName> members)
+    {
+        var call = list.Call;
+        scope.StartOver(shard.View.Ring.Version);
+        list.Round = new Round(shard, members.Where(inquiries.CanAsk), InventoryTerms, Ask);
+        Continue(list);
+
+        void Ask(NodeName node)
+        {
+            scope.Inventories[node] = null;
+            inquiries.Ask(node, Receive);
+        }
+
+        void Receive(Inventory inventory)
+        {
+            if (list.Call != call || !list.Round!.Receive(inventory.Node, DotSet.Empty)) return;
+            scope.Inventories[inventory.Node] = inventory;
+            if (list.Round.HasEnded) Continue(list);
+        }
     }
 
     private void BeginRound(RunningList list, IEnumerable<NodeName> nodes)
@@ -103,6 +141,12 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         if (!list.Round!.HasEnded)
         {
             list.Round.Continue();
+            return;
+        }
+
+        if (list.AwaitsInventories)
+        {
+            BeginPartition(list);
             return;
         }
 
@@ -176,6 +220,11 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         public int Partition { get; set; }
 
         public int? LastPartition { get; init; }
+
+        public ListingScope? Scope { get; init; }
+
+        /// <summary>True while the round asks for inventories, and not for names.</summary>
+        public bool AwaitsInventories { get; set; }
 
         public ReplicaAddress Address => new(n, Partition);
 

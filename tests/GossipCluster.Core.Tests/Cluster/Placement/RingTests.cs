@@ -10,6 +10,29 @@ public sealed class RingTests
     private static readonly RingMember B = new(NodeName.Of("b"), 200, "west");
     private static readonly RingMember C = new(NodeName.Of("c"));
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 1)]
+    [InlineData(5, 1)]
+    [InlineData(40, 1)]
+    [InlineData(3, 2)]
+    public void A_large_ring_finds_the_same_primaries_without_a_preference_list(int zones, int regions)
+    {
+        const int partitions = 30;
+        var random = new Random(zones);
+        var members = Enumerable.Range(0, 40).Select(index => new RingMember(
+            NodeName.Of($"n{index}"), random.Next(1, 400), $"z{random.Next(zones)}", regions > 1 ? $"r{index % regions}" : "")).ToList();
+        var listed = Ring.Of(members, partitions);
+
+        foreach (var name in members.Select(member => member.Name).Append(A.Name))
+        {
+            var n = random.Next(1, 6);
+            var fresh = Ring.Of(members, partitions);
+            var expected = Enumerable.Range(0, partitions).Where(partition => listed.PreferenceList(partition).IsPrimary(name, n));
+            Assert.Equal(expected, Enumerable.Range(0, partitions).Where(partition => fresh.IsPrimary(name, partition, n)));
+        }
+    }
+
     [Fact]
     public void Members_are_sorted_by_name()
     {

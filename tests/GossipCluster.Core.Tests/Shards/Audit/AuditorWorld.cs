@@ -25,7 +25,7 @@ internal sealed class AuditorWorld
         _random = new Random(seed);
         Nodes = [.. Enumerable.Range(0, nodes).Select(index => new Member(this, index, keysPerStep, options))];
         NodeName[] names = [.. Nodes.Select(node => node.Name)];
-        foreach (var node in Nodes) node.Protocol.ChangeRing(1, names, names);
+        foreach (var node in Nodes) node.Protocol.ChangeRing(1, names, [.. names.Except([node.Name])]);
     }
 
     public ImmutableArray<Member> Nodes { get; }

@@ -40,6 +40,8 @@ public sealed class CoordinationWireTests
         new VoteRequest(3, 17, VoteStep.Commit, new Ballot("redis", Term, new Proposal(Term, 4, [State], Clock, 99)), Clock),
         new Vote(3, new Ballot("redis", Term, Slot: null), Clock),
         new BallotsRequest(3, 17),
+        new InventoryRequest(3, 17),
+        new InventoryReply(3, ShardCount: 2, Ring: 17, RefusedUpTo: 99, Held: [0, 65_535]),
         new VotersRequest(3, Voters, WantedRecord.WithOwed, new VotingRecord([new Ballot("redis", Term, Slot: null)], Clock)),
         new VotersReply(3, Voters, 17, Record: null) { IsRecovered = true, Readiness = new Readiness(IsFilled: true, MayLead: false) },
         new VotersReply(3, Voters, 17, Record: null) { NVals = [3, 5] },

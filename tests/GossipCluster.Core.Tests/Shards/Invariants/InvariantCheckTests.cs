@@ -23,7 +23,7 @@ public sealed class InvariantCheckTests
     {
         var host = new TestHost(A, TestReplicas.New(0));
         _protocol = host.Protocol;
-        _protocol.ChangeRing(1, [A, B], [A, B]);
+        _protocol.ChangeRing(1, [A, B], [B]);
         _protocol.Ids.Assume(TestReplicas.Id(0));
         host.EndTurn();
         Replica.Write(DataType.Set, Tags, Operation.AddToSet("red"));

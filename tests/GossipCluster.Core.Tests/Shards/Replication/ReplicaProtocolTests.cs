@@ -23,7 +23,7 @@ public sealed class ReplicaProtocolTests
         host.EndTurn();
         var emptied = Assert.Single(host.Batches);
 
-        fallback.ChangeRing(2, [A, B], [A, B]);
+        fallback.ChangeRing(2, [A, B], [B]);
 
         Assert.True(fallback.IsPrimary);
         Assert.False(fallback.Commit.Stamp.IsPrimary);
@@ -215,7 +215,7 @@ public sealed class ReplicaProtocolTests
     public void Writes_that_wait_on_a_fallback_are_not_stored_if_the_room_for_hints_runs_out()
     {
         var (protocol, host) = Alone();
-        protocol.ChangeRing(2, [B], [A, B]);
+        protocol.ChangeRing(2, [B], [B]);
         protocol.Write(1, DataType.Set, Tags, LargeAdd("a"), TestReplicas.Now);
         protocol.Write(2, DataType.Set, Tags, Operation.AddToSet("own"), TestReplicas.Now);
         protocol.Receive(
@@ -283,14 +283,14 @@ public sealed class ReplicaProtocolTests
     private static (ReplicaProtocol, TestHost) Alone()
     {
         var host = new TestHost(A, TestReplicas.New(0, new ReplicaOptions { SliceBytes = 1_000 }));
-        host.Protocol.ChangeRing(1, [A], [A]);
+        host.Protocol.ChangeRing(1, [A], []);
         return (host.Protocol, host);
     }
 
     private static (ReplicaProtocol, TestHost) Hosted(NodeName[] primaries, ReplicationOptions? options = null, ReplicaOptions? data = null)
     {
         var host = new TestHost(A, TestReplicas.New(0, data), options);
-        host.Protocol.ChangeRing(1, primaries, [A, B]);
+        host.Protocol.ChangeRing(1, primaries, [B]);
         return (host.Protocol, host);
     }
 }
