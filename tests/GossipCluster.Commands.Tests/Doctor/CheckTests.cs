@@ -108,7 +108,8 @@ public sealed class CheckTests
     [Fact]
     public void Every_check_has_its_own_problem() => Assert.Equal(
         Check.All.Select(check => check.Id).Order(StringComparer.Ordinal),
-        Ills.Select(ill => ill.Id).Concat(Consequences.Select(one => one.Id)).Append(Backlog.Check.Id).Order(StringComparer.Ordinal));
+        Ills.Select(ill => ill.Id).Concat(Consequences.Select(one => one.Id)).Concat([Backlog.Check.Id, PartitionCheck.Instance.Id])
+            .Order(StringComparer.Ordinal));
 
     [Fact]
     public void What_clients_cannot_do_is_told_first_and_belongs_to_its_cause() => Assert.All(Consequences, one =>
