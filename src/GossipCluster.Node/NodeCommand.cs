@@ -28,7 +28,7 @@ internal static class NodeCommand
         ("zone", "The failure zone of this node, such as a rack. Copies of the data are placed in different zones if possible."),
         ("region", "The data centre of this node, such as eu. Each region holds all copies of every key, and serves its own requests."),
         ("weight", "The weight of this node when it first joins. With twice the weight it gets about twice the data. Default: 100."),
-        ("partitions", "The number of partitions of the data. It cannot be changed later. Default: 64."),
+        ("partitions", "The number of partitions of the data. It cannot be changed later. Default: the cluster's; 64 for a new one."),
         ("cluster-name", "The name of the cluster, the same on all nodes. Default: gossip."),
         ("remove-dead-after", "How long a member must be unreachable before the cluster removes it, such as 15m. Default: off."),
         ("storage-provider", "sqlite or postgresql. Default: sqlite."),

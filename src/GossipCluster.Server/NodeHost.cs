@@ -53,7 +53,7 @@ internal static partial class NodeHost
         OpenFiles.Guard(builder.Services, OpenFiles.KeptFromClients);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeoutOf(settings));
 
-        var directory = new ClusterDirectory(NodeName.Of(options.Name), options.Partitions);
+        var directory = new ClusterDirectory(NodeName.Of(options.Name), options.PartitionsOfNewCluster);
         builder.Services.AddSingleton(settings).AddSingleton(options).AddSingleton(exit);
         builder.Services.AddSingleton(directory).AddSingleton<Actors.Store.ISchema>(directory);
         var watch = Actors.Configuration.HoconOptions.Read<Actors.Feeds.WatchOptions>(settings.Config, []);

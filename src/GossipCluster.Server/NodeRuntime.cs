@@ -242,12 +242,13 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
         var self = Akka.Cluster.Cluster.Get(system).SelfUniqueAddress;
         return new LocalNode(
             NodeName.Of(options.Name),
-            new ClusterIdentity(options.ClusterName, options.Partitions),
+            new ClusterIdentity(options.ClusterName, options.PartitionsOfNewCluster),
             self.Address,
             self.Uid,
             _http.GetLeftPart(UriPartial.Authority),
             typeof(NodeHost).Assembly.GetName().Version?.ToString(3) ?? "0.0.0")
         {
+            AdoptsPartitions = options.Partitions == 0,
             Weight = options.Weight,
             Zone = options.Zone,
             Region = options.Region,

@@ -139,7 +139,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private void Begin(StorageProtocol.Recovered recovered)
     {
         if (!_shards.IsEmpty) return;
-        if (MetadataActor.RefusalOf(recovered.Facts, _parts.Node.Cluster) is { } refusal)
+        if (MetadataActor.RefusalOf(recovered.Facts, _parts.Node) is { } refusal)
         {
             Context.System.EventStream.Publish(new MetadataProtocol.ClusterMismatch(refusal));
             ShowProgress(refusal);

@@ -21,6 +21,9 @@ public sealed record LocalNode(NodeName Name, ClusterIdentity Cluster, Address R
     /// <summary>What it supports. Tests of old and new versions side by side switch some off.</summary>
     public Capabilities Capabilities { get; init; } = Capabilities.All;
 
+    /// <summary>True if the operator has set no number of partitions. That of <see cref="Cluster"/> then only serves to form one.</summary>
+    public bool AdoptsPartitions { get; init; }
+
     /// <summary>Its weight when it first joins the ring. Later only operators change it.</summary>
     public int Weight { get; init; } = RingMember.WeightDefault;
 

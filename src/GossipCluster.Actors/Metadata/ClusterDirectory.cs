@@ -54,6 +54,9 @@ public sealed class ClusterDirectory : ISchema
     /// <summary>True once this process was the node of its name, even if another process has the name now (decision 0029).</summary>
     internal bool HadName { get; set; }
 
+    /// <summary>See <see cref="OwnCluster"/>; null while the node keeps the number with which it has started.</summary>
+    internal int? AdoptedPartitions { get; set; }
+
     /// <summary>See <see cref="NodeStart.IsNew"/>; null until the disk has been read.</summary>
     internal bool? IsNew { get; set; }
 
@@ -142,10 +145,11 @@ public sealed class ClusterDirectory : ISchema
 
     private ClusterView ViewOf(MetadataTable table, Schema schema, bool hasName)
     {
-        var ring = hasName ? table.Ring(_partitionCount) : Ring.Of([], _partitionCount);
+        var partitionCount = AdoptedPartitions ?? _partitionCount;
+        var ring = hasName ? table.Ring(partitionCount) : Ring.Of([], partitionCount);
 
         // An unchanged ring stays the same object, because it caches its preference lists.
-        if (ring.Version == View.Ring.Version) ring = View.Ring;
+        if (ring.Version == View.Ring.Version && partitionCount == View.Ring.PartitionCount) ring = View.Ring;
         var peers = ImmutableDictionary.CreateBuilder<NodeName, PeerFacts>();
         foreach (var member in ring.Members)
         {

@@ -47,14 +47,16 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     {
         _directory = directory;
         if (replicator is not null && options.DistributedData)
-            _bridge = Context.Watch(Context.ActorOf(ReplicatorBridgeActor.CreateProps(node.Cluster, replicator), "replicator-bridge"));
+            _bridge = Context.Watch(Context.ActorOf(ReplicatorBridgeActor.CreateProps(replicator), "replicator-bridge"));
 
         directory.HasOtherSeeds = node.OtherSeeds.Any();
 
         // After a restart of this actor the directory knows more than the facts that the node started with.
         _table = new StagedTable(Recovered(facts).Merge(directory.Table));
         foreach (var entry in directory.Unwritten) _table.UseUnwritten(entry);
-        _peers = new PeerExchange(node);
+        var cluster = new OwnCluster(node, directory);
+        if (IdentityIn(_table.Durable.Find(MetadataName.Cluster)) is { } stored) cluster.TryAdopt(stored);
+        _peers = new PeerExchange(node.Name, cluster);
         directory.IsNew ??= facts.ContainsKey(NodeStart.NewFact) || _table.Durable.Find(MetadataName.Cluster) is null;
         var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var origin = new ClusterOrigin(clusterId, clock.GetUtcNow().ToUnixTimeMilliseconds());
@@ -63,10 +65,11 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         _parts = new MetadataParts(clock)
         {
             Node = node,
+            Cluster = cluster,
             Directory = directory,
             Table = _table,
             Peers = _peers,
-            Start = new NodeStart(node, options, origin, directory.HadName, directory.IsNew.Value),
+            Start = new NodeStart(node, cluster, options, origin, directory.HadName, directory.IsNew.Value),
             Timers = timers,
             Writer = new MetadataWriter(_table, storage, timers, directory),
             Sender = new MetadataSender(Context, _table, _peers, directory, links, disseminator),
@@ -131,14 +134,14 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         Props.Create(() => new MetadataActor(node, options, storage, links, facts, directory, replicator, clock, disseminator));
 
     /// <summary>Why a node must not start on these facts: its data directory belongs to another cluster. Null if it may start.</summary>
-    public static string? RefusalOf(ImmutableDictionary<string, ReadOnlyMemory<byte>> facts, ClusterIdentity cluster)
+    public static string? RefusalOf(ImmutableDictionary<string, ReadOnlyMemory<byte>> facts, LocalNode node)
     {
         ArgumentNullException.ThrowIfNull(facts);
-        ArgumentNullException.ThrowIfNull(cluster);
+        ArgumentNullException.ThrowIfNull(node);
         return facts.TryGetValue(MetadataName.FactOf(MetadataName.Cluster), out var fact)
             && MetadataEntry.TryFromFact(fact.Span, out var entry, out _)
-            && ClusterFacts.FromValue(entry!.Value.Span) is { } known
-                ? cluster.Refuse(known.Identity, "The data directory")
+            && IdentityIn(entry) is { } stored
+                ? OwnCluster.Meeting(node, stored).Refuse(stored, "The data directory")
                 : null;
     }
 
@@ -159,6 +162,9 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
         _start.Continue();
     }
+
+    private static ClusterIdentity? IdentityIn(MetadataEntry? entry) =>
+        entry is null ? null : ClusterFacts.FromValue(entry.Value.Span)?.Identity;
 
     private static MetadataTable Recovered(ImmutableDictionary<string, ReadOnlyMemory<byte>> facts)
     {

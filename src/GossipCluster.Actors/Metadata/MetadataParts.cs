@@ -10,6 +10,8 @@ internal sealed class MetadataParts(TimeProvider clock)
 
     public required LocalNode Node { get; init; }
 
+    public required OwnCluster Cluster { get; init; }
+
     public required ClusterDirectory Directory { get; init; }
 
     public required StagedTable Table { get; init; }

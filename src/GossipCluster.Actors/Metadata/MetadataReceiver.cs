@@ -12,8 +12,8 @@ namespace GossipCluster.Actors.Metadata;
 internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes, StartRunner start)
 {
     private readonly LocalNode _node = parts.Node;
-    private readonly EntryAdmission _admission = new(parts.Node.Cluster, parts.Table, parts.Log);
-    private readonly OtherClusters _otherClusters = new(parts.Node, parts.Table, parts.Log);
+    private readonly EntryAdmission _admission = new(parts.Cluster, parts.Table, parts.Log);
+    private readonly OtherClusters _otherClusters = new(parts.Node, parts.Cluster, parts.Table, parts.Log);
 
     private bool IsRefused => parts.Start.IsRefused;
 
@@ -34,6 +34,7 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
         if (address is not null && !IsRefused) parts.Sender.NoteAnswer(address);
         if (Read(contact.Bytes) is not { } envelope) return;
 
+        AdoptPartitionsOf(envelope);
         if (_otherClusters.AdmitsContact(envelope)) Receive(envelope, Answer, address);
         else if (_otherClusters.TurnAway(envelope) is { } refusal) Answer(refusal);
 
@@ -44,6 +45,16 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
     {
         if (IsRefused) return;
         foreach (var entry in entries.Where(_admission.Admits)) parts.Writer.Stage(entry);
+    }
+
+    private void AdoptPartitionsOf(MetadataEnvelope contact)
+    {
+        var hasCluster = parts.Table.Staged.Find(MetadataName.Cluster) is not null;
+        if (hasCluster || !contact.KnowsCluster || !parts.Cluster.TryAdopt(contact.Cluster)) return;
+        parts.Log.Info("The cluster has {Partitions} partitions, as {Node} reports", contact.Cluster.PartitionCount, contact.From);
+
+        // The seeds have refused the earlier requests, which named another number.
+        foreach (var seed in _node.OtherSeeds) parts.Sender.Ask(seed);
     }
 
     /// <summary>Null if this node takes no part in the cluster, or the bytes are no message that it knows.</summary>
@@ -62,17 +73,17 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
     /// <param name="contact">The sender's address, if the message came without a link.</param>
     private void Receive(MetadataEnvelope envelope, Action<MetadataMessage> answer, Address? contact)
     {
-        if (_node.Cluster.Refuse(envelope.Cluster, $"Node '{envelope.From}'") is { } refusal)
+        if (parts.Cluster.Identity.Refuse(envelope.Cluster, $"Node '{envelope.From}'") is { } refusal)
         {
             ReceiveFromOtherCluster(refusal, envelope, contact);
-            var forSender = envelope.Cluster.Refuse(_node.Cluster, $"Node '{_node.Name}'")!;
+            var forSender = envelope.Cluster.Refuse(parts.Cluster.Identity, $"Node '{_node.Name}'")!;
             if (envelope.Message is not MetadataMessage.Refused) answer(new MetadataMessage.Refused(forSender));
             return;
         }
 
         if (envelope.Message is MetadataMessage.Refused refused)
         {
-            _otherClusters.Complain(refused.Sentence);
+            if (!parts.Cluster.IsOutdated(refused, envelope)) _otherClusters.Complain(refused.Sentence);
             return;
         }
 
@@ -102,7 +113,9 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
     /// <summary>A starting node gives up if one of its seeds belongs to another cluster. Other nodes do not stop it.</summary>
     private void ReceiveFromOtherCluster(string refusal, MetadataEnvelope envelope, Address? contact)
     {
-        parts.Log.Error("{Sentence}", refusal);
+        // A new node may yet adopt the number of partitions. If it does not, it reports the error itself.
+        var mayAgree = !envelope.KnowsCluster && envelope.Cluster.Name == _node.Cluster.Name;
+        if (!mayAgree) parts.Log.Error("{Sentence}", refusal);
         var wasAsked = envelope.Message is MetadataMessage.Refused || (contact is not null && _node.OtherSeeds.Contains(contact));
         if (!parts.Directory.View.IsRingKnown && envelope.KnowsCluster && wasAsked) start.Refuse(refusal);
     }

@@ -15,11 +15,12 @@ namespace GossipCluster.Actors.Metadata;
 /// name, its parts get an empty ring, so that links, shards and membership do nothing under that name (decision 0029).
 /// </remarks>
 /// <param name="node">This node.</param>
+/// <param name="cluster">Its cluster.</param>
 /// <param name="options">Timeouts.</param>
 /// <param name="origin">A random id and the time, for the cluster that this node may form.</param>
 /// <param name="hadName">This process has had the name before.</param>
 /// <param name="isNew">The node has not been in the ring since its disk was empty.</param>
-internal sealed class NodeStart(LocalNode node, MetadataOptions options, ClusterOrigin origin, bool hadName, bool isNew)
+internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOptions options, ClusterOrigin origin, bool hadName, bool isNew)
 {
     /// <summary>The name of a fact that exists while <see cref="IsNew"/> is true.</summary>
     public const string NewFact = "new-node";
@@ -85,9 +86,10 @@ internal sealed class NodeStart(LocalNode node, MetadataOptions options, Cluster
         switch (step)
         {
             case EnterStep.Form:
-                effects.Add(new StartEffect.Log("Forming the cluster {Cluster} with {Partitions} partitions", node.Cluster.Name, node.Cluster.PartitionCount));
+                var (clusterName, partitions) = cluster.Identity;
+                effects.Add(new StartEffect.Log("Forming the cluster {Cluster} with {Partitions} partitions", clusterName, partitions));
                 if (node.OtherSeeds.Any()) effects.Add(new StartEffect.Log("Limits and backups wait until a second node has joined"));
-                var facts = new ClusterFacts(node.Cluster, origin.Id);
+                var facts = new ClusterFacts(cluster.Identity, origin.Id);
                 effects.Add(new StartEffect.Stage(Lineage.EntryOf(staged, origin, node.Name)));
                 effects.Add(new StartEffect.Stage(staged.Next(MetadataName.Cluster, node.Name, facts.ToValue())));
                 if (RegionStart.FormedIn(staged, node) is { } region) effects.Add(new StartEffect.Stage(region));

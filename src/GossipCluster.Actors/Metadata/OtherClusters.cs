@@ -6,7 +6,7 @@ namespace GossipCluster.Actors.Metadata;
 
 /// <summary>Keeps out metadata of another cluster with the same name, if one may be a copy of the other (docs/design.md#0053).</summary>
 /// <remarks>Messages that arrive over a link need no check here: the links admit only nodes that the lineage admits.</remarks>
-internal sealed class OtherClusters(LocalNode node, StagedTable table, ILoggingAdapter log)
+internal sealed class OtherClusters(LocalNode node, OwnCluster cluster, StagedTable table, ILoggingAdapter log)
 {
     private const int ComplaintsMax = 100;
     private const string Reason = "A restore or an import has filled one of them. If they merged, data that both have would count twice. "
@@ -21,7 +21,7 @@ internal sealed class OtherClusters(LocalNode node, StagedTable table, ILoggingA
 
     /// <summary>For a message that came without a link. A cluster with another name is refused elsewhere.</summary>
     public bool AdmitsContact(MetadataEnvelope contact) =>
-        contact.Cluster != node.Cluster || !contact.KnowsCluster || table.Staged.Lineage.Admits(contact.Origin);
+        contact.Cluster != cluster.Identity || !contact.KnowsCluster || table.Staged.Lineage.Admits(contact.Origin);
 
     /// <summary>The answer to a contact that is not admitted; null if it gets none.</summary>
     public MetadataMessage? TurnAway(MetadataEnvelope contact)

@@ -5,7 +5,7 @@ using GossipCluster.Core.Cluster.Metadata;
 namespace GossipCluster.Actors.Metadata;
 
 /// <summary>What this node knows of its peers while it exchanges metadata with them: which ones links reach, and on which side of a split each is.</summary>
-internal sealed class PeerExchange(LocalNode node)
+internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
 {
     private readonly SortedSet<NodeName> _reachable = [];
     private readonly SortedDictionary<NodeName, ClusterSide> _sides = [];
@@ -48,7 +48,7 @@ internal sealed class PeerExchange(LocalNode node)
     public byte[] Write(MetadataTable table, MetadataMessage message, bool withOrigin = false)
     {
         var lineage = table.Lineage;
-        var envelope = new MetadataEnvelope(node.Name, node.Cluster, table.Find(MetadataName.Cluster) is not null, OwnSide, message);
+        var envelope = new MetadataEnvelope(self, cluster.Identity, table.Find(MetadataName.Cluster) is not null, OwnSide, message);
         return (withOrigin || lineage.IsLoaded ? envelope with { Origin = lineage.Own } : envelope).ToBytes();
     }
 }

@@ -17,14 +17,12 @@ internal sealed class ReplicatorBridgeActor : ReceiveActor
     private const int GroupCount = 16;
 
     private readonly MetadataTable[] _published = new MetadataTable[GroupCount];
-    private readonly ClusterIdentity _cluster;
     private readonly IActorRef _replicator;
     private MetadataGroupKey[] _keys = [];
     private ulong? _clusterId;
 
-    public ReplicatorBridgeActor(ClusterIdentity cluster, IActorRef replicator)
+    public ReplicatorBridgeActor(IActorRef replicator)
     {
-        _cluster = cluster;
         _replicator = replicator;
 
         Receive<Publish>(PublishEntries);
@@ -32,7 +30,7 @@ internal sealed class ReplicatorBridgeActor : ReceiveActor
         Receive<IUpdateResponse>(_ => { });
     }
 
-    public static Props CreateProps(ClusterIdentity cluster, IActorRef replicator) => Props.Create(() => new ReplicatorBridgeActor(cluster, replicator));
+    public static Props CreateProps(IActorRef replicator) => Props.Create(() => new ReplicatorBridgeActor(replicator));
 
     private static int GroupOf(MetadataEntry entry) => (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(entry.Name)) % GroupCount);
 
@@ -40,15 +38,15 @@ internal sealed class ReplicatorBridgeActor : ReceiveActor
     {
         if (publish.Table.Find(MetadataName.Cluster) is not { } entry || ClusterFacts.FromValue(entry.Value.Span) is not { } facts) return;
         var isOtherCluster = facts.Id != _clusterId;
-        if (isOtherCluster) UseKeysOf(facts.Id);
+        if (isOtherCluster) UseKeysOf(facts);
         PublishEntries(isOtherCluster ? publish.Table.Entries : publish.Entries);
     }
 
-    private void UseKeysOf(ulong clusterId)
+    private void UseKeysOf(ClusterFacts cluster)
     {
         foreach (var key in _keys) _replicator.Tell(Dsl.Unsubscribe(key, Self));
-        var prefix = $"gossip-metadata/{_cluster.Name}/{_cluster.PartitionCount}/{clusterId:x16}";
-        _clusterId = clusterId;
+        var prefix = $"gossip-metadata/{cluster.Identity.Name}/{cluster.Identity.PartitionCount}/{cluster.Id:x16}";
+        _clusterId = cluster.Id;
         _keys = [.. Enumerable.Range(0, GroupCount).Select(group => new MetadataGroupKey($"{prefix}/{group}"))];
         Array.Fill(_published, MetadataTable.Empty);
         foreach (var key in _keys) _replicator.Tell(Dsl.Subscribe(key, Self));

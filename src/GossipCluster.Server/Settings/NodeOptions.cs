@@ -70,9 +70,12 @@ internal sealed record NodeOptions
     public bool HttpPlain { get; init; }
 
     /// <summary>The number of partitions. It cannot be changed during the life of a cluster.</summary>
-    /// <value>1 to 65,536. Default: 64, enough for ten nodes.</value>
-    [Range(Core.Cluster.Placement.Partitions.CountMin, Core.Cluster.Placement.Partitions.CountMax)]
-    public int Partitions { get; init; } = Core.Cluster.Placement.Partitions.CountDefault;
+    /// <value>0 to 65,536. Default: 0, the number that the cluster has, or 64 for a new one.</value>
+    [Range(0, Core.Cluster.Placement.Partitions.CountMax)]
+    public int Partitions { get; init; }
+
+    /// <summary>The number of partitions of a cluster that this node forms.</summary>
+    internal int PartitionsOfNewCluster => Partitions == 0 ? Core.Cluster.Placement.Partitions.CountDefault : Partitions;
 
     /// <summary>The weight of the node when it first joins. A node with twice the weight gets about twice the data.</summary>
     /// <value>1 to 10,000. Default: 100.</value>

@@ -338,9 +338,13 @@ public sealed class MetadataActorTests : TestKit
         var facts = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(
             MetadataName.FactOf(MetadataName.Cluster), MetadataEntry.Of(MetadataName.Cluster, 1, N1, new ClusterFacts(Cluster, 7).ToValue()).ToFact());
 
-        Assert.Null(MetadataActor.RefusalOf(facts, Cluster));
-        Assert.StartsWith("The data directory has 64 partitions", MetadataActor.RefusalOf(facts, new ClusterIdentity("gossip", 32)));
-        Assert.Null(MetadataActor.RefusalOf(facts.Clear(), Cluster));
+        var node = new LocalNode(N1, Cluster, Address(1), 11, "http://n1", "1.0.0");
+        var other = node with { Cluster = new ClusterIdentity("gossip", 32) };
+
+        Assert.Null(MetadataActor.RefusalOf(facts, node));
+        Assert.StartsWith("The data directory has 64 partitions", MetadataActor.RefusalOf(facts, other));
+        Assert.Null(MetadataActor.RefusalOf(facts, other with { AdoptsPartitions = true }));
+        Assert.Null(MetadataActor.RefusalOf(facts.Clear(), node));
     }
 
     [Fact]

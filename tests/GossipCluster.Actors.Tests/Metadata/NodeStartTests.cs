@@ -227,9 +227,13 @@ public sealed class NodeStartTests
 
     private static Address Address(int port) => new("akka.tcp", "test", "127.0.0.1", port);
 
-    private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "", bool isNew = false) => new(
-        new LocalNode(N1, new ClusterIdentity("gossip", 64), Address(1), 11, "http://n1", "1.0.0") { Seeds = seeds, Region = region },
-        Options, new ClusterOrigin(7, 0), hadName: false, isNew);
+    private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "", bool isNew = false)
+    {
+        var identity = new ClusterIdentity("gossip", 64);
+        var node = new LocalNode(N1, identity, Address(1), 11, "http://n1", "1.0.0") { Seeds = seeds, Region = region };
+        var cluster = new OwnCluster(node, new ClusterDirectory(N1, identity.PartitionCount));
+        return new NodeStart(node, cluster, Options, new ClusterOrigin(7, 0), hadName: false, isNew);
+    }
 
     /// <summary>Takes the next steps, and writes to disk at once.</summary>
     private IReadOnlyList<StartEffect> Run(NodeStart start, TimeSpan now)

@@ -111,6 +111,30 @@ public sealed class FormationSpec : MultiNodeSpec
         await cluster[1].Client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
     }
 
+    [Fact(DisplayName = "Nodes without a number of partitions adopt that of their seed or of their disk")]
+    public async Task Nodes_adopt_the_number_of_partitions()
+    {
+        TakesLong();
+        var plan = new ClusterPlan { Seeds = 2, ExtraOf = name => name == "n1" ? ["--partitions", "8"] : [] };
+        var cluster = await StartCompleteAsync(3, plan);
+        await cluster[2].Client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
+
+        // The node with the setting stays away, so the others must read the number from their disks.
+        foreach (var node in cluster) await node.StopAsync();
+        await cluster[2].RestartAsync();
+        await cluster[1].RestartAsync();
+        await Task.WhenAll(cluster[1].WaitReadyAsync(Patience, Cancel), cluster[2].WaitReadyAsync(Patience, Cancel));
+
+        using var http = new HttpClient();
+        foreach (var node in cluster.Skip(1))
+        {
+            var ring = await http.GetStringAsync(new Uri(node.Url, "/cluster/ring"), Cancel);
+            Assert.Contains("\"partitions\":8,", ring, StringComparison.Ordinal);
+            Assert.Equal(1, (await node.Client.Counters.ReadAsync("pages", "home", cancel: Cancel)).Value);
+            Assert.DoesNotContain("never changes", await node.LogAsync(Cancel), StringComparison.Ordinal);
+        }
+    }
+
     /// <summary>Asserts that every node reads the writes of every role, and that the command line shows all nodes.</summary>
     private static async Task AssertRolesAsync(RolePlay play, int roles)
     {
