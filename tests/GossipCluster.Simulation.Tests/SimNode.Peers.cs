@@ -54,8 +54,8 @@ internal sealed partial class SimNode
 
     private void Judge(NodeName other, bool reachable)
     {
+        if (reachable && Suspects(other)) world.Voters.NoteAbsences(this);
         if (reachable ? !_unreachable.Remove(other) : !_unreachable.Add(other)) return;
-        world.Voters.NoteAway(other);
         if (!reachable)
         {
             _suspected.Add(other);

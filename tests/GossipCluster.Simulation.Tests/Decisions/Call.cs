@@ -73,7 +73,7 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
         Reply = reply;
         if (reply is WriteReply.Written { Replies: [var first, ..] }) (End, Seen) = (world.Now, [.. TextsOf(first)]);
         IsOnVoters = IsAnswered && View == world.Rings.Count - 1 && world.Plan.Regions == 1 && !Enumerable.Range(0, View).Any(CanDecide);
-        if (Decides && IsAnswered) NoteAbsentNodes();
+        if (Decides && IsAnswered) foreach (var node in world.Nodes) world.Voters.NoteAbsences(node);
         world.Trace($"{At.Name} answers {this}: {(IsAnswered ? Text : reply.ToString())}");
     }
 
@@ -87,12 +87,6 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
     }
 
     private NodeName[] PrimariesIn(int view) => world.Rings[view].PreferenceList(0).Primaries(world.Plan.N).ToArray();
-
-    private void NoteAbsentNodes()
-    {
-        var absent = world.Nodes.Where(node => world.Nodes.Any(other => other.IsAlive && other.Suspects(node.Name)));
-        foreach (var node in absent) world.Voters.NoteAway(node.Name);
-    }
 
     private static IEnumerable<string> TextsOf(RedisReply reply) => reply switch
     {

@@ -52,17 +52,21 @@ public sealed class SuccessionTests
         Assert.Equal("plain", s.Run(s.A, "GET").Text);
     }
 
-    [Fact]
-    public void A_plain_write_that_the_voters_have_acknowledged_is_never_excused()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_plain_write_is_not_excused_if_the_absent_primaries_are_a_majority_of_the_voters(int thirdPrimary)
     {
         var s = new Story(change: Story.SixMembers);
+        s.World.Net.Hold(message => message.Content is VotersRequest);
+        s.Prefer([s.A, s.B, s.Member(thirdPrimary)], s.World.Nodes);
+        s.Wait(1);
         var write = s.Run(s.A, "SET plain", Deciding.Never);
         s.Split(s.A, s.B);
         s.Split();
-        s.Prefer(Others(s), s.World.Nodes);
-        s.Wait(3);
 
-        var read = s.Run(s.A, "GET");
+        // The held succession stops decisions, and the excuse depends only on when a read ends.
+        var read = s.Run(s.A, "GET", Deciding.Never);
 
         Assert.Equal("plain", read.Text);
         Assert.False(s.World.Voters.IsOutOfReach(write, read));
