@@ -54,7 +54,7 @@ public sealed class ClusterDirectory : ISchema
     /// <summary>True once this process was the node of its name, even if another process has the name now (decision 0029).</summary>
     internal bool HadName { get; set; }
 
-    /// <summary>See <see cref="OwnCluster"/>; null while the node keeps the number with which it has started.</summary>
+    /// <summary>See <see cref="OwnCluster"/>; null until the node has found its cluster.</summary>
     internal int? AdoptedPartitions { get; set; }
 
     /// <summary>See <see cref="NodeStart.IsNew"/>; null until the disk has been read.</summary>

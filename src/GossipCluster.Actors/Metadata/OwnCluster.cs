@@ -9,16 +9,16 @@ internal sealed class OwnCluster(LocalNode node, ClusterDirectory directory)
     public ClusterIdentity Identity =>
         directory.AdoptedPartitions is { } count ? node.Cluster with { PartitionCount = count } : node.Cluster;
 
-    /// <summary>The identity with which a node compares one that it finds on its disk, or at a seed.</summary>
+    /// <summary>The identity with which a node compares one that it finds on its disk, or at a peer.</summary>
     public static ClusterIdentity Meeting(LocalNode node, ClusterIdentity found) =>
         node.AdoptsPartitions && found.Name == node.Cluster.Name ? found : node.Cluster;
 
-    /// <summary>Takes the number of the cluster on the disk, or of a peer while the disk has none. Returns true if it is new.</summary>
+    /// <summary>Takes the number of the first cluster with this name that the node finds. Returns true if that changes it.</summary>
     public bool TryAdopt(ClusterIdentity found)
     {
-        if (found == Identity || Meeting(node, found) != found) return false;
+        if (directory.AdoptedPartitions is not null || Meeting(node, found) != found) return false;
         directory.AdoptedPartitions = found.PartitionCount;
-        return true;
+        return found != node.Cluster;
     }
 
     /// <summary>True for the answer of a peer to what this node has sent before it adopted the number.</summary>

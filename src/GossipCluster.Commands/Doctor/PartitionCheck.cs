@@ -10,7 +10,8 @@ internal static class PartitionCheck
     // In a smaller ring, every member holds a large part of the data anyway.
     private const int MembersMin = 10;
 
-    public static Check Instance { get; } = new("too-few-partitions", "A ring of ten or more has three partitions for each member.", Find);
+    public static Check Instance { get; } =
+        new("too-few-partitions", "With ten or more members in a region, there are at least three partitions for each.", Find);
 
     private static IEnumerable<Finding> Find(ClusterSnapshot snapshot)
     {
@@ -19,12 +20,13 @@ internal static class PartitionCheck
         var members = region?.ToArray() ?? [];
         if (partitions == 0 || members.Length < MembersMin || partitions >= PerMemberMin * members.Length) yield break;
 
-        var held = members.Select(name => (Name: name, Count: snapshot.Primaries.Count(primaries => primaries.Contains(name)))).ToList();
+        var held = members.Select(node => (Name: node, Count: snapshot.Primaries.Count(primaries => primaries.Contains(node)))).ToList();
         var fullest = held.MaxBy(member => member.Count);
         var emptiest = held.MinBy(member => member.Count);
+        var place = region?.Key is { } name ? $" in region {name}" : string.Empty;
         yield return new Finding(
             Instance.Id, Gravity.Care, [fullest.Name],
-            $"The cluster has {partitions} partitions for {members.Length} members: "
+            $"The cluster has {partitions} partitions for {members.Length} members{place}: "
             + $"{fullest.Name} holds {fullest.Count} of them, and {emptiest.Name} holds {emptiest.Count}.",
             "The fullest node runs out of memory first, and further nodes relieve it less and less.",
             $"Give the fullest node a lower weight: gossip ring weight {fullest.Name} WEIGHT",

@@ -21,7 +21,7 @@ public sealed class OwnClusterTests
         var cluster = new OwnCluster(WithoutSetting, _directory);
 
         Assert.True(cluster.TryAdopt(Larger));
-        Assert.False(cluster.TryAdopt(Larger));
+        Assert.False(cluster.TryAdopt(Larger with { PartitionCount = 8 }));
         Assert.Equal(Larger, new OwnCluster(WithoutSetting, _directory).Identity);
     }
 

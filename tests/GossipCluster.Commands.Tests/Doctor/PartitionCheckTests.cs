@@ -9,7 +9,7 @@ public sealed class PartitionCheckTests
     {
         var finding = Assert.Single(PartitionCheck.Instance.Find(RingOf(members: 22, partitions: 64)));
 
-        Assert.Equal("The cluster has 64 partitions for 22 members: n0 holds 64 of them, and n21 holds 0.", finding.What);
+        Assert.Equal("The cluster has 64 partitions for 22 members in region r0: n0 holds 64 of them, and n21 holds 0.", finding.What);
         Assert.Contains("--partitions 132 or more", finding.Remedy[^1], StringComparison.Ordinal);
     }
 

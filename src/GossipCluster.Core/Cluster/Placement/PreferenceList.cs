@@ -60,8 +60,8 @@ public sealed class PreferenceList
         return new PreferenceList([.. regions.OrderBy(region => region.Key, StringComparer.Ordinal).Select(SpreadOverZones)]);
     }
 
-    /// <summary>True only if a member is no primary. For most members, a few bids show that.</summary>
-    /// <remarks>Better bids of its own zone come before it, and so does the best member of each zone with a better bid.</remarks>
+    /// <summary>True if the bids show that a member is no primary. For most members, a few bids are enough. False proves nothing.</summary>
+    /// <remarks>It ranks below n others if n members of its zone bid better, or members of n different zones do.</remarks>
     internal static bool IsOutbid(ImmutableArray<RingMember> members, int place, int partition, int n)
     {
         var member = members[place];

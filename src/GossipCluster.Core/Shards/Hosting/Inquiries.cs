@@ -83,8 +83,9 @@ internal sealed class Inquiries(ShardContext shard) : ShardPart
         if (isFirst) uncovered.ForEach(partition => Request(reply.Call, inventory, partition));
         if (uncovered.Count > 0) return;
 
+        // A reply that has waited for those of other shards must not be older than any other message can be.
         _open.Remove(reply.Call);
-        inquiry.Then(inventory);
+        if (isFirst || shard.Now - inquiry.SentAt <= shard.Options.MessageLifetimeMax) inquiry.Then(inventory);
     }
 
     /// <summary>One partition of this shard for each shard of the other node that owns any. With equal counts, that is one.</summary>

@@ -72,7 +72,7 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
             return true;
         }
 
-        var open = role.OtherMembers.Where(member => host.Reaches(member) && !Agrees(member));
+        var open = role.OtherMembers.Where(member => host.Reaches(member) && !AgreesForGood(member));
         foreach (var member in open) host.Send(member, new PeerMessage.StampRequest(0));
         return false;
     }
@@ -120,6 +120,9 @@ internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit 
         var theirs = RetiredDots(replica.Resolve(stamp.Clock));
         return stamp.RingVersion == role.Watermarks.RingVersion && (theirs.Equals(_toCompact) || (!stamp.IsPrimary && theirs.IsEmpty));
     }
+
+    /// <summary>A primary may get more changes from a member that has not answered yet. An empty fallback gets none.</summary>
+    private bool AgreesForGood(NodeName member) => Agrees(member) && _reports[member] is { IsPrimary: false, Clock.IsEmpty: true };
 
     private DotSet RetiredDots(DotSet clock)
     {

@@ -16,7 +16,8 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
     private const int NamesBytesMax = 48 << 10;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    private static readonly RoundTerms InventoryTerms = new() { Patience = Patience, ResendAfter = Patience / 5 };
+    // A member without an inventory is asked for each partition.
+    private static readonly RoundTerms InventoryTerms = new() { Patience = TimeSpan.FromSeconds(1) };
 
     // After this time, nobody waits for the names in a partition any more.
     private static readonly TimeSpan WalkTimeMax = TimeSpan.FromMinutes(1);
@@ -86,7 +87,7 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         var regions = shard.View.Ring.PreferenceList(list.Partition).RegionsFor(shard.Self).ToArray();
         var region = regions.FirstOrDefault([]);
         list.Call = shard.NextNumber();
-        list.AwaitsInventories = list.Scope is { } scope && scope.RingVersion != shard.View.Ring.Version;
+        list.AwaitsInventories = list.Scope?.IsCurrent(shard.View.Ring.Version, shard.Now) == false;
         if (list.AwaitsInventories)
         {
             AskForInventories(list, list.Scope!, region.Length > list.Address.N ? region : []);
@@ -97,27 +98,21 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
         list.IsPrimaryBehind = IsBehind(list.Address);
         list.Farther = [.. regions.Skip(1).SelectMany(nodes => nodes)];
         list.Seen.Clear();
-        var holders = region.Where((node, place) => list.Scope?.MayHold(node, list.Address, isPrimary: place < list.Address.N) != false);
+        var holders = region.Where(node => list.Scope?.MayHold(node, list.Address) != false);
         BeginRound(list, holders.Union([shard.Self]));
     }
 
     private void AskForInventories(RunningList list, ListingScope scope, IEnumerable<NodeName> members)
     {
         var call = list.Call;
-        scope.StartOver(shard.View.Ring.Version);
-        list.Round = new Round(shard, members.Where(inquiries.CanAsk), InventoryTerms, Ask);
+        scope.StartOver(shard.View.Ring.Version, shard.Now);
+        list.Round = new Round(shard, members.Where(inquiries.CanAsk), InventoryTerms, node => inquiries.Ask(node, Receive));
         Continue(list);
-
-        void Ask(NodeName node)
-        {
-            scope.Inventories[node] = null;
-            inquiries.Ask(node, Receive);
-        }
 
         void Receive(Inventory inventory)
         {
             if (list.Call != call || !list.Round!.Receive(inventory.Node, DotSet.Empty)) return;
-            scope.Inventories[inventory.Node] = inventory;
+            scope.Add(inventory);
             if (list.Round.HasEnded) Continue(list);
         }
     }

@@ -3,23 +3,28 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>What the listings of one request share in one shard, so that each member is asked once which partitions it holds.</summary>
+/// <summary>What the listings of one request share in one shard, so that the members are not asked for each partition.</summary>
 internal sealed class ListingScope
 {
-    /// <summary>The ring in which the members were asked; null before that.</summary>
-    public long? RingVersion { get; private set; }
+    // Data can move to an empty member in a ring that this node has not seen yet.
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Null for a member that was asked and has not answered.</summary>
-    public Dictionary<NodeName, Inventory?> Inventories { get; } = [];
+    private readonly Dictionary<NodeName, Inventory> _inventories = [];
+    private long? _ringVersion;
+    private TimeSpan _startedAt;
 
-    /// <summary>After a change of the ring, data moves to nodes that had none.</summary>
-    public void StartOver(long ringVersion)
+    /// <summary>False if the members must be asked for their inventories.</summary>
+    public bool IsCurrent(long ringVersion, TimeSpan now) => ringVersion == _ringVersion && now - _startedAt < Lifetime;
+
+    public void StartOver(long ringVersion, TimeSpan now)
     {
-        RingVersion = ringVersion;
-        Inventories.Clear();
+        _ringVersion = ringVersion;
+        _startedAt = now;
+        _inventories.Clear();
     }
 
-    /// <summary>False for a member that holds nothing of a partition, and for a silent one that is no primary.</summary>
-    public bool MayHold(NodeName node, ReplicaAddress address, bool isPrimary) =>
-        isPrimary || !Inventories.TryGetValue(node, out var inventory) || (inventory is not null && inventory.FindEmpty(address) is null);
+    public void Add(Inventory inventory) => _inventories[inventory.Node] = inventory;
+
+    /// <summary>False only for a member whose inventory shows that it holds nothing of a partition.</summary>
+    public bool MayHold(NodeName node, ReplicaAddress address) => _inventories.GetValueOrDefault(node)?.FindEmpty(address) is null;
 }

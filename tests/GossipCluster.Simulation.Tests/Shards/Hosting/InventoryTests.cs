@@ -45,6 +45,20 @@ public sealed class InventoryTests
     }
 
     [Fact]
+    public void A_listing_asks_a_member_whose_inventory_is_lost()
+    {
+        var s = new Story(change: plan => Story.SixMembers(plan) with { Deciding = null });
+        s.Run(s.A, "SET plain", Deciding.Never);
+        s.World.Net.Hold(message => message.Content is PeerMessage or InventoryReply);
+        s.Prefer([s.Member(3), s.Member(4), s.Member(5)], s.World.Nodes);
+
+        var listing = s.Member(3).Ask((shard, request) => shard.Parts.Listing.Begin(request, 3, "redis", "0", partition: null));
+        s.World.AdvanceUntil(() => listing.IsAnswered);
+
+        Assert.Equal(["key"], listing.Parts.SelectMany(part => part!));
+    }
+
+    [Fact]
     public void A_primary_takes_a_census_after_a_change_of_the_ring_only_when_it_compacts_ids()
     {
         var s = new Story(change: Story.SixMembers);
