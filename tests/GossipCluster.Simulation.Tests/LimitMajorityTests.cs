@@ -77,6 +77,31 @@ public sealed class LimitMajorityTests
         Assert.Equal(211, Assert.Single(ledger.Accounts).Taken);
     }
 
+    [Fact]
+    public void Sales_count_once_if_a_removed_node_adds_up_its_accounts_while_another_ends_their_rights()
+    {
+        var s = WithRightsOfA();
+        s.C.Crash("is killed");
+        s.Restart(s.A);
+        Assert.True(Take(s, s.A, 1).IsAcknowledged);
+        s.C.Start();
+        s.Wait(3);
+
+        var lost = s.World.Net.Hold(message => message.From == s.A.Name);
+        Assert.False(Take(s, s.A, 400).IsAcknowledged);
+        s.CutOff(s.A);
+        lost.Close();
+        s.World.AddRing(s.World.Rings[0].Without(s.A.Name));
+        foreach (var node in s.World.Nodes.Where(node => node != s.A)) node.See(1);
+        s.Wait(3);
+        Assert.True(Take(s, s.B, 1).IsAcknowledged);
+
+        s.CutOff(null);
+        s.A.See(1);
+        s.Wait(5);
+        Assert.Equal(Stock - 3, Assert.IsType<DataValue.Limit>(s.B.ReplicaOf(0).Read(Key.Of("limits", "b", "k"))).Remaining);
+    }
+
     [Theory]
     [InlineData(Mutant.None, false)]
     [InlineData(Mutant.OldAccountUsed, true)]

@@ -11,6 +11,7 @@ namespace GossipCluster.Core.Data.Types;
 /// path              payload
 /// 01                0 amount        the initial stock
 /// 01                time amount     a checkpoint: the stock from all receipts with ids up to that time
+/// 02 !node@created  six numbers     the end of the rights in that account, see EndNote
 /// 02 node@created   six numbers     the account of a node, see LimitAccount
 /// 04 id             amount ring     a receipt: an increment, or a decrement with an id
 /// </code>
@@ -20,6 +21,7 @@ namespace GossipCluster.Core.Data.Types;
 internal sealed class LimitLedger(Tenure? tenure = null) : ValueBuilder
 {
     private readonly Dictionary<string, LimitAccount> _accounts = new(StringComparer.Ordinal);
+    private List<(string Account, EndNote Note)>? _endNotes;
     private Int128 _added;
     private ReadOnlyMemory<byte> _lastReceipt;
     private long _lastAmount;
@@ -80,8 +82,7 @@ internal sealed class LimitLedger(Tenure? tenure = null) : ValueBuilder
                 else if ((time, amount).CompareTo((CheckpointAt, Added)) > 0) (CheckpointAt, _added) = (time, amount);
                 break;
             case ItemPath.Element:
-                var account = LimitAccount.Read(Encoding.UTF8.GetString(item.Path[2..]), ref reader, tenure);
-                _accounts[account.Name] = _accounts.TryGetValue(account.Name, out var other) ? account.Join(other) : account;
+                TakeElement(Encoding.UTF8.GetString(item.Path[2..]), ref reader);
                 break;
             case ItemPath.Write when WriteId.MadeAtOf(item.Path[2..]) > CheckpointAt:
                 TakeReceipt(item.PathMemory, reader.ReadSigned());
@@ -90,6 +91,25 @@ internal sealed class LimitLedger(Tenure? tenure = null) : ValueBuilder
     }
 
     public override DataValue ToValue() => new DataValue.Limit(Remaining, Initial);
+
+    private void TakeElement(string name, ref WireReader reader)
+    {
+        if (name.StartsWith(EndNote.Prefix))
+        {
+            _endNotes ??= [];
+            _endNotes.Add((name[1..], EndNote.Read(ref reader)));
+            return;
+        }
+
+        var stored = LimitAccount.Read(name, ref reader, out var ring);
+        var account = ring == tenure?.Ring ? stored
+            : tenure is { IsBeforeCensus: true } && !HasEnded(stored, ring) ? stored.Frozen()
+            : stored.WithoutRights();
+        _accounts[name] = _accounts.TryGetValue(name, out var other) ? account.Join(other) : account;
+    }
+
+    private bool HasEnded(LimitAccount account, long ring) =>
+        _endNotes?.Exists(entry => entry.Account == account.Name && entry.Note.Ends(account, ring)) == true;
 
     /// <summary>Receipts with the same id count once. Accounts include every decrement, so all but one are refunded.</summary>
     private void TakeReceipt(ReadOnlyMemory<byte> path, long amount)
@@ -140,12 +160,12 @@ internal sealed record LimitAccount(string Name, long Taken, long Granted, long 
 
     public static LimitAccount New(NodeName node, long createdAt, string suffix) => new($"{node}@{createdAt:x}{suffix}", 0, 0, 0);
 
-    public static LimitAccount Read(string name, ref WireReader reader, Tenure? tenure)
+    /// <summary>Reads an account, and the ring in which it was written.</summary>
+    public static LimitAccount Read(string name, ref WireReader reader, out long ring)
     {
         var account = new LimitAccount(name, reader.ReadLong(), reader.ReadLong(), reader.ReadLong(), reader.ReadLong(), reader.ReadLong());
-        if (account.Taken > account.Granted || account.Granted > account.Asked) return account.WithoutRights();
-        if (reader.ReadLong() == tenure?.Ring) return account;
-        return tenure is { IsBeforeCensus: true } ? account.Frozen() : account.WithoutRights();
+        ring = reader.ReadLong();
+        return account.Taken > account.Granted || account.Granted > account.Asked ? account.WithoutRights() : account;
     }
 
     public void Write(WireWriter writer, long ring)

@@ -108,19 +108,24 @@ internal readonly struct LimitStaging(OperationStager stager)
         var withRights = LimitLedger.Of(stager.Cursor.ItemsBelow, stager.Cursor.Notes, anyRing, withReceipts: false).Accounts;
         foreach (var account in withRights.Where(account => account.Asked > account.Taken))
         {
-            if (!ended.Primaries.Any(account.IsOf) && IsFrom(account, ended.Before)) Put(account.WithoutRights());
+            if (!ended.Primaries.Any(account.IsOf) && NoteFor(account, ended.Before) is { } note) Put(account, note);
         }
     }
 
-    private bool IsFrom(LimitAccount account, DotSet changes)
+    /// <summary>Null unless the account has one version, and that is among some changes.</summary>
+    private EndNote? NoteFor(LimitAccount account, DotSet changes)
     {
         using var place = stager.Cursor.Enter(ItemPath.Element, Encoding.UTF8.GetBytes(account.Name));
+        EndNote? note = null;
         foreach (ref readonly var item in stager.Cursor.Items)
         {
-            if (!changes.Contains(stager.Cursor.WriterOf(item), item.Counter)) return false;
+            if (note is not null || !changes.Contains(stager.Cursor.WriterOf(item), item.Counter)) return null;
+            var reader = new WireReader(item.Payload);
+            var version = LimitAccount.Read(account.Name, ref reader, out var ring);
+            note = new EndNote(ring, version.Taken);
         }
 
-        return true;
+        return note;
     }
 
     /// <summary>
@@ -192,9 +197,23 @@ internal readonly struct LimitStaging(OperationStager stager)
         stager.Writer.Add();
     }
 
+    private void Put(LimitAccount account, EndNote note)
+    {
+        using var place = stager.Cursor.Enter(ItemPath.Element, EndNote.NameFor(account));
+        stager.Writer.SupersedeAll();
+        note.Write(stager.Writer.Payload);
+        stager.Writer.Add();
+    }
+
     private void Delete(LimitAccount account)
     {
-        using var place = stager.Cursor.Enter(ItemPath.Element, Encoding.UTF8.GetBytes(account.Name));
+        DeleteElement(Encoding.UTF8.GetBytes(account.Name));
+        DeleteElement(EndNote.NameFor(account));
+    }
+
+    private void DeleteElement(byte[] name)
+    {
+        using var place = stager.Cursor.Enter(ItemPath.Element, name);
         foreach (ref readonly var item in stager.Cursor.Items)
         {
             if (!stager.Cursor.IsRemoved(item)) stager.Writer.Delete(item);
