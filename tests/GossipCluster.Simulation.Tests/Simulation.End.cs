@@ -276,6 +276,11 @@ internal sealed partial class Simulation
             AdvanceUntil(() => protocols.TrueForAll(protocol => protocol.Replica.Compactions.RetiredIds.Count == 0), ConvergenceMax);
         Checks.That(Promise.IdsAreCompacted, isCompacted, $"retired ids remain:\n{Differences()}");
         Converge();
+
+        // A transfer that is no longer needed can still be on its way. While it is written, a short queue drops copies.
+        if (!protocols.Exists(protocol => _nodes.Any(node => protocol.Transfers.AcceptsFrom(node.Name)))) return;
+        Advance(TimeSpan.FromMilliseconds(200));
+        Converge();
     }
 
     /// <summary>Every context token that any reader received can still be used at any node. A key that expires would begin again.</summary>
