@@ -52,6 +52,7 @@ public sealed class ArchitectureTests
             "Cluster.Metadata",
             "Cluster.Membership",
             "Cluster.Dissemination",
+            "Cluster.Detection",
             "Data.Items",
             "Data.Types",
             "Data.Redis",

@@ -29,6 +29,7 @@ internal sealed partial class SimNode
     {
         for (var i = 0; i < Protocols.Length; i++)
         {
+            if (Shard.Parts.Replicas.Find(AddressOf(i)) is null) continue;
             Disk.Log[i].Clear();
             foreach (var record in Protocols[i].Replica.Snapshot(300)) Disk.Log[i].Add([record]);
         }

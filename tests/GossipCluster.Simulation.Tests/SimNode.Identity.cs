@@ -41,7 +41,6 @@ internal sealed partial class SimNode
         world.Trace($"{Name} {how}");
         IsAlive = false;
         Incarnation++;
-        _protocols = null;
         Forget();
         world.Interrupt(this);
     }

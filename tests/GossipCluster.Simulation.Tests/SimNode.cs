@@ -20,7 +20,6 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     private readonly Dictionary<ulong, ClientOp> _writes = [];
     private readonly Dictionary<ulong, ClientRead> _reads = [];
     private ShardContext _context = null!;
-    private ReplicaProtocol[]? _protocols;
     private bool _isDying;
     private long _hintBytes;
     private int _fullChecks;
@@ -41,9 +40,17 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     /// <summary>The index of the ring that the node sees.</summary>
     public int View { get; private set; }
 
-    /// <summary>The protocol of each partition; empty while the node is down. Creates replicas that do not exist yet.</summary>
-    public ReplicaProtocol[] Protocols => !IsAlive ? [] : _protocols ??=
-        [.. Enumerable.Range(0, world.Plan.Partitions).Select(partition => Shard.Parts.Replicas[AddressOf(partition)].Protocol)];
+    /// <summary>The protocol of each partition, or of its stand-in; empty while the node is down.</summary>
+    public ReplicaProtocol[] Protocols
+    {
+        get
+        {
+            var protocols = new ReplicaProtocol[IsAlive ? world.Plan.Partitions : 0];
+            for (var partition = 0; partition < protocols.Length; partition++)
+                protocols[partition] = Shard.Parts.Replicas.ForRequest(AddressOf(partition)).Protocol;
+            return protocols;
+        }
+    }
 
     public Ring Ring => IsAlone ? Ring.Of([new RingMember(Name)], world.Plan.Partitions, version: 1_000_000) : world.Rings[View];
 
@@ -148,7 +155,8 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     }
 
     /// <summary>Starts a conversation that the shard would start at another time, or never.</summary>
-    public void Run(int partition, Action<ReplicaProtocol> input) => Do(_ => input(Protocols[partition]));
+    public void Run(int partition, Action<ReplicaProtocol> input) =>
+        Do(shard => input(shard.Parts.Replicas[AddressOf(partition)].Protocol));
 
     /// <summary>Passes an input to the shard. The node may crash while processing it; then later effects do not happen.</summary>
     public void Do(Action<Shard> input)

@@ -6,6 +6,7 @@ using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Dissemination;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Dissemination;
@@ -43,6 +44,7 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
 
         Receive<DisseminationProtocol.Publish>(Publish);
         Receive<DisseminationProtocol.Listen>(Listen);
+        Receive<LinkProtocol.Spread>(spread => Publish(new DisseminationProtocol.Publish(UpdateKind.Rumours, spread.Body)));
         Receive<LinkProtocol.Delivered>(delivered => Take(delivered.From, delivered.Body));
         Receive<UpdateBroadcast>(Take);
         Receive<SubscribeAck>(_ => { });
@@ -120,7 +122,7 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     private void Learn(ClusterView view)
     {
         _members = MemberList.Of(view.Peers.Select(peer => new PeerId(peer.Key, (ulong)peer.Value.Start)).Append(_disseminator.Self));
-        Carry(_disseminator.Learn(_members, NodeClock.Now));
+        Carry(_disseminator.Learn(_members, NodeClock.Now, view.HasMemberWithout(Capability.Probes)));
     }
 
     private void Tick()
@@ -173,6 +175,8 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     /// <summary>An update of a kind that only newer nodes know has no listener here. It is still passed on.</summary>
     private void Deliver(DisseminationEffect.Deliver update)
     {
+        if (update.Payload.Span is [(byte)UpdateKind.Rumours, ..])
+            _links.Tell(new LinkProtocol.SpreadBy(update.Id.Origin.Node, update.Payload[1..]));
         if (update.Payload.IsEmpty || !_listeners.TryGetValue((UpdateKind)update.Payload.Span[0], out var listeners)) return;
         var received = new DisseminationProtocol.Received(update.Id.Origin.Node, (UpdateKind)update.Payload.Span[0], update.Payload[1..]);
         foreach (var listener in listeners) listener.Tell(received);

@@ -13,6 +13,9 @@ public enum UpdateKind : byte
 
     /// <summary>A node's load, as its report in binary form.</summary>
     Load = 2,
+
+    /// <summary>Rumours of the failure detector. They go from links to links.</summary>
+    Rumours = 3,
 }
 
 /// <summary>Messages to and from the <see cref="DisseminationActor"/> of this node.</summary>

@@ -10,8 +10,8 @@ public sealed record DisseminationSettings
     public const string Section = "gossip-cluster:dissemination";
 
     /// <summary>The route: to each member over links, through Akka's DistributedPubSub, or along a tree over partial views.</summary>
-    /// <value>Default: direct, the best one for up to some hundred nodes.</value>
-    public DisseminationRoute Route { get; init; } = DisseminationRoute.Direct;
+    /// <value>Default: auto, which uses the tree above 50 members.</value>
+    public DisseminationRoute Route { get; init; } = DisseminationRoute.Auto;
 
     /// <summary>How often this node sends a digest of recent updates to a random member.</summary>
     /// <value>100 ms to 1 minute. Default: 5 s.</value>

@@ -58,6 +58,9 @@ public sealed record NodeState(RingMember Member, RingStanding Standing, bool Is
     /// <summary>When the cluster removes it, or why not. Null unless it is an unreachable member of this node's region.</summary>
     public RemovalPlan? Removal { get; init; }
 
+    /// <summary>How long it has been unreachable; null if it is reachable, or has not been since this node started.</summary>
+    public TimeSpan? UnreachableFor { get; init; }
+
     /// <summary>Its last load report; null for none.</summary>
     public NodeLoad? Load { get; init; }
 

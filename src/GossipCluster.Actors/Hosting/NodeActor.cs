@@ -156,6 +156,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _links = StartPart(links, "links", loop: 0);
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.None, Self));
         var directory = _parts.Directory;
+        if (_parts.Node.Capabilities.Has(Capability.Probes)) directory.MeshMembersMax = _parts.Links.MeshMembersMax;
         StartPart(BroadcastActor.CreateProps(_links, _parts.Broadcasts, () => directory.View), "broadcasts");
         BeginMetadata(recovered, incarnation);
         BeginShards(recovered);
@@ -177,7 +178,8 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _metadata.Tell(new MembershipProtocol.Subscribe(Self));
         _metadata.Tell(new MembershipProtocol.Subscribe(_links));
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
-        StartPart(LoadActor.CreateProps(_self, _parts.Dissemination, disseminator, _parts.Directory, _parts.Loads, _parts.Store.Repairs, TimeProvider.System), "load");
+        var load = new LoadParts(_parts.Dissemination, disseminator, _links, _parts.Directory, _parts.Loads, _parts.Store.Repairs);
+        StartPart(LoadActor.CreateProps(_self, load, TimeProvider.System), "load");
         StartPart(MembershipActor.CreateProps(_parts.Node, _parts.Membership, _metadata, _parts.History, TimeProvider.System), "membership");
         if (_parts.Node.Capabilities.Has(Capability.Removals)) BeginRemovals();
     }

@@ -37,13 +37,15 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
         get
         {
             var (table, view, reachable) = (directory.Table, directory.View, store.Status.Reachable);
+            var lostAt = store.Status.LostAt;
             var akka = _akka is { IsTerminated: false } cluster ? cluster.State : null;
+            var akkaMembers = (akka?.Members ?? []).ToLookup(NodeOf);
             var nodes = ImmutableArray.CreateBuilder<NodeState>();
             foreach (var entry in table.Under(MetadataName.RingPrefix))
             {
                 if (!MetadataName.TryNodeOf(entry.Name, MetadataName.RingPrefix, out var name) || RingEntry.FromValue(entry.Value.Span) is not { } ring) continue;
                 var facts = table.Find(MetadataName.Node(name)) is { } published ? PeerFactsValue.Read(published.Value.Span) : null;
-                var member = akka is null ? null : MemberOf(akka, name, facts);
+                var member = MemberOf(akkaMembers[name], facts);
                 var report = Loads.GetValueOrDefault(name);
                 nodes.Add(new NodeState(
                     table.MemberOf(name, ring),
@@ -55,6 +57,7 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
                 {
                     WasDead = ring.WasDead,
                     Removal = ring.Standing == RingStanding.Member && !reachable.Contains(name.Text) ? PlanFor(name) : null,
+                    UnreachableFor = lostAt.TryGetValue(name.Text, out var since) ? TimeProvider.System.GetElapsedTime(since) : null,
                     Load = report?.Load,
                     LoadAge = report is null ? default : TimeProvider.System.GetElapsedTime(report.At),
                 });
@@ -82,16 +85,8 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
     private RemovalPlan? PlanFor(NodeName node) => Removals.Current.FirstOrDefault(plan => plan.Node == node);
 
     /// <summary>The member for the present incarnation of a node, else any member with its name.</summary>
-    private static Member? MemberOf(ClusterEvent.CurrentClusterState akka, NodeName name, PeerFacts? facts)
-    {
-        Member? any = null;
-        foreach (var member in akka.Members)
-        {
-            if (!MemberRoles.TryNodeOf(member, out var node) || node != name) continue;
-            if (facts is not null && facts.Uid == member.UniqueAddress.Uid) return member;
-            any = member;
-        }
+    private static Member? MemberOf(IEnumerable<Member> ofNode, PeerFacts? facts) =>
+        ofNode.FirstOrDefault(member => member.UniqueAddress.Uid == facts?.Uid) ?? ofNode.LastOrDefault();
 
-        return any;
-    }
+    private static NodeName? NodeOf(Member member) => MemberRoles.TryNodeOf(member, out var node) ? node : null;
 }

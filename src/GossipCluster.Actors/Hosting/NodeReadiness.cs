@@ -13,6 +13,7 @@ namespace GossipCluster.Actors.Hosting;
 internal sealed class NodeReadiness(LocalNode node)
 {
     private readonly HashSet<NodeName> _reachable = [];
+    private ImmutableDictionary<string, long> _lostAt = ImmutableDictionary<string, long>.Empty;
 
     /// <summary>Null until the metadata actor has sent one.</summary>
     public ClusterView? View { get; private set; }
@@ -39,6 +40,7 @@ internal sealed class NodeReadiness(LocalNode node)
     {
         if (isReachable) _reachable.Add(peer);
         else _reachable.Remove(peer);
+        _lostAt = isReachable ? _lostAt.Remove(peer.Text) : _lostAt.SetItem(peer.Text, TimeProvider.System.GetTimestamp());
         Check(isWaitOver: false);
     }
 
@@ -58,6 +60,7 @@ internal sealed class NodeReadiness(LocalNode node)
             HasLeft = View is { HasLeft: true },
             DiskTrouble = DiskTrouble,
             Reachable = [.. _reachable.Select(peer => peer.Text)],
+            LostAt = _lostAt,
         };
     }
 

@@ -57,9 +57,9 @@ internal sealed class DirectConnections(IFrameTransport? transport, TimeSpan res
         foreach (var address in _open.Keys.ToArray()) Close(address);
     }
 
-    private void Close(string address)
+    public void Close(string address)
     {
         _open.Remove(address, out var all);
-        foreach (var connection in all!) connection.Close();
+        foreach (var connection in all ?? []) connection.Close();
     }
 }

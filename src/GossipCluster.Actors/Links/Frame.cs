@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Links;
@@ -6,7 +7,7 @@ namespace GossipCluster.Actors.Links;
 /// <summary>The head of a frame: sender, receiver, and what has arrived.</summary>
 /// <remarks>
 /// <code><![CDATA[
-/// frame   = version:byte from:prefixed to:prefixed incarnation:varint sequence:varint ackedIncarnation:varint acked:varint sentAt:varint sentAtThere:varint address:prefixed message*
+/// frame   = signal:byte from:prefixed to:prefixed incarnation:varint sequence:varint ackedIncarnation:varint acked:varint sentAt:varint sentAtThere:varint address:prefixed message*
 /// message = kind:byte body:prefixed                    kind 0 is a fragment: stream:varint total:varint offset:varint bytes
 /// ]]></code>
 /// </remarks>
@@ -22,18 +23,20 @@ namespace GossipCluster.Actors.Links;
 public readonly record struct FrameHead(
     NodeName From, NodeName To, long Incarnation, long Sequence, long AckedIncarnation, long Acked, TimeSpan SentAt, TimeSpan SentAtThere, string Address)
 {
-    // 3 marks a compressed frame.
-    private const byte Version = 2;
-
     /// <summary>The longest address, in bytes.</summary>
     public const int AddressBytesMax = 512;
 
     private static readonly Form<string> AddressForm = Forms.Text(AddressBytesMax);
 
+    /// <summary>What the sender wants of the link. No signal is 3, which marks a compressed frame.</summary>
+    public LinkSignal Signal { get; init; } = LinkSignal.Permanent;
+
+    internal LinkHead OfLink => new(Signal, Incarnation, Sequence, AckedIncarnation, Acked, SentAt, SentAtThere);
+
     /// <summary>Appends the head.</summary>
     public void Write(WireWriter writer)
     {
-        writer.WriteByte(Version);
+        writer.WriteByte((byte)Signal);
         NodeName.Form.Write(writer, From);
         NodeName.Form.Write(writer, To);
         writer.WriteVarint((ulong)Incarnation);
@@ -48,13 +51,23 @@ public readonly record struct FrameHead(
     /// <summary>Reads a head. The reader fails on anything else.</summary>
     public static FrameHead Read(ref WireReader reader)
     {
-        if (reader.ReadByte() != Version) reader.Fail("a frame of version 2");
+        var signal = (LinkSignal)reader.ReadByte();
+        if (signal is not (LinkSignal.Permanent or (>= LinkSignal.Asking and <= LinkSignal.Closed))) reader.Fail("a frame of version 2");
         var from = ReadName(ref reader);
         var to = ReadName(ref reader);
         return new FrameHead(
             from, to, reader.ReadLong(), reader.ReadLong(), reader.ReadLong(), reader.ReadLong(), ReadTime(ref reader), ReadTime(ref reader),
-            AddressForm.Read(ref reader));
+            AddressForm.Read(ref reader))
+        {
+            Signal = signal,
+        };
     }
+
+    internal static FrameHead Of(NodeName from, NodeName to, in LinkHead head, string address) =>
+        new(from, to, head.Incarnation, head.Sequence, head.AckedIncarnation, head.Acked, head.SentAt, head.SentAtThere, address)
+        {
+            Signal = head.Signal,
+        };
 
     private static NodeName ReadName(ref WireReader reader)
     {

@@ -10,11 +10,14 @@ public interface IFrameTransport
     /// </summary>
     IActorRef? Links { get; set; }
 
-    /// <summary>Tries to connect to the Akka address of a node. A failure is not reported.</summary>
+    /// <summary>Tries to connect to the Akka address of a node.</summary>
     void Connect(string address);
 
     /// <summary>A connection is ready, whichever side opened it.</summary>
     sealed record Opened(IFrameConnection Connection) : INoSerializationVerificationNeeded;
+
+    /// <summary>Nothing listens at the address of a <see cref="Connect"/>. Other failures are not reported.</summary>
+    sealed record Refused(string Address) : INoSerializationVerificationNeeded;
 
     /// <summary>A frame has arrived. The receiver owns it.</summary>
     sealed record Received(PooledBytes Frame) : INoSerializationVerificationNeeded;

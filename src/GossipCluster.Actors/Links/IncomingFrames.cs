@@ -38,9 +38,9 @@ internal sealed class IncomingFrames(
         }
 
         var messages = frame.Memory[reader.Position..];
-        if (Admit(head, messages) is not { } link || !link.Receive(head, Now)) return null;
+        if (Admit(head, messages) is not { } link || !links.Receive(link, head)) return null;
         link.UsesRemote = usesRemote;
-        if (!link.IsReachable && head.AckedIncarnation == incarnation) ReadClock(head, messages);
+        if (!link.Link.IsReachable && head.AckedIncarnation == incarnation) ReadClock(head, messages);
         links.Judge(link);
 
         // Messages for an earlier incarnation of this node must not be carried out by this one: some may be carried out only once.
@@ -49,11 +49,17 @@ internal sealed class IncomingFrames(
         {
             if (kind == (byte)MessageKind.Clock) state.Clock.Receive(head, body.Span, Now);
             else if (kind != MessageRun.Fragment || link.TakeFragment(body.Span, out kind, out body))
-                delivery.Deliver(head.From, (MessageKind)kind, body);
+                Deliver(head.From, (MessageKind)kind, body);
         }
 
         delivery.EndFrame(head, frame);
         return link;
+    }
+
+    private void Deliver(NodeName from, MessageKind kind, ReadOnlyMemory<byte> body)
+    {
+        if (kind == MessageKind.Detection) links.Receive(from, body.Span);
+        else delivery.Deliver(from, kind, body);
     }
 
     /// <summary>The link to the sender; null if this node does not read its frames.</summary>
@@ -66,7 +72,7 @@ internal sealed class IncomingFrames(
         }
 
         var link = links.To(head.From);
-        if (head.Incarnation != link.PeerIncarnation && !state.Lineage.Admits(OriginIn(messages))) return null;
+        if (head.Incarnation != link.Link.PeerIncarnation && !state.Lineage.Admits(OriginIn(messages))) return null;
         if (!link.IsOfSecondProcess(head)) return link;
         delivery.Report(new LinkProtocol.SecondProcess(head.From, head.Address, link.Address!));
         return null;

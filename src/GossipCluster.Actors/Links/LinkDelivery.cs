@@ -62,6 +62,11 @@ internal sealed class LinkDelivery(LinkState state)
         foreach (var subscriber in state.Subscribers.GetValueOrDefault(MessageKind.Metadata, [])) subscriber.Tell(second);
     }
 
+    public void Report(LinkProtocol.Spread spread)
+    {
+        foreach (var subscriber in state.Subscribers.GetValueOrDefault(MessageKind.Dissemination, [])) subscriber.Tell(spread);
+    }
+
     public void Report(LinkProtocol.ReachabilityChanged changed)
     {
         var receivers = state.Subscribers.Values.SelectMany(subscribers => subscribers).Concat(state.Shards).Distinct();

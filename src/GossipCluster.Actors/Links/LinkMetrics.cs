@@ -19,6 +19,9 @@ internal sealed class LinkMetrics : IDisposable
     static LinkMetrics()
     {
         Meter.CreateObservableGauge("gossipcluster.links.reachable", () => Each(peer => peer.IsReachable ? 1L : 0), "{peer}", "1 where the peer is reachable by link.");
+        Meter.CreateObservableGauge(
+            "gossipcluster.links.open", () => Links.Many<long>(links => [new(links._peers.Count(peer => peer.IsOpen))]), "{link}",
+            "Links that send heartbeats. In a large ring, links close while they are not used.");
         Meter.CreateObservableGauge("gossipcluster.links.direct", () => Each(peer => peer.IsDirect ? 1L : 0), "{peer}", "1 where frames from the peer arrive on a direct connection, and not through Akka.Remote.");
         Meter.CreateObservableGauge(
             "gossipcluster.links.round_trip", () => Each(peer => peer.RoundTrip.TotalSeconds), "s", "From this node to the peer and back, smoothed over about ten frames. It includes the time in both mailboxes.");
@@ -53,4 +56,7 @@ internal sealed class LinkMetrics : IDisposable
 
 /// <summary>One link at the last heartbeat.</summary>
 internal readonly record struct LinkCounts(
-    string Peer, bool IsReachable, bool IsDirect, TimeSpan RoundTrip, long BytesWaiting, long BytesDropped, long FramesLost);
+    string Peer, bool IsReachable, bool IsDirect, TimeSpan RoundTrip, long BytesWaiting, long BytesDropped, long FramesLost)
+{
+    public bool IsOpen { get; init; }
+}

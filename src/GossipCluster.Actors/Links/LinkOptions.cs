@@ -1,4 +1,6 @@
 using System.ComponentModel.DataAnnotations;
+using GossipCluster.Core.Cluster.Detection;
+using GossipCluster.Core.Cluster.Placement;
 
 namespace GossipCluster.Actors.Links;
 
@@ -42,4 +44,11 @@ public sealed record LinkOptions
     /// <value>500 ms to 10 minutes. Default: 3 s. A node that is only slow is reachable again before, and a useless connection is closed 5 s after it last worked.</value>
     [Range(typeof(TimeSpan), "00:00:00.500", "00:10:00")]
     public TimeSpan ResetAfter { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>In a ring of up to this many members, all links stay open. In a larger one, they open on demand.</summary>
+    /// <value>0 to 1,024. Default: 10. Up to there, heartbeats to all members cost no more than probes and new connections.</value>
+    [Range(0, Ring.MembersMax)]
+    public int MeshMembersMax { get; init; } = 10;
+
+    internal LinkTerms Terms => new(HeartbeatInterval, SilenceMax, FramesInFlightMax);
 }

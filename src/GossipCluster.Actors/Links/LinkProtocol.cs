@@ -43,6 +43,12 @@ public enum MessageKind : byte
 
     /// <summary>A <see cref="Core.Cluster.Membership.RemovalReport"/>.</summary>
     Removal = 12,
+
+    /// <summary>Between the failure detectors of two nodes. The links handle it themselves.</summary>
+    Detection = 13,
+
+    /// <summary>The load of the sender, as a <see cref="LinkProtocol.Post"/>.</summary>
+    Load = 14,
 }
 
 /// <summary>The priority of a message.</summary>
@@ -70,6 +76,17 @@ public static class LinkProtocol
 
     /// <summary>To the links: send many messages in the form of <see cref="MessageRun"/>. The links then own the bytes. No reply.</summary>
     public sealed record SendRun(NodeName To, Lane Lane, PooledBytes Run) : INoSerializationVerificationNeeded;
+
+    /// <summary>To the links: give this to each peer when its link next opens, unless that link is permanent. No reply.</summary>
+    /// <param name="Kind">Selects the receiver, and the earlier notice that this one replaces.</param>
+    /// <param name="Body">A few bytes. Must not change after sending.</param>
+    public sealed record Post(MessageKind Kind, ReadOnlyMemory<byte> Body) : INoSerializationVerificationNeeded;
+
+    /// <summary>From the links to subscribers of <see cref="MessageKind.Dissemination"/>: the links of all nodes must get this.</summary>
+    public sealed record Spread(ReadOnlyMemory<byte> Body) : INoSerializationVerificationNeeded;
+
+    /// <summary>To the links: what those of another node have spread. No reply.</summary>
+    public sealed record SpreadBy(NodeName Origin, ReadOnlyMemory<byte> Body) : INoSerializationVerificationNeeded;
 
     /// <summary>To the links: <see cref="MessageKind.Replica"/>, <see cref="MessageKind.Coordination"/>, <see cref="MessageKind.Audit"/> and <see cref="MessageKind.Trace"/> go to the shard of their partition, as <see cref="Arrived"/>. No reply.</summary>
     public sealed record RouteToShards(System.Collections.Immutable.ImmutableArray<IActorRef> Shards) : INoSerializationVerificationNeeded;

@@ -20,6 +20,8 @@ internal sealed class LinkState
 
     public required ClusterClock Clock { get; init; }
 
+    public Notices Notices { get; } = new();
+
     /// <summary>Peers that subscribers know as reachable.</summary>
     public HashSet<NodeName> Reachable { get; } = [];
 }

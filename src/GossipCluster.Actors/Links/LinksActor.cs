@@ -45,8 +45,8 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         _traffic = traffic;
         _state = state;
         var delivery = new LinkDelivery(state);
-        _links = new PeerLinks(self, incarnation, options, state, delivery, _log);
         _direct = new DirectConnections(transport, options.ResetAfter);
+        _links = new PeerLinks(self, incarnation, options, state, delivery, _direct, _log);
         _remote = new RemoteConnections(Context, options.ResetAfter, _log);
         _incoming = new IncomingFrames(self, incarnation, state, _links, delivery, _log);
         _outgoing = new OutgoingFrames(self, options, state, _direct, _remote, traffic);
@@ -57,13 +57,16 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Receive<LinkProtocol.Send>(Send);
         Receive<Flush>(_ => SendFrames());
         Receive<Beat>(_ => JudgeAll());
-        Receive<ViewChanged>(changed => _links.Locate(changed.View));
+        Receive<ViewChanged>(changed => Locate(changed.View));
+        Receive<LinkProtocol.SpreadBy>(ReceiveSpread);
+        Receive<LinkProtocol.Post>(state.Notices.Add);
         Receive<LinkProtocol.RouteToShards>(route => delivery.RouteTo(route.Shards, _links.Reachable));
         Receive<LinkProtocol.Subscribe>(subscribe => delivery.Subscribe(subscribe, _links.Reachable));
         Receive<LinkProtocol.Asked>(asked => _remote.Silent.Asked(asked.Address.ToString()));
         Receive<LinkProtocol.Answered>(answered => _remote.Silent.Answered(answered.Address.ToString()));
         Receive<IFrameTransport.Opened>(opened => Add(opened.Connection));
         Receive<IFrameTransport.Closed>(closed => Remove(closed.Connection));
+        Receive<IFrameTransport.Refused>(refused => Refuse(refused.Address));
         Receive<AssociatedEvent>(made => _remote.Silent.Made(made.RemoteAddress.ToString(), Now));
         Receive<AssociationErrorEvent>(failed => Break(failed.RemoteAddress.ToString()));
         Receive<DisassociatedEvent>(failed => Break(failed.RemoteAddress.ToString()));
@@ -101,7 +104,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(AssociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
-        Timers.StartPeriodicTimer(Beat.Instance, Beat.Instance, _options.HeartbeatInterval / 2);
+        Timers.StartPeriodicTimer(Beat.Instance, Beat.Instance, _options.Terms.TickInterval);
         _transport?.Links = Self;
         _links.JudgeClock();
     }
@@ -143,13 +146,32 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
     private void Enqueue(NodeName to, Lane lane, PooledBytes run)
     {
-        var link = _links.To(to);
-        if (link.IsReachable && link.Enqueue(lane, run)) FlushSoon(link);
+        if (_links.Enqueue(to, lane, run) is { } link) FlushSoon(link);
     }
 
     private void ReceiveFrame(PooledBytes frame, bool usesRemote)
     {
         if (_incoming.Receive(frame, usesRemote) is { } link) FlushSoon(link);
+        FlushForDetector();
+    }
+
+    private void ReceiveSpread(LinkProtocol.SpreadBy spread)
+    {
+        _links.Receive(spread.Origin, spread.Body.Span);
+        FlushForDetector();
+    }
+
+    private void Locate(ClusterView view)
+    {
+        _links.Locate(view);
+        FlushForDetector();
+    }
+
+    private void FlushForDetector()
+    {
+        if (!_links.NeedsFlush) return;
+        _links.NeedsFlush = false;
+        foreach (var link in _links.Connected) FlushSoon(link);
     }
 
     /// <summary>Sends when the mailbox is worked off, so that messages leave together.</summary>
@@ -167,18 +189,18 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
     private void JudgeAll()
     {
-        _links.RemoveDeparted();
-        foreach (var link in _links.All)
+        _links.Tick();
+        _links.NeedsFlush = false;
+        var reachable = new HashSet<string?>(StringComparer.Ordinal);
+        foreach (var link in _links.Connected)
         {
-            _links.Judge(link);
             if (link.TooLarge(Now) is { } bytes) WarnOfDropped(link.Peer, bytes);
             if (link.Address is { } address) _remote.Check(link, address, isDirect: _direct.To(address) is not null);
+            if (link.Link.IsReachable) reachable.Add(link.Address);
             _outgoing.Send(link);
         }
 
-        _links.JudgeClock();
         _remote.ResetUnanswered();
-        var reachable = _links.All.Where(link => link.IsReachable).Select(link => link.Address).ToHashSet(StringComparer.Ordinal);
         foreach (var address in _direct.CloseSilent(reachable, Now)) _remote.ReportReset(address);
 
         _traffic.Sum(_state.View?.Ring, _self, Now);
@@ -192,7 +214,16 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
 
     private void Break(string address)
     {
-        if (_direct.To(address) is null) _links.Break(address);
+        if (_direct.To(address) is not null) return;
+        _links.Disconnected(address);
+        foreach (var link in _links.At(address).Where(link => !link.Link.IsPermanent)) FlushSoon(link);
+        FlushForDetector();
+    }
+
+    private void Refuse(string address)
+    {
+        if (_direct.To(address) is null) _links.Refused(address);
+        FlushForDetector();
     }
 
     private sealed record Flush : INoSerializationVerificationNeeded

@@ -15,7 +15,7 @@ internal sealed class OutgoingFrames(
 
     public void Send(PeerLink link)
     {
-        if (link.Address is not { } address) return;
+        if (link.Address is not { } address || link.Link.IsResting) return;
         var connection = direct.To(address);
         if (connection is null && MayConnect(link))
         {
@@ -25,12 +25,14 @@ internal sealed class OutgoingFrames(
             if (!link.UsesRemote) return;
         }
 
-        // A reachable peer has received the address of this incarnation.
+        // The peer of an open link has received the address of this incarnation.
         var isDistant = IsInOtherRegion(link.Peer);
-        while (link.TryNextFrame(isDistant && link.IsReachable ? string.Empty : remote.OwnAddress, Now, _frame))
+        while (link.TryNextFrame(isDistant && link.IsOpen ? string.Empty : remote.OwnAddress, Now, _frame))
         {
-            if (!link.IsReachable && state.Lineage.Own is { } origin) MessageRun.Write(_frame, MessageKind.Origin, origin.ToBytes());
-            var hasRoom = _frame.Length + ClusterClock.MessageBytesMax <= options.FrameBytesMax;
+            if (!link.IsOpen && state.Lineage.Own is { } origin) MessageRun.Write(_frame, MessageKind.Origin, origin.ToBytes());
+            var notices = state.Notices;
+            var hasRoom = _frame.Length + notices.Bytes.Length + ClusterClock.MessageBytesMax <= options.FrameBytesMax;
+            if (hasRoom && link.TakeNoticeTurn(notices.Version)) _frame.WriteBytes(notices.Bytes);
             if (hasRoom && link.TakeClockTurn(Now)) state.Clock.WriteTo(_frame, Now);
             var frame = isDistant ? FrameCompression.Compress(_frame.Written, _compressed) : _frame.Written;
             traffic.Add(link.Peer, frame.Length);

@@ -1,12 +1,14 @@
 using Akka.Event;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Detection;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Links;
 
-/// <summary>The link to each peer. It reports which peers are reachable, and lets their clocks judge that of this node.</summary>
-internal sealed class PeerLinks(
-    NodeName self, long incarnation, LinkOptions options, LinkState state, LinkDelivery delivery, ILoggingAdapter log)
+/// <summary>The link to each peer. It carries out what the <see cref="FailureDetector"/> decides, and lets peers judge the clock.</summary>
+internal sealed class PeerLinks : IDetectorEffects
 {
     // Peers that are joining, or that have left the ring and hand off their data.
     private const int NewPeersMax = 256;
@@ -14,83 +16,181 @@ internal sealed class PeerLinks(
     // Unfinished messages of the largest size, over all peers.
     private const int LargeMessagesMax = 4;
 
+    private readonly NodeName _self;
+    private readonly LinkOptions _options;
+    private readonly LinkState _state;
+    private readonly LinkDelivery _delivery;
+    private readonly DirectConnections _direct;
+    private readonly ILoggingAdapter _log;
+    private readonly FailureDetector _detector;
     private readonly Dictionary<NodeName, PeerLink> _links = [];
-    private readonly ReassemblyRoom _room = new(LargeMessagesMax * (long)options.MessageBytesMax);
+    private readonly ReassemblyRoom _room;
+    private HashSet<NodeName> _members = [];
+
+    public PeerLinks(
+        NodeName self, long incarnation, LinkOptions options, LinkState state, LinkDelivery delivery, DirectConnections direct,
+        ILoggingAdapter log)
+    {
+        _self = self;
+        _options = options;
+        _state = state;
+        _delivery = delivery;
+        _direct = direct;
+        _log = log;
+        _detector = new FailureDetector(self, incarnation, options.Terms, this, new Random());
+        _room = new ReassemblyRoom(LargeMessagesMax * (long)options.MessageBytesMax);
+    }
 
     public Dictionary<NodeName, PeerLink>.ValueCollection All => _links.Values;
 
-    public IEnumerable<NodeName> Reachable => All.Where(link => link.IsReachable).Select(link => link.Peer);
+    /// <inheritdoc cref="FailureDetector.Connected"/>
+    public IEnumerable<PeerLink> Connected => _detector.Connected.Select(link => _links[link.Peer]);
+
+    public IEnumerable<NodeName> Reachable => _state.Reachable;
+
+    /// <summary>True if the detector may have something to send on any link. The caller resets it.</summary>
+    public bool NeedsFlush { get; set; }
+
+    private static TimeSpan Now => NodeClock.Now;
 
     /// <summary>Creates the link if there is none.</summary>
     public PeerLink To(NodeName peer)
     {
         if (_links.TryGetValue(peer, out var known)) return known;
-        var link = new PeerLink(self, peer, incarnation, options, _room);
+        var link = new PeerLink(_self, _detector.LinkTo(peer, Now), _options, _room);
         _links[peer] = link;
         return link;
     }
 
     public IEnumerable<PeerLink> At(string address) => All.Where(link => link.Address == address);
 
-    public bool HasRoomFor(NodeName peer) =>
-        _links.ContainsKey(peer) || _links.Count < NewPeersMax + (state.View?.Ring.Members.Length ?? 0);
+    public bool HasRoomFor(NodeName peer) => _links.ContainsKey(peer) || _links.Count < NewPeersMax + _members.Count;
 
-    /// <summary>Takes the addresses of the peers from a view.</summary>
+    /// <summary>Returns the link on which the messages wait; null if they are dropped.</summary>
+    public PeerLink? Enqueue(NodeName to, Lane lane, PooledBytes run)
+    {
+        var link = To(to);
+        return _detector.TryUse(link.Link, Now) && link.Enqueue(lane, run) ? link : null;
+    }
+
+    /// <summary>Takes the addresses of the peers from a view, and which of their links open on demand.</summary>
     public void Locate(ClusterView view)
     {
-        state.View = view;
-        if (view.Lineage.Own is not null) state.Lineage = view.Lineage;
+        _state.View = view;
+        if (view.Lineage.Own is not null) _state.Lineage = view.Lineage;
+        var members = view.Ring.Members.Select(member => member.Name).ToList();
+        _members = [.. members];
+        var isOnDemand = view is { IsLarge: true, IsRingKnown: true };
+        _detector.Learn(isOnDemand ? members.FindAll(member => member == _self || view.Can(member, Capability.Probes)) : [], Now);
         foreach (var (name, facts) in view.Peers)
         {
-            if (name != self) To(name).Locate(facts.Incarnation, facts.Remote.ToString());
+            if (name != _self) To(name).Locate(facts.Incarnation, facts.Remote.ToString());
         }
 
+        NeedsFlush |= isOnDemand;
         JudgeClock();
     }
 
     /// <summary>After a restart of the actor, every peer is unreachable until its next frame.</summary>
     public void Restart()
     {
-        foreach (var peer in state.Reachable) delivery.Report(new LinkProtocol.ReachabilityChanged(peer, false));
-        state.Reachable.Clear();
-        if (state.View is { } view) Locate(view);
+        foreach (var peer in _state.Reachable) _delivery.Report(new LinkProtocol.ReachabilityChanged(peer, false));
+        _state.Reachable.Clear();
+        if (_state.View is { } view) Locate(view);
     }
 
-    /// <summary>A node that left the ring and is unreachable gets no more heartbeats. If it comes back, it connects to this node.</summary>
-    public void RemoveDeparted()
+    public void Tick()
     {
-        if (state.View is not { HasRing: true } view) return;
-        foreach (var gone in All.Where(link => !link.IsReachable && !view.Ring.Contains(link.Peer)).ToArray()) _links.Remove(gone.Peer);
+        RemoveDeparted();
+        _detector.Tick(Now, _state.Clock.GetUtcNow());
+        JudgeClock();
     }
 
-    public void Judge(PeerLink link)
+    /// <summary>Takes the head of a frame; <see cref="Judge"/> must follow. False if the frame is outdated.</summary>
+    public bool Receive(PeerLink link, in FrameHead head)
     {
-        if (link.Judge(NodeClock.Now)) Announce(link);
+        if (!_detector.Receive(link.Link, head.OfLink, Now)) return false;
+        link.Accept(head);
+        return true;
     }
+
+    /// <summary>Handles a message of the failure detector of another node.</summary>
+    public void Receive(NodeName from, ReadOnlySpan<byte> bytes)
+    {
+        if (DetectorMessage.Form.TryRead(bytes, out var message, out var error)) _detector.Receive(from, message, Now);
+        else _log.Debug("Ignored a message of the failure detector of {Node}: {Error}", from, error);
+        NeedsFlush = true;
+    }
+
+    public void Judge(PeerLink link) => _detector.Judge(link.Link, Now);
 
     /// <summary>The last connection to an address has ended.</summary>
-    public void Break(string address)
+    public void Disconnected(string address)
     {
-        foreach (var link in At(address))
-        {
-            if (link.Break()) Announce(link);
-        }
+        foreach (var link in At(address).ToList()) _detector.Disconnected(link.Link, Now);
+    }
+
+    /// <summary>An attempt to connect to an address has failed.</summary>
+    public void Refused(string address)
+    {
+        foreach (var link in At(address).Where(link => !link.UsesRemote).ToList()) _detector.Refused(link.Link, Now);
     }
 
     public void JudgeClock()
     {
-        var members = state.View?.Ring.Members.Select(member => member.Name).ToHashSet() ?? [];
-        if (!state.Clock.Judge(self, members)) return;
-        if (state.Clock.MachineAhead is not { } ahead) log.Info("The clock of this machine is right again, and the node uses it");
-        else log.Warning("The clock of this machine is off by {Ahead}. The node uses the time of the cluster instead", ahead);
+        if (!_state.Clock.Judge(_self, _members)) return;
+        if (_state.Clock.MachineAhead is not { } ahead) _log.Info("The clock of this machine is right again, and the node uses it");
+        else _log.Warning("The clock of this machine is off by {Ahead}. The node uses the time of the cluster instead", ahead);
     }
 
-    private void Announce(PeerLink link)
+    void IDetectorEffects.Report(NodeName peer, bool isReachable)
     {
-        log.Info("{Node} is {Reachability}", link.Peer, link.IsReachable ? "reachable" : "unreachable");
-        if (link.IsReachable) state.Reachable.Add(link.Peer);
-        else state.Reachable.Remove(link.Peer);
-        if (!link.IsReachable) state.Clock.Forget(link.Peer);
-        delivery.Report(new LinkProtocol.ReachabilityChanged(link.Peer, link.IsReachable));
+        _log.Info("{Node} is {Reachability}", peer, isReachable ? "reachable" : "unreachable");
+        if (isReachable)
+        {
+            _state.Reachable.Add(peer);
+        }
+        else
+        {
+            _state.Reachable.Remove(peer);
+            _state.Clock.Forget(peer);
+            _links[peer].DropWaiting();
+        }
+
+        _delivery.Report(new LinkProtocol.ReachabilityChanged(peer, isReachable));
+    }
+
+    void IDetectorEffects.Send(NodeName to, DetectorMessage message)
+    {
+        var run = new PooledBytes();
+        MessageRun.Write(run.Writer, MessageKind.Detection, BytesOf(message));
+        Enqueue(to, Lane.Foreground, run);
+        NeedsFlush = true;
+    }
+
+    void IDetectorEffects.Spread(DetectorMessage message) => _delivery.Report(new LinkProtocol.Spread(BytesOf(message)));
+
+    void IDetectorEffects.Disconnect(NodeName peer)
+    {
+        // Another node may have taken over the address of a dead one.
+        if (_links[peer].Address is { } address && !Connected.Any(link => link.Address == address)) _direct.Close(address);
+    }
+
+    private static byte[] BytesOf(DetectorMessage message)
+    {
+        var writer = new WireWriter();
+        DetectorMessage.Form.Write(writer, message);
+        return writer.ToArray();
+    }
+
+    /// <summary>A node that left the ring and is unreachable gets no more heartbeats. If it comes back, it connects to this node.</summary>
+    private void RemoveDeparted()
+    {
+        if (_members.Count == 0) return;
+        foreach (var gone in _detector.Connected.Where(link => !link.IsReachable && !_members.Contains(link.Peer)).ToArray())
+        {
+            _links.Remove(gone.Peer);
+            _detector.Remove(gone);
+        }
     }
 }

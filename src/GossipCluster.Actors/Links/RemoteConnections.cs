@@ -31,10 +31,12 @@ internal sealed class RemoteConnections
     public void Send(PeerLink link, byte[] frame) => RemoteOf(link).Tell(new LinkFrame(frame), _self);
 
     /// <summary>While the frames of a link use a direct connection, only probes show whether Akka.Remote still works.</summary>
+    /// <remarks>Links that open on demand send none, because Akka.Remote never closes an idle connection.</remarks>
     public void Check(PeerLink link, string address, bool isDirect)
     {
+        if (!link.Link.StaysOpen) return;
         if (isDirect && link.Probe.Next(Now) is { } probe) Send(link, probe);
-        if (Silent.MustReset(address, isDirect ? link.Probe.Works(Now) : link.IsReachable, Now)) Reset(address);
+        if (Silent.MustReset(address, isDirect ? link.Probe.Works(Now) : link.Link.IsReachable, Now)) Reset(address);
     }
 
     public void ResetUnanswered()

@@ -2,54 +2,51 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Actors.Dissemination;
+using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Load;
 
-/// <summary>Reports this node's load to all nodes at an interval, and keeps the last report of each. Nothing of it goes to disk.</summary>
+/// <summary>Reports this node's load at an interval, and keeps the last report of each node. Nothing of it goes to disk.</summary>
+/// <remarks>In a large ring, a report only goes with other frames. Probes bring one to each member in turn.</remarks>
 internal sealed class LoadActor : ReceiveActor, IWithTimers
 {
     private readonly NodeName _self;
-    private readonly DisseminationSettings _options;
-    private readonly IActorRef _disseminator;
-    private readonly ClusterDirectory _directory;
-    private readonly ConcurrentDictionary<NodeName, ReceivedLoad> _loads;
-    private readonly IRepairs _repairs;
+    private readonly LoadParts _parts;
     private readonly TimeProvider _clock;
     private TimeSpan _cpu;
     private long _cpuAt;
 
-    public LoadActor(
-        NodeName self, DisseminationSettings options, IActorRef disseminator, ClusterDirectory directory, ConcurrentDictionary<NodeName, ReceivedLoad> loads, IRepairs repairs, TimeProvider clock)
+    public LoadActor(NodeName self, LoadParts parts, TimeProvider clock)
     {
-        (_self, _options, _disseminator, _directory, _loads, _repairs, _clock) = (self, options, disseminator, directory, loads, repairs, clock);
-        (_cpu, _cpuAt) = (Environment.CpuUsage.TotalTime, clock.GetTimestamp());
+        _self = self;
+        _parts = parts;
+        _clock = clock;
+        _cpu = Environment.CpuUsage.TotalTime;
+        _cpuAt = clock.GetTimestamp();
 
         Receive<Measure>(_ => AskShards());
         Receive<NodeEntropy>(Report);
         Receive<Status.Failure>(_ => { });
-        Receive<DisseminationProtocol.Received>(Receive);
+        Receive<DisseminationProtocol.Received>(report => Keep(report.Origin, report.Body));
+        Receive<LinkProtocol.Delivered>(report => Keep(report.From, report.Body));
+        Receive<LinkProtocol.ReachabilityChanged>(_ => { });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <param name="self">This node.</param>
-    /// <param name="options">The interval.</param>
-    /// <param name="disseminator">Carries reports to and from other nodes.</param>
-    /// <param name="directory">Only reports of ring members are kept.</param>
-    /// <param name="loads">Written by this actor alone.</param>
-    /// <param name="repairs">Knows how far the replicas differ from those of other nodes.</param>
-    /// <param name="clock">For processor time per second, and the age of reports.</param>
-    public static Props CreateProps(
-        NodeName self, DisseminationSettings options, IActorRef disseminator, ClusterDirectory directory, ConcurrentDictionary<NodeName, ReceivedLoad> loads, IRepairs repairs, TimeProvider clock) =>
-        Props.Create(() => new LoadActor(self, options, disseminator, directory, loads, repairs, clock));
+    /// <summary><paramref name="clock"/> measures processor time per second, and the age of reports.</summary>
+    public static Props CreateProps(NodeName self, LoadParts parts, TimeProvider clock) =>
+        Props.Create(() => new LoadActor(self, parts, clock));
 
     protected override void PreStart()
     {
-        _disseminator.Tell(new DisseminationProtocol.Listen(UpdateKind.Load, Self));
-        Timers.StartPeriodicTimer(Measure.Instance, Measure.Instance, _options.LoadInterval);
+        _parts.Disseminator.Tell(new DisseminationProtocol.Listen(UpdateKind.Load, Self));
+        _parts.Links.Tell(new LinkProtocol.Subscribe(MessageKind.Load, Self));
+        Timers.StartPeriodicTimer(Measure.Instance, Measure.Instance, _parts.Options.LoadInterval);
     }
 
     private void AskShards()
@@ -57,7 +54,7 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
         _ = EntropyAsync().PipeTo(Self);
 
         // A question that fails or gets no answer is repeated at the next interval.
-        async Task<object> EntropyAsync() => await _repairs.EntropyAsync(CancellationToken.None) is { } entropy ? entropy : new Status.Failure(new TimeoutException("The shards did not answer."));
+        async Task<object> EntropyAsync() => await _parts.Repairs.EntropyAsync(CancellationToken.None) is { } entropy ? entropy : new Status.Failure(new TimeoutException("The shards did not answer."));
     }
 
     private void Report(NodeEntropy entropy)
@@ -66,13 +63,18 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
         var cores = (cpu - _cpu) / _clock.GetElapsedTime(_cpuAt, now);
         (_cpu, _cpuAt) = (cpu, now);
         var load = new NodeLoad(double.IsFinite(cores) ? cores : 0, entropy.Replicas.Sum(replica => (long)replica.Keys), entropy.Dots, entropy.Replicas.Sum(replica => (long)replica.HintDots));
-        _loads[_self] = new ReceivedLoad(load, now);
-        _disseminator.Tell(new DisseminationProtocol.Publish(UpdateKind.Load, load.ToBytes()));
+        _parts.Loads[_self] = new ReceivedLoad(load, now);
+
+        var view = _parts.Directory.View;
+        if (view.IsLarge) _parts.Links.Tell(new LinkProtocol.Post(MessageKind.Load, load.ToBytes()));
+        if (!view.IsLarge || view.HasMemberWithout(Capability.Probes))
+            _parts.Disseminator.Tell(new DisseminationProtocol.Publish(UpdateKind.Load, load.ToBytes()));
     }
 
-    private void Receive(DisseminationProtocol.Received report)
+    private void Keep(NodeName origin, ReadOnlyMemory<byte> report)
     {
-        if (NodeLoad.Read(report.Body.Span) is { } load && _directory.View.Ring.Contains(report.Origin)) _loads[report.Origin] = new ReceivedLoad(load, _clock.GetTimestamp());
+        if (NodeLoad.Read(report.Span) is not { } load || !_parts.Directory.View.Ring.Contains(origin)) return;
+        _parts.Loads[origin] = new ReceivedLoad(load, _clock.GetTimestamp());
     }
 
     private sealed record Measure : INotInfluenceReceiveTimeout, IDeadLetterSuppression, INoSerializationVerificationNeeded
@@ -80,3 +82,14 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
         public static readonly Measure Instance = new();
     }
 }
+
+/// <summary>What <see cref="LoadActor"/> needs.</summary>
+/// <param name="Options">The interval.</param>
+/// <param name="Disseminator">Carries reports to and from all nodes.</param>
+/// <param name="Links">Carries them in a large ring.</param>
+/// <param name="Directory">Only reports of ring members are kept.</param>
+/// <param name="Loads">Written by this actor alone.</param>
+/// <param name="Repairs">Knows how far the replicas differ from those of other nodes.</param>
+internal sealed record LoadParts(
+    DisseminationSettings Options, IActorRef Disseminator, IActorRef Links, ClusterDirectory Directory,
+    ConcurrentDictionary<NodeName, ReceivedLoad> Loads, IRepairs Repairs);

@@ -16,6 +16,9 @@ public sealed record ClusterView(NodeName Self, Ring Ring, ImmutableDictionary<N
     /// <summary>Which other clusters of this name may exchange anything with this one.</summary>
     public Lineage Lineage { get; init; } = Lineage.None;
 
+    /// <summary>True if the ring has too many members for permanent links. Periodic messages must then not go to all of them.</summary>
+    public bool IsLarge { get; init; }
+
     /// <inheritdoc/>
     public override bool Can(NodeName peer, Capability capability) => Peers.TryGetValue(peer, out var facts) && facts.Capabilities.Has(capability);
 

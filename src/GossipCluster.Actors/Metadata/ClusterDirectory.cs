@@ -63,6 +63,9 @@ public sealed class ClusterDirectory : ISchema
     /// <inheritdoc cref="Core.Shards.Hosting.ShardView.HasOtherSeeds"/>
     internal bool HasOtherSeeds { get; set; }
 
+    /// <inheritdoc cref="Links.LinkOptions.MeshMembersMax"/>
+    internal int MeshMembersMax { get; set; } = int.MaxValue;
+
     /// <summary><see cref="Table"/> and <see cref="View"/> of the same moment.</summary>
     internal (MetadataTable Table, ClusterView View) TableAndView => _state is var state ? (state.Table, state.View) : default;
 
@@ -161,6 +164,7 @@ public sealed class ClusterDirectory : ISchema
         return new ClusterView(View.Self, ring, peers.ToImmutable())
         {
             Lineage = table.Lineage,
+            IsLarge = ring.Members.Length > MeshMembersMax,
             Departed = [.. table.Departed()],
             DepartedWithLists = [.. table.Departed().Where(node => FactsOf(table, node)?.Capabilities.Has(Capability.Successions) == true)],
             Homes = table.Homes(),

@@ -226,8 +226,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         if (!_peers.SetReachable(peer, isReachable)) return;
         _parts.Subscribers.ShowPeer(peer);
         if (isReachable) StartBridge();
-        if (isReachable) _parts.Sender.SendDigest(peer, wantsAnswer: true);
-        else _changes.Lost(peer);
+        if (!isReachable) _changes.Lost(peer);
+        else if (_parts.Sender.Greet(_parts.Node.Name, peer)) _parts.Timers.ExchangeDigestsSoon();
         if (_peers.Reachable.Count == 0) _start.LostAllPeers();
     }
 
@@ -242,7 +242,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void SetOwnSide(ClusterSide side)
     {
         _peers.OwnSide = side;
-        _parts.Timers.ExchangeDigestsSoon();
+        if (_directory.View.IsLarge) _parts.Sender.PostSide();
+        else _parts.Timers.ExchangeDigestsSoon();
     }
 
     private void Subscribe(MembershipProtocol.Subscribe subscribe)

@@ -23,10 +23,34 @@ internal sealed class MetadataSender(
 
     public void SendDigest(NodeName peer, bool wantsAnswer) => Send(peer, new MetadataMessage.Digest(table.Durable.Digest, wantsAnswer));
 
+    /// <summary>In a large ring, each digest opens a link. One is enough there, because dissemination repairs its own losses.</summary>
     public void SendDigests(int peerCount)
     {
-        foreach (var peer in peers.NextForDigest(peerCount)) SendDigest(peer, wantsAnswer: false);
+        foreach (var peer in peers.NextForDigest(directory.View.IsLarge ? 1 : peerCount)) SendDigest(peer, wantsAnswer: false);
     }
+
+    /// <summary>A peer has become reachable. Returns true if its digest follows with the next exchange.</summary>
+    /// <remarks>
+    /// A different digest is answered with the versions of all entries, which a node of a large ring cannot send to every member.
+    /// There, a node that has started brings each member its own entries.
+    /// </remarks>
+    public bool Greet(NodeName self, NodeName peer)
+    {
+        if (!directory.View.IsLarge || !directory.View.IsRingKnown || !directory.View.Can(peer, Capability.Probes))
+        {
+            SendDigest(peer, wantsAnswer: true);
+            return false;
+        }
+
+        MetadataEntry?[] own = [table.Durable.Find(MetadataName.Node(self)), table.Durable.Find(MetadataName.Ring(self))];
+        if (peers.Meet(peer)) Send(peer, new MetadataMessage.Entries([.. own.OfType<MetadataEntry>()]));
+        peers.Prefer(peer);
+        return true;
+    }
+
+    /// <summary>Peers to which no message is due still learn this node's side in Akka.Cluster.</summary>
+    public void PostSide() =>
+        links.Tell(new LinkProtocol.Post(MessageKind.Metadata, peers.Write(table.Durable, new MetadataMessage.Has([]))));
 
     /// <summary>Dissemination reaches ring members only, and takes no large updates. The rest goes over links.</summary>
     public void Disseminate(MetadataMessage.Entries update)

@@ -1,6 +1,7 @@
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Cluster.Placement;
 
 namespace GossipCluster.Actors.Metadata;
 
@@ -9,7 +10,9 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
 {
     private readonly SortedSet<NodeName> _reachable = [];
     private readonly SortedDictionary<NodeName, ClusterSide> _sides = [];
-    private int _nextPeer;
+    private readonly HashSet<NodeName> _met = [];
+    private NodeName? _preferred;
+    private int _nextPeer = Random.Shared.Next(Ring.MembersMax);
 
     /// <summary>Peers that links reach.</summary>
     public IReadOnlySet<NodeName> Reachable => _reachable;
@@ -34,11 +37,25 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
         return true;
     }
 
+    /// <summary>True the first time for each peer.</summary>
+    public bool Meet(NodeName peer) => _met.Add(peer);
+
+    /// <summary>This peer gets the next digest, because it may have been on the other side of a split.</summary>
+    public void Prefer(NodeName peer) => _preferred = peer;
+
     /// <summary>The peers that get the next digests. They take turns, so that a digest reaches each peer however large the cluster is.</summary>
     public IEnumerable<NodeName> NextForDigest(int countMax)
     {
         var peers = _reachable.ToList();
-        for (var count = Math.Min(countMax, peers.Count); count > 0; count--) yield return peers[_nextPeer++ % peers.Count];
+        var count = Math.Min(countMax, peers.Count);
+        if (_preferred is { } preferred && _reachable.Contains(preferred))
+        {
+            count--;
+            yield return preferred;
+        }
+
+        _preferred = null;
+        for (; count > 0; count--) yield return peers[_nextPeer++ % peers.Count];
     }
 
     /// <summary>The binary form of a message, with the facts about its sender that every message carries.</summary>

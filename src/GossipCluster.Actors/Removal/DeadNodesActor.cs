@@ -69,6 +69,7 @@ internal sealed class DeadNodesActor : ReceiveActor, IWithTimers
             Older = cluster.Lacking(Capability.Removals),
             IsMoving = _handoff is not { Moving: 0, Unsynced: 0 } || _handoff.RingVersion != cluster.Ring.Version,
             DiskTakesWrites = _parts.Directory.DiskTakesWrites,
+            IsLarge = cluster.IsLarge,
         };
         var effects = _removal.Check(view, NodeClock.Now);
         _parts.Plans.Current = _removal.Plans;

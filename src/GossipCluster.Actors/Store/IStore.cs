@@ -30,7 +30,8 @@ public interface IStore
     ValueTask<IReadOnlyList<string>?> BucketsAsync(string type, CancellationToken cancel);
 
     /// <summary>The keys of a bucket in one partition; without a bucket, the buckets. Otherwise like <see cref="KeysAsync"/>.</summary>
-    IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(string type, string? bucket, int partition, CancellationToken cancel);
+    IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(
+        string type, string? bucket, int partition, PartitionWalk walk, CancellationToken cancel);
 
     /// <summary>Reads and changes bucket types and bucket properties.</summary>
     ISchema Schema { get; }
@@ -61,6 +62,9 @@ public sealed record NodeStatus(string Name, bool RingKnown, bool Recovered, str
 
     /// <summary>All other nodes that are reachable by link, whether they are ring members or not.</summary>
     public ImmutableHashSet<string> Reachable { get; init; } = [];
+
+    /// <summary>For each node that was reachable and is no longer: since when, as a timestamp of <see cref="TimeProvider"/>.</summary>
+    public ImmutableDictionary<string, long> LostAt { get; init; } = ImmutableDictionary<string, long>.Empty;
 
     /// <summary>Whether the node serves requests. This does not depend on what other nodes think of this node.</summary>
     public bool IsReady => (RingKnown || HasLeft) && Recovered;

@@ -132,12 +132,8 @@ public sealed class NodeStore : IStore
         List(type, bucket, partition: null, walk: null, cancel);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(string type, string? bucket, int partition, CancellationToken cancel) =>
-        List(type, bucket, partition, walk: null, cancel);
-
-    /// <summary>The keys in one of several partitions that a request lists. Only the first listing asks all members.</summary>
-    public IAsyncEnumerable<IReadOnlyList<string>?> KeysInAsync(
-        string type, string bucket, int partition, PartitionWalk walk, CancellationToken cancel) =>
+    public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(
+        string type, string? bucket, int partition, PartitionWalk walk, CancellationToken cancel) =>
         List(type, bucket, partition, walk, cancel);
 
     /// <inheritdoc/>

@@ -52,8 +52,9 @@ public sealed class MutantStore(IStore inner, Mutant mutant, TimeProvider clock)
     public ValueTask<IReadOnlyList<string>?> BucketsAsync(string type, CancellationToken cancel) => inner.BucketsAsync(type, cancel);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(string type, string? bucket, int partition, CancellationToken cancel) =>
-        inner.NamesInAsync(type, bucket, partition, cancel);
+    public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(
+        string type, string? bucket, int partition, PartitionWalk walk, CancellationToken cancel) =>
+        inner.NamesInAsync(type, bucket, partition, walk, cancel);
 
     /// <summary>Answers as if the write had succeeded, with the clock of a read.</summary>
     private async Task<WriteReply> PretendAsync(WriteCommand command)

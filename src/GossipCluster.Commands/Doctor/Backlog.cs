@@ -61,7 +61,7 @@ internal static class Backlog
     /// <summary>Assumes that the backlog grows as it has since the last contact. Null if that is not known.</summary>
     private static TimeSpan? TimeLeft(NodeSnapshot node)
     {
-        var awayMs = node.Peers.Where(peer => !peer.Reachable).Max(peer => peer.Load?.AgeMs);
+        var awayMs = node.Peers.Where(peer => !peer.Reachable).Max(peer => peer.AwayMs);
         if (node.Service.Memory is not { } memory || awayMs is not { } ms || ms < MeasuredAfter.TotalMilliseconds) return null;
 
         var room = Math.Max(0, (memory.LimitBytes / 100.0 * RefusingPercent) - memory.UsedBytes);

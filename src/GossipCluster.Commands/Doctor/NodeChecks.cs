@@ -73,7 +73,7 @@ internal static class NodeChecks
     private static TimeSpan? Silence(ClusterSnapshot snapshot, NodeSnapshot[] down)
     {
         var reports = snapshot.Answering.SelectMany(other => other.Peers)
-            .ToLookup(peer => peer.Name, peer => peer.Load?.AgeMs, StringComparer.Ordinal);
+            .ToLookup(peer => peer.Name, peer => peer.AwayMs, StringComparer.Ordinal);
         return down.Min(node => reports[node.Name].Max()) is { } ageMs ? TimeSpan.FromMilliseconds(ageMs) : null;
     }
 

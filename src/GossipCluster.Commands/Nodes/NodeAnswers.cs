@@ -42,6 +42,12 @@ internal sealed record Member(string Name, bool Reachable = true, bool Self = fa
     /// <summary>Null if it never reported its load.</summary>
     public MemberLoad? Load { get; init; }
 
+    /// <summary>How long the answering node has not reached it; null if that is not known.</summary>
+    public long? UnreachableMs { get; init; }
+
+    /// <summary>Older nodes do not say that, but they get a load report from each member every few seconds.</summary>
+    public long? AwayMs => UnreachableMs ?? Load?.AgeMs;
+
     public AkkaStatus Akka { get; init; } = new("up", true);
 }
 

@@ -51,7 +51,8 @@ internal sealed class ShardParts
         ];
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));
-        var requestParts = new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds);
+        var requestParts =
+            new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds, Replicas);
         Requests = Add(new KeyRequests(shard, Replicas, requestParts));
         Waits = Add(new ConvergenceWaits(shard, Replicas));
         Reads = Add(new Reads(shard, Replicas, Waits, pacing, Work));

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
 using GossipCluster.Actors.Links;
@@ -49,6 +50,10 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
             if (!HostPort.TryParse(address[(address.IndexOf('@', StringComparison.Ordinal) + 1)..], out var peer) || !MayConnect(peer)) return;
             pipe = await port.ConnectAsync(peer);
             if (pipe.TrySend(GreetingTo(peer)) && TryReadGreeting(await port.ReceiveFirstAsync(pipe), out _, out _) && _links is { } links) await RunAsync(pipe, peer, links);
+        }
+        catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused)
+        {
+            _links?.Tell(new IFrameTransport.Refused(address), ActorRefs.NoSender);
         }
         catch (Exception failed)
         {

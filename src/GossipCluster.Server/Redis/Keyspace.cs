@@ -87,7 +87,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
     {
         var keys = new List<ReadOnlyMemory<byte>>();
         if (!Status.IsReady) throw Incomplete;
-        await foreach (var part in store.KeysInAsync(BucketType.Redis.Name, bucket, partition, walk, cancel))
+        await foreach (var part in store.NamesInAsync(BucketType.Redis.Name, bucket, partition, walk, cancel))
         {
             keys.AddRange((part ?? throw Incomplete).Select(name => RedisText.FromStored(Encoding.UTF8.GetBytes(name))));
         }

@@ -1,5 +1,6 @@
 using GossipCluster.Actors.Links;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Tests.Links;
@@ -17,18 +18,18 @@ public sealed class PeerLinkTests
     {
         var (a, b) = Pair();
 
-        Assert.False(a.IsReachable);
+        Assert.False(a.Link.IsReachable);
         Exchange(b, a);
-        Assert.False(a.Judge(_now));
+        Assert.False(Judge(a));
         Exchange(a, b);
-        Assert.True(b.Judge(_now));
+        Assert.True(Judge(b));
         Exchange(b, a);
-        Assert.True(a.Judge(_now));
-        Assert.True(a.IsReachable && b.IsReachable);
+        Assert.True(Judge(a));
+        Assert.True(a.Link.IsReachable && b.Link.IsReachable);
 
         _now += Options.SilenceMax + TimeSpan.FromMilliseconds(1);
-        Assert.True(a.Judge(_now));
-        Assert.False(a.IsReachable);
+        Assert.True(Judge(a));
+        Assert.False(a.Link.IsReachable);
     }
 
     [Fact]
@@ -53,7 +54,7 @@ public sealed class PeerLinkTests
             _now += Options.HeartbeatInterval;
             FramesOf(a);
             Exchange(b, a);
-            Assert.False(a.Judge(_now));
+            Assert.False(Judge(a));
         }
     }
 
@@ -75,8 +76,8 @@ public sealed class PeerLinkTests
             Exchange(a, b, got);
             Exchange(b, a);
             _now += TimeSpan.FromMilliseconds(600);
-            a.Judge(_now);
-            b.Judge(_now);
+            Judge(a);
+            Judge(b);
         }
 
         Exchange(a, b, got);
@@ -154,7 +155,7 @@ public sealed class PeerLinkTests
         Assert.Equal(Options.FramesInFlightMax, frames.Count);
         Assert.Empty(FramesOf(a));
 
-        foreach (var frame in frames) Assert.True(b.Receive(Head(frame), _now));
+        foreach (var frame in frames) Assert.True(Receive(b, Head(frame)));
         Exchange(b, a);
         Assert.Equal(Options.FramesInFlightMax, FramesOf(a).Count);
     }
@@ -171,19 +172,19 @@ public sealed class PeerLinkTests
         {
             _now += TimeSpan.FromMilliseconds(600);
             Exchange(b, a);
-            a.Judge(_now);
+            Judge(a);
             FramesOf(a);
         }
 
-        Assert.True(a.FramesLost >= Options.FramesInFlightMax);
-        Assert.False(a.IsReachable);
+        Assert.True(a.Link.FramesLost >= Options.FramesInFlightMax);
+        Assert.False(a.Link.IsReachable);
 
         _now += TimeSpan.FromMilliseconds(600);
         Exchange(a, b);
         _now += TimeSpan.FromMilliseconds(600);
         Exchange(b, a);
-        Assert.True(a.Judge(_now));
-        Assert.True(a.IsReachable);
+        Assert.True(Judge(a));
+        Assert.True(a.Link.IsReachable);
         a.Enqueue(Lane.Foreground, Run(MessageKind.Replica, new byte[7_000]));
         Assert.Single(FramesOf(a), frame => Head(frame).Sequence > 0);
     }
@@ -198,17 +199,17 @@ public sealed class PeerLinkTests
         {
             _now += TimeSpan.FromMilliseconds(600);
             Exchange(b, a);
-            a.Judge(_now);
+            Judge(a);
             FramesOf(a);
         }
 
-        Assert.False(a.IsReachable);
-        foreach (var frame in late) Assert.True(b.Receive(Head(frame), _now));
+        Assert.False(a.Link.IsReachable);
+        foreach (var frame in late) Assert.True(Receive(b, Head(frame)));
         _now += TimeSpan.FromMilliseconds(600);
         Exchange(b, a);
 
-        Assert.True(a.Judge(_now));
-        Assert.True(a.IsReachable);
+        Assert.True(Judge(a));
+        Assert.True(a.Link.IsReachable);
     }
 
     [Fact]
@@ -221,13 +222,13 @@ public sealed class PeerLinkTests
         for (var i = 0; i < 20; i++)
         {
             _now += Options.SilenceMax - TimeSpan.FromMilliseconds(100);
-            if (route.TryDequeue(out var frame)) Assert.True(b.Receive(Head(frame), _now));
+            if (route.TryDequeue(out var frame)) Assert.True(Receive(b, Head(frame)));
             Exchange(b, a);
-            Assert.False(a.Judge(_now));
+            Assert.False(Judge(a));
             foreach (var next in FramesOf(a)) route.Enqueue(next);
         }
 
-        Assert.Equal(0, a.FramesLost);
+        Assert.Equal(0, a.Link.FramesLost);
     }
 
     [Fact]
@@ -244,13 +245,13 @@ public sealed class PeerLinkTests
     public void Frames_of_an_earlier_incarnation_are_ignored_and_a_new_one_starts_afresh()
     {
         var (a, _) = Connected();
-        var reborn = new PeerLink(B, A, incarnation: 9, Options, new ReassemblyRoom(1 << 30));
+        var reborn = NewLink(B, A, incarnation: 9, Options);
         reborn.Locate(1, "akka.tcp://x@a:1");
         Assert.True(reborn.TryNextFrame("akka.tcp://x@b:2", _now, _frame));
-        Assert.True(a.Receive(Head(_frame.ToArray()), _now));
+        Assert.True(Receive(a, Head(_frame.ToArray())));
 
         Assert.Equal("akka.tcp://x@b:2", a.Address);
-        Assert.False(a.Receive(new FrameHead(B, A, 2, 5, 1, 0, _now, _now, "akka.tcp://x@b:1"), _now));
+        Assert.False(Receive(a, new FrameHead(B, A, 2, 5, 1, 0, _now, _now, "akka.tcp://x@b:1")));
         Assert.Equal("akka.tcp://x@b:2", a.Address);
     }
 
@@ -266,7 +267,7 @@ public sealed class PeerLinkTests
         _now = start;
         var fromB = Assert.Single(FramesOf(b));
         _now = start + offset + TimeSpan.FromSeconds(wayThere);
-        Assert.True(a.Receive(Head(fromB), _now));
+        Assert.True(Receive(a, Head(fromB)));
         _now += TimeSpan.FromSeconds(0.3);
         var fromA = Head(Assert.Single(FramesOf(a)));
 
@@ -287,14 +288,14 @@ public sealed class PeerLinkTests
             _now += Options.HeartbeatInterval;
             var there = Assert.Single(FramesOf(a));
             _now += TimeSpan.FromMilliseconds(20);
-            Assert.True(b.Receive(Head(there), _now));
+            Assert.True(Receive(b, Head(there)));
             _now += Options.HeartbeatInterval;
             var back = Assert.Single(FramesOf(b));
             _now += TimeSpan.FromMilliseconds(10);
-            Assert.True(a.Receive(Head(back), _now));
+            Assert.True(Receive(a, Head(back)));
         }
 
-        Assert.Equal(30, a.RoundTrip.TotalMilliseconds, tolerance: 0.1);
+        Assert.Equal(30, a.Link.RoundTrip.TotalMilliseconds, tolerance: 0.1);
     }
 
     [Fact]
@@ -314,7 +315,7 @@ public sealed class PeerLinkTests
         _now += Options.HeartbeatInterval;
         Exchange(a, b);
 
-        Assert.False(b.Receive(Head(earlier), _now));
+        Assert.False(Receive(b, Head(earlier)));
     }
 
     [Fact]
@@ -322,14 +323,14 @@ public sealed class PeerLinkTests
     {
         var (a, _) = Connected();
 
-        Assert.True(a.Receive(new FrameHead(B, A, 2, 0, 1, 0, _now, _now, string.Empty), _now));
+        Assert.True(Receive(a, new FrameHead(B, A, 2, 0, 1, 0, _now, _now, string.Empty)));
 
         Assert.Equal("akka.tcp://x@b:1", a.Address);
     }
 
     private (PeerLink A, PeerLink B) Pair(LinkOptions? optionsOfB = null)
     {
-        var (a, b) = (new PeerLink(A, B, incarnation: 1, Options, new ReassemblyRoom(1 << 30)), new PeerLink(B, A, incarnation: 2, optionsOfB ?? Options, new ReassemblyRoom(1 << 30)));
+        var (a, b) = (NewLink(A, B, incarnation: 1, Options), NewLink(B, A, incarnation: 2, optionsOfB ?? Options));
         a.Locate(2, "akka.tcp://x@b:1");
         b.Locate(1, "akka.tcp://x@a:1");
         return (a, b);
@@ -340,8 +341,8 @@ public sealed class PeerLinkTests
         var (a, b) = Pair(optionsOfB);
         Exchange(a, b);
         Exchange(b, a);
-        a.Judge(_now);
-        b.Judge(_now);
+        Judge(a);
+        Judge(b);
         return (a, b);
     }
 
@@ -350,7 +351,7 @@ public sealed class PeerLinkTests
         foreach (var frame in FramesOf(from))
         {
             var reader = new WireReader(frame);
-            Assert.True(to.Receive(FrameHead.Read(ref reader), _now));
+            Assert.True(Receive(to, FrameHead.Read(ref reader)));
             var rest = frame.AsMemory(reader.Position);
             ReadOnlyMemory<byte> messageRun = rest;
             while (!messageRun.IsEmpty)
@@ -366,6 +367,30 @@ public sealed class PeerLinkTests
         var frames = new List<byte[]>();
         while (link.TryNextFrame($"akka.tcp://x@{(link.Peer == B ? "a" : "b")}:1", _now, _frame)) frames.Add(_frame.ToArray());
         return frames;
+    }
+
+    private bool Receive(PeerLink link, FrameHead head)
+    {
+        if (!link.Link.Receive(head.OfLink, _now)) return false;
+        link.Accept(head);
+        return true;
+    }
+
+    private bool Judge(PeerLink link) => DropIfLost(link, link.Link.Judge(_now));
+
+    private bool Break(PeerLink link) => DropIfLost(link, link.Link.Break(_now));
+
+    private static bool DropIfLost(PeerLink link, bool hasChanged)
+    {
+        if (hasChanged && !link.Link.IsReachable) link.DropWaiting();
+        return hasChanged;
+    }
+
+    private static PeerLink NewLink(NodeName self, NodeName peer, long incarnation, LinkOptions options)
+    {
+        var link = new Link(peer, incarnation, options.Terms);
+        link.Probe(TimeSpan.Zero);
+        return new PeerLink(self, link, options, new ReassemblyRoom(1 << 30));
     }
 
     private static FrameHead Head(byte[] frame)

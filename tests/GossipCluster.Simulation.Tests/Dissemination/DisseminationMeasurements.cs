@@ -20,7 +20,7 @@ public sealed class DisseminationMeasurements(ITestOutputHelper output)
 
         Say("### Stable network\n\n" + DisseminationReport.Head);
         var stable = new List<DisseminationRun>();
-        foreach (var route in Enum.GetValues<DisseminationRoute>())
+        foreach (var route in Enum.GetValues<DisseminationRoute>().Except([DisseminationRoute.Auto]))
         {
             foreach (var size in sizes) stable.AddRange(((double[])[0, 0.01, 0.1]).Select(loss => Row(DisseminationRun.Stable(new DisseminationPlan(route, size, loss)))));
         }

@@ -1,43 +1,61 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Detection;
+using GossipCluster.Core.Cluster.Dissemination;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
-/// <summary>Many nodes in virtual time, to count what their shards send and hold. No oracle watches them, and no message is lost.</summary>
-/// <remarks>Rings and reachability are told to all nodes at once, so the counts have no heartbeats and no metadata.</remarks>
+/// <summary>What follows from the ring entries of a table. All nodes that have the same entries share one.</summary>
+internal sealed record Membership(Ring Ring, NodeName[] Names, MemberList Peers);
+
+/// <summary>Many whole nodes in virtual time: shards, links, failure detection, dissemination and metadata, but no Akka.Cluster.</summary>
+/// <remarks>It begins as a cluster that has formed: each primary has synced, has its list of voters, and has taken its census.</remarks>
 internal sealed class LargeCluster
 {
-    /// <summary>The time of a message, and of a write to disk.</summary>
+    public const int N = 3;
+
+    /// <summary>The time of a frame, and of a write to disk.</summary>
     public static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(1);
 
-    private const int N = 3;
-
-    private readonly Random _random = new(1);
+    private readonly Random _random;
     private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _events = new();
+    private readonly Queue<Action> _immediate = new();
+    private readonly Queue<Frame> _frames = new();
     private readonly Dictionary<NodeName, LargeNode> _byName = [];
-    private readonly Func<int, int> _shardCountOf;
+    private readonly Dictionary<ulong, Membership> _memberships = [];
+    private readonly List<object> _updates = [];
     private long _order;
 
-    /// <summary>Forms a cluster of three nodes, and lets the others join at once.</summary>
-    /// <param name="nodes">The number of members.</param>
-    /// <param name="partitions">The number of partitions.</param>
-    /// <param name="shardCountOf">The number of shards for the index of a node; by default 1.</param>
-    public LargeCluster(int nodes, int partitions, Func<int, int>? shardCountOf = null)
+    public LargeCluster(LargePlan plan)
     {
-        _shardCountOf = shardCountOf ?? (_ => 1);
-        Ring = Ring.Of([], partitions);
-        for (var index = 0; index < nodes; index++) Start();
-        ShowRing(N);
-        ShowRing(nodes);
+        Plan = plan;
+        _random = new Random(plan.Seed);
+        for (var index = 0; index < plan.Nodes; index++) Start(isFounder: true);
+        var table = Nodes.Aggregate(MetadataTable.Empty, (known, node) => known.Merge(EntryOf(node, known)));
+        var membership = MembershipOf(table);
+        Ring = membership.Ring;
+        foreach (var node in Nodes)
+        {
+            node.Gossip.Table = table;
+            node.Links.Learn(membership.Names);
+
+            // One node after another, so that a million frames are not on their way at once.
+            Wait(Delay.TotalSeconds);
+        }
+
+        Wait(1);
+        foreach (var node in Nodes) node.Found(membership);
+        Wait(plan.CalmSeconds);
     }
+
+    public LargePlan Plan { get; }
 
     public List<LargeNode> Nodes { get; } = [];
 
+    public IEnumerable<LargeNode> Live => Nodes.Where(node => !node.IsAway);
+
+    /// <summary>The newest ring.</summary>
     public Ring Ring { get; private set; }
 
     public TimeSpan Now { get; private set; }
@@ -47,149 +65,180 @@ internal sealed class LargeCluster
     /// <summary>The nodes that report no inventories.</summary>
     public HashSet<NodeName> Older { get; } = [];
 
-    /// <summary>The messages since <see cref="Count"/> began, by sender and type.</summary>
-    private Dictionary<(NodeName From, Type Type), int>? Sent { get; set; }
+    /// <summary>The share of frames that is lost.</summary>
+    public double Loss { get; set; }
 
-    public static Key KeyOf(int number) => Key.Of("counters", "b", $"k{number}");
+    /// <summary>Says whether frames from one node to another are lost; null if no link is cut.</summary>
+    public Func<LargeNode, LargeNode, bool>? IsCut { get; set; }
+
+    /// <summary>How often a node has found a running peer unreachable although their link was not cut.</summary>
+    public int FalseAlarms { get; private set; }
+
+    /// <summary>Null outside <see cref="Count"/>.</summary>
+    public Traffic? Traffic { get; private set; }
+
+    public LargeNode this[NodeName name] => _byName[name];
 
     public ulong Random() => (ulong)_random.NextInt64(1, long.MaxValue);
 
-    public void After(TimeSpan delay, Action action) => _events.Enqueue(action, (Now + delay, _order++));
+    public Random NewRandom() => new(_random.Next());
 
-    public void Send(LargeNode from, NodeName to, object message, Action<LargeNode> deliver)
+    public LargeNode AnyNode() => Nodes[_random.Next(Nodes.Count)];
+
+    public void After(TimeSpan delay, Action action)
     {
-        var sender = (from.Name, message.GetType());
-        Sent?[sender] = Sent.GetValueOrDefault(sender) + 1;
-        var node = _byName[to];
-        if (!node.IsAway) After(Delay, () => deliver(node));
+        if (delay == TimeSpan.Zero) _immediate.Enqueue(action);
+        else _events.Enqueue(action, (Now + delay, _order++));
     }
 
-    /// <summary>Returns the messages that are sent during an action.</summary>
+    /// <summary>Repeats an action, from a random moment of the first interval on.</summary>
+    public void Every(TimeSpan interval, Action action)
+    {
+        After(Delay + (interval * _random.NextDouble()), Repeat);
+
+        void Repeat()
+        {
+            After(interval, Repeat);
+            action();
+        }
+    }
+
+    public void Send(LargeNode from, NodeName to, in LinkHead head, List<Action<LargeNode>>? messages)
+    {
+        Traffic?.Frames += 1;
+        var node = _byName[to];
+        var isLost = node.IsAway || IsCut?.Invoke(from, node) == true || (Loss > 0 && _random.NextDouble() < Loss);
+        if (!isLost) _frames.Enqueue(new Frame(Now + Delay, from.Name, node, head, messages));
+    }
+
+    public void NoteUnreachable(LargeNode observer, NodeName peer)
+    {
+        var node = _byName[peer];
+        if (!node.IsAway && IsCut?.Invoke(observer, node) != true && IsCut?.Invoke(node, observer) != true) FalseAlarms++;
+    }
+
+    /// <summary>Dissemination carries only the number of an update.</summary>
+    public byte[] PayloadOf(object update)
+    {
+        _updates.Add(update);
+        return BitConverter.GetBytes(_updates.Count - 1);
+    }
+
+    public object UpdateOf(ReadOnlyMemory<byte> payload) => _updates[BitConverter.ToInt32(payload.Span)];
+
+    public Membership MembershipOf(MetadataTable table)
+    {
+        var hash = table.Under(MetadataName.RingPrefix).Aggregate(0UL, (sum, entry) => unchecked(sum + entry.Hash));
+        if (_memberships.TryGetValue(hash, out var known)) return known;
+
+        var ring = table.Ring(Plan.Partitions);
+        NodeName[] names = [.. ring.Members.Select(member => member.Name)];
+        _memberships[hash] = new Membership(ring, names, MemberList.Of(names.Select(name => new PeerId(name, 1))));
+        return _memberships[hash];
+    }
+
+    /// <summary>Returns what is sent during an action.</summary>
     public Traffic Count(Action action)
     {
-        Sent = [];
+        var traffic = new Traffic();
+        Traffic = traffic;
         action();
-        var traffic = new Traffic(Sent);
-        Sent = null;
+        Traffic = null;
         return traffic;
     }
 
     public void Wait(double seconds)
     {
         var end = Now + TimeSpan.FromSeconds(seconds);
-        while (_events.TryPeek(out _, out var next) && next.At <= end) RunNext();
+        while (TryRunNext(end))
+        {
+        }
+
         Now = end;
+    }
+
+    /// <summary>Returns how long it took. Fails after two minutes.</summary>
+    public TimeSpan WaitUntil(Func<bool> isDone, string what, double stepSeconds = .05)
+    {
+        var start = Now;
+        while (!isDone())
+        {
+            Check.That(Now - start < TimeSpan.FromMinutes(2), $"{Nodes.Count} nodes wait in vain until {what}");
+            Wait(stepSeconds);
+        }
+
+        return Now - start;
+    }
+
+    /// <summary>Starts a node that has got the metadata from a seed, and adds itself to the ring.</summary>
+    public LargeNode BeginJoin()
+    {
+        var table = Live.First().Gossip.Table;
+        var node = Start(isFounder: false);
+        node.Gossip.Table = table;
+        node.Gossip.Write(EntryOf(node, table));
+        Ring = MembershipOf(node.Gossip.Table).Ring;
+        return node;
     }
 
     /// <summary>Adds a member, and waits until all data has moved.</summary>
     public LargeNode Join()
     {
-        Start();
-        ShowRing(Nodes.Count);
-        return Nodes[^1];
+        var node = BeginJoin();
+        WaitUntilSettled();
+        return node;
     }
 
-    public void SetAway(LargeNode away, bool isAway)
+    public void WaitUntilSettled()
     {
-        away.IsAway = isAway;
-        foreach (var node in Nodes.Where(node => node != away)) node.DoAll(shard => shard.SeeReachability(away.Name, !isAway));
-    }
-
-    public ReplicaAddress AddressOf(Key key) => new(N, Ring.PartitionOf(key.Hash));
-
-    public LargeNode[] PrimariesOf(Key key) =>
-        [.. Ring.PreferenceList(AddressOf(key).Partition).Primaries(N).ToArray().Select(name => _byName[name])];
-
-    public WriteReply Increment(LargeNode node, Key key, Deciding deciding = Deciding.Never)
-    {
-        var command = new WriteCommand(key, DataType.Counter, new Operation.Increment(1), new WriteQuorum(N, 2, 2, 0, 0))
-        {
-            TimeToLive = null,
-            Deciding = deciding,
-        };
-        var reply = new Reply<WriteReply>();
-        node.Do(AddressOf(key).Partition, shard => shard.Write(reply, command, AddressOf(key), trace: null));
-        while (reply.Value is null) RunNext();
-        return reply.Value;
-    }
-
-    /// <summary>Lists all keys through a node, one shard after another.</summary>
-    public List<string> List(LargeNode node)
-    {
-        var names = new List<string>();
-        for (var index = 0; index < node.ShardCount; index++)
-        {
-            var request = new SimRequest();
-            node.Do(index, shard => shard.Parts.Listing.Begin(request, N, "counters", "b", partition: null));
-            while (!request.IsAnswered) RunNext();
-            names.AddRange(request.Parts.SelectMany(part => part ?? []));
-        }
-
-        return names;
-    }
-
-    private void Start()
-    {
-        var started = new LargeNode(this, NodeName.Of($"n{Nodes.Count}"), _shardCountOf(Nodes.Count));
-        foreach (var node in Nodes.Where(node => !node.IsAway))
-        {
-            node.DoAll(shard => shard.SeeReachability(started.Name, isReachable: true));
-            started.DoAll(shard => shard.SeeReachability(node.Name, isReachable: true));
-        }
-
-        Nodes.Add(started);
-        _byName.Add(started.Name, started);
-    }
-
-    private void ShowRing(int memberCount)
-    {
-        var members = Nodes.GetRange(0, memberCount);
-        Ring = Ring.Of(members.Select(node => new RingMember(node.Name)), Ring.PartitionCount, Ring.Version + 1);
-        foreach (var node in members) node.See(Ring);
-
-        var endsAt = Now + TimeSpan.FromMinutes(2);
-        while (!members.TrueForAll(node => node.IsAway || node.Replicas.All(HasSettled)))
-        {
-            Check.That(Now < endsAt, $"{memberCount} members do not settle");
-            Wait(.25);
-        }
-
+        var isWhole = Nodes.TrueForAll(node => !node.IsAway);
+        WaitUntil(() => Live.All(node => node.HasSettled(Ring, isWhole)), "the ring has settled", stepSeconds: .25);
         Wait(3);
     }
 
-    private bool HasSettled(HostedReplica hosted)
+    /// <summary>Waits until each running node reaches exactly those that it can. Returns how long that took.</summary>
+    public TimeSpan WaitUntilKnown()
     {
-        var role = hosted.Protocol.Role;
-        if (!role.IsPrimary) return !hosted.HoldsData || Nodes.Exists(node => node.IsAway);
-        return !role.IsNew && hosted.Replica.Voters.GroupOf(Core.Data.Replicas.VoterGroup.Common).List.Consists([.. role.Primaries]);
+        var expected = Live.ToDictionary(node => node, node => Live.Count(other => other != node && CanTalk(node, other)));
+        return WaitUntil(() => expected.All(node => node.Key.Links.Reachable.Count == node.Value), "all know who is reachable");
     }
 
-    private void RunNext()
+    public bool CanTalk(LargeNode one, LargeNode other) =>
+        !one.IsAway && !other.IsAway && IsCut?.Invoke(one, other) != true && IsCut?.Invoke(other, one) != true;
+
+    private static MetadataEntry EntryOf(LargeNode node, MetadataTable table) =>
+        table.Next(MetadataName.Ring(node.Name), node.Name, table.EntryOf(new RingMember(node.Name), RingStanding.Member).ToValue());
+
+    private LargeNode Start(bool isFounder)
     {
-        _events.TryDequeue(out var action, out var due);
-        Now = due.At;
-        action!();
+        var node = new LargeNode(this, Nodes.Count, isFounder);
+        Nodes.Add(node);
+        _byName.Add(node.Name, node);
+        return node;
     }
 
-    private sealed class Reply<T> : IReply<T>
-        where T : class
+    private bool TryRunNext(TimeSpan end)
     {
-        public T? Value { get; private set; }
+        if (_immediate.TryDequeue(out var action))
+        {
+            action();
+            return true;
+        }
 
-        public void Send(T reply) => Value = reply;
+        var eventAt = _events.TryPeek(out _, out var due) ? due.At : TimeSpan.MaxValue;
+        if (_frames.TryPeek(out var frame) && frame.At <= eventAt && frame.At <= end)
+        {
+            _frames.Dequeue();
+            Now = frame.At;
+            if (!frame.To.IsAway) frame.To.Links.Receive(frame.From, frame.Head, frame.Messages);
+            return true;
+        }
+
+        if (eventAt > end) return false;
+        Now = eventAt;
+        _events.Dequeue()();
+        return true;
     }
-}
 
-/// <summary>Counted messages.</summary>
-internal sealed class Traffic(Dictionary<(NodeName From, Type Type), int> sent)
-{
-    public int Total => sent.Values.Sum();
-
-    public int Of<T>(LargeNode? from = null) =>
-        sent.Where(entry => entry.Key.Type == typeof(T) && (from is null || entry.Key.From == from.Name)).Sum(entry => entry.Value);
-
-    public override string ToString() => string.Join(", ", sent
-        .GroupBy(entry => entry.Key.Type.Name, entry => entry.Value, StringComparer.Ordinal)
-        .OrderByDescending(ofType => ofType.Sum())
-        .Select(ofType => $"{ofType.Sum()} {ofType.Key}"));
+    private readonly record struct Frame(TimeSpan At, NodeName From, LargeNode To, LinkHead Head, List<Action<LargeNode>>? Messages);
 }

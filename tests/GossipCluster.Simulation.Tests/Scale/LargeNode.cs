@@ -8,10 +8,11 @@ using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
-/// <summary>A node of a <see cref="LargeCluster"/>: real shards and the rules of anti-entropy, on a disk that never fails.</summary>
+/// <summary>A node of a <see cref="LargeCluster"/>: real shards and anti-entropy, on a disk that never fails.</summary>
 internal sealed class LargeNode : IShardEffects, ISyncEffects
 {
     private static readonly ShardOptions Options = new();
@@ -23,19 +24,35 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     private readonly SyncSchedule _schedule;
     private readonly HintTargets _targets;
     private readonly Dictionary<NodeName, HintDelivery> _deliveries = [];
+    private readonly ShardRules _rules;
+    private readonly ReplicaId _identity;
+    private Membership? _membership;
 
-    public LargeNode(LargeCluster cluster, NodeName name, int shardCount)
+    public LargeNode(LargeCluster cluster, int index, bool isFounder)
     {
         _cluster = cluster;
-        Name = name;
-        _shards = [.. Enumerable.Range(0, shardCount).Select(index => NewShard(index, shardCount))];
+        _rules = isFounder ? new FounderRules() : ShardRules.Default;
+        Index = index;
+        Name = NodeName.Of($"n{index}");
+        _identity = new ReplicaId(Name, cluster.Random());
+        var shardCount = cluster.Plan.ShardCountOf(index);
+        _shards = [.. Enumerable.Range(0, shardCount).Select(shard => NewShard(shard, shardCount))];
         _isTicking = new bool[shardCount];
         _schedule = new SyncSchedule(Options.Repair, shardCount, ShardRules.Default, this, () => cluster.WallClock, cluster.Random());
         _targets = new HintTargets(shardCount);
-        cluster.After(Options.Repair.SyncInterval * (cluster.Random() % 1000 / 1000.0), Check);
+        Links = new LargeLinks(cluster, this, incarnation: 1);
+        Gossip = new LargeGossip(cluster, this);
+        cluster.Every(Options.Repair.SyncInterval, Check);
+        if (!isFounder) DoAll(shard => Adopt(shard, [], []));
     }
 
+    public int Index { get; }
+
     public NodeName Name { get; }
+
+    public LargeLinks Links { get; }
+
+    public LargeGossip Gossip { get; }
 
     /// <summary>True while the node does nothing and receives nothing. It keeps its state.</summary>
     public bool IsAway { get; set; }
@@ -44,7 +61,48 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
 
     public int ShardCount => _shards.Length;
 
-    public void See(Ring ring) => DoAll(shard => shard.See(new View(_cluster, Name, ring) { LimitNVals = [3] }));
+    /// <summary>Starts the shards of a founder from a disk on which each primary has synced and has its voters.</summary>
+    public void Found(Membership membership)
+    {
+        var ring = membership.Ring;
+        var replicas = Enumerable.Range(0, ring.PartitionCount)
+            .Where(partition => ring.PreferenceList(partition).IsPrimary(Name, LargeCluster.N))
+            .ToDictionary(partition => new ReplicaAddress(LargeCluster.N, partition), partition => FoundedReplica(ring, partition));
+        var synced = new WireWriter();
+        synced.WriteVarint((ulong)ring.Version);
+        synced.WriteByte(3);
+        var facts = replicas.Keys.ToDictionary(address => $"synced/{address}", _ => (ReadOnlyMemory<byte>)synced.ToArray());
+        DoAll(shard => Adopt(shard, replicas, facts));
+        foreach (var peer in Links.Reachable) DoAll(shard => shard.SeeReachability(peer, isReachable: true));
+        See(membership);
+    }
+
+    public void See(Membership membership)
+    {
+        if (membership == _membership) return;
+        _membership = membership;
+        Links.Learn(membership.Names);
+        Gossip.Learn(membership.Peers);
+        DoAll(shard => shard.See(new View(_cluster, Name, membership.Ring) { LimitNVals = [LargeCluster.N] }));
+    }
+
+    public void SeeReachability(NodeName peer, bool isReachable)
+    {
+        if (!isReachable) _cluster.NoteUnreachable(this, peer);
+        if (_membership is null) return;
+        DoAll(shard => shard.SeeReachability(peer, isReachable));
+        Gossip.SeeReachability(peer, isReachable);
+    }
+
+    /// <summary>True if the node sees a ring, and its primaries have their data and voters.</summary>
+    public bool HasSettled(Ring ring, bool isWhole) => _membership?.Ring == ring && Replicas.All(hosted =>
+    {
+        var role = hosted.Protocol.Role;
+        if (!role.IsPrimary) return !hosted.HoldsData || !isWhole;
+        var hasMajority = role.Primaries.Count(primary => !_cluster[primary].IsAway) > role.Primaries.Count / 2;
+        var hasVoters = hosted.Replica.Voters.GroupOf(VoterGroup.Common).List.Consists([.. role.Primaries]);
+        return (!isWhole || !role.IsNew) && (!hasMajority || (role.HasSynced && hasVoters));
+    });
 
     public void DoAll(Action<Shard> input)
     {
@@ -76,19 +134,19 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     }
 
     public void Send(NodeName to, ReplicaAddress replica, PeerMessage message) =>
-        _cluster.Send(this, to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, bytes: 100)));
+        Links.Send(to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, bytes: 100)));
 
-    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message) => _cluster.Send(
-        this, to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, TimeSpan.Zero, trace: null)));
+    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message) => Links.Send(
+        to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, TimeSpan.Zero, trace: null)));
 
     public int Send(NodeName to, ReplicaAddress replica, AuditProtocol.Message message)
     {
-        _cluster.Send(this, to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, bytes: 100)));
+        Links.Send(to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, bytes: 100)));
         return 100;
     }
 
     public void Send(NodeName to, SummaryMessage message) =>
-        _cluster.Send(this, to, message, node => node._schedule.Receive(Name, message, _cluster.Now));
+        Links.Send(to, message, node => node._schedule.Receive(Name, message, _cluster.Now));
 
     public void Notify(in FeedNotice notice) => throw new InvalidOperationException("Nobody watches a large cluster.");
 
@@ -102,11 +160,25 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
 
     private Shard NewShard(int index, int count)
     {
-        var context = new ShardContext(Name, index, count, Options, this, () => _cluster.WallClock, _cluster.Random);
-        var shard = new Shard(context, new SimJournal());
-        shard.Adopt([], position: 0, []);
-        shard.Parts.Replicas.Assume(new ReplicaId(Name, Generation: 2));
-        return shard;
+        var context = new ShardContext(Name, index, count, Options, this, () => _cluster.WallClock, _cluster.Random) { Rules = _rules };
+        return new Shard(context, new SimJournal());
+    }
+
+    private void Adopt(Shard shard, Dictionary<ReplicaAddress, Replica> replicas, Dictionary<string, ReadOnlyMemory<byte>> facts)
+    {
+        shard.Adopt(replicas, position: 0, facts);
+        shard.Parts.Replicas.Assume(_identity);
+    }
+
+    /// <summary>The id of each founder's disk is its index plus one.</summary>
+    private Replica FoundedReplica(Ring ring, int partition)
+    {
+        var primaries = ring.PreferenceList(partition).Members.Take(LargeCluster.N);
+        var list = new VoterList(Number: 1, Id: 1, [.. primaries.Select(node => new Voter(node, (ulong)_cluster[node].Index + 1))]);
+        var replica = new Replica(_identity, Options.Replica);
+        replica.Pending.StageVoters(new VoterState((ulong)Index + 1, [new VoterGroup(VoterGroup.Common, list)]));
+        replica.Commit(replica.Seal());
+        return replica;
     }
 
     private void Tick(int index)
@@ -121,8 +193,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
 
     private void Check()
     {
-        _cluster.After(Options.Repair.SyncInterval, Check);
-        if (IsAway) return;
+        if (IsAway || _membership is null) return;
         DoAll(shard => shard.Check());
         _schedule.StartPeriod(_cluster.Now);
         foreach (var delivery in _deliveries.Values) delivery.Repeat(_cluster.Now).ForEach(Offer);
@@ -142,6 +213,11 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     }
 
     private void Offer(RepairOrder.OfferHints offer) => Order(offer.Replica.Partition, offer);
+
+    private sealed class FounderRules : ShardRules
+    {
+        public override bool NeedsFirstCensus => false;
+    }
 
     private sealed record View(LargeCluster Cluster, NodeName Self, Ring Ring) : ShardView(Self, Ring)
     {

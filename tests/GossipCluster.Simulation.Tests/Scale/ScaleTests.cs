@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Requests;
 namespace GossipCluster.Simulation.Tests.Scale;
 
 /// <summary>A node pays for its own partitions only (docs/design.md#0059).</summary>
-public sealed class ScaleTests(ITestOutputHelper output)
+public sealed class ScaleTests
 {
     private const int Nodes = 20;
     private const int Partitions = 120;
@@ -14,20 +14,26 @@ public sealed class ScaleTests(ITestOutputHelper output)
     [Fact]
     public void A_node_hosts_only_the_partitions_of_which_it_is_a_primary()
     {
-        var cluster = Fill(new LargeCluster(Nodes, Partitions), Keys);
+        var cluster = Filled();
+
+        foreach (var key in Enumerable.Range(0, Keys).Select(LargeClients.KeyOf))
+        {
+            Assert.IsType<WriteReply.Written>(cluster.Increment(cluster.Nodes[0], key));
+            Assert.IsType<WriteReply.Written>(cluster.Increment(cluster.Nodes[1], key, Deciding.Always));
+            Assert.IsType<ReadReply.Found>(cluster.Read(cluster.Nodes[2], key));
+        }
 
         // Settling asks all members every 30 s.
         cluster.Wait(35);
         cluster.List(cluster.Nodes[0]);
 
-        // The first three nodes were the primaries of all partitions.
-        Assert.All(cluster.Nodes.Skip(3).SelectMany(node => node.Replicas), hosted => Assert.True(hosted.Protocol.IsPrimary));
+        Assert.All(cluster.Nodes.SelectMany(node => node.Replicas), hosted => Assert.True(hosted.Protocol.IsPrimary));
     }
 
     [Fact]
     public void The_questions_of_an_older_node_create_no_replicas()
     {
-        var cluster = Filled(Nodes, Partitions);
+        var cluster = Filled();
         var older = cluster.Nodes[5];
         var replicasBefore = older.Replicas.Count();
         cluster.Older.Add(older.Name);
@@ -42,7 +48,7 @@ public sealed class ScaleTests(ITestOutputHelper output)
     [Fact]
     public void A_new_node_asks_each_member_a_few_times_for_all_its_partitions()
     {
-        var cluster = Filled(Nodes, Partitions);
+        var cluster = Filled();
 
         var traffic = cluster.Count(() => cluster.Join());
 
@@ -56,7 +62,7 @@ public sealed class ScaleTests(ITestOutputHelper output)
     [Fact]
     public void A_join_asks_nothing_of_all_members_for_partitions_that_stay()
     {
-        var cluster = Filled(Nodes, Partitions);
+        var cluster = Filled();
 
         var traffic = cluster.Count(() => cluster.Join());
 
@@ -66,9 +72,25 @@ public sealed class ScaleTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_join_compares_no_replicas_whose_primaries_stay()
+    {
+        var cluster = Filled();
+        var before = cluster.Ring;
+
+        cluster.BeginJoin();
+        var watermarks = cluster.Nodes[0].Replicas.First().Protocol.Watermarks;
+        cluster.WaitUntil(() => watermarks.RingVersion != before.Version, "the ring arrives", .001);
+
+        var unmoved = cluster.Nodes[0].Replicas.Where(hosted =>
+            before.PreferenceList(hosted.Address.Partition).Primaries(LargeCluster.N).SequenceEqual([.. hosted.Protocol.Role.Primaries]));
+        Assert.Contains(unmoved, hosted => !hosted.Replica.Clock.IsEmpty);
+        Assert.All(unmoved, hosted => Assert.Empty(hosted.Protocol.Watermarks.Lacking(hosted.Replica.Clock)));
+    }
+
+    [Fact]
     public void A_listing_asks_each_member_once_and_then_only_the_primaries()
     {
-        var cluster = Filled(Nodes, Partitions);
+        var cluster = Filled();
         var names = new List<string>();
 
         var traffic = cluster.Count(() => names = cluster.List(cluster.Nodes[7]));
@@ -85,20 +107,20 @@ public sealed class ScaleTests(ITestOutputHelper output)
     [InlineData(1, 64)]
     public void A_key_that_only_fallbacks_have_is_listed_whatever_shards_the_nodes_have(int shardsOfLister, int shardsOfOthers)
     {
-        var cluster = new LargeCluster(nodes: 8, partitions: 12, index => index == 0 ? shardsOfLister : shardsOfOthers);
+        var cluster = new LargeCluster(new LargePlan(8, 12) { ShardCountOf = index => index == 0 ? shardsOfLister : shardsOfOthers });
         var lister = cluster.Nodes[0];
         for (var number = 0; number < 30; number++)
         {
-            var key = LargeCluster.KeyOf(number);
+            var key = LargeClients.KeyOf(number);
             var primaries = cluster.PrimariesOf(key);
             if (primaries.Contains(lister)) continue;
-            foreach (var primary in primaries) cluster.SetAway(primary, isAway: true);
+            SetAway(cluster, isAway: true, primaries);
 
             var writer = cluster.Nodes.FindLast(node => !node.IsAway)!;
             Assert.IsType<WriteReply.Written>(cluster.Increment(writer, key));
             Assert.Contains(key.Name, cluster.List(lister));
 
-            foreach (var primary in primaries) cluster.SetAway(primary, isAway: false);
+            SetAway(cluster, isAway: false, primaries);
             cluster.Wait(3);
         }
     }
@@ -106,50 +128,25 @@ public sealed class ScaleTests(ITestOutputHelper output)
     [Fact]
     public void Keys_decide_after_a_join_while_a_member_is_away()
     {
-        var cluster = Filled(Nodes, Partitions);
-        cluster.SetAway(cluster.Nodes[4], isAway: true);
+        var cluster = Filled();
+        SetAway(cluster, isAway: true, cluster.Nodes[4]);
 
         var joined = cluster.Join();
 
-        var replies = Enumerable.Range(0, Keys).Select(number => cluster.Increment(joined, LargeCluster.KeyOf(number), Deciding.Always));
+        var replies = Enumerable.Range(0, Keys).Select(number => cluster.Increment(joined, LargeClients.KeyOf(number), Deciding.Always));
         Assert.All(replies, reply => Assert.IsType<WriteReply.Written>(reply));
     }
 
-    /// <summary>Prints what a node's shards hold and send, with six partitions for each node.</summary>
-    [Theory(Explicit = true)]
-    [InlineData(30)]
-    [InlineData(100)]
-    public void Count_the_cost_of_a_node(int nodes)
+    private static LargeCluster Filled()
     {
-        const int restSeconds = 120;
-        var cluster = Filled(nodes, 6 * nodes, keys: 30 * nodes);
-        var replicas = cluster.Nodes.Skip(3).Average(node => node.Replicas.Count());
-        var rest = cluster.Count(() => cluster.Wait(restSeconds));
-        var listing = cluster.Count(() => cluster.List(cluster.Nodes[^1]));
-        var join = cluster.Count(() => cluster.Join());
-
-        output.WriteLine($"{nodes} nodes: {replicas:0.0} replicas each");
-        output.WriteLine($"at rest, {(double)rest.Total / nodes / restSeconds:0.00} messages a second for each node: {rest}");
-        output.WriteLine($"a listing, {listing.Total} messages: {listing}");
-        output.WriteLine($"a join, {join.Total} messages: {join}");
-        Assert.Equal(30 * nodes, cluster.List(cluster.Nodes[^1]).Count);
-    }
-
-    /// <summary>Former primaries count as holders until they hand off data or the ring changes again. So one node joins last.</summary>
-    private static LargeCluster Filled(int nodes, int partitions, int keys = Keys)
-    {
-        var cluster = new LargeCluster(nodes - 1, partitions);
-        cluster.Join();
-        return Fill(cluster, keys);
-    }
-
-    /// <summary>Each key is written through one of its primaries, so that no other node coordinates for it.</summary>
-    private static LargeCluster Fill(LargeCluster cluster, int keys)
-    {
-        foreach (var key in Enumerable.Range(0, keys).Select(LargeCluster.KeyOf))
-            Assert.IsType<WriteReply.Written>(cluster.Increment(cluster.PrimariesOf(key)[0], key));
-
-        cluster.Wait(3);
+        var cluster = new LargeCluster(new LargePlan(Nodes, Partitions));
+        cluster.Fill(Keys);
         return cluster;
+    }
+
+    private static void SetAway(LargeCluster cluster, bool isAway, params LargeNode[] nodes)
+    {
+        foreach (var node in nodes) node.IsAway = isAway;
+        cluster.WaitUntilKnown();
     }
 }

@@ -11,4 +11,7 @@ public enum DisseminationRoute
 
     /// <summary>Messages follow a tree over partial views (Plumtree over HyParView). Each node needs only a few links, however large the cluster is.</summary>
     Cooperative,
+
+    /// <summary><see cref="Direct"/> in a small cluster, and <see cref="Cooperative"/> in a large one.</summary>
+    Auto,
 }

@@ -19,6 +19,12 @@ namespace GossipCluster.Core.Cluster.Dissemination;
 /// </remarks>
 public sealed class Disseminator
 {
+    /// <summary><see cref="DisseminationRoute.Auto"/> uses the tree above this number of members.</summary>
+    public const int DirectMembersMax = 50;
+
+    // A cluster that shrinks keeps its tree down to here, so that one node that comes and goes does not change the route each time.
+    private const int TreeMembersMin = 40;
+
     private readonly DisseminationRoute _route;
     private readonly Random _random;
     private readonly RecentMessages _recent;
@@ -34,6 +40,7 @@ public sealed class Disseminator
     public Disseminator(DisseminationRoute route, PeerId self, TimeSpan exchangeInterval, Random random)
     {
         (_route, Self, _random) = (route, self, random);
+        IsCooperative = route == DisseminationRoute.Cooperative;
         _recent = new RecentMessages(Counters);
         _exchange = new DigestExchange(exchangeInterval, _recent, random, Counters);
         Views = new HyParView(self, random);
@@ -49,19 +56,24 @@ public sealed class Disseminator
     /// <summary>When to call <see cref="Tick"/> next, as of the last call.</summary>
     public TimeSpan NextDue => new[] { _exchange.NextDue, Views.NextDue, Tree.NextDue }.Min();
 
+    /// <summary>True while messages follow the tree.</summary>
+    public bool IsCooperative { get; private set; }
+
     /// <summary>The neighbours. Only the cooperative route has any.</summary>
     internal HyParView Views { get; }
 
     internal Plumtree Tree { get; }
 
-    private bool IsCooperative => _route == DisseminationRoute.Cooperative;
-
     /// <summary>Takes a new member list. The first one connects this node to the others.</summary>
-    public IReadOnlyList<DisseminationEffect> Learn(MemberList members, TimeSpan now)
+    /// <param name="members">All members.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="hasOlder">True if a member does not know <see cref="DisseminationRoute.Auto"/>. No tree would reach it.</param>
+    public IReadOnlyList<DisseminationEffect> Learn(MemberList members, TimeSpan now, bool hasOlder = false)
     {
         _members = members;
         _exchange.Start(now);
         var outbox = new Outbox();
+        if (_route == DisseminationRoute.Auto) ChooseRoute(hasOlder, outbox);
         if (IsCooperative) Views.Learn(members, now, outbox);
         return Done(now, outbox);
     }
@@ -74,18 +86,10 @@ public sealed class Disseminator
         Counters.Published++;
         _recent.TryAdd(gossip, now);
         var outbox = new Outbox();
-        switch (_route)
-        {
-            case DisseminationRoute.Direct:
-                foreach (var peer in _members.Peers.Where(peer => peer.Node != Self.Node)) outbox.Send(peer, gossip);
-                break;
-            case DisseminationRoute.PubSub:
-                outbox.Broadcast(gossip);
-                break;
-            default:
-                Tree.Spread(gossip, from: null, now, outbox);
-                break;
-        }
+        var hasTree = _route == DisseminationRoute.Cooperative || Views.Active.Any();
+        if (_route == DisseminationRoute.PubSub) outbox.Broadcast(gossip);
+        else if (hasTree) Tree.Spread(gossip, from: null, now, outbox);
+        else foreach (var peer in _members.Peers.Where(peer => peer.Node != Self.Node)) outbox.Send(peer, gossip);
 
         return Done(now, outbox);
     }
@@ -135,6 +139,13 @@ public sealed class Disseminator
         if (IsCooperative) Views.Tick(now, outbox);
         Tree.Tick(now, outbox);
         return Done(now, outbox);
+    }
+
+    private void ChooseRoute(bool hasOlder, Outbox outbox)
+    {
+        var usesTree = !hasOlder && (IsCooperative ? _members.Count >= TreeMembersMin : _members.Count > DirectMembersMax);
+        if (IsCooperative && !usesTree) Views.Leave(outbox);
+        IsCooperative = usesTree;
     }
 
     // Two new neighbours first exchange digests, so that each gets what it missed of the messages on the other's tree.

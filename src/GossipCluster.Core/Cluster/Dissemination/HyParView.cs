@@ -98,6 +98,20 @@ internal sealed partial class HyParView(PeerId self, Random random)
         bool IsGone(PeerId peer) => members.KnowsLater(peer) || (before.Contains(peer) && !members.Contains(peer));
     }
 
+    /// <summary>Gives up all neighbours, and looks for none until the next <see cref="Learn"/>.</summary>
+    public void Leave(Outbox outbox)
+    {
+        foreach (var peer in Active.ToList())
+        {
+            outbox.Send(peer, DisseminationMessage.Disconnect.Instance);
+            Remove(peer, outbox);
+        }
+
+        _requests.Clear();
+        _keepaliveDue = TimeSpan.MaxValue;
+        _shuffleDue = TimeSpan.MaxValue;
+    }
+
     /// <summary>Records that a message came from this peer: it is alive, and earlier incarnations of it are not.</summary>
     public void NoteActivity(PeerId from, TimeSpan now, Outbox outbox)
     {

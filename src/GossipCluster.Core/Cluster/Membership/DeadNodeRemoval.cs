@@ -83,7 +83,8 @@ public sealed class DeadNodeRemoval
         effects.AddRange(AnnouncePlans());
 
         var returning = view.Reachable.Where(node => IsReturning(view, node, region)).ToList();
-        if (!missed.IsEmpty || !guards.Candidates.IsEmpty || returning.Count > 0 || own.WasDead)
+        var reportsAbsence = view.IsLarge ? Plans.Any(plan => IsNear(plan, guards)) : !missed.IsEmpty;
+        if (reportsAbsence || !guards.Candidates.IsEmpty || returning.Count > 0 || own.WasDead)
         {
             var report = new RemovalReport(view.Ring.Version, view.IsMoving, missed);
             effects.Add(new RemovalEffect.Send([.. guards.Peers.Except(view.Older), .. returning.Order()], report));
@@ -98,6 +99,11 @@ public sealed class DeadNodeRemoval
         !view.Ring.Contains(node)
         && view.Table.RingEntryOf(node) is { WasDead: true } entry
         && view.Table.MemberOf(node, entry).Region == region;
+
+    /// <summary>Reports go from all to all. So in a large ring they begin only when this node or a majority is about to vote.</summary>
+    private bool IsNear(RemovalPlan plan, RemovalGuards guards) =>
+        guards.FindHold(plan.Node, isDue: false) is null
+        && (plan.DueIn <= ReportAgeMax || guards.IsMajority(_reports.Values.Count(report => report.Missed.Contains(plan.Node))));
 
     private void ForgetOldReports(TimeSpan now)
     {

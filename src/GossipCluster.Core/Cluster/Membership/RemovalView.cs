@@ -20,4 +20,7 @@ public sealed record RemovalView(MetadataTable Table, Ring Ring, ImmutableArray<
 
     /// <summary>False while this node's disk takes no writes.</summary>
     public bool DiskTakesWrites { get; init; } = true;
+
+    /// <summary>True if links open on demand, so that reports to all members are expensive.</summary>
+    public bool IsLarge { get; init; }
 }

@@ -84,6 +84,9 @@ public enum Capability : byte
 
     /// <summary>Says in one message of which partitions it holds something.</summary>
     Inventories = 25,
+
+    /// <summary>Opens links on demand, probes members for others, and chooses its route of dissemination by the size of the ring.</summary>
+    Probes = 26,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -95,7 +98,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
-        "inventories",
+        "inventories", "probes",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -27,7 +27,10 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
     }
 
     /// <summary>True if a census has ended since the replica became a primary in this process, in whichever ring.</summary>
-    public bool HasEverFinished(HostedReplica hosted) => _everFinished.Contains(hosted);
+    public bool HasEverFinished(HostedReplica hosted) => _everFinished.Contains(hosted) || !shard.Rules.NeedsFirstCensus;
+
+    /// <summary>True while the census of a replica waits for many answers.</summary>
+    public bool IsFarFromEnd(HostedReplica hosted) => _progress.GetValueOrDefault(hosted)?.Round is { IsNearEnd: false };
 
     /// <summary>Changes after which every member still saw this ring; null until the census has ended.</summary>
     public DotSet? ClockBeforeEnd(HostedReplica hosted) =>
@@ -70,7 +73,7 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
     private void Received(HostedReplica hosted, NodeName from, PeerMessage.StampReply reply)
     {
         if (!_progress.TryGetValue(hosted, out var progress) || reply.Stamp.RingVersion != progress.Ring) return;
-        if (progress.Round?.Receive(from, reply.Number, reply.Stamp.Clock) == true) RingOf(hosted);
+        if (progress.Round is { } round && round.Receive(from, reply.Number, reply.Stamp.Clock) && round.IsNearEnd) RingOf(hosted);
     }
 
     private void Continue(HostedReplica hosted, Progress progress)

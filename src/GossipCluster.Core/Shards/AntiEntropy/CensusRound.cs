@@ -36,6 +36,9 @@ internal sealed class CensusRound
     /// <summary>True if the reported changes should have arrived by now. The census then starts again.</summary>
     public bool IsOverdue => _round.IsOverdue;
 
+    /// <inheritdoc cref="Round.IsNearEnd"/>
+    public bool IsNearEnd => _round.IsNearEnd;
+
     /// <summary>Asks the nodes whose turn it is. Returns true once all have answered.</summary>
     public bool Continue()
     {

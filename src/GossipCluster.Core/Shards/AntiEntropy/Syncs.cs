@@ -114,7 +114,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
             HasSynced = role.HasSynced,
             IsNew = role.IsNew,
             WasAlone = role.WasAlone,
-            IsGateway = hosted.Candidates.FirstReachablePrimary == shard.Self,
+            IsGateway = !role.Primaries.TakeWhile(node => node != shard.Self).Intersect(role.LocalPrimaries).Any(shard.Reaches),
         };
     }
 

@@ -26,7 +26,7 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     {
         routes.On<BallotsRequest>((at, request) => Answer(at.From, replicas[at.Replica], request));
         routes.On<BallotsReply>((at, reply) => Received(at.From, replicas[at.Replica], reply));
-        routes.On<PeerMessage.StampReply>((at, _) => ContinueIfWanted(replicas[at.Replica]));
+        routes.On<PeerMessage.StampReply>((at, _) => NoteStamp(replicas[at.Replica]));
         routes.On<ReplicaEffect.Synced>((at, _) => ContinueIfWanted(replicas[at.Replica]));
     }
 
@@ -95,7 +95,12 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     {
         if (StandingOf(hosted) is not { Round: { } round } standing || !round.Receive(from, reply.Call, reply.Clock)) return;
         standing.Ballots.AddRange(reply.Ballots.Select(rules.Adopted));
-        Continue(hosted);
+        if (round.IsNearEnd) Continue(hosted);
+    }
+
+    private void NoteStamp(HostedReplica hosted)
+    {
+        if (!census.IsFarFromEnd(hosted)) ContinueIfWanted(hosted);
     }
 
     private CensusRound NewRound(HostedReplica hosted)

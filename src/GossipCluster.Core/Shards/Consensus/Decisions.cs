@@ -87,6 +87,8 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         foreach (var seat in _seats.GetValueOrDefault(hosted, [])) seat.Proposer.EndTerm(RefusalReason.Busy);
     }
 
+    public override void Dropped(HostedReplica standIn) => _seats.Remove(standIn);
+
     public override void ViewChanged(ShardView before) => ReviewSeats();
 
     public override void ReachabilityChanged(NodeName node, bool isReachable) => ReviewSeats();

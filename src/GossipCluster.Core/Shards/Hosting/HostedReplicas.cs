@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Replication;
@@ -8,6 +9,9 @@ namespace GossipCluster.Core.Shards.Hosting;
 internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries) : ShardPart
 {
     private readonly Dictionary<ReplicaAddress, HostedReplica> _all = [];
+
+    // Empty replicas for requests that this node only passes on. They have no id and nothing on disk, so they can be dropped at any time.
+    private readonly Dictionary<ReplicaAddress, HostedReplica> _standIns = [];
     private NodeName[] _otherMembers = [];
 
     public Dictionary<ReplicaAddress, HostedReplica>.ValueCollection All => _all.Values;
@@ -15,14 +19,7 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     /// <summary>The approximate memory that items and logs take, in bytes. O(replicas).</summary>
     public long HeldBytes => _all.Values.Sum(hosted => hosted.Replica.HeldBytes);
 
-    public HostedReplica Add(ReplicaAddress address, Replica replica)
-    {
-        replica.Log.Prioritize(shard.View.Priorities);
-        replica = replica.WithTime(() => shard.WallClock.ToUnixTimeMilliseconds());
-        var hosted = new HostedReplica(shard, address, replica, hintRoom, rate, inquiries);
-        _all[address] = hosted;
-        return hosted;
-    }
+    public void Add(ReplicaAddress address, Replica replica) => _all[address] = Create(address, replica);
 
     public HostedReplica? Find(ReplicaAddress address) => _all.GetValueOrDefault(address);
 
@@ -33,12 +30,28 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
         {
             if (_all.TryGetValue(address, out var hosted)) return hosted;
 
-            // The id is a placeholder: the first record on disk is the id that the node assumes.
-            hosted = Add(address, new Replica(new ReplicaId(shard.Self, 1), shard.Options.Replica));
-            ShowRing(hosted);
+            if (!_standIns.Remove(address, out hosted)) hosted = CreateEmpty(address);
+            _all.Add(address, hosted);
             if (shard.Identity is { } identity) hosted.Protocol.Ids.Assume(identity);
             return hosted;
         }
+    }
+
+    /// <summary>Returns the replica, or a stand-in. A part that keeps a stand-in names it in <see cref="ShardPart.InUse"/>.</summary>
+    public HostedReplica ForRequest(ReplicaAddress address)
+    {
+        if (_all.TryGetValue(address, out var hosted) || _standIns.TryGetValue(address, out hosted)) return hosted;
+        if (shard.View.HasRing && shard.IsPrimary(address, shard.Self)) return this[address];
+
+        hosted = CreateEmpty(address);
+        _standIns.Add(address, hosted);
+        return hosted;
+    }
+
+    /// <summary>Makes a stand-in the replica of its partition, because this node is about to run a request on it.</summary>
+    public void Keep(HostedReplica hosted)
+    {
+        if (!hosted.Protocol.IsPrimary && this[hosted.Address] != hosted) throw new UnreachableException("A stand-in in use was dropped.");
     }
 
     public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, _) => SyncedFacts.Note(shard, this[at.Replica]));
@@ -54,19 +67,21 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
         _otherMembers = [.. shard.View.Ring.Members.Select(member => member.Name).Where(name => name != shard.Self)];
         var priorities = shard.View.Priorities;
         var hasOtherPriorities = before.Priorities.Count != priorities.Count || !before.Priorities.All(priorities.Contains);
-        foreach (var hosted in _all.Values)
+        if (before.Ring.Version != shard.View.Ring.Version) DropUnusedStandIns();
+        foreach (var hosted in _all.Values.Concat(_standIns.Values))
         {
             ShowRing(hosted);
             hosted.ForgetCandidates();
             if (hasOtherPriorities) hosted.Replica.Log.Prioritize(priorities);
         }
 
+        foreach (var hosted in _standIns.Values.Where(hosted => hosted.Protocol.IsPrimary).ToArray()) _ = this[hosted.Address];
         OpenPrimaries();
     }
 
     public override void ReachabilityChanged(NodeName node, bool isReachable)
     {
-        foreach (var hosted in _all.Values) hosted.ForgetCandidates();
+        foreach (var hosted in _all.Values.Concat(_standIns.Values)) hosted.ForgetCandidates();
     }
 
     public override void Durable(HostedReplica hosted, Batch batch)
@@ -107,6 +122,33 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
                 var address = new ReplicaAddress(n, partition);
                 if (shard.IsPrimary(address, shard.Self)) _ = this[address];
             }
+        }
+    }
+
+    private HostedReplica Create(ReplicaAddress address, Replica replica)
+    {
+        replica.Log.Prioritize(shard.View.Priorities);
+        var timed = replica.WithTime(() => shard.WallClock.ToUnixTimeMilliseconds());
+        return new HostedReplica(shard, address, timed, hintRoom, rate, inquiries);
+    }
+
+    private HostedReplica CreateEmpty(ReplicaAddress address)
+    {
+        // The id is a placeholder: the first record on disk is the id that the node assumes.
+        var hosted = Create(address, new Replica(new ReplicaId(shard.Self, 1), shard.Options.Replica));
+        ShowRing(hosted);
+        return hosted;
+    }
+
+    /// <summary>Otherwise each change of the ring would need the preference lists of all partitions at once.</summary>
+    private void DropUnusedStandIns()
+    {
+        if (_standIns.Count == 0) return;
+        var used = shard.Parts.SelectMany(part => part.InUse).ToHashSet();
+        foreach (var hosted in _standIns.Values.Where(hosted => !used.Contains(hosted)).ToArray())
+        {
+            _standIns.Remove(hosted.Address);
+            foreach (var part in shard.Parts) part.Dropped(hosted);
         }
     }
 

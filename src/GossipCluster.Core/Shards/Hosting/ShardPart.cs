@@ -14,6 +14,9 @@ internal abstract class ShardPart
     /// <summary>How many requests of clients wait for this part. They count against the shard's limit.</summary>
     public virtual int RequestCount => 0;
 
+    /// <summary>The replicas of its running requests. They may be <see cref="HostedReplicas.ForRequest">stand-ins</see>.</summary>
+    public virtual IEnumerable<HostedReplica> InUse => [];
+
     /// <summary>Names the messages and effects that the part handles.</summary>
     public virtual void AddRoutes(Routes routes)
     {
@@ -41,6 +44,11 @@ internal abstract class ShardPart
 
     /// <summary>None of a replica's pending changes are on disk, for certain.</summary>
     public virtual void Lost(HostedReplica hosted)
+    {
+    }
+
+    /// <summary>A stand-in is no longer used.</summary>
+    public virtual void Dropped(HostedReplica standIn)
     {
     }
 

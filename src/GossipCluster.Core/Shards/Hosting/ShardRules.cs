@@ -108,6 +108,9 @@ internal class ShardRules
     /// <inheritdoc cref="ShardView.IsProvisional"/>
     public virtual bool IsProvisional(ShardView view) => view.IsProvisional;
 
+    /// <summary>A new primary asks all members once. A simulation of a thousand nodes begins after that.</summary>
+    public virtual bool NeedsFirstCensus => true;
+
     /// <summary>Rights from other rings count as free stock only after a census.</summary>
     public virtual bool MayUseRights(bool hasFinishedCensus) => hasFinishedCensus;
 

@@ -83,7 +83,7 @@ internal sealed class Settling(
 
         _upTo = Math.Min(_upTo, reply.RefusedUpTo);
         if (reply.Stamp.IsPrimary || !reply.Stamp.Clock.IsEmpty) _commonClock = _commonClock.Intersect(reply.Stamp.Clock);
-        Settle();
+        if (_round.IsNearEnd) Settle();
     }
 
     /// <summary>

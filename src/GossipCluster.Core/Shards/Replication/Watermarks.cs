@@ -5,8 +5,8 @@ namespace GossipCluster.Core.Shards.Replication;
 /// <summary>What the other primaries of a partition are known to have. Permits trimming logs and emptying fallbacks.</summary>
 /// <remarks>
 /// Rule 7 (ring version): a peer's clock counts only if the peer reports that it is a primary in the same ring that this node sees, and
-/// every new ring starts empty. Otherwise two nodes that see different rings could each rely on the other to keep the data, and both
-/// delete it.
+/// a new ring starts empty. Otherwise two nodes that see different rings could each rely on the other to keep the data, and both delete
+/// it. A primary deletes no data, so it keeps what it knows while the primaries stay the same.
 /// </remarks>
 public sealed class Watermarks
 {
@@ -25,14 +25,16 @@ public sealed class Watermarks
     /// <summary>The primaries of the partition in that ring, other than this node.</summary>
     public IReadOnlyList<NodeName> OtherPrimaries => _others;
 
-    /// <summary>This node sees a new ring. Forgets everything that was known about peers.</summary>
+    /// <summary>This node sees a new ring. Forgets what was known about peers, unless this primary keeps its fellows.</summary>
     public void ChangeRing(long ringVersion, NodeName self, IReadOnlyList<NodeName> primaries)
     {
         if (ringVersion == RingVersion) return;
+        var staysPrimary = IsPrimary && primaries.Contains(self);
+        var keepsFellows = staysPrimary && primaries.Count == _others.Count + 1 && _others.All(primaries.Contains);
         RingVersion = ringVersion;
         IsPrimary = primaries.Contains(self);
         _others = [.. primaries.Where(primary => primary != self)];
-        _known.Clear();
+        if (!keepsFellows) _known.Clear();
         _held.Clear();
     }
 

@@ -185,6 +185,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
             return false;
         }
 
+        parts.Replicas.Keep(hosted);
         foreach (var admission in parts.Admissions)
         {
             if (!admission.Admits(this)) return false;

@@ -22,7 +22,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     public void Begin(IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace)
     {
         if (Refuse(command, address) is { } refusal) client.Send(refusal);
-        else Begin(command, replicas[address], client, origin: null, trace);
+        else Begin(command, replicas.ForRequest(address), client, origin: null, trace);
     }
 
     public override void AddRoutes(Routes routes)
@@ -170,7 +170,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     }
 
     private bool Overloads(WriteCommand command, ReplicaAddress address) =>
-        command.ReturnValue && parts.Work.IsFull && replicas[address].Replica.IsLarge(command.Key);
+        command.ReturnValue && parts.Work.IsFull && replicas.Find(address)?.Replica.IsLarge(command.Key) == true;
 
     /// <summary>A node that cannot read the expiry of a key would refuse every sync of its partition.</summary>
     /// <remarks>And any member may have to coordinate a replacement.</remarks>

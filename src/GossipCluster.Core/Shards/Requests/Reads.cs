@@ -34,13 +34,15 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     public override int RequestCount => _running.Count;
 
+    public override IEnumerable<HostedReplica> InUse => _running.Values.Select(read => read.Hosted);
+
     /// <summary>Peers' answers that could not be read, since the start.</summary>
     public long Malformed { get; private set; }
 
     /// <summary>Starts a read for a client of this node.</summary>
     public void Begin(IReply<ReadReply> client, ReadCommand command, ReplicaAddress address, IReadTrace? trace)
     {
-        var hosted = replicas[address];
+        var hosted = replicas.ForRequest(address);
         var isLarge = hosted.Replica.IsLarge(command.Key);
         if (isLarge && work.IsFull)
         {

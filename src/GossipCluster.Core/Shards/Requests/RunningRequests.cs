@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>The parts of a shard that a <see cref="KeyRequest"/> uses.</summary>
 internal sealed record RequestParts(
     ShardContext Shard, RunningRequests Running, Admission[] Admissions, OutgoingCopies Copies, RegionRelay Relay, LatencyEstimate Latency,
-    HintRoom HintRoom, RepairPacing Pacing, SlicedWork Work, DroppedIds DroppedIds)
+    HintRoom HintRoom, RepairPacing Pacing, SlicedWork Work, DroppedIds DroppedIds, HostedReplicas Replicas)
 {
     public CatchUpOffers CatchUpOffers { get; } = new(Shard);
 
@@ -27,6 +27,8 @@ internal sealed class RunningRequests : ShardPart
     public override bool IsBusy => _all.Count > 0;
 
     public override int RequestCount => _all.Count;
+
+    public override IEnumerable<HostedReplica> InUse => _all.Values.Select(request => request.Hosted);
 
     public int ForwardedCount { get; private set; }
 

@@ -9,6 +9,9 @@ namespace GossipCluster.Core.Shards.Rounds;
 /// </remarks>
 internal sealed class Round
 {
+    // In a larger round, a search of all peers for each answer would be too slow.
+    private const int FewPeersMax = 16;
+
     private readonly IRoundHost _host;
     private readonly RoundTerms _terms;
     private readonly Action<NodeName> _ask;
@@ -17,6 +20,7 @@ internal sealed class Round
     private TimeSpan _resendAt = TimeSpan.MaxValue;
     private TimeSpan _patientSince;
     private int _answerCount;
+    private int _closedCount;
 
     /// <param name="host">This node.</param>
     /// <param name="peers">Whom to ask, in the order of preference.</param>
@@ -51,6 +55,9 @@ internal sealed class Round
     /// <summary>True if enough answers count.</summary>
     public bool IsWon => _terms.Needed is { } needed ? CountedCount >= needed : !HasOpen && CountedCount == _answerCount;
 
+    /// <summary>False while so many peers have yet to answer that one more answer need not wake the owner.</summary>
+    public bool IsNearEnd => _peers.Length - _closedCount <= FewPeersMax;
+
     public bool IsOverdue => _host.Now - _patientSince >= _terms.Patience;
 
     /// <summary>True if the round is won, if no further answer can come, or if its time is over.</summary>
@@ -71,6 +78,7 @@ internal sealed class Round
     {
         get
         {
+            if (_terms.WaitsForUnreachable) return _closedCount < _peers.Length;
             foreach (ref readonly var peer in _peers.AsSpan())
             {
                 if (IsOpen(peer)) return true;
@@ -170,6 +178,7 @@ internal sealed class Round
         var index = IndexOf(from);
         if (index < 0 || _peers[index].Standing is Standing.Answered or Standing.Out) return null;
 
+        _closedCount++;
         _peers[index].Standing = standing;
         _peers[index].Clock = clock;
         Clock = Clock.Union(clock);
@@ -188,12 +197,19 @@ internal sealed class Round
 
     private int IndexOf(NodeName node)
     {
+        // Rounds with all members are sorted by name, apart from a few nodes at the end.
+        if (_peers.Length > FewPeersMax && _peers.AsSpan().BinarySearch(new ByName(node)) is >= 0 and var found) return found;
         for (var index = 0; index < _peers.Length; index++)
         {
             if (_peers[index].Node == node) return index;
         }
 
         return -1;
+    }
+
+    private readonly struct ByName(NodeName node) : IComparable<Peer>
+    {
+        public int CompareTo(Peer other) => node.CompareTo(other.Node);
     }
 
     private struct Peer

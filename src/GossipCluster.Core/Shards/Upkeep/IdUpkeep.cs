@@ -17,6 +17,10 @@ internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, Acce
     // Expired keys take memory until a round has ended. Only the first primary deletes them, so only it asks this often.
     private static readonly TimeSpan SettleIntervalOfExpired = TimeSpan.FromSeconds(2);
 
+    // Each round asks all members. In rings above these sizes, the intervals grow so that the messages of a node do not.
+    private const int SettleMembersMax = 50;
+    private const int SettleMembersMaxOfExpired = 10;
+
     private readonly Dictionary<HostedReplica, TimeSpan> _compactionTriedAt = [];
     private readonly Dictionary<HostedReplica, TimeSpan> _settlingTriedAt = [];
 
@@ -35,7 +39,10 @@ internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, Acce
     {
         var settling = hosted.Protocol.Settling;
         var isUrgent = hosted.Replica.Cleanup.HasEnded && hosted.Protocol.Role.Primaries[0] == shard.Self && !settling.IsWaiting;
-        if (shard.Now - _settlingTriedAt.GetValueOrDefault(hosted) < (isUrgent ? SettleIntervalOfExpired : SettleInterval))
+        var interval = isUrgent ? Stretch(SettleIntervalOfExpired, SettleMembersMaxOfExpired) : Stretch(SettleInterval, SettleMembersMax);
+
+        // All replicas begin their rounds at the same moments, so that one inventory of a member serves them all.
+        if (shard.Now.Ticks / interval.Ticks == _settlingTriedAt.GetValueOrDefault(hosted).Ticks / interval.Ticks)
         {
             settling.DeleteNotes();
             return;
@@ -44,6 +51,8 @@ internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, Acce
         _settlingTriedAt[hosted] = shard.Now;
         settling.StartRound();
     }
+
+    private TimeSpan Stretch(TimeSpan interval, int membersMax) => interval * Math.Max(1, shard.View.Ring.Members.Length / membersMax);
 
     /// <summary>Returns the number of visits that the compaction takes; 0 if none begins.</summary>
     private long TryCompactIds(HostedReplica hosted)

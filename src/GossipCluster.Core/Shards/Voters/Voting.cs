@@ -73,7 +73,11 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     public override void ReachabilityChanged(NodeName node, bool isReachable)
     {
-        if (!isReachable) foreach (var voter in _voters.Values) Continue(voter);
+        if (isReachable) return;
+        foreach (var (hosted, voter) in _voters)
+        {
+            if (replicas.Find(hosted.Address) == hosted) Continue(voter);
+        }
     }
 
     public override void Durable(HostedReplica hosted, Batch batch)
@@ -86,6 +90,11 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     }
 
     public override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
+
+    public override void Dropped(HostedReplica standIn)
+    {
+        if (_voters.Remove(standIn, out var voter)) _busy.Remove(voter);
+    }
 
     public override void Tick()
     {

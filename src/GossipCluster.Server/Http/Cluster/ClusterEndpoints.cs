@@ -135,6 +135,7 @@ internal static class ClusterEndpoints
         Standing = NameOf(node.Standing),
         Self = node.Member.Name == self,
         Reachable = node.IsReachable,
+        UnreachableMs = (long?)node.UnreachableFor?.TotalMilliseconds,
         node.Facts?.Http,
         Remote = node.Facts?.Remote.ToString(),
         node.Facts?.Version,

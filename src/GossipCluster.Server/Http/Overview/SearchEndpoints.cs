@@ -44,7 +44,8 @@ internal sealed class SearchEndpoints(IStore store, ICluster cluster, TimeProvid
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
 
         var pattern = match.Contains('*', StringComparison.Ordinal) ? new Glob(Encoding.UTF8.GetBytes(match)) : null;
-        var search = new NameSearch(partition => store.NamesInAsync(type, bucket, partition, http.RequestAborted), partitions, clock);
+        var walk = new PartitionWalk();
+        var search = new NameSearch(partition => store.NamesInAsync(type, bucket, partition, walk, http.RequestAborted), partitions, clock);
         return Answer.Json(await search.PageAsync(position, name => IsVisible(name) && Matches(name), limit));
 
         bool IsVisible(string name) => bucket is not null || caller.May(Access.Read, type, name);

@@ -86,7 +86,8 @@ internal sealed class MemoryStore(TimeProvider clock) : IStore
 
     public ValueTask<IReadOnlyList<string>?> BucketsAsync(string type, CancellationToken cancel) => new(Names(key => key.Type == type, key => key.Bucket));
 
-    public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(string type, string? bucket, int partition, CancellationToken cancel) =>
+    public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(
+        string type, string? bucket, int partition, PartitionWalk walk, CancellationToken cancel) =>
         partition > 0 ? AsyncEnumerable.Empty<IReadOnlyList<string>?>()
         : bucket is null ? Names(key => key.Type == type, key => key.Bucket).Chunk(2).ToAsyncEnumerable()
         : KeysAsync(type, bucket, cancel);

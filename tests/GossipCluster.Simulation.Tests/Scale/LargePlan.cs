@@ -1,0 +1,20 @@
+using GossipCluster.Core.Cluster.Detection;
+
+namespace GossipCluster.Simulation.Tests.Scale;
+
+/// <summary>The size and the settings of a <see cref="LargeCluster"/>.</summary>
+internal sealed record LargePlan(int Nodes, int Partitions)
+{
+    public int Seed { get; init; } = 1;
+
+    /// <summary>The number of shards for the index of a node.</summary>
+    public Func<int, int> ShardCountOf { get; init; } = _ => 1;
+
+    /// <summary>The setting <c>links.mesh-members-max</c>.</summary>
+    public int MeshMembersMax { get; init; } = 10;
+
+    /// <summary>How long the cluster runs before it is used. By then, the links of its start have lost their connections.</summary>
+    public int CalmSeconds { get; init; } = 20;
+
+    public DetectorRules Detector { get; init; } = DetectorRules.Standard;
+}
