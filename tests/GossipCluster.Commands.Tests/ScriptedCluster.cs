@@ -84,7 +84,7 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
     private IEnumerable<object> Describe(string standing, ScriptedNode asked) =>
         from node in nodes
         where node.Standing == standing
-        select new { node.Name, node.Standing, node.Reachable, node.Http, node.Region, node.Removal, Self = node == asked };
+        select new { node.Name, node.Standing, node.Reachable, node.Http, node.Region, node.Zone, node.Removal, Self = node == asked };
 
     private sealed class Handler(ScriptedCluster cluster) : HttpMessageHandler
     {
@@ -102,7 +102,9 @@ internal sealed class ScriptedNode(int number, string standing = "member")
 
     public string Standing => standing;
 
-    public string? Region { get; init; }
+    public string? Region { get; set; }
+
+    public string Zone { get; set; } = string.Empty;
 
     public bool Reachable { get; set; } = true;
 

@@ -63,11 +63,12 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     }
 
     /// <summary>Starts one more node, with all other nodes as its seeds, and does not wait.</summary>
+    /// <param name="seedsMax">Only so many of the first nodes are its seeds.</param>
     /// <returns>The new node, which is now the last of the cluster.</returns>
-    public ClusterNode Add()
+    public ClusterNode Add(int seedsMax = int.MaxValue)
     {
         var node = new ClusterNode(_binary, "n" + (_nodes.Count + 1).ToString(CultureInfo.InvariantCulture), _folder, _plan.Loopback, _plan.Network?[_nodes.Count]);
-        var seeds = _nodes.Select(member => member.Remote).ToArray();
+        var seeds = _nodes.Select(member => member.Remote).Take(seedsMax).ToArray();
         _nodes.Add(node);
         Start(node, seeds);
         return node;

@@ -41,7 +41,7 @@ internal sealed record NodeSettings(string Name, int HttpPort, int RemotePort, I
         "--seeds", string.Join(',', Seeds),
         "--data", DataFolder,
         "--parent", System.Environment.ProcessId.ToString(CultureInfo.InvariantCulture),
-        "--profile", "local",
+        .. Extra.Contains("--profile", StringComparer.Ordinal) ? Array.Empty<string>() : ["--profile", "local"],
         .. RedisPort is { } port ? ["--redis", $"{Host}:{port.ToString(CultureInfo.InvariantCulture)}"] : Array.Empty<string>(),
         .. Extra,
     ];

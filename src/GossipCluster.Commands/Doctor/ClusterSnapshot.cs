@@ -32,8 +32,7 @@ internal sealed record ClusterSnapshot(ImmutableArray<NodeSnapshot> Nodes, Immut
         from node in Serving
         from peer in node.Peers
         where !peer.Reachable
-        from other in Serving
-        where other.Name == peer.Name
+        join other in Serving on peer.Name equals other.Name
         select (node, other);
 
     /// <summary>Members that did not answer and that no answering node can reach.</summary>
@@ -53,6 +52,9 @@ internal sealed record NodeSnapshot(string Name, bool IsMember = true)
 {
     /// <summary>Its region, also if it did not answer; null in a cluster without regions.</summary>
     public string? Region { get; init; }
+
+    /// <summary>Its zone, also if it did not answer; empty for none.</summary>
+    public string Zone { get; init; } = string.Empty;
 
     /// <summary>Why it did not answer over HTTP; null if it did.</summary>
     public string? Error { get; init; }

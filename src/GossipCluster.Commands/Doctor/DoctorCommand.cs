@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using GossipCluster.Commands.Nodes;
 using GossipCluster.Commands.Repairs;
 
 namespace GossipCluster.Commands.Doctor;
@@ -7,6 +8,9 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>The command <c>doctor</c>: collects the state of all nodes and reports what is wrong and what to do.</summary>
 internal static class DoctorCommand
 {
+    // In a large cluster, so many problems of one kind are written out.
+    private const int AlikeMax = 3;
+
     private static readonly CommandArgument Audit = new("--audit", "First compare all replicas item by item and repair differences. This takes seconds to minutes.", ArgumentKind.Flag);
     private static readonly CommandArgument Quick = new("--quick", "Skip the checks that read all data.", ArgumentKind.Flag);
 
@@ -25,7 +29,10 @@ internal static class DoctorCommand
 
     private static void Say(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Problem> problems, bool isQuick)
     {
-        foreach (var (index, problem) in problems.Index())
+        var isLarge = snapshot.Nodes.Length > Zones.ListedNodesMax;
+        var kinds = problems.GroupBy(problem => problem.Cause.Id, StringComparer.Ordinal);
+        var folded = kinds.Select(kind => kind.Skip(isLarge ? AlikeMax : int.MaxValue).ToArray()).Where(kind => kind.Length > 0).ToList();
+        foreach (var (index, problem) in problems.Where(problem => !folded.Exists(kind => kind.Contains(problem))).Index())
         {
             output.Line(string.Create(CultureInfo.InvariantCulture, $"{index + 1}. {problem.What}"));
             foreach (var paragraph in problem.Means) output.Line($"   {paragraph}");
@@ -33,7 +40,11 @@ internal static class DoctorCommand
             output.Line(string.Empty);
         }
 
-        foreach (var node in snapshot.Answering.Where(node => node.Rules is null && !isQuick)) output.Line($"{node.Name} did not check its own data, because it is starting or too busy. Try again later.");
+        foreach (var kind in folded)
+            output.Line($"The same problem ({kind[0].Cause.Id}) is on {Phrases.List(kind.SelectMany(problem => problem.Cause.Nodes))}.");
+        if (isLarge) SumUp(output, snapshot, problems);
+        if (!isQuick) SayUnchecked(output, [.. snapshot.Answering.Where(node => node.Rules is null).Select(node => node.Name)]);
+
         var asked = snapshot.Members.Count();
         var answering = snapshot.Answering.Count(node => node.IsMember);
         var items = snapshot.Answering.Sum(node => node.Rules?.Items ?? 0);
@@ -46,6 +57,23 @@ internal static class DoctorCommand
         output.Line(string.Create(
             CultureInfo.InvariantCulture,
             $"{answering} of {asked} nodes answered, {items:N0} items checked, {Check.All.Length} checks: {result}"));
+    }
+
+    private static void SumUp(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Problem> problems)
+    {
+        var troubled = problems.SelectMany(problem => problem.Cause.Nodes).ToHashSet(StringComparer.Ordinal);
+        output.ZoneTable(
+            [.. snapshot.Members],
+            node => (node.Region, node.Zone),
+            ("answered", node => node.Self is null ? 0 : 1),
+            ("with problems", node => troubled.Contains(node.Name) ? 1 : 0));
+    }
+
+    private static void SayUnchecked(ICommandOutput output, string[] nodes)
+    {
+        if (nodes is [var only]) output.Line($"{only} did not check its own data, because it is starting or too busy. Try again later.");
+        else if (nodes.Length > 1)
+            output.Line($"{Phrases.List(nodes)} did not check their own data, because they are starting or too busy. Try again later.");
     }
 
     /// <summary>Programs look for the ids of checks, so <c>findings</c> lists effects too. <c>problems</c> is what people read.</summary>

@@ -34,11 +34,12 @@ internal static class NodeChecks
         var party = Party.InRegions(snapshot, names);
 
         // From here, a region that is cut off looks the same as one that is down.
-        var what = party.IsRegions
+        var what = party.IsRegions || party.HasZones
             ? $"{party.With("is", "are")} down or cut off{Since(snapshot, down)}. No other node can reach {List(names)}."
             : $"{List(names)} {(down.Length == 1 ? "is" : "are")} down{Since(snapshot, down)}. No other node can reach {it}.";
+        var errors = down.Take(down.Length > ListedMax ? 1 : ListedMax).Select(node => node.Error);
         yield return new Finding(
-            "node-down", Gravity.Data, names, $"{what} {string.Join(' ', down.Select(node => node.Error))}", Missing(snapshot),
+            "node-down", Gravity.Data, names, $"{what} {string.Join(' ', errors)}", Missing(snapshot),
             $"Start {(down.Length == 1 ? names[0] : "them")} again{(party.IsRegions ? ", or repair the network" : string.Empty)}. "
                 + $"Missed changes are transferred automatically. If {itDoes} not keep running, the end of the log says why.",
             "If a disk is lost, start a node with the same name and an empty data directory. It gets its data from the other nodes.",
@@ -135,16 +136,17 @@ internal static class NodeChecks
     private static (string Headline, string What) Cut(ClusterSnapshot snapshot, (NodeSnapshot From, NodeSnapshot To)[] broken)
     {
         var sides = broken.GroupBy(link => link.From.Name, link => link.To.Name, StringComparer.Ordinal)
-            .GroupBy(List, StringComparer.Ordinal)
+            .GroupBy(lost => string.Join(' ', Names(lost)), StringComparer.Ordinal)
             .OrderByDescending(side => side.First().Count())
             .Select(side => (From: Party.InRegions(snapshot, side.Select(lost => lost.Key)), To: Party.InRegions(snapshot, side.First())))
             .ToArray();
         var headline = $"{sides[0].From.With("is", "are")} cut off from {sides[0].To}.";
-        if (sides.All(side => side.From.IsRegions && side.To.IsRegions))
+        if (broken.Length > 2 * ListedMax || sides.All(side => side.From.IsRegions && side.To.IsRegions))
         {
             // The other side of a split says the same in reverse.
             var once = sides.DistinctBy(side => List([side.From.ToString(), side.To.ToString()]), StringComparer.Ordinal);
-            return (headline, string.Join(' ', once.Select(side => $"{side.From.With("is", "are")} cut off from {side.To}.")));
+            var sentences = once.Take(ListedMax).Select(side => $"{side.From.With("is", "are")} cut off from {side.To}.");
+            return (headline, string.Join(' ', sentences));
         }
 
         var links = string.Join(", ", broken.Select(link => $"{link.From.Name} does not reach {link.To.Name}"));

@@ -5,11 +5,19 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Formats lists of nodes in findings.</summary>
 internal static class Phrases
 {
+    /// <summary>The most things that a sentence lists.</summary>
+    public const int ListedMax = 12;
+
     /// <summary>The distinct names in order.</summary>
     public static ImmutableArray<string> Names(IEnumerable<string> names) => [.. names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 
-    /// <summary>The distinct names as text: <c>n1, n2 and n3</c>.</summary>
-    public static string List(IEnumerable<string> names) => Names(names) is var each && each.Length > 1 ? $"{string.Join(", ", each[..^1])} and {each[^1]}" : string.Concat(each);
+    /// <summary>Names as a part of a sentence: <c>a, b and c</c>. A long list ends with the number of the others.</summary>
+    public static string List(IEnumerable<string> names)
+    {
+        var all = Names(names);
+        var each = all.Length > ListedMax ? [.. all[..(ListedMax - 1)], $"{all.Length - ListedMax + 1} more"] : all;
+        return each.Length > 1 ? $"{string.Join(", ", each[..^1])} and {each[^1]}" : string.Concat(each);
+    }
 
     /// <summary>The nodes that report something other than the majority; all nodes if there is no majority.</summary>
     public static IEnumerable<string> Odd(IReadOnlyCollection<(string Node, string Says)> replies)

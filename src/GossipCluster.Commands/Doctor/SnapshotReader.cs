@@ -57,7 +57,11 @@ internal static class SnapshotReader
 
     private static async Task<NodeSnapshot> NodeAsync(NodeInSet node, CancellationToken cancel)
     {
-        var snapshot = new NodeSnapshot(node.Member.Name, node.Member.Standing == "member") { Region = node.Member.Region };
+        var snapshot = new NodeSnapshot(node.Member.Name, node.Member.Standing == "member")
+        {
+            Region = node.Member.Region,
+            Zone = node.Member.Zone,
+        };
         if (node.Client is not { } client) return snapshot with { Error = "Its HTTP address is not known." };
         var watch = Stopwatch.StartNew();
         try

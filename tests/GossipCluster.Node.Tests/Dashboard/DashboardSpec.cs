@@ -206,7 +206,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         Assert.InRange(curve.Y, 0, buttons.Y - curve.Height);
     }
 
-    /// <summary>The ring is computed by a node. The reports are made up, because 50 processes do not fit on a test machine.</summary>
+    /// <summary>The ring is computed by a node. The reports are made up, because 50 processes take minutes to start.</summary>
     [Fact]
     public async Task Fifty_nodes_and_1024_partitions_fit_on_a_phone()
     {

@@ -4,6 +4,7 @@ import { attempt, byId, errorText, h, render } from './dom.js';
 import { now, time } from './format.js';
 
 const intervalSeconds = { changed: 5, troubled: 60, calm: 300 };
+const alikeMax = 3;
 
 let checked = { at: 0 };
 let isRunning = false;
@@ -35,7 +36,14 @@ async function run(options) {
 }
 
 const report = (problems, what) =>
-  [h('p', { class: 'muted' }, `${what} at ${time(now())}.`, problems.length === 0 && ' No problems found.'), problems.map(article)];
+  [h('p', { class: 'muted' }, `${what} at ${time(now())}.`, problems.length === 0 && ' No problems found.'), articles(problems)];
+
+/** In a large cluster, many nodes can have the same problem. */
+const articles = problems => [...Map.groupBy(problems, problem => problem.cause ?? problem.id).values()].map(alike => [
+  alike.slice(0, alikeMax).map(article),
+  alike.length > alikeMax && h('details', {},
+    h('summary', {}, `${alike.length - alikeMax} more of this kind`), alike.slice(alikeMax).map(article)),
+]);
 
 const paragraphs = texts => [texts].flat().map(text => h('p', {}, text));
 

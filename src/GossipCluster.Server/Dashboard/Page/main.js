@@ -12,8 +12,9 @@ import * as nodes from './nodes.js';
 import * as regions from './regions.js';
 import * as ring from './ring.js';
 import * as traffic from './traffic.js';
+import * as zones from './zones.js';
 
-const pages = { overview: [nodes, regions, divergence, doctor], ring: [ring], data: [data, key], traffic: [traffic] };
+const pages = { overview: [zones, nodes, regions, divergence, doctor], ring: [ring], data: [data, key], traffic: [traffic] };
 const causes = { served: 'traffic', errors: 'traffic', stalled: 'traffic', behind: 'divergence', moving: 'ring', upgrade: 'nodes' };
 
 let page;

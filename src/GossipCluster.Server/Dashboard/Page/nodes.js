@@ -2,6 +2,7 @@
 import { byId, h, render } from './dom.js';
 import { bytes, count, duration, swatch } from './format.js';
 import { badge, conditionsOf } from './health.js';
+import { listedNodesMax } from './zones.js';
 
 const rowsMax = 8;
 const columns = ['Node', 'State', 'Zone', 'Version', 'Uptime', 'Keys', 'Memory', 'Disk'];
@@ -14,12 +15,16 @@ export function show(overview) {
   const { nodes } = overview;
   const conditions = conditionsOf(nodes);
   const rank = ({ name }) => urgency[conditions.get(name).health];
-  const shown = nodes.length <= rowsMax ? nodes : nodes.toSorted((a, b) => rank(a) - rank(b)).slice(0, showsAll ? Infinity : rowsMax);
+  const isLarge = nodes.length > listedNodesMax;
+  const notable = isLarge && !showsAll ? nodes.filter(node => rank(node) < urgency.healthy) : nodes;
+  const shown = nodes.length <= rowsMax ? nodes : notable.toSorted((a, b) => rank(a) - rank(b)).slice(0, showsAll ? Infinity : rowsMax);
+  byId('node-table').hidden = shown.length === 0;
+  byId('no-trouble').hidden = shown.length > 0;
   render('node-table',
     h('thead', {}, h('tr', {}, columns.map(name => h('th', { scope: 'col' }, name)))),
     h('tbody', {}, shown.map(node => row(node, conditions.get(node.name)))));
   more.hidden = nodes.length <= rowsMax;
-  render(more, showsAll ? `Show only ${rowsMax} nodes` : `Show all ${nodes.length} nodes`);
+  render(more, !showsAll ? `Show all ${nodes.length} nodes` : isLarge ? 'Show only nodes with problems' : `Show only ${rowsMax} nodes`);
   more.onclick = () => {
     showsAll = !showsAll;
     show(overview);

@@ -26,7 +26,12 @@ internal static class ReportedCluster
 
     private static NodeSnapshot SnapshotOf(NodeOverview node, Member[] members)
     {
-        var snapshot = new NodeSnapshot(node.Name, IsMember: !node.HasLeft) { Region = node.Region, Member = MemberOf(node) };
+        var snapshot = new NodeSnapshot(node.Name, IsMember: !node.HasLeft)
+        {
+            Region = node.Region,
+            Zone = node.Zone ?? string.Empty,
+            Member = MemberOf(node),
+        };
         if (node.Report is not { } report) return snapshot;
 
         var reached = report.Reaches.ToHashSet(StringComparer.Ordinal);

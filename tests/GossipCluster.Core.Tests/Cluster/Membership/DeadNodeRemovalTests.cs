@@ -31,6 +31,33 @@ public sealed class DeadNodeRemovalTests
     }
 
     [Fact]
+    public void A_large_ring_sends_reports_only_shortly_before_a_removal()
+    {
+        _world.IsLarge = true;
+        Last.Kill();
+
+        _world.Pass(RemovalWorld.RemoveAfter / 2);
+        Assert.Equal(0, _world.ReportsSent);
+        _world.Pass((RemovalWorld.RemoveAfter / 2) + 3);
+
+        Assert.Equal(1, _world.Removals);
+    }
+
+    [Fact]
+    public void A_member_of_a_large_ring_that_has_just_restarted_does_not_delay_a_removal()
+    {
+        _world.IsLarge = true;
+        Last.Kill();
+        _world.Pass(RemovalWorld.RemoveAfter - 1);
+
+        _world.Nodes[3].Kill();
+        _world.Start(_world.Nodes[3]);
+        _world.Pass(5);
+
+        Assert.Equal(1, _world.Removals);
+    }
+
+    [Fact]
     public void A_member_that_returns_in_time_stays_and_its_time_starts_again()
     {
         Last.Kill();

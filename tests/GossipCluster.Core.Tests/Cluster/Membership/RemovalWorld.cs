@@ -43,6 +43,11 @@ internal sealed class RemovalWorld
 
     public IReadOnlyList<Node> Nodes { get; }
 
+    /// <inheritdoc cref="RemovalView.IsLarge"/>
+    public bool IsLarge { get; set; }
+
+    public int ReportsSent { get; private set; }
+
     public int Now { get; private set; }
 
     /// <summary>The directions in which no message arrives.</summary>
@@ -171,6 +176,7 @@ internal sealed class RemovalWorld
             Older = [.. Nodes.Where(peer => peer.IsOlder && node.Ring.Contains(peer.Name)).Select(peer => peer.Name)],
             IsMoving = Now < node.MovesUntil,
             DiskTakesWrites = node.DiskTakesWrites,
+            IsLarge = IsLarge,
         };
         foreach (var effect in node.Removal!.Check(view, TimeSpan.FromSeconds(Now))) Run(node, effect);
     }
@@ -180,6 +186,7 @@ internal sealed class RemovalWorld
         switch (effect)
         {
             case RemovalEffect.Send send:
+                ReportsSent++;
                 var report = RemovalReport.FromBytes(send.Report.ToBytes())!;
                 _reports.AddRange(Nodes.Where(peer => send.To.Contains(peer.Name)).Select(peer => (node, peer, report)));
                 break;
