@@ -153,7 +153,7 @@ internal sealed class Shard
         if (!hasChanged) return;
 
         foreach (var part in _shard.Parts) part.ReachabilityChanged(node, isReachable);
-        if (isReachable) Review();
+        if (isReachable && ReviewsFor(node)) Review();
     }
 
     /// <summary>This node's disk accepts writes, or no longer does. Then <paramref name="trouble"/> says why, for people.</summary>
@@ -211,6 +211,11 @@ internal sealed class Shard
         _reviewedRing = _shard.View.Ring.Version;
         foreach (var part in _shard.Parts) part.Review();
     }
+
+    /// <summary>After a split, hundreds of members return at once. Only the last ones, and fellow primaries, need a review each.</summary>
+    private bool ReviewsFor(NodeName returned) =>
+        _shard.View.Ring.Members.Length - _shard.Reachable.Count <= ReplicaAddress.NMax
+        || Parts.Replicas.All.Any(hosted => hosted.Protocol.Role.Primaries.Contains(returned));
 
     private string? ReasonToRefuse() =>
         _shard.RequestCount >= _shard.Options.RequestsMax ? "This node has reached its limit of parallel requests. Try again later."

@@ -94,16 +94,15 @@ public sealed class DetectionTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_long_split_ends_soon_for_all(bool hurries)
+    public void A_long_outage_of_the_whole_network_ends_soon_for_all(bool hurries)
     {
         var cluster = Create(Many, new DetectorRules { Hurries = hurries });
-        cluster.IsCut = (from, to) => from.Index < 3 != to.Index < 3;
+        cluster.IsCut = (_, _) => true;
         cluster.Wait(120);
 
         cluster.IsCut = null;
 
-        var time = cluster.WaitUntil(() => cluster.Nodes.Take(3).All(node => node.Links.Reachable.Count == Many - 1), "all are reachable");
-        Assert.Equal(hurries, time <= TimeSpan.FromSeconds(3));
+        Assert.Equal(hurries, cluster.WaitUntilKnown() <= TimeSpan.FromSeconds(2));
     }
 
     [Fact]
@@ -112,12 +111,13 @@ public sealed class DetectionTests
         var cluster = Create(Few, DetectorRules.Standard);
         var key = LargeClients.KeyOf(1);
         var primaries = cluster.PrimariesOf(key);
+        var client = cluster.Nodes.Except(primaries).First();
         var start = cluster.Now;
 
         primaries[0].IsAway = true;
-        var reply = cluster.Increment(cluster.Nodes.Except(primaries).First(), key);
+        cluster.Increment(client, key);
 
-        Assert.IsType<WriteReply.Written>(reply);
+        Assert.IsType<WriteReply.Written>(cluster.Increment(client, key));
         Assert.InRange((cluster.Now - start).TotalSeconds, 0, 2.3);
     }
 

@@ -46,9 +46,10 @@ public sealed class MerkleTree
 
     // Empty replicas share their 16 KiB of leaves.
     private UInt128[] _leaves = NoLeaves;
+    private UInt128? _root;
 
     /// <summary>The hash of the whole tree.</summary>
-    public UInt128 Root => Node(0, 0);
+    public UInt128 Root => _root ??= Node(0, 0);
 
     /// <summary>The set hashes of all leaves. A leaf without items has 0.</summary>
     public ReadOnlySpan<UInt128> Leaves => _leaves;
@@ -68,6 +69,7 @@ public sealed class MerkleTree
     public void Add(ulong keyHash, UInt128 itemHash)
     {
         if (_leaves == NoLeaves) _leaves = new UInt128[LeafCount];
+        _root = null;
         ref var leaf = ref _leaves[LeafOf(keyHash)];
         leaf = unchecked(leaf + itemHash);
     }

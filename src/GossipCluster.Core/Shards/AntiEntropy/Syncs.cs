@@ -65,8 +65,10 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
     /// <summary>A node that is back is compared at once, whatever is known about it.</summary>
     public override void ReachabilityChanged(NodeName node, bool isReachable)
     {
+        var isPeer = false;
         foreach (var hosted in replicas.All)
         {
+            isPeer |= hosted.Protocol.Role is { IsPrimary: true } role && (role.IsNew || role.Primaries.Contains(node));
             if (!_peers.TryGetValue((hosted, node), out var peer)) continue;
             peer.LostAt = isReachable ? null : shard.Now;
             peer.IsCaughtUp = false;
@@ -74,7 +76,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
             else BreakOff(hosted, node);
         }
 
-        ReportChange();
+        if (isPeer) ReportChange();
     }
 
     public override void Review()

@@ -89,9 +89,10 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     public override void Dropped(HostedReplica standIn) => _seats.Remove(standIn);
 
-    public override void ViewChanged(ShardView before) => ReviewSeats();
+    public override void ViewChanged(ShardView before) => Review(_seats.Values.SelectMany(seats => seats));
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable) => ReviewSeats();
+    public override void ReachabilityChanged(NodeName node, bool isReachable) =>
+        Review(_seats.Values.SelectMany(seats => seats).Where(seat => seat.Acceptors.Includes(node)));
 
     public override void Tick()
     {
@@ -116,8 +117,6 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     }
 
     private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;
-
-    private void ReviewSeats() => Review(_seats.Values.SelectMany(seats => seats));
 
     private void Review(IEnumerable<Seat> seats)
     {

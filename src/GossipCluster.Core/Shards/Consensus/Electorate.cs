@@ -24,6 +24,9 @@ internal sealed class Electorate(ConsensusParts parts, HostedReplica hosted, str
 
     public bool HasMajority => Reachable.Count() >= Majority;
 
+    /// <summary>True for an acceptor, and for a former one that still votes.</summary>
+    public bool Includes(NodeName node) => (Joint?.Nodes ?? Nodes).Contains(node);
+
     /// <summary>True if the answers of these nodes win a round.</summary>
     public bool IsMetBy(Func<NodeName, bool> answers) => Joint?.IsMetBy(answers) ?? Nodes.Count(answers) >= Majority;
 

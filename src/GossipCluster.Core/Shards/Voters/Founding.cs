@@ -19,6 +19,9 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     /// <summary>True for the founders if this node can propose a first list.</summary>
     public bool IsDue => OpenNVals(replica.Shard.View.NVals).Any(n => VotersFor(n) is not null);
 
+    /// <summary>True for the founders while an n_val has no first list.</summary>
+    public bool HasOpenNVals => OpenNVals(replica.Shard.View.NVals).Any();
+
     /// <summary>True while this replica has no list, and the members may not choose one.</summary>
     public bool AwaitsFounders => HasFounders && HasNoList && Chosen is not { IsLeftToMembers: true };
 

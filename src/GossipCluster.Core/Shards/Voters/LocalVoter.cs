@@ -40,6 +40,9 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     private TimeSpan _ringSeenAt = replica.Shard.Now;
     private TimeSpan _compareAt;
 
+    // What the voter had when a review last found nothing to do; null if it has had a message since.
+    private (VoterState State, ShardView View)? _resting;
+
     public VoterReplica Replica => replica;
 
     public bool AwaitsFounders => founding.AwaitsFounders;
@@ -48,6 +51,12 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     public bool AwaitsFirstSync => !_hosted.Protocol.Role.HasSynced && _hosted.Protocol.IsPrimary && founding.HasFirstPlace;
 
     public bool IsBusy => _recovery.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
+
+    /// <summary>True if only a message, a new list or a new view can give the voter something to do. Most voters rest.</summary>
+    public bool IsResting => _resting is { } resting && IsFilled
+        && ReferenceEquals(resting.State, replica.State) && ReferenceEquals(resting.View, _shard.View);
+
+    private bool IsFilled => _hosted.Protocol.Role.HasSynced;
 
     private Handovers Handovers => field ??= new Handovers(replica, _plainWrites);
 
@@ -106,6 +115,15 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         if (AwaitsFirstSync) SyncAsFirstVoter();
         if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
         foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
+    }
+
+    /// <summary>To be called after <see cref="Continue"/>.</summary>
+    public void RestIfSettled()
+    {
+        var isSettled = _shard.DiskTakesWrites && IsFilled && _recovery.IsDone && !IsBusy && !founding.HasOpenNVals
+            && replica.Subjects.All(subject => replica.IsSettled(subject) && !replica.LacksPlace(subject))
+            && !replica.State.Groups.Any(group => ScheduleOf(group.Subject).IsDue);
+        _resting = isSettled ? (replica.State, _shard.View) : null;
     }
 
     /// <summary>Compares lists with the nodes of each subject that is not as this node expects. They may know of a successor.</summary>
@@ -206,6 +224,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     private void Learn(NodeName from, VoterState state, Readiness readiness)
     {
+        _resting = null;
         replica.Learn(state.Groups);
         replica.NoteDisk(from, state.Disk);
         replica.NoteReadiness(from, readiness);

@@ -30,14 +30,15 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
     public bool CanSucceed =>
         Wish.Count(_shard.Reaches) > Wish.Length / 2 && (HasMajority || founding.IsExpected || census.CanFinish);
 
+    /// <summary>True if the group needs a successor.</summary>
+    public bool IsDue => !replica.IsSettled(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any()
+        || (subject == VoterGroup.Common && founding.IsDue);
+
     private VoterGroup Group => replica.State.GroupOf(subject);
 
     private NodeName[] Wish => replica.WishOf(subject);
 
     private bool HasMajority => replica.HasMajority(subject);
-
-    private bool IsDue => !replica.IsSettled(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any()
-        || (subject == VoterGroup.Common && founding.IsDue);
 
     public void RingChanged()
     {

@@ -76,7 +76,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (isReachable) return;
         foreach (var (hosted, voter) in _voters)
         {
-            if (replicas.Find(hosted.Address) == hosted) Continue(voter);
+            if (!voter.IsResting && replicas.Find(hosted.Address) == hosted) Continue(voter);
         }
     }
 
@@ -127,13 +127,20 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     private void Review(HostedReplica hosted)
     {
         var concernsVoters = hosted.Protocol.IsPrimary || !ReferenceEquals(hosted.Replica.Voters, VoterState.None);
-        if (!concernsVoters || hosted.Protocol.Commit.Defers(() => Review(hosted))) return;
+        if (!concernsVoters || _voters.GetValueOrDefault(hosted) is { IsResting: true }) return;
+        if (!hosted.Protocol.Commit.Defers(() => Review(hosted))) ReviewNow(hosted);
+    }
 
+    private void ReviewNow(HostedReplica hosted)
+    {
         var voter = VoterOf(hosted);
         if (shard.LacksSuccessions && shard.DiskTakesWrites) voter.Replica.EndLists();
         Continue(voter);
         WakeFounder(voter);
-        if (UsesLists) voter.AskForLists();
+        if (!UsesLists) return;
+
+        voter.AskForLists();
+        voter.RestIfSettled();
     }
 
     private void Receive(HostedReplica hosted, Action<LocalVoter> handle)
