@@ -81,9 +81,9 @@ public sealed class LinkTests
     public void A_lost_last_frame_is_sent_again()
     {
         _a.Probe(_now);
-        _b.Receive(_a.NextHead(hasMessages: false, _now)!.Value, _now);
-        _a.Receive(_b.NextHead(hasMessages: false, _now)!.Value, _now);
-        _b.Receive(_a.NextHead(hasMessages: false, _now)!.Value, _now);
+        Pass(_a, _b);
+        Pass(_b, _a);
+        Pass(_a, _b);
         Assert.Equal(LinkSignal.Closed, _b.NextHead(hasMessages: false, _now)!.Value.Signal);
 
         Run(seconds: 5);
@@ -123,18 +123,18 @@ public sealed class LinkTests
         for (var before = -1; before < signals.Count;)
         {
             before = signals.Count;
-            Pass(_a, _b);
-            Pass(_b, _a);
+            if (Pass(_a, _b) is { } ofA) signals.Add(ofA);
+            if (Pass(_b, _a) is { } ofB) signals.Add(ofB);
         }
 
         return signals;
+    }
 
-        void Pass(Link from, Link to)
-        {
-            if (from.NextHead(hasMessages: false, _now) is not { } head) return;
-            signals.Add(head.Signal);
-            to.Receive(head, _now);
-            to.Judge(_now);
-        }
+    private LinkSignal? Pass(Link from, Link to)
+    {
+        if (from.NextHead(hasMessages: false, _now) is not { } head) return null;
+        to.Receive(head, _now);
+        to.Judge(_now);
+        return head.Signal;
     }
 }
