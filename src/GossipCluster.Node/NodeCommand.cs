@@ -24,7 +24,7 @@ internal static class NodeCommand
         ("remote", "HOST:PORT at which other nodes reach this node. Default: 127.0.0.1:4053."),
         ("seeds", "HOST:PORT,... of nodes through which this node joins the cluster, in the same order on every node. The first one creates the cluster."),
         ("data", "The data directory. Default: data."),
-        ("profile", "Timeouts for one machine (local), one data centre (lan) or several (wan). Default: lan."),
+        ("profile", "Timeouts for one machine (local), one data centre (lan), several (wan) or more than 50 nodes (large). Default: lan."),
         ("zone", "The failure zone of this node, such as a rack. Copies of the data are placed in different zones if possible."),
         ("region", "The data centre of this node, such as eu. Each region holds all copies of every key, and serves its own requests."),
         ("weight", "The weight of this node when it first joins. With twice the weight it gets about twice the data. Default: 100."),

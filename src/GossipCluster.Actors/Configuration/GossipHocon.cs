@@ -8,7 +8,7 @@ namespace GossipCluster.Actors.Configuration;
 public static class GossipHocon
 {
     /// <summary>The names of the profiles.</summary>
-    public static IReadOnlyList<string> Profiles { get; } = ["local", "lan", "wan"];
+    public static IReadOnlyList<string> Profiles { get; } = ["local", "lan", "wan", "large"];
 
     /// <summary>All settings of <c>gossip-cluster</c> with their defaults.</summary>
     public static Config Reference { get; } = Read("reference.conf");

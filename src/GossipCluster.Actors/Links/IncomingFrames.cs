@@ -74,7 +74,10 @@ internal sealed class IncomingFrames(
         var link = links.To(head.From);
         if (head.Incarnation != link.Link.PeerIncarnation && !state.Lineage.Admits(OriginIn(messages))) return null;
         if (!link.IsOfSecondProcess(head)) return link;
-        delivery.Report(new LinkProtocol.SecondProcess(head.From, head.Address, link.Address!));
+
+        // Behind a closed link, the first process may have died unnoticed. The sender repeats its frame until that is known.
+        if (link.IsOpen) delivery.Report(new LinkProtocol.SecondProcess(head.From, head.Address, link.Address!));
+        links.KeepOpen(link);
         return null;
     }
 

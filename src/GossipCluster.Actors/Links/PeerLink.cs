@@ -53,9 +53,9 @@ internal sealed class PeerLink(NodeName self, Link link, LinkOptions options, Re
 
     public bool Enqueue(Lane lane, PooledBytes messageRun) => (lane == Lane.Foreground ? _foreground : _background).Add(messageRun);
 
-    /// <summary>True if a frame comes from another process than the one that answers under the name, such as a clone.</summary>
+    /// <summary>True if a frame comes from another process than the one that is reachable under the name, such as a clone.</summary>
     public bool IsOfSecondProcess(in FrameHead head) =>
-        IsOpen && head.Incarnation != link.PeerIncarnation && head.Address.Length > 0 && head.Address != Address;
+        link.IsReachable && head.Incarnation != link.PeerIncarnation && head.Address.Length > 0 && head.Address != Address;
 
     /// <summary>The link has accepted a frame with this head.</summary>
     public void Accept(in FrameHead head)

@@ -73,6 +73,9 @@ internal sealed class PeerLinks : IDetectorEffects
         return _detector.TryUse(link.Link, Now) && link.Enqueue(lane, run) ? link : null;
     }
 
+    /// <summary>Sends heartbeats on the link to a reachable peer for some seconds.</summary>
+    public void KeepOpen(PeerLink link) => NeedsFlush |= _detector.TryUse(link.Link, Now);
+
     /// <summary>Takes the addresses of the peers from a view, and which of their links open on demand.</summary>
     public void Locate(ClusterView view)
     {

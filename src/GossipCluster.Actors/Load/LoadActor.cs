@@ -6,7 +6,6 @@ using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Load;
 
@@ -54,7 +53,9 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
         _ = EntropyAsync().PipeTo(Self);
 
         // A question that fails or gets no answer is repeated at the next interval.
-        async Task<object> EntropyAsync() => await _parts.Repairs.EntropyAsync(CancellationToken.None) is { } entropy ? entropy : new Status.Failure(new TimeoutException("The shards did not answer."));
+        async Task<object> EntropyAsync() => await _parts.Repairs.EntropyAsync(CancellationToken.None) is { } entropy
+            ? entropy
+            : new Status.Failure(new TimeoutException("The shards did not answer."));
     }
 
     private void Report(NodeEntropy entropy)
@@ -67,8 +68,7 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
 
         var view = _parts.Directory.View;
         if (view.IsLarge) _parts.Links.Tell(new LinkProtocol.Post(MessageKind.Load, load.ToBytes()));
-        if (!view.IsLarge || view.HasMemberWithout(Capability.Probes))
-            _parts.Disseminator.Tell(new DisseminationProtocol.Publish(UpdateKind.Load, load.ToBytes()));
+        if (!view.AllProbe) _parts.Disseminator.Tell(new DisseminationProtocol.Publish(UpdateKind.Load, load.ToBytes()));
     }
 
     private void Keep(NodeName origin, ReadOnlyMemory<byte> report)

@@ -242,8 +242,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private void SetOwnSide(ClusterSide side)
     {
         _peers.OwnSide = side;
-        if (_directory.View.IsLarge) _parts.Sender.PostSide();
-        else _parts.Timers.ExchangeDigestsSoon();
+        _parts.Sender.PostSide();
+        if (!_directory.View.AllProbe) _parts.Timers.ExchangeDigestsSoon();
     }
 
     private void Subscribe(MembershipProtocol.Subscribe subscribe)

@@ -26,7 +26,7 @@ internal sealed class MetadataSender(
     /// <summary>In a large ring, each digest opens a link. One is enough there, because dissemination repairs its own losses.</summary>
     public void SendDigests(int peerCount)
     {
-        foreach (var peer in peers.NextForDigest(directory.View.IsLarge ? 1 : peerCount)) SendDigest(peer, wantsAnswer: false);
+        foreach (var peer in peers.NextForDigest(directory.View.AllProbe ? 1 : peerCount)) SendDigest(peer, wantsAnswer: false);
     }
 
     /// <summary>A peer has become reachable. Returns true if its digest follows with the next exchange.</summary>

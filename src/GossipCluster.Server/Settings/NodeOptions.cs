@@ -47,7 +47,7 @@ internal sealed record NodeOptions
     public string Data { get; init; } = "data";
 
     /// <summary>Selects timeouts for one machine, one data centre, or several data centres.</summary>
-    /// <value>local, lan or wan. Default: lan.</value>
+    /// <value>local, lan, wan or large. Default: lan.</value>
     public string Profile { get; init; } = "lan";
 
     /// <summary>The name of the cluster, the same on all of its nodes.</summary>

@@ -24,7 +24,8 @@ internal static class NodeOptionsRules
         }
 
         if (options.Data.Length == 0) yield return "--data must not be empty.";
-        if (!GossipHocon.Profiles.Contains(options.Profile, StringComparer.Ordinal)) yield return $"--profile must be local, lan or wan, not '{options.Profile}'.";
+        if (!GossipHocon.Profiles.Contains(options.Profile, StringComparer.Ordinal))
+            yield return $"--profile must be local, lan, wan or large, not '{options.Profile}'.";
         if (!ClusterIdentity.IsName(options.ClusterName)) yield return $"--cluster-name '{options.ClusterName}' is not a valid cluster name: {ClusterIdentity.Rule}";
         if (SecretErrorOf(options) is { } secretError) yield return secretError;
         if (!Ring.TryCreate([new RingMember(NodeName.Of("n"), Zone: options.Zone)], 1, 0, out _, out var error1) && error1 is RingError.MalformedZone)

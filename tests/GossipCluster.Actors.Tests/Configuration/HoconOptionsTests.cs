@@ -45,6 +45,7 @@ public sealed class HoconOptionsTests
     [InlineData("local")]
     [InlineData("lan")]
     [InlineData("wan")]
+    [InlineData("large")]
     public void A_profile_changes_only_settings_that_exist(string profile)
     {
         List<string> errors = [];

@@ -34,6 +34,25 @@ public sealed class ClonedDiskSpec : ClusterTest
         }
     }
 
+    [Fact]
+    public async Task A_clone_is_refused_also_where_links_open_on_demand()
+    {
+        TakesLong();
+        var settings = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__LINKS__MESH_MEMBERS_MAX"] = "0" };
+        var plan = new ClusterPlan { IsPatient = true, Extra = ["--partitions", "8"], Environment = settings };
+        var cluster = await StartCompleteAsync(3, plan);
+        await cluster[1].KillAsync();
+        await using var clone = cluster[1].Clone();
+        await cluster[1].RestartAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+
+        await clone.RestartAsync();
+
+        Assert.Equal(3, await clone.Exited.WaitAsync(Patience, Cancel));
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+        Assert.DoesNotContain("took the name", await cluster[1].LogAsync(Cancel), StringComparison.Ordinal);
+    }
+
     /// <summary>Changes data and the ring, where the other nodes cannot be reached.</summary>
     private static async Task TryOutAsync(ClusterNode clone)
     {

@@ -65,6 +65,7 @@ public sealed class OnDemandLinksSpec : ClusterTest
 
     private static ClusterPlan PlanWith(params (string Name, string Value)[] settings) => new()
     {
+        Extra = ["--partitions", "16"],
         Environment = settings.Append((Name: "GOSSIPCLUSTER__LINKS__MESH_MEMBERS_MAX", Value: "0"))
             .ToDictionary(setting => setting.Name, setting => setting.Value, StringComparer.Ordinal),
     };

@@ -8,15 +8,15 @@ namespace GossipCluster.Core.Cluster.Detection;
 /// <summary>Says that a member does not answer, or that it is alive. Of two rumours about a member, the greater epoch counts.</summary>
 /// <param name="Node">The member.</param>
 /// <param name="Epoch">Its incarnation, plus one for each suspicion that it has refuted.</param>
-/// <param name="Witnesses">How many members have just failed to reach it. With 0, the member itself says that it is alive.</param>
-internal readonly record struct Rumour(NodeName Node, long Epoch, int Witnesses);
+/// <param name="Confirmations">How many members have just failed to reach it. With 0, the member itself says that it is alive.</param>
+internal readonly record struct Rumour(NodeName Node, long Epoch, int Confirmations);
 
 /// <summary>The messages between failure detectors. Any may be lost or late.</summary>
 internal abstract record DetectorMessage
 {
     private static readonly Form<Rumour> OneRumour = Fields(
-        NodeName.Form, Long, Number(0, Ring.MembersMax, "a number of witnesses"),
-        (node, epoch, witnesses) => new Rumour(node, epoch, witnesses), rumour => (rumour.Node, rumour.Epoch, rumour.Witnesses));
+        NodeName.Form, Long, Number(0, Ring.MembersMax, "a number of confirmations"),
+        (node, epoch, confirmations) => new Rumour(node, epoch, confirmations), rumour => (rumour.Node, rumour.Epoch, rumour.Confirmations));
 
     private DetectorMessage()
     {

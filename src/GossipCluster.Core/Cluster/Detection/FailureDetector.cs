@@ -32,7 +32,7 @@ internal sealed class FailureDetector
     private readonly List<Rumour> _unspread = [];
 
     // When each of the last links failed for which no rumour or sweep gave a reason.
-    private readonly Queue<TimeSpan> _surprises = new();
+    private readonly Queue<TimeSpan> _unexplained = new();
     private IReadOnlyList<NodeName> _members = [];
     private int _ownPlace;
     private long _epoch;
@@ -83,6 +83,7 @@ internal sealed class FailureDetector
         foreach (var link in before.Except(members).Select(_links.GetValueOrDefault).OfType<Link>())
         {
             link.IsPermanent = true;
+            _schedule.EndOutage(link);
             Probe(link, now);
         }
 
@@ -112,7 +113,10 @@ internal sealed class FailureDetector
 
         // The peer may have restarted while its link was closed. What was sent to it is lost, and it may lack changes.
         _suspicions.Meet(link.Peer, head.Incarnation);
-        if (!link.IsPermanent && link.Distrust()) _effects.Report(link.Peer, isReachable: false);
+        if (link.IsPermanent || !link.IsReachable) return true;
+
+        link.Distrust();
+        _effects.Report(link.Peer, isReachable: false);
         return true;
     }
 
@@ -121,22 +125,19 @@ internal sealed class FailureDetector
     {
         var wasOpen = link.Phase == LinkPhase.Open;
         if (link.Judge(now)) Changed(link, now);
-        if (!wasOpen && link.Phase == LinkPhase.Open) TellOfSuspicion(link);
+        if (!wasOpen && link.Phase == LinkPhase.Open) SendSuspicion(link);
     }
 
     /// <summary>An attempt to connect has failed.</summary>
     public void Refused(Link link, TimeSpan now)
     {
-        if (link is { Phase: LinkPhase.Opening, IsPermanent: false } && link.Break(now)) Changed(link, now);
+        if (link is { Phase: LinkPhase.Opening, IsPermanent: false }) Break(link, now);
     }
 
     /// <summary>The connection of a link has ended. That is normal some time after the link has closed.</summary>
     public void Disconnected(Link link, TimeSpan now)
     {
-        if (link.Phase == LinkPhase.Open || link.IsPermanent)
-        {
-            if (link.Break(now)) Changed(link, now);
-        }
+        if (link.Phase == LinkPhase.Open || link.IsPermanent) Break(link, now);
         else if (link.Phase == LinkPhase.Opening) link.Greet();
         else if (link.IsReachable && link.ClosedFor(now) < _terms.DisconnectAfter / 2) Probe(link, now);
     }
@@ -168,7 +169,7 @@ internal sealed class FailureDetector
 
         JudgeConnected(now);
         SweepIfCutOff(now);
-        foreach (var (target, witnesses) in _indirect.Tick(now)) Accuse(target, witnesses, now);
+        foreach (var (target, confirmations) in _indirect.Tick(now)) Accuse(target, confirmations, now);
         foreach (var suspect in _suspicions.Advance(_stalledAt == now ? TimeSpan.Zero : step)) Probe(suspect, now);
         if (_ownPlace < _members.Count && _schedule.TakeTurn(_members, _ownPlace, wallClock) is { } next) Probe(next, now);
         foreach (var link in _schedule.TakeRetries(now)) Probe(link, now);
@@ -219,28 +220,40 @@ internal sealed class FailureDetector
     private void Changed(Link link, TimeSpan now)
     {
         _effects.Report(link.Peer, link.IsReachable);
-        if (link.IsPermanent) return;
-        if (link.IsReachable)
-        {
-            if (Rules.Hurries) _schedule.NoteReturn(link);
+        if (link.IsReachable) Returned(link);
+        else if (!link.IsPermanent) Failed(link, now);
+    }
 
-            // A node that has started since the last refutation knows only an older epoch, and nobody would believe it.
-            if (_epoch != _incarnation) _effects.Send(link.Peer, new DetectorMessage.Rumours([new Rumour(_self, _epoch, Witnesses: 0)]));
-            return;
-        }
+    private void Returned(Link link)
+    {
+        var wasLost = _schedule.EndOutage(link);
+        if (wasLost && Rules.Hurries) _schedule.Hurry();
 
-        if (IsSurprise(link, now)) _surprises.Enqueue(now);
+        // A node that has started since the last refutation knows only an older epoch, and nobody would believe it.
+        if (_epoch != _incarnation) _effects.Send(link.Peer, new DetectorMessage.Rumours([new Rumour(_self, _epoch, Confirmations: 0)]));
+    }
+
+    private void Failed(Link link, TimeSpan now)
+    {
+        if (IsUnexplained(link, now)) _unexplained.Enqueue(now);
         Doubt(link, now);
     }
 
-    private bool IsSurprise(Link link, TimeSpan now) =>
-        !(now - _sweptAt <= 2 * _terms.SilenceMax) && _suspicions.WitnessesAgainst(link.Peer) == 0 && !_indirect.ProbesForOthers(link);
+    private void Break(Link link, TimeSpan now)
+    {
+        var wasReachable = link.Break(now);
+        if (wasReachable) Changed(link, now);
+    }
+
+    /// <summary>False if a rumour, a sweep or a request of another member has made this node open the link.</summary>
+    private bool IsUnexplained(Link link, TimeSpan now) =>
+        !(now - _sweptAt <= 2 * _terms.SilenceMax) && _suspicions.ConfirmationsOf(link.Peer) == 0 && !_indirect.ProbesForOthers(link);
 
     private void Doubt(Link link, TimeSpan now)
     {
-        if (!IsSurprise(link, now) || !_indirect.MayAsk(link.Peer)) return;
+        if (!IsUnexplained(link, now) || !_indirect.MayAsk(link.Peer)) return;
         if (Rules.AsksHelpers) _indirect.Ask(link.Peer, PickHelpers(link), now);
-        else Accuse(link.Peer, Suspicions.WitnessesEnough, now);
+        else Accuse(link.Peer, Suspicions.ConfirmationsMax, now);
     }
 
     private List<NodeName> PickHelpers(Link target)
@@ -256,49 +269,51 @@ internal sealed class FailureDetector
         return helpers;
     }
 
-    private void Accuse(NodeName target, int witnesses, TimeSpan now)
+    private void Accuse(NodeName target, int confirmations, TimeSpan now)
     {
         var isSilent = _links.TryGetValue(target, out var link) && (!link.IsReachable || link.IsSlow(now));
-        if (!isSilent || _suspicions.WitnessesAgainst(target) == Suspicions.WitnessesEnough) return;
+        if (!isSilent || _suspicions.ConfirmationsOf(target) == Suspicions.ConfirmationsMax) return;
 
-        var rumour = new Rumour(target, _suspicions.EpochOf(target), witnesses);
+        var rumour = new Rumour(target, _suspicions.EpochOf(target), confirmations);
         _suspicions.Learn(rumour);
         if (Rules.SpreadsSuspicions) _unspread.Add(rumour);
     }
 
     private void Learn(Rumour rumour, TimeSpan now)
     {
-        if (rumour.Node == _self)
-        {
-            if (rumour.Witnesses == 0 || rumour.Epoch < _epoch || rumour.Epoch == long.MaxValue || !Rules.Refutes) return;
-            _epoch = rumour.Epoch + 1;
-            _unspread.Add(new Rumour(_self, _epoch, Witnesses: 0));
-        }
-        else if (_links.TryGetValue(rumour.Node, out var link) && _suspicions.Learn(rumour) && rumour.Witnesses == 0 && !link.IsReachable)
-        {
-            Probe(link, now);
-        }
+        if (rumour.Node == _self) Refute(rumour);
+        if (!_links.TryGetValue(rumour.Node, out var link)) return;
+
+        var isNew = _suspicions.Learn(rumour);
+        if (isNew && rumour.Confirmations == 0 && !link.IsReachable) Probe(link, now);
+    }
+
+    private void Refute(Rumour rumour)
+    {
+        if (rumour.Confirmations == 0 || rumour.Epoch < _epoch || rumour.Epoch == long.MaxValue || !Rules.Refutes) return;
+        _epoch = rumour.Epoch + 1;
+        _unspread.Add(new Rumour(_self, _epoch, Confirmations: 0));
     }
 
     /// <summary>A suspect has answered. It learns of the suspicion at once, so that it can refute it (Lifeguard's buddy system).</summary>
-    private void TellOfSuspicion(Link link)
+    private void SendSuspicion(Link link)
     {
         if (!_suspicions.Clear(link.Peer)) return;
-        _effects.Send(link.Peer, new DetectorMessage.Rumours([new Rumour(link.Peer, _suspicions.EpochOf(link.Peer), Witnesses: 1)]));
+        _effects.Send(link.Peer, new DetectorMessage.Rumours([new Rumour(link.Peer, _suspicions.EpochOf(link.Peer), Confirmations: 1)]));
     }
 
     /// <summary>On the small side of a split, rumours would need minutes to name all members of the other side.</summary>
     private void SweepIfCutOff(TimeSpan now)
     {
-        while (_surprises.TryPeek(out var at) && now - at > _terms.SilenceMax) _surprises.Dequeue();
-        if (_surprises.Count == 0 || now - _stalledAt <= _terms.SilenceMax || !Rules.Sweeps) return;
+        while (_unexplained.TryPeek(out var at) && now - at > _terms.SilenceMax) _unexplained.Dequeue();
+        if (_unexplained.Count == 0 || now - _stalledAt <= _terms.SilenceMax || !Rules.Sweeps) return;
 
-        var slow = _connected.Count(link => link.IsReachable && link.IsSlow(now) && IsSurprise(link, now));
+        var slow = _connected.Count(link => link.IsReachable && link.IsSlow(now) && IsUnexplained(link, now));
         var answering = _connected.Count(link => now - link.ReceivedAt < _terms.SlowAfter);
-        if (_surprises.Count + slow < Math.Max(CutOffLinksMin, CutOffRatio * answering)) return;
+        if (_unexplained.Count + slow < Math.Max(CutOffLinksMin, CutOffRatio * answering)) return;
 
         _sweptAt = now;
-        _surprises.Clear();
+        _unexplained.Clear();
         foreach (var link in _links.Values.Where(link => link.IsReachable)) Probe(link, now);
     }
 }

@@ -8,18 +8,18 @@ namespace GossipCluster.Core.Cluster.Detection;
 /// </remarks>
 internal sealed class IndirectProbes(LinkTerms terms, IDetectorEffects effects)
 {
-    public const int HelpersMax = Suspicions.WitnessesEnough - 1;
+    public const int HelpersMax = Suspicions.ConfirmationsMax - 1;
 
     // The links to helpers can fail too, so each inquiry can cause more.
     private const int InquiriesMax = 4;
 
     private readonly Dictionary<NodeName, Inquiry> _inquiries = [];
-    private readonly List<Errand> _errands = [];
+    private readonly List<Request> _requests = [];
 
     /// <summary>False if an inquiry about this member runs or has just ended, or if too many run.</summary>
     public bool MayAsk(NodeName target) => _inquiries.Count < InquiriesMax && !_inquiries.ContainsKey(target);
 
-    public bool ProbesForOthers(Link target) => _errands.Exists(errand => errand.Target == target);
+    public bool ProbesForOthers(Link target) => _requests.Exists(request => request.Target == target);
 
     public void Ask(NodeName target, IReadOnlyList<NodeName> helpers, TimeSpan now)
     {
@@ -28,7 +28,7 @@ internal sealed class IndirectProbes(LinkTerms terms, IDetectorEffects effects)
     }
 
     /// <summary>Another member wants to know whether the peer of a link answers. The caller probes it.</summary>
-    public void Accept(NodeName from, Link target, TimeSpan now) => _errands.Add(new Errand(from, target, now));
+    public void Accept(NodeName from, Link target, TimeSpan now) => _requests.Add(new Request(from, target, now));
 
     public void Receive(NodeName from, DetectorMessage.ProbeResult result)
     {
@@ -37,10 +37,10 @@ internal sealed class IndirectProbes(LinkTerms terms, IDetectorEffects effects)
         else inquiry.Failures++;
     }
 
-    /// <summary>Reports the results of probes for others. Returns the members that no helper reaches, with the witnesses.</summary>
-    public IReadOnlyList<(NodeName Target, int Witnesses)> Tick(TimeSpan now)
+    /// <summary>Reports the results of probes for others. Returns the members that no helper reaches, with the confirmations.</summary>
+    public IReadOnlyList<(NodeName Target, int Confirmations)> Tick(TimeSpan now)
     {
-        _errands.RemoveAll(errand => TryReport(errand, now));
+        _requests.RemoveAll(request => TryReport(request, now));
         if (_inquiries.Count == 0) return [];
 
         List<(NodeName, int)> silent = [];
@@ -57,17 +57,17 @@ internal sealed class IndirectProbes(LinkTerms terms, IDetectorEffects effects)
         return silent;
     }
 
-    private bool TryReport(Errand errand, TimeSpan now)
+    private bool TryReport(Request request, TimeSpan now)
     {
-        var link = errand.Target;
-        var answers = link is { IsReachable: true, Phase: not LinkPhase.Opening } && link.ReceivedAt >= errand.Since;
-        if (!answers && link.IsReachable && now - errand.Since < terms.SlowAfter) return false;
+        var link = request.Target;
+        var answers = link is { IsReachable: true, Phase: not LinkPhase.Opening } && link.ReceivedAt >= request.Since;
+        if (!answers && link.IsReachable && now - request.Since < terms.SlowAfter) return false;
 
-        effects.Send(errand.For, new DetectorMessage.ProbeResult(link.Peer, answers));
+        effects.Send(request.For, new DetectorMessage.ProbeResult(link.Peer, answers));
         return true;
     }
 
-    private sealed record Errand(NodeName For, Link Target, TimeSpan Since);
+    private sealed record Request(NodeName For, Link Target, TimeSpan Since);
 
     private sealed record Inquiry(List<NodeName> Waiting, TimeSpan EndsAt)
     {

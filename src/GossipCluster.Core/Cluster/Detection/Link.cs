@@ -35,6 +35,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
     private TimeSpan _sentAt = TimeSpan.MinValue;
     private TimeSpan _phaseSince;
     private TimeSpan _busyUntil;
+    private TimeSpan _metAt;
     private LinkSignal _peerSignal = LinkSignal.Closed;
     private bool _needsAck;
     private bool _knowsThisIncarnation;
@@ -143,7 +144,8 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
             return SetReachable(true);
         }
 
-        return (Phase == LinkPhase.Open || now - _phaseSince > terms.SilenceMax) && Fail(now);
+        if (Phase == LinkPhase.Opening && now - _phaseSince <= terms.SilenceMax) return false;
+        return Fail(now);
     }
 
     /// <summary>The connection is refused or broken: the peer is unreachable until its next frame. True if it was reachable.</summary>
@@ -154,8 +156,8 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
         return Fail(now);
     }
 
-    /// <summary>The peer is unreachable until <see cref="Judge"/> finds that it answers. True if it was reachable.</summary>
-    public bool Distrust() => SetReachable(false);
+    /// <summary>The peer is unreachable until <see cref="Judge"/> finds that it answers.</summary>
+    public void Distrust() => IsReachable = false;
 
     /// <summary>Returns the head of the next frame; null if none is due.</summary>
     /// <param name="hasMessages">True if the frame carries messages. That needs <see cref="HasRoom"/>.</param>
@@ -163,7 +165,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
     public LinkHead? NextHead(bool hasMessages, TimeSpan now)
     {
         if (hasMessages) Use(now);
-        if (_mayClose && Phase == LinkPhase.Open && _sent == _acked) Close(now);
+        if (_mayClose && !IsPermanent && Phase == LinkPhase.Open && _sent == _acked) Close(now);
         if (Phase == LinkPhase.Closed)
         {
             if (!_owesLastFrame) return null;
@@ -181,7 +183,9 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
 
     private LinkSignal SignalAt(TimeSpan now)
     {
-        if (IsPermanent) return LinkSignal.Permanent;
+        // The peer may have been downgraded. It can then read no other signal, and needs a link to say so.
+        var mayBeOlder = _peerSignal == LinkSignal.Permanent && now - _metAt < terms.DisconnectAfter;
+        if (IsPermanent || mayBeOlder) return LinkSignal.Permanent;
         if (Phase == LinkPhase.Opening || IsSlow(now)) return LinkSignal.Asking;
         return now < _busyUntil ? LinkSignal.Busy : LinkSignal.Idle;
     }
@@ -212,6 +216,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
     private void MeetNewIncarnation(long peerIncarnation, TimeSpan now)
     {
         PeerIncarnation = peerIncarnation;
+        _metAt = now;
         _received = 0;
         _receivedAcked = 0;
         _acked = _sent;

@@ -13,8 +13,8 @@ internal sealed class ProbeSchedule(LinkTerms terms)
     // So the end of a split takes a few ticks, however many members are on the other side.
     private const int RetriesForReturn = 8;
 
-    private readonly PriorityQueue<Link, TimeSpan> _retries = new();
-    private readonly Dictionary<Link, TimeSpan> _lostAt = [];
+    private readonly PriorityQueue<Outage, TimeSpan> _retries = new();
+    private readonly Dictionary<Link, Outage> _outages = [];
     private long _turn = -1;
     private int _hurried;
 
@@ -36,14 +36,17 @@ internal sealed class ProbeSchedule(LinkTerms terms)
     /// <summary>The peer of a closed link is unreachable.</summary>
     public void NoteLost(Link link, TimeSpan now)
     {
-        if (_lostAt.TryAdd(link, now)) _retries.Enqueue(link, now + terms.HeartbeatInterval);
+        if (_outages.ContainsKey(link)) return;
+        var outage = new Outage(link, now);
+        _outages.Add(link, outage);
+        _retries.Enqueue(outage, now + terms.HeartbeatInterval);
     }
 
-    /// <summary>A member that was unreachable has answered. Others may be back too.</summary>
-    public void NoteReturn(Link link)
-    {
-        if (_lostAt.ContainsKey(link)) _hurried += RetriesForReturn;
-    }
+    /// <summary>A peer needs no more retries. Returns false if it had none.</summary>
+    public bool EndOutage(Link link) => _outages.Remove(link);
+
+    /// <summary>A member that was unreachable has answered, so others may be back too.</summary>
+    public void Hurry() => _hurried += RetriesForReturn;
 
     /// <summary>Returns the unreachable members to probe now. The pauses grow with the time for which a member has been away.</summary>
     public IReadOnlyList<Link> TakeRetries(TimeSpan now)
@@ -52,20 +55,21 @@ internal sealed class ProbeSchedule(LinkTerms terms)
         _hurried = 0;
         if (_retries.Count == 0) return [];
 
-        List<Link> due = [];
-        while (_retries.TryPeek(out var link, out var at) && (due.Count < hurried || (at <= now && due.Count < RetriesInTick)))
+        List<Outage> due = [];
+        while (_retries.TryPeek(out var outage, out var at) && (due.Count < hurried || (at <= now && due.Count < RetriesInTick)))
         {
             _retries.Dequeue();
-            if (link.IsReachable || link.IsPermanent) _lostAt.Remove(link);
-            else due.Add(link);
+            if (_outages.GetValueOrDefault(outage.Link) == outage) due.Add(outage);
         }
 
-        foreach (var link in due)
+        foreach (var outage in due)
         {
-            var pause = Math.Clamp((now - _lostAt[link]).Ticks / 4, terms.HeartbeatInterval.Ticks, terms.RetryPauseMax.Ticks);
-            _retries.Enqueue(link, now + TimeSpan.FromTicks(pause));
+            var pause = Math.Clamp((now - outage.Since).Ticks / 4, terms.HeartbeatInterval.Ticks, terms.RetryPauseMax.Ticks);
+            _retries.Enqueue(outage, now + TimeSpan.FromTicks(pause));
         }
 
-        return due;
+        return due.ConvertAll(outage => outage.Link);
     }
+
+    private sealed record Outage(Link Link, TimeSpan Since);
 }

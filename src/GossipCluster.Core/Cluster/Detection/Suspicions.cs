@@ -4,12 +4,12 @@ namespace GossipCluster.Core.Cluster.Detection;
 
 /// <summary>The members that rumours accuse, and how long each has to refute that.</summary>
 /// <remarks>
-/// As in Lifeguard (Dadgar, Phillips, Currey, 2018), the time shrinks with each witness, and stands still while this node is stalled.
+/// As in Lifeguard (Dadgar, Phillips, Currey, 2018), the time shrinks with each confirmation, and stands still while this node is stalled.
 /// </remarks>
 internal sealed class Suspicions(LinkTerms terms)
 {
-    /// <summary>Further witnesses do not shorten the time. It is then <see cref="LinkTerms.SilenceMax"/>.</summary>
-    public const int WitnessesEnough = 4;
+    /// <summary>Further confirmations do not shorten the time. It is then <see cref="LinkTerms.SilenceMax"/>.</summary>
+    public const int ConfirmationsMax = 4;
 
     private readonly Dictionary<NodeName, long> _epochs = [];
     private readonly Dictionary<NodeName, Suspicion> _all = [];
@@ -18,7 +18,7 @@ internal sealed class Suspicions(LinkTerms terms)
     public long EpochOf(NodeName node) => _epochs.GetValueOrDefault(node);
 
     /// <summary>0 for a member that is not suspected.</summary>
-    public int WitnessesAgainst(NodeName node) => _all.GetValueOrDefault(node)?.Witnesses ?? 0;
+    public int ConfirmationsOf(NodeName node) => _all.GetValueOrDefault(node)?.Confirmations ?? 0;
 
     /// <summary>A member has restarted. If its clock was set back, its epoch is lower than before.</summary>
     public void Meet(NodeName node, long incarnation)
@@ -31,9 +31,9 @@ internal sealed class Suspicions(LinkTerms terms)
     public bool Learn(Rumour rumour)
     {
         var known = EpochOf(rumour.Node);
-        if (rumour.Epoch < known || (rumour.Epoch == known && rumour.Witnesses == 0)) return false;
+        if (rumour.Epoch < known || (rumour.Epoch == known && rumour.Confirmations == 0)) return false;
         if (rumour.Epoch > known) Meet(rumour.Node, rumour.Epoch);
-        if (rumour.Witnesses == 0) return true;
+        if (rumour.Confirmations == 0) return true;
 
         if (!_all.TryGetValue(rumour.Node, out var suspicion))
         {
@@ -42,7 +42,7 @@ internal sealed class Suspicions(LinkTerms terms)
             _running.Add(suspicion);
         }
 
-        suspicion.Witnesses = Math.Min(WitnessesEnough, suspicion.Witnesses + rumour.Witnesses);
+        suspicion.Confirmations = Math.Min(ConfirmationsMax, suspicion.Confirmations + rumour.Confirmations);
         return true;
     }
 
@@ -65,13 +65,13 @@ internal sealed class Suspicions(LinkTerms terms)
         return overdue;
     }
 
-    private bool IsOverdue(Suspicion suspicion) => suspicion.Age >= terms.SilenceMax * WitnessesEnough / suspicion.Witnesses;
+    private bool IsOverdue(Suspicion suspicion) => suspicion.Age >= terms.SilenceMax * ConfirmationsMax / suspicion.Confirmations;
 
     private sealed class Suspicion(NodeName node)
     {
         public NodeName Node => node;
 
-        public int Witnesses { get; set; }
+        public int Confirmations { get; set; }
 
         public TimeSpan Age { get; set; }
     }

@@ -22,9 +22,6 @@ public sealed class Disseminator
     /// <summary><see cref="DisseminationRoute.Auto"/> uses the tree above this number of members.</summary>
     public const int DirectMembersMax = 50;
 
-    // A cluster that shrinks keeps its tree down to here, so that one node that comes and goes does not change the route each time.
-    private const int TreeMembersMin = 40;
-
     private readonly DisseminationRoute _route;
     private readonly Random _random;
     private readonly RecentMessages _recent;
@@ -143,7 +140,7 @@ public sealed class Disseminator
 
     private void ChooseRoute(bool hasOlder, Outbox outbox)
     {
-        var usesTree = !hasOlder && (IsCooperative ? _members.Count >= TreeMembersMin : _members.Count > DirectMembersMax);
+        var usesTree = !hasOlder && _members.Count > DirectMembersMax;
         if (IsCooperative && !usesTree) Views.Leave(outbox);
         IsCooperative = usesTree;
     }

@@ -102,8 +102,8 @@ public sealed class DeadNodeRemoval
 
     /// <summary>Reports go from all to all. So in a large ring they begin only when this node or a majority is about to vote.</summary>
     private bool IsNear(RemovalPlan plan, RemovalGuards guards) =>
-        guards.FindHold(plan.Node, isDue: false) is null
-        && (plan.DueIn <= ReportAgeMax || guards.IsMajority(_reports.Values.Count(report => report.Missed.Contains(plan.Node))));
+        (plan.DueIn <= ReportAgeMax && guards.FindHold(plan.Node, isDue: false) is null)
+        || guards.IsMajority(_reports.Values.Count(report => report.Missed.Contains(plan.Node)));
 
     private void ForgetOldReports(TimeSpan now)
     {

@@ -73,7 +73,8 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
     private void Received(HostedReplica hosted, NodeName from, PeerMessage.StampReply reply)
     {
         if (!_progress.TryGetValue(hosted, out var progress) || reply.Stamp.RingVersion != progress.Ring) return;
-        if (progress.Round is { } round && round.Receive(from, reply.Number, reply.Stamp.Clock) && round.IsNearEnd) RingOf(hosted);
+        var isNew = progress.Round?.Receive(from, reply.Number, reply.Stamp.Clock) == true;
+        if (isNew && progress.Round!.IsNearEnd) RingOf(hosted);
     }
 
     private void Continue(HostedReplica hosted, Progress progress)

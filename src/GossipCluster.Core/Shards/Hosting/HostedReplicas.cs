@@ -51,7 +51,9 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     /// <summary>Makes a stand-in the replica of its partition, because this node is about to run a request on it.</summary>
     public void Keep(HostedReplica hosted)
     {
-        if (!hosted.Protocol.IsPrimary && this[hosted.Address] != hosted) throw new UnreachableException("A stand-in in use was dropped.");
+        if (hosted.Protocol.IsPrimary) return;
+        var kept = this[hosted.Address];
+        if (kept != hosted) throw new UnreachableException("A stand-in in use was dropped.");
     }
 
     public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, _) => SyncedFacts.Note(shard, this[at.Replica]));

@@ -65,6 +65,13 @@ internal sealed class Settling(
         Settle();
     }
 
+    /// <summary>To be called periodically. In a large round, answers do not show that only long absent members are left.</summary>
+    public void Review()
+    {
+        if (_round is { IsNearEnd: false }) Settle();
+        DeleteNotes();
+    }
+
     /// <summary>Ignores the answers of the current round, because the ring has changed.</summary>
     public void CancelRound() => _round = null;
 

@@ -44,7 +44,7 @@ internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, Acce
         // All replicas begin their rounds at the same moments, so that one inventory of a member serves them all.
         if (shard.Now.Ticks / interval.Ticks == _settlingTriedAt.GetValueOrDefault(hosted).Ticks / interval.Ticks)
         {
-            settling.DeleteNotes();
+            settling.Review();
             return;
         }
 

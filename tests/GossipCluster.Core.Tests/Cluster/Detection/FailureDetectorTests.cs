@@ -36,9 +36,9 @@ public sealed class FailureDetectorTests : IDetectorEffects
     [InlineData(2, 4)]
     [InlineData(4, 2)]
     [InlineData(40, 2)]
-    public void More_witnesses_leave_a_suspect_less_time(int witnesses, int seconds)
+    public void More_confirmations_leave_a_suspect_less_time(int confirmations, int seconds)
     {
-        Hear(new Rumour(B, Incarnation, witnesses));
+        Hear(new Rumour(B, Incarnation, confirmations));
 
         Run(TimeSpan.FromSeconds(seconds) - Terms.TickInterval);
         Assert.Equal(LinkPhase.Closed, LinkToB.Phase);
@@ -51,7 +51,7 @@ public sealed class FailureDetectorTests : IDetectorEffects
     [Fact]
     public void The_time_in_which_this_node_was_stalled_does_not_count_against_a_suspect()
     {
-        Hear(new Rumour(B, Incarnation, Witnesses: 4));
+        Hear(new Rumour(B, Incarnation, Confirmations: 4));
 
         Tick(TimeSpan.FromMinutes(1));
 
@@ -61,8 +61,8 @@ public sealed class FailureDetectorTests : IDetectorEffects
     [Fact]
     public void A_refutation_ends_a_suspicion_whichever_comes_first()
     {
-        Hear(new Rumour(B, Incarnation, Witnesses: 4), new Rumour(B, Incarnation + 1, Witnesses: 0));
-        Hear(new Rumour(C, Incarnation + 1, Witnesses: 0), new Rumour(C, Incarnation, Witnesses: 4));
+        Hear(new Rumour(B, Incarnation, Confirmations: 4), new Rumour(B, Incarnation + 1, Confirmations: 0));
+        Hear(new Rumour(C, Incarnation + 1, Confirmations: 0), new Rumour(C, Incarnation, Confirmations: 4));
 
         Run(TimeSpan.FromSeconds(30));
 
@@ -77,7 +77,7 @@ public sealed class FailureDetectorTests : IDetectorEffects
 
         Tick(Terms.TickInterval);
 
-        Assert.Equal([new Rumour(A, Incarnation + 1, Witnesses: 0)], _spread);
+        Assert.Equal([new Rumour(A, Incarnation + 1, Confirmations: 0)], _spread);
     }
 
     [Fact]
@@ -123,12 +123,35 @@ public sealed class FailureDetectorTests : IDetectorEffects
     }
 
     [Fact]
+    public void A_short_outage_after_a_long_one_is_retried_at_once()
+    {
+        LinkToB.Probe(_now);
+        Run(TimeSpan.FromMinutes(5));
+        while (LinkToB.Phase != LinkPhase.Opening) Tick(Terms.TickInterval);
+        Answer(B, Incarnation);
+
+        _detector.Disconnected(LinkToB, _now);
+        _detector.Refused(LinkToB, _now);
+        Run(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(LinkPhase.Opening, LinkToB.Phase);
+    }
+
+    [Fact]
+    public void A_downgraded_peer_gets_frames_that_it_can_read()
+    {
+        _detector.Receive(LinkToB, new LinkHead(LinkSignal.Permanent, Incarnation + 1, 0, 0, 0, _now, TimeSpan.Zero), _now);
+
+        Assert.Equal(LinkSignal.Permanent, LinkToB.NextHead(hasMessages: false, _now)!.Value.Signal);
+    }
+
+    [Fact]
     public void The_binary_forms_never_change()
     {
         DetectorMessage[] messages =
         [
             new DetectorMessage.ProbeRequest(B), new DetectorMessage.ProbeResult(B, Answers: true),
-            new DetectorMessage.Rumours([new Rumour(C, Epoch: 300, Witnesses: 4)]),
+            new DetectorMessage.Rumours([new Rumour(C, Epoch: 300, Confirmations: 4)]),
         ];
         string[] golden = ["01010162", "0102016201", "0103010163AC0204"];
 

@@ -92,9 +92,9 @@ public sealed class DisseminationTests
     {
         var a = Create(DisseminationRoute.Auto, A);
 
-        int[] sizes = [50, 51, 40, 39, 50];
+        int[] sizes = [50, 51, 50, 200];
 
-        Assert.Equal([false, true, true, false, false], sizes.Select(size => UsesTree(a, size, hasOlder: false)));
+        Assert.Equal([false, true, false, true], sizes.Select(size => UsesTree(a, size, hasOlder: false)));
         Assert.False(UsesTree(a, 100, hasOlder: true));
         Assert.Equal(99, Sent<DisseminationMessage.Gossip>(a.Publish("x"u8.ToArray(), Seconds(0))).Count);
     }
