@@ -7,7 +7,8 @@ namespace GossipCluster.Actors.Links;
 /// <summary>The head of a frame: sender, receiver, and what has arrived.</summary>
 /// <remarks>
 /// <code><![CDATA[
-/// frame   = signal:byte from:prefixed to:prefixed incarnation:varint sequence:varint ackedIncarnation:varint acked:varint sentAt:varint sentAtThere:varint address:prefixed message*
+/// frame   = signal:byte from:prefixed to:prefixed incarnation:varint sequence:varint ackedIncarnation:varint acked:varint
+///           sentAt:varint sentAtThere:varint address:prefixed message*
 /// message = kind:byte body:prefixed                    kind 0 is a fragment: stream:varint total:varint offset:varint bytes
 /// ]]></code>
 /// </remarks>

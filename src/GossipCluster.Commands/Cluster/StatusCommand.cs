@@ -21,7 +21,8 @@ internal static class StatusCommand
         var isWhole = reachable == cluster.Members.Length && progress.IsDone && shortage is null;
         if (run.IsJson)
         {
-            var handoff = progress.Replies.ToDictionary(node => node.Node, node => node.Error is null ? (object)node.Answer : new { error = node.Error }, StringComparer.Ordinal);
+            var handoff = progress.Replies.ToDictionary(
+                node => node.Node, node => node.Error is null ? (object)node.Answer : new { error = node.Error }, StringComparer.Ordinal);
             run.JsonLine(new { whole = isWhole, cluster = json, handoff, shortage });
         }
         else
@@ -89,6 +90,7 @@ internal static class StatusCommand
     [
         node.Name, node.Standing, $"{node.Weight}", .. hasRegions ? [node.Region ?? string.Empty] : Array.Empty<string>(),
         node.Zone, node.Reachable ? "yes" : "no", node.Akka.Status,
-        handoff is null ? "?" : $"{handoff.Outgoing.Replicas}", handoff is null ? "?" : $"{handoff.Outgoing.Keys}", handoff is null ? "?" : $"{handoff.Incoming.Replicas}",
+        handoff is null ? "?" : $"{handoff.Outgoing.Replicas}", handoff is null ? "?" : $"{handoff.Outgoing.Keys}",
+        handoff is null ? "?" : $"{handoff.Incoming.Replicas}",
     ];
 }

@@ -29,11 +29,8 @@ internal sealed record ClusterSnapshot(ImmutableArray<NodeSnapshot> Nodes, Immut
 
     /// <summary>Pairs of serving members without a working connection.</summary>
     public IEnumerable<(NodeSnapshot From, NodeSnapshot To)> Broken =>
-        from node in Serving
-        from peer in node.Peers
-        where !peer.Reachable
-        join other in Serving on peer.Name equals other.Name
-        select (node, other);
+        Serving.SelectMany(node => node.Peers.Where(peer => !peer.Reachable), (node, peer) => (From: node, To: peer.Name))
+            .Join(Serving, link => link.To, other => other.Name, (link, other) => (link.From, other), StringComparer.Ordinal);
 
     /// <summary>Members that did not answer and that no answering node can reach.</summary>
     public IEnumerable<NodeSnapshot> Down => Members.Where(node => node.Self is null && !Answering.Any(other => other.Reaches(node.Name)));

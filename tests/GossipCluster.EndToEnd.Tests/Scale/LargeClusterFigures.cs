@@ -10,7 +10,7 @@ public sealed class LargeClusterFigures : ClusterTest
 {
     private const int Seeds = 3;
     private const int Keys = 100;
-    private const int JoinsAtOnce = 8;
+    private const int JoinsAtOnce = 20;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     // Long enough for a join to end, also in Akka.Cluster.

@@ -95,7 +95,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     }
 
     /// <summary>True if the node sees a ring, and its primaries have their data and voters.</summary>
-    public bool HasSettled(Ring ring, bool isWhole) => _membership?.Ring == ring && Replicas.All(hosted =>
+    public bool HasSettled(Ring ring, bool isWhole) => _membership?.Ring.Version == ring.Version && Replicas.All(hosted =>
     {
         var role = hosted.Protocol.Role;
         if (!role.IsPrimary) return !hosted.HoldsData || !isWhole;

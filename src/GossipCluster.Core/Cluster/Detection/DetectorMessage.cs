@@ -16,7 +16,8 @@ internal abstract record DetectorMessage
 {
     private static readonly Form<Rumour> OneRumour = Fields(
         NodeName.Form, Long, Number(0, Ring.MembersMax, "a number of confirmations"),
-        (node, epoch, confirmations) => new Rumour(node, epoch, confirmations), rumour => (rumour.Node, rumour.Epoch, rumour.Confirmations));
+        (node, epoch, confirmations) => new Rumour(node, epoch, confirmations),
+        rumour => (rumour.Node, rumour.Epoch, rumour.Confirmations));
 
     private DetectorMessage()
     {
