@@ -28,10 +28,10 @@ public sealed class LargeDashboardSpec
 
         await page.ShowsAsync("#zones", zones);
         await page.ShowsAsync(down == 0 ? "#nodes" : "#node-table", listed);
+        await page.ShowsAsync("#matrix", "^No node is known to lack changes");
         await page.InspectAsync($"hundred-{down}");
         await page.FollowAsync("Ring");
-        await page.ShowsAsync(".page", "1,024 partitions");
-        await page.InspectAsync($"hundred-ring-{down}");
+        await page.ShowsAsync("#shares", down == 0 ? "^a " : "^gossip-98 ");
     }
 
     private static NodeOverview OverviewOf(string name, int index, string[] running)

@@ -33,7 +33,7 @@ internal sealed class ScaleRun
     {
         Key[] keys = [.. _counts.Keys.Take(50)];
         var traffic = Cluster.Count(() => Increment(keys, Deciding.Never, key => Pick(Cluster.Live.Except(Cluster.PrimariesOf(key)))));
-        return (double)traffic.OfData / keys.Length;
+        return (double)traffic.OfRequests / keys.Length;
     }
 
     /// <summary>The time until all nodes have a new bucket type.</summary>

@@ -1,4 +1,6 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
@@ -10,9 +12,8 @@ internal sealed class Traffic
     /// <summary>Also heartbeats, and the frames that open and close links.</summary>
     public long Frames { get; set; }
 
-    /// <summary>The messages of shards and sync schedules.</summary>
-    public int OfData =>
-        _sent.Where(entry => entry.Key.Type.Namespace!.Contains(".Shards.", StringComparison.Ordinal)).Sum(entry => entry.Value);
+    /// <summary>The messages of shards. Those of anti-entropy and settling are left out, because they do not depend on requests.</summary>
+    public int OfRequests => _sent.Where(entry => IsOfRequest(entry.Key.Type)).Sum(entry => entry.Value);
 
     public void Add(NodeName from, object message)
     {
@@ -27,4 +28,9 @@ internal sealed class Traffic
         .GroupBy(entry => entry.Key.Type.Name, entry => entry.Value, StringComparer.Ordinal)
         .OrderByDescending(ofType => ofType.Sum())
         .Select(ofType => $"{ofType.Sum()} {ofType.Key}"));
+
+    private static bool IsOfRequest(Type type) =>
+        (type.IsAssignableTo(typeof(CoordinationMessage)) && type != typeof(InventoryRequest) && type != typeof(InventoryReply))
+        || type.IsAssignableTo(typeof(PeerMessage.Copies))
+        || type == typeof(PeerMessage.Replicated) || type == typeof(PeerMessage.ReplicatedAll);
 }

@@ -2,6 +2,7 @@
 import { chart } from './chart.js';
 import { h, render } from './dom.js';
 import { count, now, short, sum, swatch } from './format.js';
+import { listedNodesMax } from './zones.js';
 
 const tableNodesMax = () => innerWidth < 600 ? 4 : 7;
 const curveSecondsMax = 600;
@@ -16,17 +17,26 @@ export function record({ nodes }, intervalSeconds) {
 
 export function show(overview) {
   const nodes = overview.nodes.filter(node => !node.has_left || node.report?.handing_off);
-  const rows = worst(nodes, node => node.behind + (node.running ? 0 : 1));
-  const columns = worst(nodes, node => sum(rows.map(row => lacks(row, node) + (isCut(row, node) ? 1 : 0))));
-  render('matrix',
-    nodes.length > tableNodesMax() && [heatMap(nodes), h('p', { class: 'muted' }, `The map shows all ${nodes.length} nodes. The table shows those that differ most.`)],
-    h('table', { 'aria-label': 'Changes that each node lacks' },
-      h('tr', {}, h('td', {}), columns.map(column => h('th', { scope: 'col' }, `from ${column.name}`))),
-      rows.map(row => h('tr', {}, h('th', { scope: 'row' }, swatch(row.name), `${row.name} lacks`), columns.map(column => cell(row, column))))));
+  const isCalm = nodes.length > listedNodesMax && nodes.every(node => !node.behind);
+  render('matrix', isCalm ? h('p', {}, 'No node is known to lack changes.') : matrix(nodes));
 
   const lines = nodes.map(({ name }) => ({ node: name, points: samples.map(({ at, behind }) => [at, behind.get(name)]) }));
   const seconds = 60 * Math.max(1, Math.ceil((now() - samples[0].at) / 60));
   render('curve', chart({ name: 'Changes behind', lines, seconds, gap, format }));
+}
+
+function matrix(nodes) {
+  const trouble = node => node.behind + (node.running ? 0 : 1);
+  const rows = worst(nodes.length > listedNodesMax ? nodes.filter(trouble) : nodes, trouble);
+  const columns = worst(nodes, node => sum(rows.map(row => lacks(row, node) + (isCut(row, node) ? 1 : 0))));
+  const note = `The map shows all ${nodes.length} nodes. The table shows those that differ most.`;
+  return [
+    nodes.length > tableNodesMax() && [heatMap(nodes), h('p', { class: 'muted' }, note)],
+    h('table', { 'aria-label': 'Changes that each node lacks' },
+      h('tr', {}, h('td', {}), columns.map(column => h('th', { scope: 'col' }, `from ${column.name}`))),
+      rows.map(row => h('tr', {},
+        h('th', { scope: 'row' }, swatch(row.name), `${row.name} lacks`), columns.map(column => cell(row, column))))),
+  ];
 }
 
 // Longer numbers do not fit beside the axis.

@@ -3,6 +3,7 @@ import { get, segment, send } from './api.js';
 import { attempt, byId, errorText, h, render } from './dom.js';
 import { byName, colourOf, count, percent, sum, swatch } from './format.js';
 import { badge, conditionsOf } from './health.js';
+import { listedNodesMax } from './zones.js';
 
 const radius = { marks: 100, states: 96, outer: 89, inner: 52 };
 const form = byId('change');
@@ -47,7 +48,9 @@ function draw() {
     h('ul', { class: 'legend' }, states.map(({ health, partitions, meaning }) =>
       h('li', {}, badge({ health, label: `${count(partitions.length)} ${meaning}` })))),
     marked.length > 0 && h('p', { class: 'muted' }, `The outer marks show the partitions that ${plan ? 'would move' : 'a node is waiting for'}.`));
-  render('shares', [...held].map(([name, copies]) => share(name, copies.length / (primaries.length * primaries[0].length))));
+  const isWell = ([name]) => held.size <= listedNodesMax || (conditions.get(name)?.health ?? 'healthy') === 'healthy';
+  const shares = [...held].sort((a, b) => isWell(a) - isWell(b));
+  render('shares', shares.map(([name, copies]) => share(name, copies.length / (primaries.length * primaries[0].length))));
   render('members', nodes.map(({ name }) => h('option', { value: name })));
   render('movement', movement());
   render('plan', plan && describe(plan));
