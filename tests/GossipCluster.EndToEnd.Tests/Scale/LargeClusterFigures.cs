@@ -10,7 +10,7 @@ public sealed class LargeClusterFigures : ClusterTest
 {
     private const int Seeds = 3;
     private const int Keys = 100;
-    private const int JoinsAtOnce = 20;
+    private const int JoinsAtOnce = 4;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     // Long enough for a join to end, also in Akka.Cluster.
@@ -30,7 +30,7 @@ public sealed class LargeClusterFigures : ClusterTest
     public async Task Fifty_processes()
     {
         Platform.RequireLinux("the counters of the kernel");
-        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "256", "--profile", "lan"], Environment = LittleJit };
+        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "256", "--profile", "large"], Environment = LittleJit };
         var cluster = await StartCompleteAsync(Seeds, plan);
         using (var redis = await RedisClient.ConnectAsync(cluster[0].RedisPort))
         {
@@ -53,8 +53,13 @@ public sealed class LargeClusterFigures : ClusterTest
     /// <summary>Measures the rest at one node fewer, and then the join of the last one.</summary>
     private async Task MeasureAsync(ProcessCluster cluster, int nodes)
     {
-        while (cluster.Count < nodes - 1) await JoinAsync(cluster, Math.Min(JoinsAtOnce, nodes - 1 - cluster.Count));
-        await SettleAsync(cluster);
+        while (cluster.Count < nodes - 1)
+        {
+            await JoinAsync(cluster, Math.Min(JoinsAtOnce, nodes - 1 - cluster.Count));
+            await SettleAsync(cluster);
+        }
+
+        Say($"{cluster.Count} nodes have settled");
         await Task.Delay(Window, Cancel);
 
         var others = cluster.ToList();
