@@ -33,6 +33,9 @@ internal sealed record RequestOrigin(NodeName Node, ulong Call, TimeSpan BeginBy
 /// <summary>A request may go on. With a <paramref name="Refusal"/>, it must look for another coordinator.</summary>
 internal sealed record Resumed(KeyRequest Request, RefusalReason? Refusal) : ShardEffect;
 
+/// <summary>The own replica has refused a request, because it had not synced.</summary>
+internal sealed record RefusedUnsynced(KeyRequest Request) : ShardEffect;
+
 /// <summary>No node of a region has taken a request. The next one gets the rest of its time.</summary>
 internal sealed record PassedOn(KeyRequest Request, RegionRoute Region) : ShardEffect;
 
@@ -137,8 +140,12 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
         if (error.Problem != OperationProblem.NeedsState) Refuse(error);
         else if (!hosted.Protocol.IsPrimary) Resume(RefusalReason.NotAPrimary);
-        else Resume(hosted.Protocol.Role.HasSynced ? Shard.Rules.WhenQueueIsFull : RefusalReason.NotSynced);
+        else if (hosted.Protocol.Role.HasSynced) Resume(Shard.Rules.WhenQueueIsFull);
+        else Shard.Enqueue(hosted.Address, new RefusedUnsynced(this));
     }
+
+    /// <summary>An effect that was queued before the refusal may have completed the sync. This node then coordinates after all.</summary>
+    public void ContinueIfSynced() => Continue(hosted.Protocol.Role.HasSynced ? null : RefusalReason.NotSynced);
 
     /// <summary>The own disk has refused what the request waited for.</summary>
     public virtual void Lost() => Resume(RefusalReason.StorageUnavailable);

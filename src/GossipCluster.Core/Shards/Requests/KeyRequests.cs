@@ -38,6 +38,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         routes.On<ReplicaEffect.Refused>((_, refused) => running[refused.Op]?.RefusedHere(refused.Error));
         routes.On<ReplicaEffect.Acknowledged>((_, answer) => Acknowledged(answer));
         routes.On<Resumed>((_, resumed) => resumed.Request.Continue(resumed.Refusal));
+        routes.On<RefusedUnsynced>((_, refused) => refused.Request.ContinueIfSynced());
         routes.On<PassedOn>((_, passed) => Begin(passed));
         routes.On<MadePlain>((at, plain) => Begin(plain.Client, plain.Command, at.Replica, trace: null));
     }
