@@ -10,7 +10,7 @@ public sealed class OnDemandLinksSpec : ClusterTest
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly HttpClient Http = new();
 
-    [Theory]
+    [Theory(DisableParallelization = true)]
     [InlineData("direct")]
     [InlineData("cooperative")]
     public async Task A_kill_a_pause_a_join_and_a_restart_lose_nothing(string route)
