@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Xunit;
@@ -141,6 +142,22 @@ public static class Platform
         RequireLinux("the command line of another process");
         var file = $"/proc/{processId}/cmdline";
         return File.Exists(file) ? File.ReadAllText(file) : string.Empty;
+    }
+
+    /// <summary>The number of sockets that a process has open.</summary>
+    public static int SocketsOf(int processId)
+    {
+        RequireLinux("the sockets of another process");
+        var files = new DirectoryInfo($"/proc/{processId}/fd").EnumerateFileSystemInfos();
+        return files.Count(file => file.LinkTarget?.StartsWith("socket:", StringComparison.Ordinal) == true);
+    }
+
+    /// <summary>The bytes that the loopback interface has carried, with the headers of TCP and IP.</summary>
+    public static long LoopbackBytes()
+    {
+        RequireLinux("the traffic of an interface");
+        var line = File.ReadLines("/proc/net/dev").Select(one => one.Trim()).First(one => one.StartsWith("lo:", StringComparison.Ordinal));
+        return long.Parse(line[3..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0], CultureInfo.InvariantCulture);
     }
 
     /// <summary>The path of a file in the mount namespace of another process.</summary>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Scale;
@@ -13,24 +12,17 @@ internal sealed record MachineUse(double Seconds, double CpuSeconds, long Bytes)
     public static async Task<MachineUse> DuringAsync(IReadOnlyList<ClusterNode> nodes, Func<Task> action)
     {
         var cpuBefore = nodes.Sum(CpuSecondsOf);
-        var bytesBefore = LoopbackBytes();
+        var bytesBefore = Platform.LoopbackBytes();
         var watch = Stopwatch.StartNew();
         await action();
-        return new MachineUse(watch.Elapsed.TotalSeconds, nodes.Sum(CpuSecondsOf) - cpuBefore, LoopbackBytes() - bytesBefore);
+        return new MachineUse(watch.Elapsed.TotalSeconds, nodes.Sum(CpuSecondsOf) - cpuBefore, Platform.LoopbackBytes() - bytesBefore);
     }
 
-    public static int SocketsOf(ClusterNode node) => new DirectoryInfo($"/proc/{node.ProcessId}/fd").EnumerateFileSystemInfos()
-        .Count(file => file.LinkTarget?.StartsWith("socket:", StringComparison.Ordinal) == true);
+    public static int SocketsOf(ClusterNode node) => Platform.SocketsOf(node.ProcessId);
 
     private static double CpuSecondsOf(ClusterNode node)
     {
         using var process = Process.GetProcessById(node.ProcessId);
         return process.TotalProcessorTime.TotalSeconds;
-    }
-
-    private static long LoopbackBytes()
-    {
-        var line = File.ReadLines("/proc/net/dev").Select(one => one.Trim()).First(one => one.StartsWith("lo:", StringComparison.Ordinal));
-        return long.Parse(line[3..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0], CultureInfo.InvariantCulture);
     }
 }
