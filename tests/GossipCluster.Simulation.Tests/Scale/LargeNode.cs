@@ -27,6 +27,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     private readonly ShardRules _rules;
     private readonly ReplicaId _identity;
     private Membership? _membership;
+    private TimeSpan _busyUntil;
 
     public LargeNode(LargeCluster cluster, int index, bool isFounder)
     {
@@ -134,14 +135,14 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     }
 
     public void Send(NodeName to, ReplicaAddress replica, PeerMessage message) =>
-        Links.Send(to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, bytes: 100)));
+        Links.Send(to, message, node => node.Take(replica, shard => shard.Receive(Name, replica, message, bytes: 100)));
 
     public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message) => Links.Send(
-        to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, TimeSpan.Zero, trace: null)));
+        to, message, node => node.Take(replica, shard => shard.Receive(Name, replica, message, TimeSpan.Zero, trace: null)));
 
     public int Send(NodeName to, ReplicaAddress replica, AuditProtocol.Message message)
     {
-        Links.Send(to, message, node => node.Do(replica.Partition, shard => shard.Receive(Name, replica, message, bytes: 100)));
+        Links.Send(to, message, node => node.Take(replica, shard => shard.Receive(Name, replica, message, bytes: 100)));
         return 100;
     }
 
@@ -157,6 +158,19 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     });
 
     public void Order(int shard, RepairOrder order) => _cluster.After(TimeSpan.Zero, () => Do(shard, own => own.Follow(order)));
+
+    private void Take(ReplicaAddress replica, Action<Shard> receive)
+    {
+        if (_cluster.Plan.MessageCost == TimeSpan.Zero)
+        {
+            Do(replica.Partition, receive);
+            return;
+        }
+
+        if (_busyUntil < _cluster.Now) _busyUntil = _cluster.Now;
+        _busyUntil += _cluster.Plan.MessageCost;
+        _cluster.After(_busyUntil - _cluster.Now, () => Do(replica.Partition, receive));
+    }
 
     private Shard NewShard(int index, int count)
     {

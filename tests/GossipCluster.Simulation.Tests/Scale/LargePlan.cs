@@ -16,5 +16,8 @@ internal sealed record LargePlan(int Nodes, int Partitions)
     /// <summary>How long the cluster runs before it is used. By then, the links of its start have lost their connections.</summary>
     public int CalmSeconds { get; init; } = 20;
 
+    /// <summary>The processor time that a message of another node takes in a shard. Later messages wait.</summary>
+    public TimeSpan MessageCost { get; init; }
+
     public DetectorRules Detector { get; init; } = DetectorRules.Standard;
 }

@@ -10,6 +10,7 @@ internal sealed class CensusRound
     private static readonly RoundTerms Terms = new()
     {
         ResendAfter = TimeSpan.FromMilliseconds(100),
+        BacksOff = true,
         WaitsForUnreachable = true,
 
         // Changes that do not arrive in this time after the last answer may have been lost with a disk.

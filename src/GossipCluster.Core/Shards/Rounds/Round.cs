@@ -12,6 +12,9 @@ internal sealed class Round
     // In a larger round, a search of all peers for each answer would be too slow.
     private const int FewPeersMax = 16;
 
+    // Some rounds wait for hours, until a member returns.
+    private static readonly TimeSpan BackOffMax = TimeSpan.FromSeconds(4);
+
     private readonly IRoundHost _host;
     private readonly RoundTerms _terms;
     private readonly Action<NodeName> _ask;
@@ -118,7 +121,7 @@ internal sealed class Round
         _resendAt = TimeSpan.MaxValue;
         foreach (ref var peer in _peers.AsSpan())
         {
-            if (peer.Standing == Standing.Asked) peer.Standing = Standing.Unasked;
+            if (peer.Standing == Standing.Asked && _terms.MayRepeat?.Invoke(peer.Node) != false) peer.Standing = Standing.Unasked;
             else if (peer.Standing == Standing.Answered) Fetch(peer);
         }
 
@@ -169,8 +172,9 @@ internal sealed class Round
             _ask(peer.Node);
         }
 
-        if (_resendAt == TimeSpan.MaxValue && _terms.ResendAfter is { } pause)
-            _resendAt = _host.Now + pause + (_terms.BacksOff ? age / 2 : TimeSpan.Zero);
+        if (_resendAt != TimeSpan.MaxValue || _terms.ResendAfter is not { } pause) return;
+        var backOff = _terms.BacksOff ? age / 2 : TimeSpan.Zero;
+        _resendAt = _host.Now + pause + (backOff < BackOffMax ? backOff : BackOffMax);
     }
 
     private int? Close(NodeName from, Standing standing, DotSet clock)

@@ -17,6 +17,9 @@ internal readonly record struct RoundTerms
     /// <summary>True if the pauses between the questions grow with the age of the round.</summary>
     public bool BacksOff { get; init; }
 
+    /// <summary>If set, a peer for which it is false is not asked again this time.</summary>
+    public Func<NodeName, bool>? MayRepeat { get; init; }
+
     /// <summary>After this time, the round is overdue; null for never.</summary>
     public TimeSpan? Patience { get; init; }
 

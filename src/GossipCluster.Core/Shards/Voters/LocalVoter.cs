@@ -28,7 +28,7 @@ internal enum VoterStanding
 }
 
 /// <summary>One replica as a voter: says whether it may vote, answers other nodes, and drives its recovery and successions.</summary>
-internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census census)
+internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census census, SuccessionWindow window)
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(100);
 
@@ -36,11 +36,12 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     private readonly HostedReplica _hosted = replica.Hosted;
     private readonly VoterRecovery _recovery = new(replica);
     private readonly PlainWrites _plainWrites = new(replica);
+    private readonly Comparisons _comparisons = new(replica);
     private readonly Dictionary<string, SuccessionSchedule> _schedules = new(StringComparer.Ordinal);
     private TimeSpan _ringSeenAt = replica.Shard.Now;
     private TimeSpan _compareAt;
 
-    // What the voter had when a review last found nothing to do; null if it has had a message since.
+    // The state and the view in which the last review found nothing to do. A message resets it.
     private (VoterState State, ShardView View)? _resting;
 
     public VoterReplica Replica => replica;
@@ -50,7 +51,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     /// <summary>True for a first voter of a new n_val until it has synced. No earlier voters hand anything over to it.</summary>
     public bool AwaitsFirstSync => !_hosted.Protocol.Role.HasSynced && _hosted.Protocol.IsPrimary && founding.HasFirstPlace;
 
-    public bool IsBusy => _recovery.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
+    public bool IsBusy => _recovery.IsBusy || _comparisons.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
 
     /// <summary>True if only a message, a new list or a new view can give the voter something to do. Most voters rest.</summary>
     public bool IsResting => _resting is { } resting && IsFilled
@@ -60,31 +61,12 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     private Handovers Handovers => field ??= new Handovers(replica, _plainWrites);
 
+    /// <summary>A request wants a vote.</summary>
     public VoterStanding StandingIn(string subject)
     {
-        var group = replica.State.GroupOf(subject);
-        var hasPlace = replica.HasPlaceIn(group.List);
-        var isSealed = replica.Rules.IsSealed(group);
-        var isPrimary = replica.WishOf(subject).Contains(_shard.Self);
-        if (!isPrimary && !hasPlace) return VoterStanding.Out;
-        if (!isPrimary) return isSealed ? VoterStanding.Changing : StandingInOldList(mayLead: false);
-
-        if (replica.IsSettled(subject))
-        {
-            if (hasPlace) return StandingInList(group.List);
-        }
-        else if (!isSealed && OldListServes(subject))
-        {
-            if (hasPlace) return StandingInOldList(mayLead: true);
-            if (!group.List.Names.Contains(_shard.Self)) return StandingOfLearner(subject);
-
-            // The list names this node without its disk, so it can neither vote nor learn before the next list.
-            if (!HasMajorityWithoutSelf(replica.WishOf(subject))) _plainWrites.HastenCopy();
-        }
-
-        // At first, this node may not know the present list, or not reach its voters yet.
-        var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
-        return isEarly || ScheduleOf(group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
+        var standing = FindStanding(subject);
+        if (standing != VoterStanding.Votes) ScheduleOf(replica.State.GroupOf(subject).Subject).Hurry();
+        return standing;
     }
 
     public void RingChanged()
@@ -95,6 +77,9 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         foreach (var schedule in _schedules.Values) schedule.RingChanged();
     }
 
+    /// <inheritdoc cref="Comparisons.Forget"/>
+    public void Forget(NodeName node) => _comparisons.Forget(node);
+
     public void EndAttempts()
     {
         foreach (var schedule in _schedules.Values) schedule.StartOver();
@@ -102,6 +87,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     public void Continue()
     {
+        _comparisons.Continue();
         if (_hosted.Protocol.Commit.MustDefer) return;
         _recovery.Continue();
         if (!_shard.DiskTakesWrites)
@@ -131,7 +117,8 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (replica.State.Disk == 0) return;
         var open = replica.Subjects.Where(subject => !replica.IsSettled(subject) || replica.LacksPlace(subject));
-        replica.CompareWith(open.SelectMany(subject => replica.WishOf(subject).Concat(replica.State.GroupOf(subject).List.Names)));
+        var nodes = open.SelectMany(subject => replica.WishOf(subject).Concat(replica.State.GroupOf(subject).List.Names));
+        _comparisons.Review(nodes.ToHashSet());
     }
 
     /// <summary>Asks nodes for their lists and their readiness, but not more often than a request is repeated.</summary>
@@ -177,6 +164,33 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (_plainWrites.TryCompleteInRing()) _hosted.Protocol.Role.NoteHandover();
         else _plainWrites.HastenCopy();
+    }
+
+    private VoterStanding FindStanding(string subject)
+    {
+        var group = replica.State.GroupOf(subject);
+        var hasPlace = replica.HasPlaceIn(group.List);
+        var isSealed = replica.Rules.IsSealed(group);
+        var isPrimary = replica.WishOf(subject).Contains(_shard.Self);
+        if (!isPrimary && !hasPlace) return VoterStanding.Out;
+        if (!isPrimary) return isSealed ? VoterStanding.Changing : StandingInOldList(mayLead: false);
+
+        if (replica.IsSettled(subject))
+        {
+            if (hasPlace) return StandingInList(group.List);
+        }
+        else if (!isSealed && OldListServes(subject))
+        {
+            if (hasPlace) return StandingInOldList(mayLead: true);
+            if (!group.List.Names.Contains(_shard.Self)) return StandingOfLearner(subject);
+
+            // The list names this node without its disk, so it can neither vote nor learn before the next list.
+            if (!HasMajorityWithoutSelf(replica.WishOf(subject))) _plainWrites.HastenCopy();
+        }
+
+        // At first, this node may not know the present list, or not reach its voters yet.
+        var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
+        return isEarly || ScheduleOf(group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
     }
 
     private VoterStanding StandingInList(VoterList list)
@@ -234,7 +248,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (!_schedules.TryGetValue(subject, out var schedule))
         {
-            schedule = new SuccessionSchedule(replica, founding, census, subject);
+            schedule = new SuccessionSchedule(replica, founding, census, window, subject);
             _schedules.Add(subject, schedule);
         }
 

@@ -189,7 +189,7 @@ internal sealed class Succession
 
         var isPrepare = phase == Phase.Preparing;
         var wanted = isPrepare ? WantedRecord.WithOwed : WantedRecord.None;
-        var terms = Terms with { FetchesInto = isPrepare ? _replica.Hosted : null };
+        var terms = Terms with { FetchesInto = isPrepare ? _replica.Hosted : null, MayRepeat = _replica.Backlogs.MayRepeat };
         _round = new Round(_shard, nodes, terms, Send);
         _round.Continue();
 

@@ -9,7 +9,7 @@ using GossipCluster.Core.Shards.Regions;
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Decides whether a group needs a successor, and when this node proposes one. The new voters take turns.</summary>
-internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding, Census census, string subject)
+internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding, Census census, SuccessionWindow window, string subject)
 {
     // The head start of each node over the next one. It grows with each attempt, so that slow nodes stop ending each other's terms.
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
@@ -23,6 +23,9 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
 
     // The promise when the ring last changed. Its proposer has ended that attempt.
     private Term? _ended;
+
+    // The list whose successor a client waits for.
+    private VoterList? _awaited;
 
     public bool IsBusy => _quietSince is not null;
 
@@ -40,6 +43,12 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
 
     private bool HasMajority => replica.HasMajority(subject);
 
+    /// <summary>True if the succession waits for room in the window. Once the voters have stopped, it must not.</summary>
+    private bool CanWait => !Group.IsSealed && _awaited != Group.List;
+
+    /// <summary>A client waits for the next list.</summary>
+    public void Hurry() => _awaited = Group.List;
+
     public void RingChanged()
     {
         _ended = Group.Promise;
@@ -51,6 +60,7 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
     {
         _attempt = null;
         _quietSince = null;
+        window.Leave(this);
     }
 
     /// <summary>Another node has sent a request in a round.</summary>
@@ -71,6 +81,7 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
         }
 
         if (_attempt is not null) StartOver();
+        if (IsBusy && CanWait && window.IsFull) return;
         if (!MayPropose())
         {
             _quietSince = null;
@@ -78,7 +89,11 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
         }
 
         _quietSince ??= _shard.Now;
-        if (_shard.Now >= _quietSince + Delay()) _attempt = new Succession(replica, founding, subject, HasMajority ? null : AllNodes());
+        if (CanWait && _quietSince < window.FullAt) _quietSince = window.FullAt;
+        if ((CanWait && window.IsFull) || _shard.Now < _quietSince + Delay()) return;
+
+        window.Enter(this);
+        _attempt = new Succession(replica, founding, subject, HasMajority ? null : AllNodes());
     }
 
     /// <summary>Without a majority of old voters, only the census can find their data. Handoff may have moved it anywhere.</summary>

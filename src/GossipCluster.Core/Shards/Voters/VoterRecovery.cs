@@ -96,6 +96,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
         if (_patientUntil < _shard.Now + PatienceOfLaterRound) _patientUntil = _shard.Now + PatienceOfLaterRound;
         _call = _shard.NextNumber();
         var fellows = lists.SelectMany(list => list.Names).Distinct().Where(node => node != _shard.Self);
-        _round = new Round(_shard, fellows, Terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantedRecord.Own)));
+        var terms = Terms with { MayRepeat = replica.Backlogs.MayRepeat };
+        _round = new Round(_shard, fellows, terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantedRecord.Own)));
     }
 }

@@ -11,7 +11,7 @@ namespace GossipCluster.Core.Shards.Voters;
 internal sealed record VotersChanged : ShardEffect;
 
 /// <summary>What one replica knows about voters: the lists that are in force, and the primaries that should be in them.</summary>
-internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, VoterRules rules)
+internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, VoterRules rules, Backlogs backlogs)
 {
     private readonly Dictionary<string, NodeName[]> _wishes = new(StringComparer.Ordinal);
 
@@ -27,6 +27,8 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     public HostedReplica Hosted => hosted;
 
     public VoterRules Rules => rules;
+
+    public Backlogs Backlogs => backlogs;
 
     /// <summary>Including what is not durable yet.</summary>
     public VoterState State => hosted.Replica.Voters;
@@ -177,8 +179,9 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
 
     public void Send(NodeName to, VotersRequest request)
     {
-        if (to == shard.Self || shard.View.KeepsLists(to))
-            shard.Send(to, hosted.Address, request with { Readiness = OwnReadiness });
+        if (to != shard.Self && !shard.View.KeepsLists(to)) return;
+        backlogs.NoteQuestion(to);
+        shard.Send(to, hosted.Address, request with { Readiness = OwnReadiness });
     }
 
     /// <summary>Sends the own state to nodes, which answer with theirs.</summary>

@@ -12,6 +12,8 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 {
     private readonly Dictionary<HostedReplica, LocalVoter> _voters = [];
     private readonly HashSet<LocalVoter> _busy = [];
+    private readonly SuccessionWindow _window = new(shard);
+    private readonly Backlogs _backlogs = new(shard);
 
     public override bool IsBusy => _busy.Count > 0;
 
@@ -23,6 +25,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     public override void AddRoutes(Routes routes)
     {
         routes.On<VotersRequest>((at, request) => Receive(replicas[at.Replica], voter => voter.Answer(at.From, request)));
+        routes.On<VotersReply>((at, _) => _backlogs.NoteAnswer(at.From));
         routes.On<VotersReply>((at, reply) => Receive(replicas[at.Replica], voter => voter.Receive(at.From, reply)));
         routes.On<VotersChanged>((at, _) => ListChanged(replicas[at.Replica]));
         routes.On<CensusFinished>((at, _) => Review(replicas[at.Replica]));
@@ -76,6 +79,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (isReachable) return;
         foreach (var (hosted, voter) in _voters)
         {
+            voter.Forget(node);
             if (!voter.IsResting && replicas.Find(hosted.Address) == hosted) Continue(voter);
         }
     }
@@ -86,7 +90,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (_busy.Contains(voter)) Continue(voter);
 
         // New primaries fetch their data at full speed while the only leader of the old list gives way.
-        if (UsesLists && hosted.HasSlowDisk) voter.AskForLists();
+        if (UsesLists && hosted.HasSlowDisk) AskForLists(voter);
     }
 
     public override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
@@ -98,6 +102,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     public override void Tick()
     {
+        _window.Tick();
         foreach (var voter in _busy.ToArray()) Continue(voter);
     }
 
@@ -139,8 +144,14 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         WakeFounder(voter);
         if (!UsesLists) return;
 
-        voter.AskForLists();
+        AskForLists(voter);
         voter.RestIfSettled();
+    }
+
+    private void AskForLists(LocalVoter voter)
+    {
+        voter.AskForLists();
+        if (voter.IsBusy) _busy.Add(voter);
     }
 
     private void Receive(HostedReplica hosted, Action<LocalVoter> handle)
@@ -173,8 +184,8 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     {
         if (!_voters.TryGetValue(hosted, out var voter))
         {
-            var replica = new VoterReplica(shard, hosted, rules);
-            voter = new LocalVoter(replica, new Founding(replica, n => Find(hosted, n)?.Replica), census);
+            var replica = new VoterReplica(shard, hosted, rules, _backlogs);
+            voter = new LocalVoter(replica, new Founding(replica, n => Find(hosted, n)?.Replica), census, _window);
             _voters.Add(hosted, voter);
         }
 

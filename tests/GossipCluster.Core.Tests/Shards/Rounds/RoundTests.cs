@@ -118,6 +118,33 @@ public sealed class RoundTests : IRoundHost, IRoundReplica
         Assert.Equal([C, A], round.Answered);
     }
 
+    [Fact]
+    public void The_pauses_of_an_old_round_stop_growing()
+    {
+        var round = Begin(new RoundTerms { ResendAfter = Second, BacksOff = true });
+        Pass(round, 3_600);
+        _asked.Clear();
+
+        Pass(round, 5);
+
+        Assert.Equal([A, B, C], _asked);
+    }
+
+    [Fact]
+    public void A_peer_with_a_backlog_is_asked_once_and_again_when_it_has_caught_up()
+    {
+        var hasBacklog = true;
+        var round = Begin(new RoundTerms { ResendAfter = Second, MayRepeat = node => node != B || !hasBacklog });
+
+        Pass(round, 1);
+        Assert.Equal([A, B, C, A, C], _asked);
+        hasBacklog = false;
+        _asked.Clear();
+        Pass(round, 1);
+
+        Assert.Equal([A, B, C], _asked);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
