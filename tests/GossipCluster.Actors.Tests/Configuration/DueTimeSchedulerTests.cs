@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.TestKit.Xunit;
+using GossipCluster.Actors.Configuration;
 
 namespace GossipCluster.Actors.Tests.Configuration;
 
@@ -22,7 +23,7 @@ public sealed class DueTimeSchedulerTests : TestKit
         Assert.True(TimeProvider.System.GetElapsedTime(started) >= TimeSpan.FromMilliseconds(60));
     }
 
-    [Fact(DisplayName = "A timer can be set for a hundred years, although .NET timers last 49 days at most")]
+    [Fact(DisplayName = "A timer can be set for a hundred years, although a thread can wait for 24 days at most")]
     public async Task A_timer_can_be_set_for_a_hundred_years()
     {
         Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromDays(36_500), TestActor, "never", ActorRefs.NoSender);
@@ -39,6 +40,21 @@ public sealed class DueTimeSchedulerTests : TestKit
         cancel.Cancel();
 
         await ExpectNoMsgAfterAsync("beat");
+    }
+
+    [Theory]
+    [InlineData(1_010, 1_000, 1_011, 2_250)]
+    [InlineData(2_250, 1_000, 2_260, 3_250)]
+    [InlineData(1_010, 100, 1_011, 1_110)]
+    [InlineData(1_010, 100, 5_003, 5_103)]
+    [InlineData(1_000, 250, 5_003, 5_500)]
+    public void Slow_repeating_timers_share_their_wake_ups_and_none_makes_up_for_missed_runs(int last, int interval, int now, int next)
+    {
+        var due = DueTimeScheduler.NextRun(Milliseconds(last), Milliseconds(interval), Milliseconds(now));
+
+        Assert.Equal(Milliseconds(next), due);
+
+        static TimeSpan Milliseconds(int count) => TimeSpan.FromMilliseconds(count);
     }
 
     [Fact]
