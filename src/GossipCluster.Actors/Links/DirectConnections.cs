@@ -16,13 +16,20 @@ internal sealed class DirectConnections(IFrameTransport? transport, TimeSpan res
 
     public bool HasTransport => transport is not null;
 
+    /// <summary>Extra time before a reset or another attempt to connect, while this node is slow itself.</summary>
+    public TimeSpan Grace
+    {
+        get => _silent.Grace;
+        set => _silent.Grace = value;
+    }
+
     /// <summary>The connection on which to send; null if there is none.</summary>
     public IFrameConnection? To(string address) => _open.TryGetValue(address, out var all) ? all[0] : null;
 
     /// <summary>Tries to connect, unless the last attempt was a moment ago.</summary>
     public void Connect(string address, TimeSpan now)
     {
-        if (_triedAt.TryGetValue(address, out var before) && now - before < RetryInterval) return;
+        if (_triedAt.TryGetValue(address, out var before) && now - before < RetryInterval + (Grace / 2)) return;
         if (_triedAt.Count >= SilentConnections.AddressesMax) _triedAt.Clear();
         _triedAt[address] = now;
         transport?.Connect(address);

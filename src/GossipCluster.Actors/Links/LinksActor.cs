@@ -190,6 +190,8 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     private void JudgeAll()
     {
         _links.Tick();
+        _direct.Grace = _links.Grace;
+        _remote.Silent.Grace = _links.Grace;
         _links.NeedsFlush = false;
         var reachable = new HashSet<string?>(StringComparer.Ordinal);
         foreach (var link in _links.Connected)

@@ -48,6 +48,9 @@ internal sealed class PeerLinks : IDetectorEffects
 
     public IEnumerable<NodeName> Reachable => _state.Reachable;
 
+    /// <inheritdoc cref="FailureDetector.Grace"/>
+    public TimeSpan Grace => _detector.Grace;
+
     /// <summary>True if the detector may have something to send on any link. The caller resets it.</summary>
     public bool NeedsFlush { get; set; }
 

@@ -23,6 +23,9 @@ internal sealed class SilentConnections(TimeSpan resetAfter)
     private readonly Dictionary<string, Standing> _standings = new(StringComparer.Ordinal);
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
 
+    /// <summary>Extra time before a reset, while this node is slow itself.</summary>
+    public TimeSpan Grace { get; set; }
+
     /// <summary>A connection was opened, by either side.</summary>
     public void Made(string address, TimeSpan now)
     {
@@ -46,7 +49,8 @@ internal sealed class SilentConnections(TimeSpan resetAfter)
         }
 
         var silentSince = standing.SilentSince ??= now;
-        if (standing.MadeAt is not { } madeAt || now - silentSince < standing.Patience || now - madeAt < standing.Patience) return false;
+        var patience = standing.Patience + Grace;
+        if (standing.MadeAt is not { } madeAt || now - silentSince < patience || now - madeAt < patience) return false;
         (standing.MadeAt, standing.SilentSince) = (null, null);
         standing.Patience = TimeSpan.FromTicks(Math.Min(standing.Patience.Ticks * 2, resetAfter.Ticks * PatienceMax));
         return true;

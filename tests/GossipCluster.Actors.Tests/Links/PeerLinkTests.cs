@@ -388,7 +388,7 @@ public sealed class PeerLinkTests
 
     private static PeerLink NewLink(NodeName self, NodeName peer, long incarnation, LinkOptions options)
     {
-        var link = new Link(peer, incarnation, options.Terms);
+        var link = new Link(peer, incarnation, options.Terms, new LocalHealth(options.Terms));
         link.Probe(TimeSpan.Zero);
         return new PeerLink(self, link, options, new ReassemblyRoom(1 << 30));
     }

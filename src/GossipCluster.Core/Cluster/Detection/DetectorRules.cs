@@ -19,4 +19,7 @@ internal sealed record DetectorRules
 
     /// <summary>If an unreachable member answers, others are probed at once.</summary>
     public bool Hurries { get; init; } = true;
+
+    /// <summary>A node that seems to be slow itself waits longer for its peers, and probes less.</summary>
+    public bool KnowsOwnHealth { get; init; } = true;
 }

@@ -29,6 +29,7 @@ internal sealed class FailureDetector
     private readonly Suspicions _suspicions;
     private readonly IndirectProbes _indirect;
     private readonly ProbeSchedule _schedule;
+    private readonly LocalHealth _health;
     private readonly List<Rumour> _unspread = [];
 
     // When each of the last links failed for which no rumour or sweep gave a reason.
@@ -36,6 +37,7 @@ internal sealed class FailureDetector
     private IReadOnlyList<NodeName> _members = [];
     private int _ownPlace;
     private long _epoch;
+    private long _ticks;
     private TimeSpan? _tickedAt;
     private TimeSpan? _stalledAt;
     private TimeSpan? _sweptAt;
@@ -54,7 +56,8 @@ internal sealed class FailureDetector
         _effects = effects;
         _random = random;
         _suspicions = new Suspicions(terms);
-        _indirect = new IndirectProbes(terms, effects);
+        _health = new LocalHealth(terms);
+        _indirect = new IndirectProbes(terms, _health, effects);
         _schedule = new ProbeSchedule(terms);
     }
 
@@ -62,6 +65,9 @@ internal sealed class FailureDetector
 
     /// <summary>The links that are not closed, or were closed only a moment ago.</summary>
     public IReadOnlyCollection<Link> Connected => _connected;
+
+    /// <inheritdoc cref="LocalHealth.Grace"/>
+    public TimeSpan Grace => _health.Grace;
 
     /// <summary>Returns the link to a peer. A new one is permanent, and opens at once.</summary>
     public Link LinkTo(NodeName peer, TimeSpan now) => _links.GetValueOrDefault(peer) ?? Add(peer, isPermanent: true, now);
@@ -111,7 +117,7 @@ internal sealed class FailureDetector
         if (!link.Receive(head, now)) return false;
         if (head.Incarnation == known) return true;
 
-        // The peer may have restarted while its link was closed. What was sent to it is lost, and it may lack changes.
+        // A closed link does not notice a restart. Report it as an outage, so that the replicas compare their data.
         _suspicions.Meet(link.Peer, head.Incarnation);
         if (link.IsPermanent || !link.IsReachable) return true;
 
@@ -166,13 +172,13 @@ internal sealed class FailureDetector
         var step = now - _tickedAt ?? TimeSpan.Zero;
         _tickedAt = now;
         if (step >= _terms.SlowAfter) _stalledAt = now;
+        if (Rules.KnowsOwnHealth) _health.NoteTick(step);
 
         JudgeConnected(now);
         SweepIfCutOff(now);
         foreach (var (target, confirmations) in _indirect.Tick(now)) Accuse(target, confirmations, now);
-        foreach (var suspect in _suspicions.Advance(_stalledAt == now ? TimeSpan.Zero : step)) Probe(suspect, now);
-        if (_ownPlace < _members.Count && _schedule.TakeTurn(_members, _ownPlace, wallClock) is { } next) Probe(next, now);
-        foreach (var link in _schedule.TakeRetries(now)) Probe(link, now);
+        foreach (var suspect in _suspicions.Advance(_stalledAt == now ? TimeSpan.Zero : step / _health.Slowness)) Probe(suspect, now);
+        if (++_ticks % _health.Slowness == 0) ProbeInTurn(now, wallClock);
 
         foreach (var rumours in _unspread.Chunk(DetectorMessage.Rumours.CountMax)) _effects.Spread(new DetectorMessage.Rumours(rumours));
         _unspread.Clear();
@@ -180,7 +186,7 @@ internal sealed class FailureDetector
 
     private Link Add(NodeName peer, bool isPermanent, TimeSpan now)
     {
-        var link = new Link(peer, _incarnation, _terms) { IsPermanent = isPermanent };
+        var link = new Link(peer, _incarnation, _terms, _health) { IsPermanent = isPermanent };
         _links.Add(peer, link);
         Probe(link, now);
         return link;
@@ -195,6 +201,12 @@ internal sealed class FailureDetector
     {
         _connected.Add(link);
         link.Probe(now);
+    }
+
+    private void ProbeInTurn(TimeSpan now, DateTimeOffset wallClock)
+    {
+        if (_ownPlace < _members.Count && _schedule.TakeTurn(_members, _ownPlace, wallClock) is { } next) Probe(next, now);
+        foreach (var link in _schedule.TakeRetries(now)) Probe(link, now);
     }
 
     private void JudgeConnected(TimeSpan now)
@@ -227,7 +239,7 @@ internal sealed class FailureDetector
     private void Returned(Link link)
     {
         var wasLost = _schedule.EndOutage(link);
-        if (wasLost && Rules.Hurries) _schedule.Hurry();
+        if (wasLost && _health.Slowness == 1 && Rules.Hurries) _schedule.Hurry();
 
         // A node that has started since the last refutation knows only an older epoch, and nobody would believe it.
         if (_epoch != _incarnation) _effects.Send(link.Peer, new DetectorMessage.Rumours([new Rumour(_self, _epoch, Confirmations: 0)]));
@@ -292,6 +304,7 @@ internal sealed class FailureDetector
     {
         if (rumour.Confirmations == 0 || rumour.Epoch < _epoch || rumour.Epoch == long.MaxValue || !Rules.Refutes) return;
         _epoch = rumour.Epoch + 1;
+        _health.NoteSuspicion();
         _unspread.Add(new Rumour(_self, _epoch, Confirmations: 0));
     }
 
@@ -306,7 +319,7 @@ internal sealed class FailureDetector
     private void SweepIfCutOff(TimeSpan now)
     {
         while (_unexplained.TryPeek(out var at) && now - at > _terms.SilenceMax) _unexplained.Dequeue();
-        if (_unexplained.Count == 0 || now - _stalledAt <= _terms.SilenceMax || !Rules.Sweeps) return;
+        if (_unexplained.Count == 0 || now - _stalledAt <= _terms.SilenceMax || _health.Slowness > 1 || !Rules.Sweeps) return;
 
         var slow = _connected.Count(link => link.IsReachable && link.IsSlow(now) && IsUnexplained(link, now));
         var answering = _connected.Count(link => now - link.ReceivedAt < _terms.SlowAfter);

@@ -6,7 +6,7 @@ namespace GossipCluster.Core.Cluster.Detection;
 /// <remarks>
 /// Helpers also report a failure. If none of them replies, the fault may be with this node, and it accuses nobody (Lifeguard's nack).
 /// </remarks>
-internal sealed class IndirectProbes(LinkTerms terms, IDetectorEffects effects)
+internal sealed class IndirectProbes(LinkTerms terms, LocalHealth health, IDetectorEffects effects)
 {
     public const int HelpersMax = Suspicions.ConfirmationsMax - 1;
 
@@ -23,7 +23,7 @@ internal sealed class IndirectProbes(LinkTerms terms, IDetectorEffects effects)
 
     public void Ask(NodeName target, IReadOnlyList<NodeName> helpers, TimeSpan now)
     {
-        _inquiries.Add(target, new Inquiry([.. helpers], now + terms.SilenceMax));
+        _inquiries.Add(target, new Inquiry([.. helpers], now + terms.SilenceMax + health.Grace));
         foreach (var helper in helpers) effects.Send(helper, new DetectorMessage.ProbeRequest(target));
     }
 
@@ -61,7 +61,7 @@ internal sealed class IndirectProbes(LinkTerms terms, IDetectorEffects effects)
     {
         var link = request.Target;
         var answers = link is { IsReachable: true, Phase: not LinkPhase.Opening } && link.ReceivedAt >= request.Since;
-        if (!answers && link.IsReachable && now - request.Since < terms.SlowAfter) return false;
+        if (!answers && link.IsReachable && now - request.Since < terms.SlowAfter + health.Grace) return false;
 
         effects.Send(request.For, new DetectorMessage.ProbeResult(link.Peer, answers));
         return true;

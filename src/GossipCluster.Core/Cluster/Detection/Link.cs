@@ -23,7 +23,7 @@ internal enum LinkPhase : byte
 /// earlier one shows that no frame of this process has reached it. If it stops acknowledging, heartbeats are numbered like frames with
 /// messages, and the first acknowledgement makes it reachable again. No frame is sent twice.
 /// </remarks>
-internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
+internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, LocalHealth health)
 {
     private long _sent;
     private long _acked;
@@ -72,14 +72,18 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
     /// <summary>True if the next frame may carry messages.</summary>
     public bool HasRoom => Phase == LinkPhase.Open && _sent - _acked < terms.FramesInFlightMax;
 
+    private TimeSpan SilenceMax => terms.SilenceMax + health.Grace;
+
+    private TimeSpan SlowAfter => terms.SlowAfter + health.Grace;
+
     /// <summary>Zero unless the link is closed.</summary>
     public TimeSpan ClosedFor(TimeSpan now) => Phase == LinkPhase.Closed ? now - _phaseSince : TimeSpan.Zero;
 
     /// <summary>True if an answer is late, but not yet so late that the peer is unreachable.</summary>
     public bool IsSlow(TimeSpan now) => Phase switch
     {
-        LinkPhase.Opening => now - _phaseSince >= terms.SlowAfter,
-        LinkPhase.Open => now - ReceivedAt >= terms.SlowAfter || (_sent > _acked && now - _ackedAt >= terms.SlowAfter),
+        LinkPhase.Opening => now - _phaseSince >= SlowAfter,
+        LinkPhase.Open => now - ReceivedAt >= SlowAfter || (_sent > _acked && now - _ackedAt >= SlowAfter),
         _ => false,
     };
 
@@ -130,7 +134,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
     public bool Judge(TimeSpan now)
     {
         if (Phase == LinkPhase.Closed) return false;
-        if (_sent > _acked && now - _ackedAt > terms.SilenceMax)
+        if (_sent > _acked && now - _ackedAt > SilenceMax)
         {
             FramesLost += _sent - _acked;
             _acked = _sent;
@@ -138,13 +142,15 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
             _needsAck = true;
         }
 
-        if (now - ReceivedAt <= terms.SilenceMax && _knowsThisIncarnation && !_needsAck)
+        // The grace keeps a link open, but only a recent frame opens one.
+        var silenceMax = Phase == LinkPhase.Open ? SilenceMax : terms.SilenceMax;
+        if (now - ReceivedAt <= silenceMax && _knowsThisIncarnation && !_needsAck)
         {
-            if (Phase != LinkPhase.Open) Enter(LinkPhase.Open, now);
+            if (Phase != LinkPhase.Open) Open(now);
             return SetReachable(true);
         }
 
-        if (Phase == LinkPhase.Opening && now - _phaseSince <= terms.SilenceMax) return false;
+        if (Phase == LinkPhase.Opening && now - _phaseSince <= SilenceMax) return false;
         return Fail(now);
     }
 
@@ -174,7 +180,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
         }
 
         var signal = SignalAt(now);
-        var pause = signal == LinkSignal.Asking ? terms.TickInterval / 2 : terms.HeartbeatInterval;
+        var pause = signal == LinkSignal.Asking ? terms.TickInterval / 2 * health.Slowness : terms.HeartbeatInterval;
         var mustBeat = _sentAt == TimeSpan.MinValue || now - _sentAt >= pause;
         var mustAck = _received - _receivedAcked >= Math.Max(1, terms.FramesInFlightMax / 2);
         if (!hasMessages && !mustAck && !mustBeat) return null;
@@ -236,6 +242,12 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms)
         _acked = Math.Max(_acked, sequence);
         _ackedAt = now;
         _needsAck = false;
+    }
+
+    private void Open(TimeSpan now)
+    {
+        if (!IsPermanent) health.NoteOpening(now - _phaseSince, IsReachable);
+        Enter(LinkPhase.Open, now);
     }
 
     private void Close(TimeSpan now)

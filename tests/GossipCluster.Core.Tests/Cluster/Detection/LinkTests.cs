@@ -8,8 +8,8 @@ public sealed class LinkTests
 {
     private static readonly LinkTerms Terms = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(2), FramesInFlightMax: 8);
 
-    private readonly Link _a = new(NodeName.Of("b"), incarnation: 1, Terms) { IsPermanent = false };
-    private readonly Link _b = new(NodeName.Of("a"), incarnation: 2, Terms) { IsPermanent = false };
+    private readonly Link _a = new(NodeName.Of("b"), incarnation: 1, Terms, new LocalHealth(Terms)) { IsPermanent = false };
+    private readonly Link _b = new(NodeName.Of("a"), incarnation: 2, Terms, new LocalHealth(Terms)) { IsPermanent = false };
     private TimeSpan _now = TimeSpan.FromSeconds(1);
 
     public LinkTests()
