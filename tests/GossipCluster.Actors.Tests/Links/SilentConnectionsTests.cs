@@ -98,6 +98,17 @@ public sealed class SilentConnectionsTests
 
     private void Made(int second) => _connections.Made(Peer, TimeSpan.FromSeconds(second));
 
+    [Fact]
+    public void A_node_that_is_slow_itself_waits_longer()
+    {
+        _connections.Grace = TimeSpan.FromMinutes(1);
+        _connections.Made(Peer, TimeSpan.Zero);
+
+        Assert.False(MustReset(0, isReachable: false));
+        Assert.False(MustReset(60, isReachable: false));
+        Assert.True(MustReset(70, isReachable: false));
+    }
+
     private bool MustReset(int second, bool isReachable) => _connections.MustReset(Peer, isReachable, TimeSpan.FromSeconds(second));
 
     /// <summary>The first second at which the connections of a silent peer are reset; null for never.</summary>

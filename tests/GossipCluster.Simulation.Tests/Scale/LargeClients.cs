@@ -2,6 +2,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Scale;
@@ -22,6 +23,7 @@ internal static class LargeClients
         {
             TimeToLive = null,
             Deciding = deciding,
+            ReturnValue = true,
         };
         var address = cluster.AddressOf(key);
         node.Do(address.Partition, shard => shard.Write(new Reply<WriteReply>(then), command, address, trace: null));
@@ -35,12 +37,27 @@ internal static class LargeClients
         return answer!;
     }
 
+    public static void BeginRead(this LargeCluster cluster, LargeNode node, Key key, Action<ReadReply> then)
+    {
+        var address = cluster.AddressOf(key);
+        var command = new ReadCommand(key, new ReadQuorum(LargeCluster.N, 2, 0));
+        node.Do(address.Partition, shard => shard.Read(new Reply<ReadReply>(then), command, address, trace: null));
+    }
+
+    /// <summary>Runs the invariant checks of all nodes.</summary>
+    public static List<ReplicaInvariants> CheckInvariants(this LargeCluster cluster)
+    {
+        List<IReadOnlyList<ReplicaInvariants>?> ofShards = [];
+        var reply = new Reply<IReadOnlyList<ReplicaInvariants>?>(ofShards.Add);
+        foreach (var node in cluster.Nodes) node.DoAll(shard => shard.Parts.Invariants.Begin(reply, TimeSpan.FromMinutes(1)));
+        cluster.WaitUntil(() => ofShards.Count == cluster.Nodes.Sum(node => node.ShardCount), "the invariant checks end");
+        return [.. ofShards.SelectMany(results => results ?? [])];
+    }
+
     public static ReadReply Read(this LargeCluster cluster, LargeNode node, Key key)
     {
         ReadReply? answer = null;
-        var address = cluster.AddressOf(key);
-        var command = new ReadCommand(key, new ReadQuorum(LargeCluster.N, 2, 0));
-        node.Do(address.Partition, shard => shard.Read(new Reply<ReadReply>(reply => answer = reply), command, address, trace: null));
+        cluster.BeginRead(node, key, reply => answer = reply);
         cluster.WaitUntil(() => answer is not null, "a read ends", LargeCluster.Delay.TotalSeconds);
         return answer!;
     }

@@ -68,6 +68,9 @@ internal sealed class LargeCluster
     /// <summary>The share of frames that is lost.</summary>
     public double Loss { get; set; }
 
+    /// <summary>The time of a frame. It is longer on overloaded machines.</summary>
+    public TimeSpan FrameDelay { get; set; } = Delay;
+
     /// <summary>Says whether frames from one node to another are lost; null if no link is cut.</summary>
     public Func<LargeNode, LargeNode, bool>? IsCut { get; set; }
 
@@ -108,7 +111,7 @@ internal sealed class LargeCluster
         Traffic?.Frames += 1;
         var node = _byName[to];
         var isLost = node.IsAway || IsCut?.Invoke(from, node) == true || (Loss > 0 && _random.NextDouble() < Loss);
-        if (!isLost) _frames.Enqueue(new Frame(Now + Delay, from.Name, node, head, messages));
+        if (!isLost) _frames.Enqueue(new Frame(Now + FrameDelay, from.Name, node, head, messages));
     }
 
     public void NoteUnreachable(LargeNode observer, NodeName peer)
@@ -229,7 +232,7 @@ internal sealed class LargeCluster
         if (_frames.TryPeek(out var frame) && frame.At <= eventAt && frame.At <= end)
         {
             _frames.Dequeue();
-            Now = frame.At;
+            if (frame.At > Now) Now = frame.At;
             if (!frame.To.IsAway) frame.To.Links.Receive(frame.From, frame.Head, frame.Messages);
             return true;
         }

@@ -1,9 +1,10 @@
+using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
-/// <summary>Slow nodes take longer to change their voters, but they do not make more work for each other.</summary>
+/// <summary>Slow nodes take longer, but they do not make more work for each other.</summary>
 public sealed class OverloadTests
 {
     private const int Partitions = 256;
@@ -34,6 +35,25 @@ public sealed class OverloadTests
         var replies = keys.Select(key => cluster.Increment(cluster.Nodes[0], key, Deciding.Always));
 
         Assert.All(replies, reply => Assert.IsType<WriteReply.Written>(reply));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Nodes_that_all_become_slow_do_not_take_each_other_for_dead(bool knowsOwnHealth)
+    {
+        var rules = new DetectorRules { KnowsOwnHealth = knowsOwnHealth };
+        var cluster = new LargeCluster(new LargePlan(Nodes: 30, Partitions: 8) { Detector = rules });
+
+        foreach (var seconds in (double[])[.6, .9, 1.5, 2, 2])
+        {
+            cluster.FrameDelay = TimeSpan.FromSeconds(seconds);
+            cluster.Wait(8);
+        }
+
+        Assert.True(knowsOwnHealth == (cluster.FalseAlarms == 0), $"{cluster.FalseAlarms} false alarms");
+        cluster.FrameDelay = LargeCluster.Delay;
+        cluster.WaitUntilKnown();
     }
 
     private static LargeCluster Create(TimeSpan messageCost) =>

@@ -40,7 +40,7 @@ public sealed class ScaleMeasurements(ITestOutputHelper output)
         Say($"  a third is cut off: all keys decide after {split.Decided.TotalSeconds:0.0} s, healed in {split.Healed.TotalSeconds:0.0} s");
         run.CheckEnd();
         var mesh = FramesOfMesh(nodes);
-        Say($"  all counters are right; a full mesh sends {mesh:0.0} frames a second");
+        Say($"  all checks hold; a full mesh sends {mesh:0.0} frames a second");
         return new ScalePoint(nodes, frames, mesh);
     }
 

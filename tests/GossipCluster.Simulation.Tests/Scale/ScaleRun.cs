@@ -11,14 +11,14 @@ internal sealed class ScaleRun
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Random _random;
-    private readonly Dictionary<Key, Count> _counts = [];
+    private readonly Dictionary<Key, CounterLedger> _ledgers = [];
 
     public ScaleRun(LargePlan plan)
     {
         Cluster = new LargeCluster(plan);
         _random = Cluster.NewRandom();
         var keys = Enumerable.Range(0, 20 * plan.Partitions).Select(LargeClients.KeyOf).DistinctBy(Cluster.AddressOf);
-        foreach (var key in keys) _counts.Add(key, new Count());
+        foreach (var key in keys) _ledgers.Add(key, new CounterLedger(key));
         IncrementAll(Deciding.Never, key => Cluster.PrimariesOf(key)[0]);
         Cluster.Wait(10);
     }
@@ -31,7 +31,7 @@ internal sealed class ScaleRun
     /// <summary>The messages of one write through a node that is no primary of its key.</summary>
     public double Write()
     {
-        Key[] keys = [.. _counts.Keys.Take(50)];
+        Key[] keys = [.. _ledgers.Keys.Take(50)];
         var traffic = Cluster.Count(() => Increment(keys, Deciding.Never, key => Pick(Cluster.Live.Except(Cluster.PrimariesOf(key)))));
         return (double)traffic.OfRequests / keys.Length;
     }
@@ -63,7 +63,9 @@ internal sealed class ScaleRun
         for (var left = Math.Max(1, (int)(share * Cluster.Nodes.Count)); left > 0; left--) Pick(Cluster.Live).IsAway = true;
         var decided = DecideAll();
         Cluster.WaitUntilKnown();
-        return (decided, Cluster.Now - start);
+        var known = Cluster.Now - start;
+        ReadAll();
+        return (decided, known);
     }
 
     /// <summary>A node joins. Returns when all keys with a majority have decided.</summary>
@@ -72,6 +74,7 @@ internal sealed class ScaleRun
         Cluster.BeginJoin();
         var decided = DecideAll();
         Cluster.WaitUntilSettled();
+        ReadAll();
         return decided;
     }
 
@@ -92,17 +95,30 @@ internal sealed class ScaleRun
         foreach (var node in Cluster.Nodes) node.IsAway = false;
         Cluster.WaitUntilKnown();
         Cluster.WaitUntilSettled();
-        Cluster.WaitUntil(() => _counts.Keys.All(key => ValuesOf(key).Distinct().Count() == 1), "the primaries agree", 1);
-        foreach (var (key, count) in _counts)
-        {
-            var value = ValuesOf(key).First();
-            Check.That(value >= count.Acknowledged && value <= count.Acknowledged + count.Unknown, $"{key} is {value} after {count}");
-        }
+        Cluster.WaitUntil(() => _ledgers.Keys.All(key => ValuesOf(key).DistinctBy(CounterLedger.ValueOf).Count() == 1), "all agree", 1);
+        foreach (var (key, ledger) in _ledgers) ledger.Verify(ValuesOf(key).First(), "its primaries");
+        ReadAll();
+        DecideAll();
+        Check.That(Cluster.List(Pick(Cluster.Live)).Count == _ledgers.Count, "a listing does not have each key once");
+
+        var results = Cluster.CheckInvariants();
+        Check.That(results.Count >= LargeCluster.N * Cluster.Plan.Partitions, $"only {results.Count} replicas were checked");
+        Check.That(results.TrueForAll(result => result.ViolationCount == 0), "a replica breaks a rule of the kernel");
     }
 
-    private IEnumerable<long> ValuesOf(Key key) => Cluster.PrimariesOf(key)
-        .Select(node => node.Replicas.First(hosted => hosted.Address == Cluster.AddressOf(key)).Replica.Read(key))
-        .Select(value => (long)((value as DataValue.Counter)?.Sum ?? 0));
+    private IEnumerable<DataValue?> ValuesOf(Key key) => Cluster.PrimariesOf(key)
+        .Select(node => node.Replicas.First(hosted => hosted.Address == Cluster.AddressOf(key)).Replica.Read(key));
+
+    /// <summary>Reads each key that has a majority of its primaries, through a random node.</summary>
+    private void ReadAll()
+    {
+        var live = Cluster.Live.ToList();
+        var keys = _ledgers.Keys.Where(key => Cluster.PrimariesOf(key).Count(primary => !primary.IsAway) > 1).ToList();
+        var replies = new Dictionary<Key, ReadReply>();
+        foreach (var key in keys) Cluster.BeginRead(live[_random.Next(live.Count)], key, reply => replies.Add(key, reply));
+        Cluster.WaitUntil(() => replies.Count == keys.Count, "all reads end");
+        foreach (var (key, reply) in replies) _ledgers[key].Verify((reply as ReadReply.Found)?.Value, $"the read {reply}");
+    }
 
     private LargeNode Pick(IEnumerable<LargeNode> nodes)
     {
@@ -115,7 +131,7 @@ internal sealed class ScaleRun
     {
         var founders = Cluster.Live.Where(node => node.Index < Cluster.Plan.Nodes).ToList();
         var clients = new Dictionary<Key, LargeNode>();
-        foreach (var key in _counts.Keys)
+        foreach (var key in _ledgers.Keys)
         {
             var primaries = Cluster.PrimariesOf(key);
             var tried = Enumerable.Range(0, 20).Select(_ => founders[_random.Next(founders.Count)]);
@@ -126,7 +142,7 @@ internal sealed class ScaleRun
         return Increment(clients.Keys, Deciding.Always, key => clients[key]);
     }
 
-    private void IncrementAll(Deciding deciding, Func<Key, LargeNode> through) => Increment(_counts.Keys, deciding, through);
+    private void IncrementAll(Deciding deciding, Func<Key, LargeNode> through) => Increment(_ledgers.Keys, deciding, through);
 
     /// <summary>Increments keys at once, and repeats each until it succeeds. Returns the time of the slowest.</summary>
     private TimeSpan Increment(IReadOnlyCollection<Key> keys, Deciding deciding, Func<Key, LargeNode> through)
@@ -137,23 +153,16 @@ internal sealed class ScaleRun
 
         void Try(Key key, LargeNode node) => Cluster.BeginIncrement(node, key, deciding, reply =>
         {
-            if (reply is WriteReply.Written)
+            if (reply is WriteReply.Written written)
             {
-                _counts[key].Acknowledged++;
+                if (deciding == Deciding.Always) _ledgers[key].NoteDecided(written.Value);
+                else _ledgers[key].NoteAcknowledged();
                 open--;
                 return;
             }
 
-            if (reply is not (WriteReply.Unavailable or WriteReply.Refused)) _counts[key].Unknown++;
+            if (reply is not (WriteReply.Unavailable or WriteReply.Refused)) _ledgers[key].NoteUnknown();
             Cluster.After(RetryPause, () => Try(key, node));
         });
-    }
-
-    private sealed record Count
-    {
-        public int Acknowledged { get; set; }
-
-        /// <summary>Increments that failed, but may have been applied.</summary>
-        public int Unknown { get; set; }
     }
 }

@@ -45,19 +45,19 @@ public sealed class LocalHealthTests : IDetectorEffects
     }
 
     [Theory]
-    [InlineData(1, 0)]
-    [InlineData(4, 4)]
-    public void Only_several_slow_peers_make_a_node_doubt_itself(int peers, int graceSeconds)
+    [InlineData(1, 1)]
+    [InlineData(8, 8)]
+    public void Only_several_slow_peers_make_a_node_doubt_itself(int peers, int slowness)
     {
         var health = new LocalHealth(Terms);
 
         for (var round = 0; round < 10; round++)
         {
-            for (var peer = 0; peer < peers; peer++) health.NoteOpening(TimeSpan.FromSeconds(2));
+            for (var peer = 0; peer < peers; peer++) health.NoteOpening(TimeSpan.FromSeconds(2), wasReachable: true);
             for (var tick = 0; tick < 8; tick++) health.NoteTick(Terms.TickInterval);
         }
 
-        Assert.Equal(graceSeconds, Math.Ceiling(health.Grace.TotalSeconds));
+        Assert.Equal(slowness, health.Slowness);
     }
 
     void IDetectorEffects.Report(NodeName peer, bool isReachable) => _isReachable = isReachable;
