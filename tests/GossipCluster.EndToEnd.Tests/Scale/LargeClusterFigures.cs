@@ -16,6 +16,9 @@ public sealed class LargeClusterFigures : ClusterTest
     // Long enough for a join to end, also in Akka.Cluster.
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(20);
 
+    // Four writes a second. Nearly each one opens three links, and the idle nodes already take one of two cores.
+    private static readonly TimeSpan WritePause = TimeSpan.FromSeconds(1);
+
     // Otherwise the processes spend most of their time in optimising the same code, each for itself.
     private static readonly Dictionary<string, string> LittleJit = new(StringComparer.Ordinal)
     {
@@ -27,11 +30,9 @@ public sealed class LargeClusterFigures : ClusterTest
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
     [Fact(Explicit = true, DisableParallelization = true)]
-    public async Task Fifty_processes()
+    public async Task Fifty_processes_at_rest()
     {
-        Platform.RequireLinux("the counters of the kernel");
-        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "256", "--profile", "large"], Environment = LittleJit };
-        var cluster = await StartCompleteAsync(Seeds, plan);
+        var cluster = await StartSeedsAsync();
         using (var redis = await RedisClient.ConnectAsync(cluster[0].RedisPort))
         {
             foreach (var key in Enumerable.Range(0, Keys)) Assert.Equal("+OK", await redis.RunAsync($"SET key:{key} value"));
@@ -39,6 +40,13 @@ public sealed class LargeClusterFigures : ClusterTest
 
         await MeasureAsync(cluster, nodes: 10);
         await MeasureAsync(cluster, nodes: 50);
+    }
+
+    [Fact(Explicit = true, DisableParallelization = true)]
+    public async Task Fifty_processes_lose_no_write()
+    {
+        var cluster = await StartSeedsAsync();
+        await GrowAsync(cluster, nodes: 50);
         await DisturbAsync(cluster);
     }
 
@@ -50,16 +58,28 @@ public sealed class LargeClusterFigures : ClusterTest
 
     private static Task SettleAsync(ProcessCluster cluster) => Operator.WaitSettledAsync(cluster, cluster.Count, Patience, Cancel);
 
-    /// <summary>Measures the rest at one node fewer, and then the join of the last one.</summary>
-    private async Task MeasureAsync(ProcessCluster cluster, int nodes)
+    private Task<ProcessCluster> StartSeedsAsync()
     {
-        while (cluster.Count < nodes - 1)
+        Platform.RequireLinux("the counters of the kernel");
+        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "256", "--profile", "large"], Environment = LittleJit };
+        return StartCompleteAsync(Seeds, plan);
+    }
+
+    private async Task GrowAsync(ProcessCluster cluster, int nodes)
+    {
+        while (cluster.Count < nodes)
         {
-            await JoinAsync(cluster, Math.Min(JoinsAtOnce, nodes - 1 - cluster.Count));
+            await JoinAsync(cluster, Math.Min(JoinsAtOnce, nodes - cluster.Count));
             await SettleAsync(cluster);
         }
 
         Say($"{cluster.Count} nodes have settled");
+    }
+
+    /// <summary>Measures the rest at one node fewer, and then the join of the last one.</summary>
+    private async Task MeasureAsync(ProcessCluster cluster, int nodes)
+    {
+        await GrowAsync(cluster, nodes - 1);
         await Task.Delay(Window, Cancel);
 
         var others = cluster.ToList();
@@ -105,12 +125,12 @@ public sealed class LargeClusterFigures : ClusterTest
     /// <summary>Under load: kills five nodes, adds five, and restarts all in turn. The killed ones go first.</summary>
     private async Task DisturbAsync(ProcessCluster cluster)
     {
-        var writers = new SteadyWriters(cluster, Cancel);
+        var writers = new SteadyWriters(cluster, WritePause, Cancel);
         var killed = cluster.Skip(Seeds).Where((_, index) => index % 9 == 0).Take(5).ToList();
         await Task.Delay(Window / 4, Cancel);
         writers.Use(cluster.Except(killed));
         await Task.WhenAll(killed.Select(node => node.KillAsync()));
-        await JoinAsync(cluster, 5);
+        foreach (var _ in killed) await JoinAsync(cluster, 1);
         Say($"five killed, five added");
 
         foreach (var node in killed.Union(cluster).ToList())

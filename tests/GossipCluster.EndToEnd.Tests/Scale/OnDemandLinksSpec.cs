@@ -17,7 +17,7 @@ public sealed class OnDemandLinksSpec : ClusterTest
     {
         TakesLong(inEveryFifth: route == "cooperative");
         var cluster = await StartCompleteAsync(5, PlanWith(("GOSSIPCLUSTER__DISSEMINATION__ROUTE", route)));
-        var writers = new SteadyWriters(cluster.Take(3), Cancel);
+        var writers = new SteadyWriters(cluster.Take(3), pause: TimeSpan.FromMilliseconds(100), Cancel);
 
         await cluster[3].KillAsync();
         await WaitUnreachableAsync(cluster.Where(node => node.IsRunning), "n4");

@@ -10,7 +10,6 @@ internal sealed class SteadyWriters
     private const int ClientCount = 4;
     private const int KeyCount = 200;
     private const string Bucket = "steady";
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentBag<int> _acknowledged = [];
     private readonly Task _writing;
@@ -18,10 +17,10 @@ internal sealed class SteadyWriters
     private volatile bool _isEnough;
     private int _attempts;
 
-    public SteadyWriters(IEnumerable<ClusterNode> nodes, CancellationToken cancel)
+    public SteadyWriters(IEnumerable<ClusterNode> nodes, TimeSpan pause, CancellationToken cancel)
     {
         _urls = [.. nodes.Select(node => node.Url)];
-        _writing = Task.WhenAll(Enumerable.Range(0, ClientCount).Select(_ => Task.Run(() => WriteAsync(cancel), cancel)));
+        _writing = Task.WhenAll(Enumerable.Range(0, ClientCount).Select(_ => Task.Run(() => WriteAsync(pause, cancel), cancel)));
     }
 
     public int Acknowledged => _acknowledged.Count;
@@ -52,9 +51,9 @@ internal sealed class SteadyWriters
 
     private static string KeyOf(int element) => $"k{element % KeyCount}";
 
-    private async Task WriteAsync(CancellationToken cancel)
+    private async Task WriteAsync(TimeSpan pause, CancellationToken cancel)
     {
-        using var pace = new PeriodicTimer(Pause);
+        using var pace = new PeriodicTimer(pause);
         while (!_isEnough && await pace.WaitForNextTickAsync(cancel))
         {
             var element = Interlocked.Increment(ref _attempts);
