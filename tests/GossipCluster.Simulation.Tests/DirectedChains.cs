@@ -24,6 +24,7 @@ internal static partial class DirectedChains
         [Mutant.NothingToSend] = new(RemoveOfWhatIsRemovedUnheard, "on which it may build"),
         [Mutant.EmptiedOnW] = new(FallbackAfterTwoOfThree, "empties itself"),
         [Mutant.CompactedUnasked] = new(ShareSummedTwice, "the sum of the increments"),
+        [Mutant.OwnIsElsewhere] = new(FallbackLacksAnUnheardWrite, "on which it may build"),
         [Mutant.UncountedCounts] = new(mutant => RemoveThatBuildsOnAnUnheardWrite(mutant, logEntriesMax: 1), "on which it may build"),
         [Mutant.UnsyncedRemoves] = new(DeleteAtAnEmptyDisk, "is deleted, but"),
         [Mutant.FallbackRemoves] = new(DeleteAtAFallback, "is deleted, but"),
@@ -268,6 +269,22 @@ internal static partial class DirectedChains
         Assert.Equal(mutant != Mutant.None || logEntriesMax > 1, remove!.Write!.IsAcknowledged);
 
         world.LoseDisk(a);
+        world.End();
+    }
+
+    /// <summary>Only a has p, and its log has lost that add. A fallback's copy of a second add of p must not count.</summary>
+    private static void FallbackLacksAnUnheardWrite(Mutant mutant)
+    {
+        var world = new Scenario(mutant, nodes: 4, n: 3, logEntriesMax: 1);
+        var a = world[0];
+        world.Unheard(() => world.Add(a, "p"));
+        world.Unheard(() => world.Add(a, "q", world.OtherSet));
+        world.Crash(world[1]);
+        world.Crash(world[2]);
+
+        var add = world.Add(a, "p");
+
+        Assert.Equal(mutant != Mutant.None, add.Write!.IsAcknowledged);
         world.End();
     }
 

@@ -87,6 +87,9 @@ public enum Mutant
     /// <summary>Writes, and rule 8 (causal order): an answer that is no acknowledgement is counted.</summary>
     UncountedCounts,
 
+    /// <summary>Writes, and rule 8 (causal order): a fallback's copy counts although only the coordinator has the past.</summary>
+    OwnIsElsewhere,
+
     /// <summary>Writes: a primary that has not synced coordinates removes.</summary>
     UnsyncedRemoves,
 

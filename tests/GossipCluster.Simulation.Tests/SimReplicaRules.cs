@@ -25,6 +25,8 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
 
     public override bool JoinsFor(NodeName peer, bool canRead) => world.Mutant == Mutant.JoinsForAll || (base.JoinsFor(peer, canRead) && !(world.Plan.IsUpgrade && world.Node(peer).IsOld));
 
+    public override bool MayBeOnlyHere(bool isOwn) => base.MayBeOnlyHere(isOwn) && world.Mutant != Mutant.OwnIsElsewhere;
+
     public override bool MayDelete(bool isVoter) =>
         base.MayDelete(isVoter) || world.Plan.Deciding == Decisions.DecidingMutant.VoterEmptiedEarly;
 

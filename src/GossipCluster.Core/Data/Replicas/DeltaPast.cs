@@ -60,13 +60,14 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
     public bool IsKnownTo(Key key, Delta? delta, DotSet peer, DotSet? elsewhere)
     {
         if (delta is not null && !peer.ContainsAll(durable.Table[delta.WriterSlot], delta.First, delta.Last)) return false;
+        var anywhere = elsewhere is null ? peer : peer.Union(durable.Table.Resolve(elsewhere));
         for (var (entry, walked) = (EntryOf(delta) ?? Log.NewestOf(key), 1); entry is not null; entry = entry.OlderOfKey, walked++)
         {
-            if (!entry.IsIn(peer, durable.Table)) return false;
+            if (!entry.IsIn(entry.Delta is null ? anywhere : peer, durable.Table)) return false;
             if (IsWorthChecking(walked) && AreAllOlderKnown(entry, peer, 4 * walked)) break;
         }
 
-        return Log.IsEnoughFor(elsewhere is null ? peer : peer.Union(durable.Table.Resolve(elsewhere)));
+        return Log.IsEnoughFor(anywhere);
     }
 
     /// <summary>While a primary is away, the log of a busy key becomes long. A write must not walk through all of it.</summary>

@@ -9,7 +9,8 @@ namespace GossipCluster.Core.Shards.Regions;
 /// <remarks>
 /// After a long cut, the gateway gets states of keys or a whole partition, which it cannot send as the past of a write. No other node of
 /// its region has them yet. So the write brings these nodes up to date and asks them again, instead of failing. Without regions,
-/// the write goes on to a fallback. It still asks again, because the peer may sync sooner than a slow third primary answers.
+/// it does so only if its quorum needs the peer. Otherwise it goes on to a fallback, and still asks again: the peer may sync sooner than
+/// a slow third primary answers.
 /// </remarks>
 internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key key, CatchUpOffers offers)
 {
@@ -22,10 +23,10 @@ internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key
     public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
 
     /// <summary>A peer lacks the past of the write. False if the write does not wait for it, although it may ask again.</summary>
-    public bool TryAdd(NodeName peer, Stamp stamp)
+    public bool TryAdd(NodeName peer, Stamp stamp, bool isNeeded)
     {
         var protocol = hosted.Protocol;
-        var waits = hosted.Regions.Length > 1;
+        var waits = isNeeded || hosted.Regions.Length > 1;
         if (!protocol.IsPrimary || !protocol.Role.LocalPrimaries.Contains(peer) || !(waits || stamp.HasSynced)) return false;
         if (waits && !hosted.Replica.IsLarge(key)) protocol.RepairPeer(peer, key, stamp.Clock);
         if (waits) offers.Offer(hosted, peer);

@@ -125,6 +125,18 @@ internal sealed class ReplicaProtocol
         ? Replica.TryPast(key, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit)
         : _rules.TryPast(Replica, delta, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit);
 
+    /// <summary>The changes that are also on another disk: those that other nodes have written or reported.</summary>
+    public DotSet OnOtherDisks()
+    {
+        var ofOthers = Replica.Clock;
+        foreach (var id in Replica.Clock.Replicas)
+        {
+            if (_rules.MayBeOnlyHere(isOwn: id.Node == Role.Self)) ofOthers = ofOthers.Without(id);
+        }
+
+        return ofOthers.Union(Watermarks.KnownToAny());
+    }
+
     /// <summary>Read repair: sends one key's state to a peer whose clock a reader has reported.</summary>
     public void RepairPeer(NodeName peer, Key key, DotSet peerClock)
     {

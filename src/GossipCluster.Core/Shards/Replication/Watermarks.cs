@@ -58,8 +58,8 @@ public sealed class Watermarks
     /// <summary>A peer is unreachable, and may return without its disk.</summary>
     internal void ForgetHolder(NodeName peer) => _held.Remove(peer);
 
-    /// <summary>What other nodes hold for the primaries, under the names that they have reported.</summary>
-    internal DotSet HeldElsewhere() => _held.Values.Aggregate(DotSet.Empty, (all, held) => all.Union(held));
+    /// <summary>What at least one other node is known to have, under the names that the nodes have reported.</summary>
+    internal DotSet KnownToAny() => _held.Values.Concat(_known.Values).Aggregate(DotSet.Empty, (all, known) => all.Union(known));
 
     /// <summary>Forgets what a peer was known to have.</summary>
     public void Forget(NodeName peer) => _known.Remove(peer);

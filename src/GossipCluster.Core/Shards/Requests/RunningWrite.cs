@@ -133,9 +133,15 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
             return;
         }
 
-        if (!hasPast && (_lagging ??= new(Shard, Hosted, Key, Parts.CatchUpOffers)).TryAdd(peer, stamp)) return;
+        if (!hasPast && WaitsFor(peer, stamp)) return;
         Parts.Latency.Record(Shard.Now - StartedAt);
         Advance(WriteInput.Acked(peer, counts, isContested));
+    }
+
+    private bool WaitsFor(NodeName lagging, Stamp stamp)
+    {
+        _lagging ??= new LaggingPeers(Shard, Hosted, Key, Parts.CatchUpOffers);
+        return _lagging.TryAdd(lagging, stamp, isNeeded: coordination.Needs(lagging));
     }
 
     private RefusalReason? ReasonNotToStage() =>
@@ -153,12 +159,14 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     }
 
     /// <summary>A peer can have the earlier writes although they were not sent with this one. It need not have later writes.</summary>
-    /// <remarks>Reads do not rely on a new primary. For its copy, it is enough that a former primary has the oldest writes.</remarks>
+    /// <remarks>
+    /// Reads rely only on up-to-date primaries. For any other copy, it is enough that a second disk has what the log cannot send.
+    /// </remarks>
     private bool HasWithPast(Stamp peer)
     {
         var replica = Hosted.Replica;
         var clock = _found is null ? peer.Clock : peer.Clock.Union(replica.Clock.Except(replica.Resolve(_found)));
-        var elsewhere = peer is { IsPrimary: true, IsUpToDate: false } ? Hosted.Protocol.Watermarks.HeldElsewhere() : null;
+        var elsewhere = peer is { IsPrimary: true, IsUpToDate: true } ? null : Hosted.Protocol.OnOtherDisks();
         return replica.HasWithPast(Key, _delta, clock, elsewhere);
     }
 
