@@ -180,7 +180,9 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
         var load = new LoadParts(_parts.Dissemination, disseminator, _links, _parts.Directory, _parts.Loads, _parts.Store.Repairs);
         StartPart(LoadActor.CreateProps(_self, load, TimeProvider.System), "load");
-        StartPart(MembershipActor.CreateProps(_parts.Node, _parts.Membership, _metadata, _parts.History, TimeProvider.System), "membership");
+        StartPart(
+            MembershipActor.CreateProps(_parts.Node, _parts.Membership, _metadata, _links, _parts.History, TimeProvider.System),
+            "membership");
         if (_parts.Node.Capabilities.Has(Capability.Removals)) BeginRemovals();
     }
 

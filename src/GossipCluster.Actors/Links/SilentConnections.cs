@@ -56,7 +56,7 @@ internal sealed class SilentConnections(TimeSpan resetAfter)
         return true;
     }
 
-    /// <summary>This address must answer from now on. The set stays small, because only seeds and a former holder of the node's name are asked.</summary>
+    /// <summary>This address must answer from now on: a seed, a former holder of the node's name, or a silent member.</summary>
     public void Asked(string address) => _asked.Add(address);
 
     /// <summary>The address has answered.</summary>

@@ -36,6 +36,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     private readonly Dictionary<NodeName, long> _reachableSince = [];
     private readonly MembershipHistory _history;
     private readonly SplitHealing _healing;
+    private readonly SilentMembers _silent;
     private readonly long _startedAt;
 
     private ClusterView? _view;
@@ -47,8 +48,10 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     private bool _isRestarting;
 
     /// <summary>See <see cref="CreateProps"/>.</summary>
-    public MembershipActor(LocalNode node, MembershipOptions options, IActorRef metadata, MembershipHistory history, TimeProvider clock)
+    public MembershipActor(
+        LocalNode node, MembershipOptions options, IActorRef metadata, IActorRef links, MembershipHistory history, TimeProvider clock)
     {
+        _silent = new SilentMembers(links);
         (_node, _options, _metadata, _history, _clock) = (node, options, metadata, history, clock);
         _startedAt = clock.GetTimestamp();
         TimeSpan? restartedBefore = history.RestartedAt is { } at ? -clock.GetElapsedTime(at) : null;
@@ -72,10 +75,12 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     /// <param name="node">This node.</param>
     /// <param name="options">Settings of the membership.</param>
     /// <param name="metadata">Answers <see cref="MembershipProtocol.Subscribe"/>.</param>
+    /// <param name="links">Resets the connections to members that do not answer.</param>
     /// <param name="history">What the process remembers.</param>
     /// <param name="clock">For timeouts; the clock of <see cref="MembershipHistory.RestartedAt"/>.</param>
-    public static Props CreateProps(LocalNode node, MembershipOptions options, IActorRef metadata, MembershipHistory history, TimeProvider clock) =>
-        Props.Create(() => new MembershipActor(node, options, metadata, history, clock));
+    public static Props CreateProps(
+        LocalNode node, MembershipOptions options, IActorRef metadata, IActorRef links, MembershipHistory history, TimeProvider clock) =>
+        Props.Create(() => new MembershipActor(node, options, metadata, links, history, clock));
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -158,6 +163,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
 
         if (!_isJoined) Join();
         DownTheDead();
+        _silent.Report(_unreachableSince.Keys.Where(IsSilent).Select(member => member.Address));
         CheckForSplit();
     }
 
@@ -226,13 +232,18 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
         && facts.Uid != 0 && facts.Uid != member.UniqueAddress.Uid
         && _reachableSince.TryGetValue(node, out var since) && _clock.GetElapsedTime(since) >= _options.DownAfter;
 
+    /// <summary>True if this node itself monitors the member, and misses its heartbeats.</summary>
+    private bool IsSilent(UniqueAddress address) =>
+        _members.TryGetValue(address, out var member) && IsIn(member) && !_cluster.FailureDetector.IsAvailable(address.Address);
+
     private void CheckForSplit()
     {
         if (_view is not { IsRingKnown: true } view || _isRestarting) return;
+        var joined = _members.Values.Where(IsIn).ToLookup(NameOf);
         var peers = view.Ring.Members.Where(member => member.Name != _node.Name).Select(member =>
         {
             var peer = _peers.GetValueOrDefault(member.Name) ?? new MembershipProtocol.PeerState(member.Name, false, default);
-            return new SplitPeer(member.Name, peer.IsReachable, IsMember(member.Name), peer.ClusterSide);
+            return new SplitPeer(member.Name, peer.IsReachable, IsMember(member.Name, joined[member.Name]), peer.ClusterSide);
         }).ToList();
         var verdict = _healing.Decide(_clusterSide, peers, _clock.GetElapsedTime(_startedAt));
         Report(verdict);
@@ -242,10 +253,10 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>True if the node's present ActorSystem is a member on this side; where its uid is unknown, any of its ActorSystems.</summary>
-    private bool IsMember(NodeName node)
+    private bool IsMember(NodeName node, IEnumerable<Member> ofNode)
     {
         var uid = _view!.Peers.GetValueOrDefault(node)?.Uid ?? 0;
-        return _members.Values.Any(member => IsIn(member) && NameOf(member) == node && (uid == 0 || member.UniqueAddress.Uid == uid));
+        return ofNode.Any(member => uid == 0 || member.UniqueAddress.Uid == uid);
     }
 
     private void Report(SplitVerdict verdict)

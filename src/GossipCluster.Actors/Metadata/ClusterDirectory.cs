@@ -127,15 +127,15 @@ public sealed class ClusterDirectory : ISchema
         Subscriptions.Clear();
     }
 
-    /// <summary>Publishes a table of which one entry has changed.</summary>
+    /// <summary>Publishes a table of which some entries have changed.</summary>
     /// <param name="table">What is on disk.</param>
-    /// <param name="changed">The entry.</param>
+    /// <param name="changed">The entries.</param>
     /// <param name="hasName">This process is the node of its name.</param>
     /// <returns>False if the view is still the same.</returns>
-    internal bool Publish(MetadataTable table, MetadataEntry changed, bool hasName)
+    internal bool Publish(MetadataTable table, IReadOnlyList<MetadataEntry> changed, bool hasName)
     {
-        var schema = _state.Schema.With(changed);
-        var changesView = hasName && Array.Exists(PrefixesOfView, prefix => changed.Name.StartsWith(prefix, StringComparison.Ordinal));
+        var schema = changed.Aggregate(_state.Schema, (earlier, entry) => earlier.With(entry));
+        var changesView = hasName && changed.Any(IsInView);
         _state = new State(table, schema, changesView ? ViewOf(table, schema, hasName) : View);
         return changesView;
     }
@@ -178,6 +178,9 @@ public sealed class ClusterDirectory : ISchema
             Priorities = schema.All.Where(type => type.Properties.Priority != 0).ToImmutableDictionary(type => type.Name, type => type.Properties.Priority, StringComparer.Ordinal),
         };
     }
+
+    private static bool IsInView(MetadataEntry entry) =>
+        Array.Exists(PrefixesOfView, prefix => entry.Name.StartsWith(prefix, StringComparison.Ordinal));
 
     private static PeerFacts? FactsOf(MetadataTable table, NodeName node) =>
         table.Find(MetadataName.Node(node)) is { } entry ? PeerFactsValue.Read(entry.Value.Span) : null;

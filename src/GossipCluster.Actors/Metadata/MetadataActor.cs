@@ -31,6 +31,9 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     private readonly MetadataParts _parts;
     private readonly LocalChanges _changes;
     private readonly StartRunner _start;
+
+    // The facts that the storage has confirmed. PublishSaved is on its way while there are any.
+    private readonly List<string> _saved = [];
     private bool _usesBridge;
 
     /// <summary>See <see cref="CreateProps"/>.</summary>
@@ -82,7 +85,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
         Receive<MetadataProtocol.ICommand>(command => _changes.Change(command, Sender));
         Receive<MetadataProtocol.PutIfUnchanged>(_changes.Put);
-        Receive<StorageProtocol.FactPut>(put => Saved(put.Name));
+        Receive<StorageProtocol.FactPut>(put => NoteSaved(put.Name));
         Receive<MetadataTimers.WriteAgain>(_ => _parts.Writer.WriteAgain());
         Receive<StorageProtocol.DiskState>(SetDiskState);
         Receive<MetadataTimers.CheckUnwritten>(_ => UseUnwritten());
@@ -163,6 +166,13 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         _start.Continue();
     }
 
+    /// <summary>Each message sees what the storage has confirmed before it.</summary>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (_saved.Count > 0 && message is not StorageProtocol.FactPut) Saved();
+        return message is PublishSaved || base.AroundReceive(receive, message);
+    }
+
     private static ClusterIdentity? IdentityIn(MetadataEntry? entry) =>
         entry is null ? null : ClusterFacts.FromValue(entry.Value.Span)?.Identity;
 
@@ -180,12 +190,28 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         return table;
     }
 
-    private void Saved(string fact)
+    /// <summary>A new node saves the whole ring at once. Its shards must not get a view for each member.</summary>
+    private void NoteSaved(string fact)
     {
-        var before = _table.Durable;
-        if (_parts.Writer.Confirm(fact) is not { } entry) return;
-        if (!ReferenceEquals(before, _table.Durable)) Publish(entry);
-        _changes.Saved(_table.Durable.Find(entry.Name) ?? entry);
+        if (_saved.Count == 0) Self.Tell(PublishSaved.Instance);
+        _saved.Add(fact);
+    }
+
+    private void Saved()
+    {
+        List<MetadataEntry> confirmed = [];
+        List<MetadataEntry> changed = [];
+        foreach (var fact in _saved)
+        {
+            var before = _table.Durable;
+            if (_parts.Writer.Confirm(fact) is not { } entry) continue;
+            confirmed.Add(entry);
+            if (!ReferenceEquals(before, _table.Durable)) changed.Add(entry);
+        }
+
+        _saved.Clear();
+        Publish(changed);
+        foreach (var entry in confirmed) _changes.Saved(_table.Durable.Find(entry.Name) ?? entry);
     }
 
     private void SetDiskState(StorageProtocol.DiskState disk)
@@ -203,22 +229,27 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         {
             _table.UseUnwritten(entry);
             _directory.Unwritten = _directory.Unwritten.RemoveAll(older => older.Name == entry.Name).Add(entry);
-            Publish(entry);
+            Publish([entry]);
             _changes.UsedUnwritten(entry);
         }
     }
 
-    private void Publish(MetadataEntry entry)
+    private void Publish(List<MetadataEntry> entries)
     {
+        if (entries.Count == 0) return;
         var before = _directory.View;
-        if (_directory.Publish(_table.Durable, entry, _parts.Start.HasName)) _parts.Subscribers.ShowView(before);
-        if (_usesBridge) _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [entry]));
+        if (_directory.Publish(_table.Durable, entries, _parts.Start.HasName)) _parts.Subscribers.ShowView(before);
+        if (_usesBridge) _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [.. entries]));
 
+        foreach (var entry in entries) Announce(entry);
+        _parts.Timers.ExchangeDigestsSoon();
+        foreach (var entry in entries) _start.Saved(entry);
+    }
+
+    private void Announce(MetadataEntry entry)
+    {
         if (entry.Author == _parts.Node.Name) _parts.Sender.Disseminate(new MetadataMessage.Entries([entry]));
         else if (_peers.Reachable.Contains(entry.Author)) _parts.Sender.Send(entry.Author, new MetadataMessage.Has([entry.Version]));
-
-        _parts.Timers.ExchangeDigestsSoon();
-        _start.Saved(entry);
     }
 
     private void SetReachable(NodeName peer, bool isReachable)
@@ -261,5 +292,10 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         }
 
         _parts.Subscribers.Remove(actor);
+    }
+
+    private sealed record PublishSaved : INoSerializationVerificationNeeded
+    {
+        public static readonly PublishSaved Instance = new();
     }
 }

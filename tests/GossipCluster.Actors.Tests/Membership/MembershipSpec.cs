@@ -45,6 +45,20 @@ public sealed class MembershipSpec
         await EventuallyAsync("one cluster", () => all.All(node => node.Directory.Table.Equals(n1.Directory.Table)));
     }
 
+    [Fact(DisplayName = "The links are told of a member that misses the heartbeats of Akka.Cluster, until it is downed")]
+    public async Task A_member_is_silent()
+    {
+        await using var n1 = TestNode.Start("n1", [0]);
+        var n2 = TestNode.Start("n2", [n1.Port]);
+        await EventuallyAsync("Akka.Cluster", () => n1.Up.Split(' ').Length == 2 && n2.Ring == "n1 n2");
+
+        await n2.CrashAsync();
+        await EventuallyAsync("asked", () => n1.Asked.GetValueOrDefault(n2.Port));
+
+        await using var moved = n2.Restart(port: 0, [n1.Port]);
+        await EventuallyAsync("no longer asked", () => !n1.Asked[n2.Port]);
+    }
+
     [Fact(DisplayName = "A node that restarts at another address keeps its place in the ring, and its former member is downed")]
     public async Task A_node_moves()
     {

@@ -72,7 +72,7 @@ internal sealed class TestNode : IAsyncDisposable
         System.EventStream.Subscribe(collector, typeof(SplitFound));
         System.EventStream.Subscribe(collector, typeof(RestartWanted));
         var storage = System.ActorOf(Props.Create(() => new MemoryStorageActor(disk)), "storage");
-        var links = System.ActorOf(Props.Create(() => new TestLinksActor(Name, Directory)), "links");
+        var links = System.ActorOf(Props.Create(() => new TestLinksActor(Name, Directory, Asked)), "links");
         var replicator = hasDistributedData ? DistributedData.Get(System).Replicator : null;
         var start = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         var mediator = route == DisseminationRoute.PubSub ? DistributedPubSub.Get(System).Mediator : ActorRefs.Nobody;
@@ -83,7 +83,8 @@ internal sealed class TestNode : IAsyncDisposable
         Metadata = System.ActorOf(
             MetadataActor.CreateProps(node with { Start = start }, MetadataOptions, storage, links, disk.Facts, Directory, replicator, TimeProvider.System, disseminator), "metadata");
         Metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
-        System.ActorOf(MembershipActor.CreateProps(node, membership, Metadata, MembershipHistory.None, TimeProvider.System), "membership");
+        System.ActorOf(
+            MembershipActor.CreateProps(node, membership, Metadata, links, MembershipHistory.None, TimeProvider.System), "membership");
     }
 
     public NodeName Name { get; }
@@ -99,6 +100,9 @@ internal sealed class TestNode : IAsyncDisposable
     public ConcurrentQueue<SplitFound> Sides { get; } = [];
 
     public ConcurrentQueue<RestartWanted> Wanted { get; } = [];
+
+    /// <summary>For each port: whether the links are to reset its connections unless it answers.</summary>
+    public ConcurrentDictionary<int, bool> Asked { get; } = [];
 
     /// <summary>The members of the ring, as this node knows it.</summary>
     public string Ring => string.Join(' ', Directory.View.Ring.Members.Select(member => member.Name));
@@ -141,8 +145,10 @@ internal sealed class TestLinksActor : ReceiveActor, IWithTimers
     private readonly ClusterDirectory _directory;
     private readonly Dictionary<MessageKind, IActorRef> _subscribers = [];
 
-    public TestLinksActor(NodeName self, ClusterDirectory directory)
+    public TestLinksActor(NodeName self, ClusterDirectory directory, ConcurrentDictionary<int, bool> asked)
     {
+        Receive<LinkProtocol.Asked>(message => asked[message.Address.Port!.Value] = true);
+        Receive<LinkProtocol.Answered>(message => asked[message.Address.Port!.Value] = false);
         (_self, _directory) = (self, directory);
         Receive<LinkProtocol.Subscribe>(subscribe => _subscribers[subscribe.Kind] = subscribe.Subscriber);
         Receive<LinkProtocol.Send>(send => Send(send.To, [(byte)send.Kind, .. send.Body.Span]));

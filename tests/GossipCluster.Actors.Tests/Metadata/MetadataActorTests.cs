@@ -55,6 +55,23 @@ public sealed class MetadataActorTests : TestKit
     }
 
     [Fact]
+    public async Task Entries_that_are_saved_together_give_one_view()
+    {
+        var metadata = (IInternalActorRef)await StartInRingAsync();
+        var table = RingOf(N2, N3);
+        metadata.Tell(new MetadataProtocol.Learned([table.Find(MetadataName.Ring(N2))!, table.Find(MetadataName.Ring(N3))!]));
+        var subscriber = CreateTestProbe();
+        metadata.Tell(new MembershipProtocol.Subscribe(subscriber));
+        await subscriber.ExpectMsgAsync<ViewChanged>();
+
+        metadata.Suspend();
+        await SaveAllAsync(2);
+        metadata.Resume();
+
+        Assert.Equal(3, (await subscriber.ExpectMsgAsync<ViewChanged>()).View.Ring.Members.Length);
+    }
+
+    [Fact]
     public async Task A_change_is_sent_only_when_it_is_on_disk()
     {
         var metadata = await StartInRingAsync();

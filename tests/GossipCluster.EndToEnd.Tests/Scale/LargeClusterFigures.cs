@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Http.Json;
+using System.Text.Json;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Scale;
@@ -139,6 +141,7 @@ public sealed class LargeClusterFigures : ClusterTest
             if (node.IsRunning) await node.StopAsync();
             await node.RestartAsync();
             await node.WaitReadyAsync(Patience, Cancel);
+            Say($"{node.Name} has restarted: {writers.Acknowledged} writes acknowledged, {writers.Failed} failed");
         }
 
         await writers.StopAsync();
@@ -146,10 +149,21 @@ public sealed class LargeClusterFigures : ClusterTest
         Assert.Empty(await writers.FindLostAsync(cluster[^1], Cancel));
         Say($"all restarted: {writers.Acknowledged} writes acknowledged, none lost, {writers.Failed} failed");
 
+        await Eventually.TrueAsync(AkkaProblemAsync, Patience, Cancel);
+        Say($"  all are up in Akka.Cluster");
+
         List<int> lengths = [];
         foreach (var key in Enumerable.Range(0, 100))
             lengths.Add((await cluster[0].Client.Sets.ReadAsync("steady", $"k{key}", cancel: Cancel)).Context?.ToString()?.Length ?? 0);
         Say($"  contexts have {lengths.Average():0} characters, the longest {lengths.Max()}");
+
+        async Task<string?> AkkaProblemAsync(CancellationToken cancel)
+        {
+            using var http = new HttpClient();
+            var answer = await http.GetFromJsonAsync<JsonElement>(new Uri(cluster[0].Url, "/cluster/members"), cancel);
+            var states = answer.GetProperty("members").EnumerateArray().Select(member => member.GetProperty("akka").GetRawText());
+            return states.FirstOrDefault(state => state != """{"status":"up","reachable":true}""");
+        }
     }
 
     private void Say(FormattableString line) => TestContext.Current.TestOutputHelper!.WriteLine(

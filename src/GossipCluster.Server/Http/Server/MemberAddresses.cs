@@ -16,6 +16,9 @@ internal sealed class MemberAddresses(IStore store, string? directory, TimeProvi
 
     private ImmutableArray<Uri> _all = directory is null ? [] : Read(directory);
 
+    // What the addresses were made from. Parsing them each second would be costly in a large ring.
+    private (string? Http, string? Remote)[]? _known;
+
     /// <summary>The addresses of all members except this node.</summary>
     public ImmutableArray<Uri> All => _all;
 
@@ -24,7 +27,10 @@ internal sealed class MemberAddresses(IStore store, string? directory, TimeProvi
     {
         var status = store.Status;
         if (!status.RingKnown && !status.HasLeft) return;
-        ImmutableArray<Uri> now = [.. status.Members.Where(member => member.Name != status.Name).Select(member => MemberUrl.Of(member.Http, member.Remote)).OfType<Uri>()];
+        var others = status.Members.Where(member => member.Name != status.Name).Select(member => (member.Http, member.Remote)).ToArray();
+        if (_known?.SequenceEqual(others) == true) return;
+        _known = others;
+        ImmutableArray<Uri> now = [.. others.Select(member => MemberUrl.Of(member.Http, member.Remote)).OfType<Uri>()];
         if (now.SequenceEqual(_all)) return;
         _all = now;
         if (directory is not null) Write(directory, now);
