@@ -71,10 +71,14 @@ public sealed class ClusterNode : IAsyncDisposable
     public Task KillAsync() => Process.KillAsync();
 
     /// <summary>Sends SIGTERM and waits for the exit. Fails if the node must be killed.</summary>
-    public async Task StopAsync()
+    public Task StopAsync() => StopAsync(StopPatience);
+
+    /// <inheritdoc cref="StopAsync()"/>
+    public async Task StopAsync(TimeSpan patience)
     {
         Platform.RequireUnix("signals");
-        if (!await Process.StopAsync(StopPatience)) throw new InvalidOperationException($"{Name} did not stop within {StopPatience.TotalSeconds} s of SIGTERM and was killed.");
+        if (await Process.StopAsync(patience)) return;
+        throw new InvalidOperationException($"{Name} did not stop within {patience.TotalSeconds} s of SIGTERM and was killed.");
     }
 
     /// <summary>SIGSTOP: the node looks like a machine that hangs. Connections stay open, but nothing answers.</summary>

@@ -136,6 +136,16 @@ public static class Platform
         Assert.Equal(0, SetLimit(processId, openFiles, [(nuint)count, (nuint)count], IntPtr.Zero));
     }
 
+    /// <summary>Gives each thread of a running process a third of the CPU share of a normal thread.</summary>
+    public static void LowerPriority(int processId)
+    {
+        RequireLinux("the threads of another process");
+        var threads = new DirectoryInfo($"/proc/{processId}/task").EnumerateDirectories().Select(thread => thread.Name);
+        using var renice = Start(new ProcessStartInfo("renice", ["-n", "5", "-p", .. threads]) { RedirectStandardOutput = true });
+        renice.StandardOutput.ReadToEnd();
+        renice.WaitForExit();
+    }
+
     /// <summary>The command line of a process. Empty if this machine has no such process.</summary>
     public static string CommandLineOf(int processId)
     {

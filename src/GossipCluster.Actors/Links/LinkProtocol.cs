@@ -77,6 +77,13 @@ public static class LinkProtocol
     /// <summary>To the links: send many messages in the form of <see cref="MessageRun"/>. The links then own the bytes. No reply.</summary>
     public sealed record SendRun(NodeName To, Lane Lane, PooledBytes Run) : INoSerializationVerificationNeeded;
 
+    /// <summary>To the links: a shard waits for answers, so links on demand must notice a peer that hangs. No reply.</summary>
+    public sealed record RequestsAreOpen : INoSerializationVerificationNeeded
+    {
+        /// <summary>The only instance.</summary>
+        public static readonly RequestsAreOpen Instance = new();
+    }
+
     /// <summary>To the links: give this to each peer when its link next opens, unless that link is permanent. No reply.</summary>
     /// <param name="Kind">Selects the receiver, and the earlier notice that this one replaces.</param>
     /// <param name="Body">A few bytes. Must not change after sending.</param>

@@ -8,6 +8,7 @@ using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Upkeep;
@@ -47,6 +48,9 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private long _heldBytes;
     private long _evictedWhenWarned;
     private TimeSpan _nextWarningAt;
+
+    // When to tell the links again that requests are open. Permanent links need not know.
+    private TimeSpan _requestsDueAt = TimeSpan.MaxValue;
     private int _notDurableSeen;
     private ShardProtocol.ReportTo? _reportTo;
     private IActorRef? _drainer;
@@ -157,7 +161,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         On<FeedCommand>(command => command.Run(_shard.Parts.Subscriptions));
         On<StorageProtocol.NotDurable>(NotDurable);
         On<StorageProtocol.DiskState>(disk => _shard.SeeDisk(disk.TakesWrites, disk.Sentence));
-        On<ViewChanged>(changed => _shard.See(changed.View));
+        On<ViewChanged>(changed => See(changed.View));
         On<LinkProtocol.ReachabilityChanged>(changed => _shard.SeeReachability(changed.Node, changed.IsReachable));
         On<ShardProtocol.Assume>(assume => _shard.Parts.Replicas.Assume(_ownIdentity ?? assume.Identity));
         On<ShardProtocol.Drain>(drain =>
@@ -269,13 +273,27 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     {
         if (_shard.HasOpenTurn || !_outbox.IsEmpty) EndTurnSoon();
         if (_shard.HasSlices && _scheduled.Add(Due.Slice)) Self.Tell(Due.Slice);
-        if (_shard.IsBusy && _scheduled.Add(Due.Tick)) EventLoop.Remind(Context, Due.Tick, TickInterval);
+        if (_shard.IsBusy && _scheduled.Add(Due.Tick)) TickSoon();
         if (_shard.HasFeeds && _scheduled.Add(Due.Feeds)) Timers.StartSingleTimer(Due.Feeds, Due.Feeds, FeedInterval);
         if (_drainer is null || _shard.Parts.Draining.IsBusy || _shard.HasRequests || _shard.HasPending) return;
         if (_scheduled.Contains(Due.EndOfTurn)) return;
         var (lacking, kept) = _shard.Parts.Draining.CountLacking();
         _drainer.Tell(new ShardProtocol.Drained(_index, lacking, kept));
         _drainer = null;
+    }
+
+    private void TickSoon()
+    {
+        EventLoop.Remind(Context, Due.Tick, TickInterval);
+        if (_shard.Now < _requestsDueAt) return;
+        _requestsDueAt = _shard.Now + FailureDetector.RequestsInterval;
+        _links.Tell(LinkProtocol.RequestsAreOpen.Instance);
+    }
+
+    private void See(ClusterView view)
+    {
+        _requestsDueAt = view.IsLarge ? TimeSpan.Zero : TimeSpan.MaxValue;
+        _shard.See(view);
     }
 
     private void Save(ReplicaAddress replica, long set, SnapshotPart? part)

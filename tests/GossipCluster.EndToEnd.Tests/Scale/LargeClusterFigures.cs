@@ -55,7 +55,14 @@ public sealed class LargeClusterFigures : ClusterTest
     private static async Task JoinAsync(ProcessCluster cluster, int count)
     {
         var added = Enumerable.Range(0, count).Select(_ => cluster.Add(Seeds)).ToList();
-        foreach (var node in added) await node.WaitReadyAsync(Patience, Cancel);
+        foreach (var node in added) await WaitReadyAsync(node);
+    }
+
+    /// <summary>A start takes 6 s of CPU time. With the same priority as 50 running nodes, it would need more than a minute.</summary>
+    private static async Task WaitReadyAsync(ClusterNode node)
+    {
+        await node.WaitReadyAsync(Patience, Cancel);
+        Platform.LowerPriority(node.ProcessId);
     }
 
     private static Task SettleAsync(ProcessCluster cluster) => Operator.WaitSettledAsync(cluster, cluster.Count, Patience, Cancel);
@@ -138,9 +145,9 @@ public sealed class LargeClusterFigures : ClusterTest
         foreach (var node in killed.Union(cluster).ToList())
         {
             writers.Use(cluster.Where(other => other.IsRunning && other != node));
-            if (node.IsRunning) await node.StopAsync();
+            if (node.IsRunning) await node.StopAsync(Patience);
             await node.RestartAsync();
-            await node.WaitReadyAsync(Patience, Cancel);
+            await WaitReadyAsync(node);
             Say($"{node.Name} has restarted: {writers.Acknowledged} writes acknowledged, {writers.Failed} failed");
         }
 

@@ -121,6 +121,37 @@ public sealed class DetectionTests
         Assert.InRange((cluster.Now - start).TotalSeconds, 0, 2.3);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_node_that_hangs_while_it_owes_an_answer_is_unreachable_after_two_seconds(bool reportsRequests)
+    {
+        var cluster = new LargeCluster(new LargePlan(Few, Partitions: 8) { ReportsRequests = reportsRequests });
+        var key = LargeClients.KeyOf(1);
+        var primaries = cluster.PrimariesOf(key);
+        var client = cluster.Nodes.Except(primaries).First();
+        foreach (var voter in primaries[1..]) voter.IsAway = true;
+        cluster.BeginIncrement(client, key, Deciding.Always, _ => { });
+        cluster.Wait(1.2);
+
+        primaries[0].IsAway = true;
+        cluster.Wait(2.3);
+
+        Assert.Equal(reportsRequests, !client.Links.Reachable.Contains(primaries[0].Name));
+    }
+
+    [Fact]
+    public void The_links_of_a_rare_write_close_soon_after_its_answer()
+    {
+        var cluster = Create(Few, DetectorRules.Standard);
+        var key = LargeClients.KeyOf(1);
+        var primaries = cluster.PrimariesOf(key);
+
+        cluster.Increment(primaries[0], key);
+
+        Assert.InRange(cluster.WaitUntil(() => !primaries[0].Links.IsOpenTo(primaries[1].Name), "closed").TotalSeconds, .1, 1.5);
+    }
+
     [Fact]
     public void The_frames_of_an_idle_node_do_not_grow_with_the_cluster()
     {

@@ -50,6 +50,10 @@ internal sealed class LargeLinks : IDetectorEffects
         FlushSoon(link);
     }
 
+    public bool IsOpenTo(NodeName peer) => _detector.LinkTo(peer, Now).Phase != LinkPhase.Closed;
+
+    public void NoteRequests() => _detector.NoteRequests(Now);
+
     public void Receive(NodeName from, in LinkHead head, List<Action<LargeNode>>? messages)
     {
         var link = _detector.LinkTo(from, Now);

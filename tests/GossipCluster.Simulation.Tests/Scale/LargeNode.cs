@@ -122,6 +122,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
         shard.EndTurn();
         if (_isTicking[index] || !(shard.IsBusy || shard.HasSlices)) return;
 
+        if (shard.IsBusy && _cluster.Plan.ReportsRequests) Links.NoteRequests();
         _isTicking[index] = true;
         _cluster.After(shard.HasSlices ? TimeSpan.Zero : TickInterval, () => Tick(index));
     }

@@ -19,5 +19,8 @@ internal sealed record LargePlan(int Nodes, int Partitions)
     /// <summary>The processor time that a message of another node takes in a shard. Later messages wait.</summary>
     public TimeSpan MessageCost { get; init; }
 
+    /// <summary>False for a mutant whose shards do not tell the links that they wait for answers.</summary>
+    public bool ReportsRequests { get; init; } = true;
+
     public DetectorRules Detector { get; init; } = DetectorRules.Standard;
 }

@@ -14,6 +14,9 @@ namespace GossipCluster.Core.Cluster.Detection;
 /// </remarks>
 internal sealed class FailureDetector
 {
+    /// <summary>The longest time between two calls of <see cref="NoteRequests"/> while requests are open.</summary>
+    public static readonly TimeSpan RequestsInterval = TimeSpan.FromMilliseconds(200);
+
     // So many links must fail at once, and this many times more than answer, before a node assumes that it is cut off.
     private const int CutOffLinksMin = 4;
     private const int CutOffRatio = 3;
@@ -38,6 +41,7 @@ internal sealed class FailureDetector
     private int _ownPlace;
     private long _epoch;
     private long _ticks;
+    private TimeSpan? _requestsAt;
     private TimeSpan? _tickedAt;
     private TimeSpan? _stalledAt;
     private TimeSpan? _sweptAt;
@@ -108,6 +112,9 @@ internal sealed class FailureDetector
         link.Use(now);
         return true;
     }
+
+    /// <summary>This node waits for answers. Only then do links send heartbeats after their messages.</summary>
+    public void NoteRequests(TimeSpan now) => _requestsAt = now;
 
     /// <summary>Takes the head of a frame; <see cref="Judge"/> must follow. False if the frame is outdated.</summary>
     public bool Receive(Link link, in LinkHead head, TimeSpan now)
@@ -213,8 +220,10 @@ internal sealed class FailureDetector
     {
         // Messages to helpers open more links.
         _ticking.AddRange(_connected);
+        var hasRequests = now - _requestsAt <= (2 * RequestsInterval) + _health.Grace;
         foreach (var link in _ticking)
         {
+            if (!hasRequests) link.Release();
             Judge(link, now);
             if (link.IsPermanent) continue;
 

@@ -105,6 +105,9 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
         Probe(now);
     }
 
+    /// <summary>Nothing waits for an answer to the messages so far. The link closes once they are acknowledged.</summary>
+    public void Release() => _busyUntil = TimeSpan.Zero;
+
     /// <summary>Makes the next heartbeat due at once.</summary>
     public void Greet() => _sentAt = TimeSpan.MinValue;
 

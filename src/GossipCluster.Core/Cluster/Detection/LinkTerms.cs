@@ -15,7 +15,10 @@ internal sealed record LinkTerms(TimeSpan HeartbeatInterval, TimeSpan SilenceMax
     /// <summary>A peer that is silent for this long is asked again, and other members are asked about it.</summary>
     public TimeSpan SlowAfter { get; } = SilenceMax > 4 * HeartbeatInterval ? SilenceMax / 2 : 2 * HeartbeatInterval;
 
-    /// <summary>Heartbeats go on for this long after a message. With <see cref="SilenceMax"/>, that covers a client's timeout.</summary>
+    /// <summary>
+    /// While requests are open, heartbeats go on for this long after a message. With <see cref="SilenceMax"/>, that covers a client's
+    /// timeout.
+    /// </summary>
     public TimeSpan IdleAfter { get; } = 1.5 * SilenceMax;
 
     /// <summary>The connection outlives its closed link for this long, so that the next message need not wait for a new one.</summary>

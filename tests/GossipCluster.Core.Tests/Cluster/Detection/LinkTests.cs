@@ -42,6 +42,17 @@ public sealed class LinkTests
         Assert.Empty(Run(seconds: 60));
     }
 
+    [Fact]
+    public void A_released_link_closes_with_its_next_heartbeat()
+    {
+        _a.Use(_now);
+        Talk();
+
+        _a.Release();
+
+        Assert.Equal([LinkSignal.Idle, LinkSignal.Closed], Run(seconds: 60));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(2.75)]
