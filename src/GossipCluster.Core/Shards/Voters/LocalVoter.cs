@@ -28,7 +28,7 @@ internal enum VoterStanding
 }
 
 /// <summary>One replica as a voter: says whether it may vote, answers other nodes, and drives its recovery and successions.</summary>
-internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census census, SuccessionWindow window)
+internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census census)
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(100);
 
@@ -61,12 +61,31 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     private Handovers Handovers => field ??= new Handovers(replica, _plainWrites);
 
-    /// <summary>A request wants a vote.</summary>
     public VoterStanding StandingIn(string subject)
     {
-        var standing = FindStanding(subject);
-        if (standing != VoterStanding.Votes) ScheduleOf(replica.State.GroupOf(subject).Subject).Hurry();
-        return standing;
+        var group = replica.State.GroupOf(subject);
+        var hasPlace = replica.HasPlaceIn(group.List);
+        var isSealed = replica.Rules.IsSealed(group);
+        var isPrimary = replica.WishOf(subject).Contains(_shard.Self);
+        if (!isPrimary && !hasPlace) return VoterStanding.Out;
+        if (!isPrimary) return isSealed ? VoterStanding.Changing : StandingInOldList(mayLead: false);
+
+        if (replica.IsSettled(subject))
+        {
+            if (hasPlace) return StandingInList(group.List);
+        }
+        else if (!isSealed && OldListServes(subject))
+        {
+            if (hasPlace) return StandingInOldList(mayLead: true);
+            if (!group.List.Names.Contains(_shard.Self)) return StandingOfLearner(subject);
+
+            // The list names this node without its disk, so it can neither vote nor learn before the next list.
+            if (!HasMajorityWithoutSelf(replica.WishOf(subject))) _plainWrites.HastenCopy();
+        }
+
+        // At first, this node may not know the present list, or not reach its voters yet.
+        var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
+        return isEarly || ScheduleOf(group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
     }
 
     public void RingChanged()
@@ -166,33 +185,6 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         else _plainWrites.HastenCopy();
     }
 
-    private VoterStanding FindStanding(string subject)
-    {
-        var group = replica.State.GroupOf(subject);
-        var hasPlace = replica.HasPlaceIn(group.List);
-        var isSealed = replica.Rules.IsSealed(group);
-        var isPrimary = replica.WishOf(subject).Contains(_shard.Self);
-        if (!isPrimary && !hasPlace) return VoterStanding.Out;
-        if (!isPrimary) return isSealed ? VoterStanding.Changing : StandingInOldList(mayLead: false);
-
-        if (replica.IsSettled(subject))
-        {
-            if (hasPlace) return StandingInList(group.List);
-        }
-        else if (!isSealed && OldListServes(subject))
-        {
-            if (hasPlace) return StandingInOldList(mayLead: true);
-            if (!group.List.Names.Contains(_shard.Self)) return StandingOfLearner(subject);
-
-            // The list names this node without its disk, so it can neither vote nor learn before the next list.
-            if (!HasMajorityWithoutSelf(replica.WishOf(subject))) _plainWrites.HastenCopy();
-        }
-
-        // At first, this node may not know the present list, or not reach its voters yet.
-        var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
-        return isEarly || ScheduleOf(group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
-    }
-
     private VoterStanding StandingInList(VoterList list)
     {
         if (!_recovery.TryComplete()) return VoterStanding.CatchingUp;
@@ -248,7 +240,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (!_schedules.TryGetValue(subject, out var schedule))
         {
-            schedule = new SuccessionSchedule(replica, founding, census, window, subject);
+            schedule = new SuccessionSchedule(replica, founding, census, subject);
             _schedules.Add(subject, schedule);
         }
 

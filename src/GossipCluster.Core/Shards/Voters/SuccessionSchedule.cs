@@ -9,7 +9,7 @@ using GossipCluster.Core.Shards.Regions;
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Decides whether a group needs a successor, and when this node proposes one. The new voters take turns.</summary>
-internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding, Census census, SuccessionWindow window, string subject)
+internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding, Census census, string subject)
 {
     // The head start of each node over the next one. It grows with each attempt, so that slow nodes stop ending each other's terms.
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
@@ -23,9 +23,6 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
 
     // The promise when the ring last changed. Its proposer has ended that attempt.
     private Term? _ended;
-
-    // The list whose successor a client waits for.
-    private VoterList? _awaited;
 
     public bool IsBusy => _quietSince is not null;
 
@@ -43,12 +40,6 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
 
     private bool HasMajority => replica.HasMajority(subject);
 
-    /// <summary>True if the succession waits for room in the window. Once the voters have stopped, it must not.</summary>
-    private bool CanWait => !Group.IsSealed && _awaited != Group.List;
-
-    /// <summary>A client waits for the next list.</summary>
-    public void Hurry() => _awaited = Group.List;
-
     public void RingChanged()
     {
         _ended = Group.Promise;
@@ -60,7 +51,6 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
     {
         _attempt = null;
         _quietSince = null;
-        window.Leave(this);
     }
 
     /// <summary>Another node has sent a request in a round.</summary>
@@ -81,7 +71,6 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
         }
 
         if (_attempt is not null) StartOver();
-        if (IsBusy && CanWait && window.IsFull) return;
         if (!MayPropose())
         {
             _quietSince = null;
@@ -89,10 +78,8 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
         }
 
         _quietSince ??= _shard.Now;
-        if (CanWait && _quietSince < window.FullAt) _quietSince = window.FullAt;
-        if ((CanWait && window.IsFull) || _shard.Now < _quietSince + Delay()) return;
+        if (_shard.Now < _quietSince + Delay()) return;
 
-        window.Enter(this);
         _attempt = new Succession(replica, founding, subject, HasMajority ? null : AllNodes());
     }
 

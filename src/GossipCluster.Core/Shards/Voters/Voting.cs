@@ -12,7 +12,6 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 {
     private readonly Dictionary<HostedReplica, LocalVoter> _voters = [];
     private readonly HashSet<LocalVoter> _busy = [];
-    private readonly SuccessionWindow _window = new(shard);
     private readonly Backlogs _backlogs = new(shard);
 
     public override bool IsBusy => _busy.Count > 0;
@@ -102,7 +101,6 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     public override void Tick()
     {
-        _window.Tick();
         foreach (var voter in _busy.ToArray()) Continue(voter);
     }
 
@@ -185,7 +183,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (!_voters.TryGetValue(hosted, out var voter))
         {
             var replica = new VoterReplica(shard, hosted, rules, _backlogs);
-            voter = new LocalVoter(replica, new Founding(replica, n => Find(hosted, n)?.Replica), census, _window);
+            voter = new LocalVoter(replica, new Founding(replica, n => Find(hosted, n)?.Replica), census);
             _voters.Add(hosted, voter);
         }
 
