@@ -5,52 +5,83 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.DistributedData;
 using GossipCluster.Actors.Configuration;
+using GossipCluster.MultiNode.TestKit;
 using static System.FormattableString;
 
 namespace GossipCluster.Benchmarks;
 
-/// <summary>Grows an Akka.Cluster without a store, as ActorSystems in one process, until new members no longer come up.</summary>
+/// <summary>Grows an Akka.Cluster without a store until new members no longer come up.</summary>
+/// <remarks>Each step is a process with many ActorSystems. One process for all would run out of sockets first.</remarks>
 internal static class AkkaLimit
 {
-    private const int Step = 25;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private const int Step = 50;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Measured = TimeSpan.FromSeconds(10);
 
     public static async Task RunAsync(string profile, int membersMax, TextWriter output)
     {
-        // With Akka's own numbers of threads, a few hundred systems would need thousands.
-        var config = ConfigurationFactory.ParseString("""
-            akka { loglevel = OFF, stdout-loglevel = OFF }
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-            akka.remote.dot-netty.tcp.server-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
-            akka.remote.dot-netty.tcp.client-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
-            """).WithFallback(GossipHocon.Defaults(profile));
-        List<Cluster> members = [];
-        while (members.Count < membersMax)
+        var seed = Start(ConfigOf(profile), seed: null);
+        List<Process> groups = [];
+        try
         {
-            var watch = Stopwatch.StartNew();
-            for (var added = 0; added < Step; added++) members.Add(Start(config, members.FirstOrDefault()));
-            while (!members.TrueForAll(member => UpCount(member) == members.Count) && watch.Elapsed < Patience) await Task.Delay(500);
-            if (watch.Elapsed >= Patience)
+            for (var members = Step; members <= membersMax; members += Step)
             {
-                await output.WriteLineAsync(Invariant($"{members.Count} members: not all are up after {Patience.TotalSeconds} s"));
-                return;
+                string[] arguments = ["akka-members", profile, seed.SelfAddress.ToString()];
+                groups.Add(Platform.Start(new ProcessStartInfo(Environment.ProcessPath!, arguments) { RedirectStandardInput = true }));
+                var joined = await WaitUntilUpAsync(seed, members + 1);
+                var percent = await PercentOfCoreAsync(groups) / members;
+                var state = joined < Patience ? Invariant($"up after {joined.TotalSeconds:0} s") : $"{UpCount(seed) - 1} up in time";
+                await output.WriteLineAsync(Invariant($"{members} members: {state}, {percent:0.00} % of a core each"));
+                if (joined >= Patience) return;
             }
-
-            var joined = watch.Elapsed;
-            var before = Environment.CpuUsage.TotalTime;
-            await Task.Delay(Measured);
-            var percent = 100 * (Environment.CpuUsage.TotalTime - before) / Measured / members.Count;
-            var line = Invariant($"{members.Count} members: up after {joined.TotalSeconds:0} s, {percent:0.00} % of a core each");
-            await output.WriteLineAsync(line);
+        }
+        finally
+        {
+            groups.ForEach(Platform.End);
         }
     }
 
-    private static Cluster Start(Config config, Cluster? seed)
+    /// <summary>Runs the members of one step until the standard input ends.</summary>
+    public static async Task RunMembersAsync(string profile, string seed)
+    {
+        var config = ConfigOf(profile);
+        for (var added = 0; added < Step; added++) Start(config, Address.Parse(seed));
+        await Console.In.ReadToEndAsync();
+    }
+
+    // With Akka's own numbers of threads, a few hundred systems would need thousands.
+    private static Config ConfigOf(string profile) => ConfigurationFactory.ParseString("""
+        akka { loglevel = OFF, stdout-loglevel = OFF }
+        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+        akka.remote.dot-netty.tcp.server-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
+        akka.remote.dot-netty.tcp.client-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
+        """).WithFallback(GossipHocon.Defaults(profile));
+
+    private static async Task<TimeSpan> WaitUntilUpAsync(Cluster seed, int members)
+    {
+        var watch = Stopwatch.StartNew();
+        while (UpCount(seed) < members && watch.Elapsed < Patience) await Task.Delay(500);
+        return watch.Elapsed;
+    }
+
+    private static async Task<double> PercentOfCoreAsync(List<Process> groups)
+    {
+        var before = CpuSeconds();
+        await Task.Delay(Measured);
+        return 100 * (CpuSeconds() - before) / Measured.TotalSeconds;
+
+        double CpuSeconds()
+        {
+            groups.ForEach(group => group.Refresh());
+            return groups.Sum(group => group.TotalProcessorTime.TotalSeconds);
+        }
+    }
+
+    private static Cluster Start(Config config, Address? seed)
     {
         var system = ActorSystem.Create("limit", config);
         var cluster = Cluster.Get(system);
-        cluster.Join((seed ?? cluster).SelfAddress);
+        cluster.Join(seed ?? cluster.SelfAddress);
         _ = DistributedData.Get(system).Replicator;
         _ = DistributedPubSub.Get(system).Mediator;
         return cluster;

@@ -28,6 +28,12 @@ if (args is ["redis-load", var port, var pipeline])
     return;
 }
 
+if (args is ["akka-members", var profileOfMembers, var seed])
+{
+    await AkkaLimit.RunMembersAsync(profileOfMembers, seed);
+    return;
+}
+
 if (args is ["akka-limit", var profile, var members])
 {
     await AkkaLimit.RunAsync(profile, int.Parse(members, CultureInfo.InvariantCulture), Console.Out);

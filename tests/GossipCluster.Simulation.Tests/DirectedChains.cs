@@ -265,7 +265,7 @@ internal static partial class DirectedChains
         world.Unheard(() => world.Add(a, "p"));
         var token = world.Read(a);
         ClientOp? remove = null;
-        world.Unheard(() => remove = world.Remove(a, "p", token), by: c);
+        world.Unheard(() => remove = world.WithoutCatchUp(() => world.Remove(a, "p", token)), by: c);
         Assert.Equal(mutant != Mutant.None || logEntriesMax > 1, remove!.Write!.IsAcknowledged);
 
         world.LoseDisk(a);

@@ -194,7 +194,7 @@ public sealed class DirectedTests
         world.Unheard(() => world.Add(a, "q"));
 
         // b stores the write, but its acknowledgement does not count. a no longer knows what b has, and asks the fallback instead.
-        var second = world.Add(a, "r");
+        var second = world.WithoutCatchUp(() => world.Add(a, "r"));
 
         Assert.Equal("{r}", world.Value(b));
         Assert.Equal("{r}", world.Value(fallback));

@@ -279,6 +279,15 @@ internal sealed partial class Scenario
     /// <summary>Drops the messages that an action sends, to one node or to all.</summary>
     public void Unheard(Action what, SimNode? by = null) => Assert.NotEqual(0, Late(what, by).Count);
 
+    /// <summary>Runs a write, and drops the messages with which it would bring a lagging primary up to date.</summary>
+    public ClientOp WithoutCatchUp(Func<ClientOp> write)
+    {
+        var held = _world.Net.Hold(message => message.Content is PeerMessage.Repair or PeerMessage.Offer);
+        var op = write();
+        held.Close();
+        return op;
+    }
+
     /// <summary>The plan of a cluster without faults, in which all nodes are members.</summary>
     private static SimPlan PlanOf(int nodes, int n) => new(Seed: 1)
     {

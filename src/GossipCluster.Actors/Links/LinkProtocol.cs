@@ -78,11 +78,8 @@ public static class LinkProtocol
     public sealed record SendRun(NodeName To, Lane Lane, PooledBytes Run) : INoSerializationVerificationNeeded;
 
     /// <summary>To the links: a shard waits for answers, so links on demand must notice a peer that hangs. No reply.</summary>
-    public sealed record RequestsAreOpen : INoSerializationVerificationNeeded
-    {
-        /// <summary>The only instance.</summary>
-        public static readonly RequestsAreOpen Instance = new();
-    }
+    /// <param name="For">How long that holds without another such message.</param>
+    public sealed record RequestsAreOpen(TimeSpan For) : INoSerializationVerificationNeeded;
 
     /// <summary>To the links: give this to each peer when its link next opens, unless that link is permanent. No reply.</summary>
     /// <param name="Kind">Selects the receiver, and the earlier notice that this one replaces.</param>

@@ -56,7 +56,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Receive<LinkFrame>(ReceiveRemote);
         Receive<LinkProtocol.Send>(Send);
         Receive<Flush>(_ => SendFrames());
-        Receive<LinkProtocol.RequestsAreOpen>(_ => _links.NoteRequests());
+        Receive<LinkProtocol.RequestsAreOpen>(open => _links.NoteRequests(open.For));
         Receive<Beat>(_ => JudgeAll());
         Receive<ViewChanged>(changed => Locate(changed.View));
         Receive<LinkProtocol.SpreadBy>(ReceiveSpread);

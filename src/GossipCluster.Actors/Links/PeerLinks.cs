@@ -76,15 +76,15 @@ internal sealed class PeerLinks : IDetectorEffects
         return _detector.TryUse(link.Link, Now) && link.Enqueue(lane, run) ? link : null;
     }
 
-    /// <summary>Sends heartbeats on the link to a reachable peer for a moment.</summary>
+    /// <summary>Sends heartbeats on the link to a reachable peer for some seconds.</summary>
     public void KeepOpen(PeerLink link)
     {
-        NoteRequests();
+        NoteRequests(_options.SilenceMax);
         NeedsFlush |= _detector.TryUse(link.Link, Now);
     }
 
     /// <inheritdoc cref="FailureDetector.NoteRequests"/>
-    public void NoteRequests() => _detector.NoteRequests(Now);
+    public void NoteRequests(TimeSpan duration) => _detector.NoteRequests(until: Now + duration);
 
     /// <summary>Takes the addresses of the peers from a view, and which of their links open on demand.</summary>
     public void Locate(ClusterView view)

@@ -16,6 +16,7 @@ namespace GossipCluster.Actors.Membership;
 /// (a) A member whose node now runs in another ActorSystem stays unreachable forever and blocks convergence. This actor downs that member, and only on proof: the node's
 /// newer facts name another ActorSystem, and that one answers. Where a node came back on its old address while a third node is dead, Akka.Cluster lets it in only when
 /// the third one is back; only PubSub misses it.
+/// The member of an unreachable node that has left the ring is downed too.
 /// (b) All nodes restart while the first seed is down. Among the nodes that reach each other, the one whose name comes first joins itself, and the others join it.
 /// (c) The cluster is split. The nodes of one side restart their ActorSystem, one after the other, and join the other side. See <see cref="SplitHealing"/>.
 /// </remarks>
@@ -92,7 +93,11 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _cluster.Unsubscribe(Self);
+    protected override void PostStop()
+    {
+        _cluster.Unsubscribe(Self);
+        _silent.Report([]);
+    }
 
     private void ViewChanged(ClusterView view)
     {
@@ -215,11 +220,19 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
         {
             if (_clock.GetElapsedTime(since) < _options.DownAfter) continue;
             if (!_members.TryGetValue(address, out var member) || !IsIn(member)) continue;
-            if (NameOf(member) is not { } node || !IsDead(member, node)) continue;
+            if (NameOf(member) is not { } node || WhyDown(member, node, since) is not { } reason) continue;
 
-            _log.Info("{Node} runs in another ActorSystem now: downing its former member {Address}", node, address.Address);
+            _log.Info("{Node} {Reason}: downing its former member {Address}", node, reason, address.Address);
             _cluster.Down(address.Address);
         }
+    }
+
+    /// <summary>Nobody waits for a node that has left the ring. If it returns, it joins again with a new ActorSystem.</summary>
+    private string? WhyDown(Member member, NodeName node, long unreachableSince)
+    {
+        if (IsDead(member, node)) return "runs in another ActorSystem now";
+        var isGone = _view!.Departed.Contains(node) && !_reachableSince.ContainsKey(node);
+        return isGone && _clock.GetElapsedTime(unreachableSince) >= _options.SplitAfter ? "has left the ring and is unreachable" : null;
     }
 
     /// <summary>

@@ -8,7 +8,6 @@ using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Upkeep;
@@ -28,6 +27,9 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     // For leases and heartbeats of feeds. Runs only while there are feeds.
     private static readonly TimeSpan FeedInterval = TimeSpan.FromMilliseconds(500);
+
+    // How often a busy shard tells the links that it waits for answers.
+    private static readonly TimeSpan RequestsInterval = TimeSpan.FromMilliseconds(200);
 
     // A full cache evicts all the time.
     private static readonly TimeSpan EvictionWarningInterval = TimeSpan.FromHours(1);
@@ -274,7 +276,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         if (_shard.HasOpenTurn || !_outbox.IsEmpty) EndTurnSoon();
         if (_shard.HasSlices && _scheduled.Add(Due.Slice)) Self.Tell(Due.Slice);
         if (_shard.IsBusy && _scheduled.Add(Due.Tick)) TickSoon();
-        if (_shard.HasFeeds && _scheduled.Add(Due.Feeds)) Timers.StartSingleTimer(Due.Feeds, Due.Feeds, FeedInterval);
+        if (_shard.HasFeeds && _scheduled.Add(Due.Feeds)) TickFeedsSoon();
         if (_drainer is null || _shard.Parts.Draining.IsBusy || _shard.HasRequests || _shard.HasPending) return;
         if (_scheduled.Contains(Due.EndOfTurn)) return;
         var (lacking, kept) = _shard.Parts.Draining.CountLacking();
@@ -286,8 +288,15 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     {
         EventLoop.Remind(Context, Due.Tick, TickInterval);
         if (_shard.Now < _requestsDueAt) return;
-        _requestsDueAt = _shard.Now + FailureDetector.RequestsInterval;
-        _links.Tell(LinkProtocol.RequestsAreOpen.Instance);
+        _requestsDueAt = _shard.Now + RequestsInterval;
+        _links.Tell(new LinkProtocol.RequestsAreOpen(2 * RequestsInterval));
+    }
+
+    /// <summary>A watcher waits for its sources all the time.</summary>
+    private void TickFeedsSoon()
+    {
+        Timers.StartSingleTimer(Due.Feeds, Due.Feeds, FeedInterval);
+        if (_requestsDueAt != TimeSpan.MaxValue) _links.Tell(new LinkProtocol.RequestsAreOpen(2 * FeedInterval));
     }
 
     private void See(ClusterView view)

@@ -1,3 +1,4 @@
+using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Dissemination;
 using GossipCluster.Core.Cluster.Membership;
@@ -77,6 +78,19 @@ public sealed class MembershipSpec
         Assert.Equal(version, moved.Directory.View.Ring.Version);
         var expected = $"n1@{n1.Port} n2@{n2.Port} n3@{moved.Port}";
         await EventuallyAsync("the former member gone", () => n1.Up == expected && n2.Up == expected && moved.Up == expected, () => $"{n1.Up} | {n2.Up} | {moved.Up}");
+    }
+
+    [Fact(DisplayName = "The member of a dead node is downed once the node is removed from the ring")]
+    public async Task A_dead_node_is_removed()
+    {
+        await using var n1 = TestNode.Start("n1", [0]);
+        var n2 = TestNode.Start("n2", [n1.Port]);
+        await EventuallyAsync("Akka.Cluster", () => n1.Up.Split(' ').Length == 2 && n1.Ring == "n1 n2");
+        await n2.CrashAsync();
+
+        await n1.Directory.ChangeAsync(new MetadataProtocol.RemoveMember(n2.Name), TestContext.Current.CancellationToken);
+
+        await EventuallyAsync("the member gone", () => n1.Up == $"n1@{n1.Port}", () => n1.Up);
     }
 
     [Fact(DisplayName = "If all nodes restart except the first seed, the node whose name comes first joins itself, and the other joins it")]

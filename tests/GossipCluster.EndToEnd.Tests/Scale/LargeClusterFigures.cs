@@ -13,12 +13,13 @@ public sealed class LargeClusterFigures : ClusterTest
     private const int Seeds = 3;
     private const int Keys = 100;
     private const int JoinsAtOnce = 4;
+    private const int Replaced = 5;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     // Long enough for a join to end, also in Akka.Cluster.
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(20);
 
-    // Four writes a second. Nearly each one opens three links, and the idle nodes already take one of two cores.
+    // Four writes a second. Nearly each one opens three connections.
     private static readonly TimeSpan WritePause = TimeSpan.FromSeconds(1);
 
     // Otherwise the processes spend most of their time in optimising the same code, each for itself.
@@ -29,12 +30,21 @@ public sealed class LargeClusterFigures : ClusterTest
         ["DOTNET_EnableWriteXorExecute"] = "0",
     };
 
+    // With the default intervals, 50 idle nodes take more than one of two cores. Writes and restarts would then never get their share.
+    private static readonly Dictionary<string, string> SlowTimers = new(LittleJit, StringComparer.Ordinal)
+    {
+        ["GOSSIPCLUSTER__LINKS__HEARTBEAT_INTERVAL"] = "2s",
+        ["GOSSIPCLUSTER__LINKS__SILENCE_MAX"] = "8s",
+        ["GOSSIPCLUSTER__LINKS__RESET_AFTER"] = "12s",
+        ["GOSSIPCLUSTER__REPAIR__SYNC_INTERVAL"] = "4s",
+    };
+
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
     [Fact(Explicit = true, DisableParallelization = true)]
     public async Task Fifty_processes_at_rest()
     {
-        var cluster = await StartSeedsAsync();
+        var cluster = await StartSeedsAsync(LittleJit);
         using (var redis = await RedisClient.ConnectAsync(cluster[0].RedisPort))
         {
             foreach (var key in Enumerable.Range(0, Keys)) Assert.Equal("+OK", await redis.RunAsync($"SET key:{key} value"));
@@ -47,8 +57,8 @@ public sealed class LargeClusterFigures : ClusterTest
     [Fact(Explicit = true, DisableParallelization = true)]
     public async Task Fifty_processes_lose_no_write()
     {
-        var cluster = await StartSeedsAsync();
-        await GrowAsync(cluster, nodes: 50);
+        var cluster = await StartSeedsAsync(SlowTimers);
+        await GrowAsync(cluster, nodes: 50 - Replaced);
         await DisturbAsync(cluster);
     }
 
@@ -67,10 +77,10 @@ public sealed class LargeClusterFigures : ClusterTest
 
     private static Task SettleAsync(ProcessCluster cluster) => Operator.WaitSettledAsync(cluster, cluster.Count, Patience, Cancel);
 
-    private Task<ProcessCluster> StartSeedsAsync()
+    private Task<ProcessCluster> StartSeedsAsync(Dictionary<string, string> environment)
     {
         Platform.RequireLinux("the counters of the kernel");
-        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "256", "--profile", "large"], Environment = LittleJit };
+        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "256", "--profile", "large"], Environment = environment };
         return StartCompleteAsync(Seeds, plan);
     }
 
@@ -131,11 +141,11 @@ public sealed class LargeClusterFigures : ClusterTest
         return string.Join(", ", times);
     }
 
-    /// <summary>Under load: kills five nodes, adds five, and restarts all in turn. The killed ones go first.</summary>
+    /// <summary>Under load: kills five nodes, adds five, and restarts all in turn. The killed ones go first, which makes 50.</summary>
     private async Task DisturbAsync(ProcessCluster cluster)
     {
         var writers = new SteadyWriters(cluster, WritePause, Cancel);
-        var killed = cluster.Skip(Seeds).Where((_, index) => index % 9 == 0).Take(5).ToList();
+        var killed = cluster.Skip(Seeds).Where((_, index) => index % 9 == 0).Take(Replaced).ToList();
         await Task.Delay(Window / 4, Cancel);
         writers.Use(cluster.Except(killed));
         await Task.WhenAll(killed.Select(node => node.KillAsync()));

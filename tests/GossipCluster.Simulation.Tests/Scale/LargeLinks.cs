@@ -52,7 +52,7 @@ internal sealed class LargeLinks : IDetectorEffects
 
     public bool IsOpenTo(NodeName peer) => _detector.LinkTo(peer, Now).Phase != LinkPhase.Closed;
 
-    public void NoteRequests() => _detector.NoteRequests(Now);
+    public void NoteRequests() => _detector.NoteRequests(until: Now + TimeSpan.FromMilliseconds(400));
 
     public void Receive(NodeName from, in LinkHead head, List<Action<LargeNode>>? messages)
     {

@@ -14,9 +14,6 @@ namespace GossipCluster.Core.Cluster.Detection;
 /// </remarks>
 internal sealed class FailureDetector
 {
-    /// <summary>The longest time between two calls of <see cref="NoteRequests"/> while requests are open.</summary>
-    public static readonly TimeSpan RequestsInterval = TimeSpan.FromMilliseconds(200);
-
     // So many links must fail at once, and this many times more than answer, before a node assumes that it is cut off.
     private const int CutOffLinksMin = 4;
     private const int CutOffRatio = 3;
@@ -41,7 +38,7 @@ internal sealed class FailureDetector
     private int _ownPlace;
     private long _epoch;
     private long _ticks;
-    private TimeSpan? _requestsAt;
+    private TimeSpan _requestsUntil;
     private TimeSpan? _tickedAt;
     private TimeSpan? _stalledAt;
     private TimeSpan? _sweptAt;
@@ -113,8 +110,11 @@ internal sealed class FailureDetector
         return true;
     }
 
-    /// <summary>This node waits for answers. Only then do links send heartbeats after their messages.</summary>
-    public void NoteRequests(TimeSpan now) => _requestsAt = now;
+    /// <summary>This node waits for answers at least until then. Only meanwhile do links send heartbeats after their messages.</summary>
+    public void NoteRequests(TimeSpan until)
+    {
+        if (until > _requestsUntil) _requestsUntil = until;
+    }
 
     /// <summary>Takes the head of a frame; <see cref="Judge"/> must follow. False if the frame is outdated.</summary>
     public bool Receive(Link link, in LinkHead head, TimeSpan now)
@@ -220,7 +220,7 @@ internal sealed class FailureDetector
     {
         // Messages to helpers open more links.
         _ticking.AddRange(_connected);
-        var hasRequests = now - _requestsAt <= (2 * RequestsInterval) + _health.Grace;
+        var hasRequests = now <= _requestsUntil + _health.Grace;
         foreach (var link in _ticking)
         {
             if (!hasRequests) link.Release();

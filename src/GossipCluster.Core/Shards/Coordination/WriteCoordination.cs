@@ -68,9 +68,6 @@ internal sealed class WriteCoordination
     /// <summary>True if the node was to get a copy, so that its answer counts.</summary>
     public bool HasAsked(NodeName node) => _copies.HasAsked(_candidates.BitOf(node)) || _remote.HasAsked(node);
 
-    /// <inheritdoc cref="WriteCopies.Needs"/>
-    public bool Needs(NodeName node) => _copies.Needs(_candidates.BitOf(node));
-
     /// <summary>Processes one input and appends the effects, in order.</summary>
     /// <param name="input">The input. Duplicates, late inputs and inputs of nodes that were not asked have no effect.</param>
     /// <param name="now">Monotonic time, never less than before.</param>

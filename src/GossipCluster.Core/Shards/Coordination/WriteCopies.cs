@@ -59,18 +59,9 @@ internal struct WriteCopies(Candidates candidates, ReachableNodes reachable, Wri
     /// <summary>True while copies on fallbacks may not yet replace those of primaries that are reachable but silent.</summary>
     private bool IsPatient => _patientUntil > TimeSpan.MinValue;
 
-    private readonly int CopiesWanted => Math.Max(Math.Max(quorum.W, quorum.Dw), quorum.NodeConfirms);
-
-    private bool OnlyPrimariesAreMissing => Count >= CopiesWanted;
+    private bool OnlyPrimariesAreMissing => Count >= Math.Max(Math.Max(quorum.W, quorum.Dw), quorum.NodeConfirms);
 
     public readonly bool HasAsked(ulong node) => (node & _asked) != 0;
-
-    /// <summary>True if the other nodes cannot meet the quorum without this one.</summary>
-    public bool Needs(ulong node)
-    {
-        var others = _acked | (Open & ~node);
-        return Candidates.Count(others) < CopiesWanted || Candidates.Count(others & candidates.Primaries) < quorum.Pw;
-    }
 
     /// <summary>Checks the strict conditions before anything is applied, as far as possible. Returns null if they can be met.</summary>
     public WriteOutcome.Unsatisfied? CheckStrictQuorums()

@@ -7,10 +7,9 @@ namespace GossipCluster.Core.Shards.Regions;
 
 /// <summary>The primaries of the own region that must catch up before their copies of one write count: rule 8 (causal order).</summary>
 /// <remarks>
-/// After a long cut, the gateway gets states of keys or a whole partition, which it cannot send as the past of a write. No other node of
-/// its region has them yet. So the write brings these nodes up to date and asks them again, instead of failing. Without regions,
-/// it does so only if its quorum needs the peer. Otherwise it goes on to a fallback, and still asks again: the peer may sync sooner than
-/// a slow third primary answers.
+/// After a long cut, a node gets states of keys or a whole partition, which it cannot send as the past of a write. The other primaries
+/// may not have them yet. So the write brings these nodes up to date and asks them again, instead of failing. Meanwhile they count as
+/// slow. Without regions, a primary that is being filled is not waited for, because a fallback answers much sooner.
 /// </remarks>
 internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key key, CatchUpOffers offers)
 {
@@ -22,18 +21,18 @@ internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key
     /// <summary>When to ask them again; <see cref="TimeSpan.MaxValue"/> if there are none.</summary>
     public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
 
-    /// <summary>A peer lacks the past of the write. False if the write does not wait for it, although it may ask again.</summary>
-    public bool TryAdd(NodeName peer, Stamp stamp, bool isNeeded)
+    /// <summary>A peer lacks the past of the write. False if the write does not wait for it.</summary>
+    public bool TryAdd(NodeName peer, Stamp stamp)
     {
         var protocol = hosted.Protocol;
-        var waits = isNeeded || hosted.Regions.Length > 1;
-        if (!protocol.IsPrimary || !protocol.Role.LocalPrimaries.Contains(peer) || !(waits || stamp.HasSynced)) return false;
-        if (waits && !hosted.Replica.IsLarge(key)) protocol.RepairPeer(peer, key, stamp.Clock);
-        if (waits) offers.Offer(hosted, peer);
+        if (!protocol.IsPrimary || !protocol.Role.LocalPrimaries.Contains(peer)) return false;
+        if (!stamp.HasSynced && hosted.Regions.Length <= 1) return false;
+        if (!hosted.Replica.IsLarge(key)) protocol.RepairPeer(peer, key, stamp.Clock);
+        offers.Offer(hosted, peer);
 
         if (_peers.Count == 0) DueAt = shard.Now + _pause;
         _peers.Add(peer);
-        return waits;
+        return true;
     }
 
     /// <summary>Removes and returns the peers to ask again now.</summary>

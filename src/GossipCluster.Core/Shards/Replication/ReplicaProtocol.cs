@@ -125,16 +125,18 @@ internal sealed class ReplicaProtocol
         ? Replica.TryPast(key, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit)
         : _rules.TryPast(Replica, delta, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit);
 
-    /// <summary>The changes that are also on another disk: those that other nodes have written or reported.</summary>
+    /// <summary>The changes that are also on another disk: those that other nodes have reported, or else have written.</summary>
     public DotSet OnOtherDisks()
     {
-        var ofOthers = Replica.Clock;
+        var written = Replica.Clock;
         foreach (var id in Replica.Clock.Replicas)
         {
-            if (_rules.MayBeOnlyHere(isOwn: id.Node == Role.Self)) ofOthers = ofOthers.Without(id);
+            // A report shows whether the writer has lost its changes. An early copy may never have been on its disk.
+            var isDoubtful = Watermarks.HasReportOf(id.Node) || _host.SendsEarly;
+            if (isDoubtful || _rules.MayBeOnlyHere(isOwn: id.Node == Role.Self)) written = written.Without(id);
         }
 
-        return ofOthers.Union(Watermarks.KnownToAny());
+        return written.Union(Watermarks.KnownToAny());
     }
 
     /// <summary>Read repair: sends one key's state to a peer whose clock a reader has reported.</summary>

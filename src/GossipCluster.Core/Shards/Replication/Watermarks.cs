@@ -61,6 +61,9 @@ public sealed class Watermarks
     /// <summary>What at least one other node is known to have, under the names that the nodes have reported.</summary>
     internal DotSet KnownToAny() => _held.Values.Concat(_known.Values).Aggregate(DotSet.Empty, (all, known) => all.Union(known));
 
+    /// <summary>True if <see cref="KnownToAny"/> includes a clock of this node.</summary>
+    internal bool HasReportOf(NodeName peer) => _known.ContainsKey(peer) || _held.ContainsKey(peer);
+
     /// <summary>Forgets what a peer was known to have.</summary>
     public void Forget(NodeName peer) => _known.Remove(peer);
 

@@ -141,7 +141,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     private bool WaitsFor(NodeName lagging, Stamp stamp)
     {
         _lagging ??= new LaggingPeers(Shard, Hosted, Key, Parts.CatchUpOffers);
-        return _lagging.TryAdd(lagging, stamp, isNeeded: coordination.Needs(lagging));
+        return _lagging.TryAdd(lagging, stamp);
     }
 
     private RefusalReason? ReasonNotToStage() =>

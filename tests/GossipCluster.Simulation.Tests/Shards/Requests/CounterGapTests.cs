@@ -54,7 +54,7 @@ public sealed class CounterGapTests
         var world = new Scenario(Mutant.None, nodes: 3, n: 3, logEntriesMax: 1, hasOlderCounters: hasOlderCounters);
         world.Increment(world[0]);
         world.Unheard(() => world.Increment(world[0]));
-        world.Increment(world[0]);
+        world.WithoutCatchUp(() => world.Increment(world[0]));
         return world;
     }
 }

@@ -50,10 +50,12 @@ public sealed class MissingPastTests
         Assert.False(Increment(world, world[0], 0).IsShort);
     }
 
-    [Fact]
-    public void A_write_that_needs_a_lagging_primary_brings_it_up_to_date()
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)] // Reads would miss a write that only a fallback has acknowledged.
+    public void A_write_that_needs_a_lagging_primary_brings_it_up_to_date(int nodes)
     {
-        var world = new Scenario(options: new ShardOptions
+        var world = new Scenario(nodes, options: new ShardOptions
         {
             Replica = new ReplicaOptions { LogEntriesMax = 4 },
             Repair = new RepairOptions { SyncInterval = TimeSpan.FromHours(1) },
@@ -63,6 +65,7 @@ public sealed class MissingPastTests
         world.Pass(3);
 
         Assert.False(Increment(world, world[0], 0).IsShort);
+        Assert.Equal("2", world.Value(world[2], Scenario.KeyOf(0)));
 
         void IncrementAll()
         {
