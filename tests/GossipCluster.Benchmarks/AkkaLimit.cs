@@ -27,7 +27,12 @@ internal static class AkkaLimit
             for (var members = Step; members <= membersMax; members += Step)
             {
                 string[] arguments = ["akka-members", profile, seed.SelfAddress.ToString()];
-                groups.Add(Platform.Start(new ProcessStartInfo(Environment.ProcessPath!, arguments) { RedirectStandardInput = true }));
+                var start = new ProcessStartInfo(Environment.ProcessPath!, arguments)
+                {
+                    RedirectStandardInput = true,
+                    UseShellExecute = false,
+                };
+                groups.Add(Platform.Start(start));
                 var joined = await WaitUntilUpAsync(seed, members + 1);
                 var percent = await PercentOfCoreAsync(groups) / members;
                 var state = joined < Patience ? Invariant($"up after {joined.TotalSeconds:0} s") : $"{UpCount(seed) - 1} up in time";

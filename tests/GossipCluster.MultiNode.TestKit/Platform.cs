@@ -141,7 +141,8 @@ public static class Platform
     {
         RequireLinux("the threads of another process");
         var threads = new DirectoryInfo($"/proc/{processId}/task").EnumerateDirectories().Select(thread => thread.Name);
-        using var renice = Start(new ProcessStartInfo("renice", ["-n", "5", "-p", .. threads]) { RedirectStandardOutput = true });
+        string[] arguments = ["-n", "5", "-p", .. threads];
+        using var renice = Start(new ProcessStartInfo("renice", arguments) { RedirectStandardOutput = true, UseShellExecute = false });
         renice.StandardOutput.ReadToEnd();
         renice.WaitForExit();
     }
