@@ -193,6 +193,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     /// <summary>A new node saves the whole ring at once. Its shards must not get a view for each member.</summary>
     private void NoteSaved(string fact)
     {
+        if (!_table.Awaits(fact)) return;
         if (_saved.Count == 0) Self.Tell(PublishSaved.Instance);
         _saved.Add(fact);
     }

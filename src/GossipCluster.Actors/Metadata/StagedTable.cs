@@ -23,6 +23,9 @@ internal sealed class StagedTable(MetadataTable recovered)
     /// <summary>True if storage has not confirmed the last entry of this name yet.</summary>
     public bool IsWriting(string name) => _writing.ContainsKey(MetadataName.FactOf(name));
 
+    /// <summary>True if a write of this fact is under way.</summary>
+    public bool Awaits(string fact) => _writing.ContainsKey(fact);
+
     /// <summary>Adds an entry. True if the caller must write it to disk now.</summary>
     public bool Stage(MetadataEntry entry)
     {
