@@ -65,6 +65,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Receive<LinkProtocol.Subscribe>(subscribe => delivery.Subscribe(subscribe, _links.Reachable));
         Receive<LinkProtocol.Asked>(asked => _remote.Silent.Asked(asked.Address.ToString()));
         Receive<LinkProtocol.Answered>(answered => _remote.Silent.Answered(answered.Address.ToString()));
+        Receive<MembershipProtocol.SilentMembers>(silent => _remote.Silent.SetSilentMembers(silent.Addresses.Select(one => $"{one}")));
         Receive<IFrameTransport.Opened>(opened => Add(opened.Connection));
         Receive<IFrameTransport.Closed>(closed => Remove(closed.Connection));
         Receive<IFrameTransport.Refused>(refused => Refuse(refused.Address));

@@ -22,6 +22,7 @@ internal sealed class SilentConnections(TimeSpan resetAfter)
 
     private readonly Dictionary<string, Standing> _standings = new(StringComparer.Ordinal);
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
+    private string[] _members = [];
 
     /// <summary>Extra time before a reset, while this node is slow itself.</summary>
     public TimeSpan Grace { get; set; }
@@ -58,6 +59,15 @@ internal sealed class SilentConnections(TimeSpan resetAfter)
 
     /// <summary>This address must answer from now on: a seed, a former holder of the node's name, or a silent member.</summary>
     public void Asked(string address) => _asked.Add(address);
+
+    /// <summary>These members of Akka.Cluster must answer. Those of the last call that are not among them have answered.</summary>
+    public void SetSilentMembers(IEnumerable<string> addresses)
+    {
+        var before = _members;
+        _members = [.. addresses];
+        foreach (var address in before.Except(_members, StringComparer.Ordinal)) Answered(address);
+        _asked.UnionWith(_members);
+    }
 
     /// <summary>The address has answered.</summary>
     public void Answered(string address)

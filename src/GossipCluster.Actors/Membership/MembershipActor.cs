@@ -29,6 +29,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     private readonly LocalNode _node;
     private readonly MembershipOptions _options;
     private readonly IActorRef _metadata;
+    private readonly IActorRef _links;
     private readonly TimeProvider _clock;
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly Dictionary<NodeName, MembershipProtocol.PeerState> _peers = [];
@@ -37,7 +38,6 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     private readonly Dictionary<NodeName, long> _reachableSince = [];
     private readonly MembershipHistory _history;
     private readonly SplitHealing _healing;
-    private readonly SilentMembers _silent;
     private readonly long _startedAt;
 
     private ClusterView? _view;
@@ -52,7 +52,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     public MembershipActor(
         LocalNode node, MembershipOptions options, IActorRef metadata, IActorRef links, MembershipHistory history, TimeProvider clock)
     {
-        _silent = new SilentMembers(links);
+        _links = links;
         (_node, _options, _metadata, _history, _clock) = (node, options, metadata, history, clock);
         _startedAt = clock.GetTimestamp();
         TimeSpan? restartedBefore = history.RestartedAt is { } at ? -clock.GetElapsedTime(at) : null;
@@ -93,11 +93,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
     }
 
     /// <inheritdoc/>
-    protected override void PostStop()
-    {
-        _cluster.Unsubscribe(Self);
-        _silent.Report([]);
-    }
+    protected override void PostStop() => _cluster.Unsubscribe(Self);
 
     private void ViewChanged(ClusterView view)
     {
@@ -168,7 +164,7 @@ public sealed class MembershipActor : ReceiveActor, IWithTimers
 
         if (!_isJoined) Join();
         DownTheDead();
-        _silent.Report(_unreachableSince.Keys.Where(IsSilent).Select(member => member.Address));
+        _links.Tell(new MembershipProtocol.SilentMembers([.. _unreachableSince.Keys.Where(IsSilent).Select(member => member.Address)]));
         CheckForSplit();
     }
 

@@ -17,4 +17,10 @@ public static class MembershipProtocol
 
     /// <summary>From the membership actor: this node's own side in Akka.Cluster. No reply.</summary>
     public sealed record SideChanged(ClusterSide ClusterSide) : INoSerializationVerificationNeeded;
+
+    /// <summary>To the links: all members of Akka.Cluster that do not answer the heartbeats of this node. No reply.</summary>
+    /// <remarks>
+    /// Links on demand do not probe the connections of Akka.Remote. One useless connection would block every change of the membership.
+    /// </remarks>
+    public sealed record SilentMembers(IReadOnlyList<Address> Addresses) : INoSerializationVerificationNeeded;
 }

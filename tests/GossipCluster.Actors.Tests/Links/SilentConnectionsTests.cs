@@ -8,6 +8,20 @@ public sealed class SilentConnectionsTests
     private readonly SilentConnections _connections = new(TimeSpan.FromSeconds(3));
 
     [Fact]
+    public void A_silent_member_is_reset_unless_it_answers_in_time()
+    {
+        var connections = new SilentConnections(TimeSpan.FromSeconds(3));
+        connections.Made("late", TimeSpan.Zero);
+        connections.Made("silent", TimeSpan.Zero);
+        connections.SetSilentMembers(["late", "silent"]);
+        Assert.Empty(connections.Unanswered(TimeSpan.FromSeconds(1)));
+
+        connections.SetSilentMembers(["silent"]);
+
+        Assert.Equal(["silent"], connections.Unanswered(TimeSpan.FromSeconds(4)));
+    }
+
+    [Fact]
     public void Connections_to_a_silent_peer_are_reset_once_each_and_the_time_doubles()
     {
         Made(0);

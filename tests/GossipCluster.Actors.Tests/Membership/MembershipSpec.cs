@@ -54,10 +54,10 @@ public sealed class MembershipSpec
         await EventuallyAsync("Akka.Cluster", () => n1.Up.Split(' ').Length == 2 && n2.Ring == "n1 n2");
 
         await n2.CrashAsync();
-        await EventuallyAsync("asked", () => n1.Asked.GetValueOrDefault(n2.Port));
+        await EventuallyAsync("asked", () => n1.Silent.LastOrDefault()?.Addresses is [var only] && only.Port == n2.Port);
 
         await using var moved = n2.Restart(port: 0, [n1.Port]);
-        await EventuallyAsync("no longer asked", () => !n1.Asked[n2.Port]);
+        await EventuallyAsync("no longer asked", () => n1.Silent.Last().Addresses.Count == 0);
     }
 
     [Fact(DisplayName = "A node that restarts at another address keeps its place in the ring, and its former member is downed")]

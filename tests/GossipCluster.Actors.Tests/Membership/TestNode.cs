@@ -72,7 +72,7 @@ internal sealed class TestNode : IAsyncDisposable
         System.EventStream.Subscribe(collector, typeof(SplitFound));
         System.EventStream.Subscribe(collector, typeof(RestartWanted));
         var storage = System.ActorOf(Props.Create(() => new MemoryStorageActor(disk)), "storage");
-        var links = System.ActorOf(Props.Create(() => new TestLinksActor(Name, Directory, Asked)), "links");
+        var links = System.ActorOf(Props.Create(() => new TestLinksActor(Name, Directory, Silent)), "links");
         var replicator = hasDistributedData ? DistributedData.Get(System).Replicator : null;
         var start = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         var mediator = route == DisseminationRoute.PubSub ? DistributedPubSub.Get(System).Mediator : ActorRefs.Nobody;
@@ -101,8 +101,7 @@ internal sealed class TestNode : IAsyncDisposable
 
     public ConcurrentQueue<RestartWanted> Wanted { get; } = [];
 
-    /// <summary>For each port: whether the links are to reset its connections unless it answers.</summary>
-    public ConcurrentDictionary<int, bool> Asked { get; } = [];
+    public ConcurrentQueue<MembershipProtocol.SilentMembers> Silent { get; } = [];
 
     /// <summary>The members of the ring, as this node knows it.</summary>
     public string Ring => string.Join(' ', Directory.View.Ring.Members.Select(member => member.Name));
@@ -145,10 +144,9 @@ internal sealed class TestLinksActor : ReceiveActor, IWithTimers
     private readonly ClusterDirectory _directory;
     private readonly Dictionary<MessageKind, IActorRef> _subscribers = [];
 
-    public TestLinksActor(NodeName self, ClusterDirectory directory, ConcurrentDictionary<int, bool> asked)
+    public TestLinksActor(NodeName self, ClusterDirectory directory, ConcurrentQueue<MembershipProtocol.SilentMembers> silent)
     {
-        Receive<LinkProtocol.Asked>(message => asked[message.Address.Port!.Value] = true);
-        Receive<LinkProtocol.Answered>(message => asked[message.Address.Port!.Value] = false);
+        Receive<MembershipProtocol.SilentMembers>(silent.Enqueue);
         (_self, _directory) = (self, directory);
         Receive<LinkProtocol.Subscribe>(subscribe => _subscribers[subscribe.Kind] = subscribe.Subscriber);
         Receive<LinkProtocol.Send>(send => Send(send.To, [(byte)send.Kind, .. send.Body.Span]));
