@@ -16,7 +16,7 @@ internal sealed class MemberAddresses(IStore store, string? directory, TimeProvi
 
     private ImmutableArray<Uri> _all = directory is null ? [] : Read(directory);
 
-    // What the addresses were made from. Parsing them each second would be costly in a large ring.
+    // The addresses of the last update, as text. They are parsed again only if they have changed.
     private (string? Http, string? Remote)[]? _known;
 
     /// <summary>The addresses of all members except this node.</summary>
