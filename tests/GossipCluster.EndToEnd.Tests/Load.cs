@@ -7,7 +7,8 @@ namespace GossipCluster.EndToEnd.Tests;
 /// <summary>A hundred clients that write and remember the acknowledged writes.</summary>
 internal sealed class Load : IDisposable
 {
-    private const int ClientCount = 100;
+    public const int ClientCount = 100;
+
     private static int _count;
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly RememberingClient[] _clients;
@@ -50,6 +51,13 @@ internal sealed class Load : IDisposable
         var left = elapsed - _clock.Elapsed;
         if (left > TimeSpan.Zero) await Task.WhenAny(_writing, Task.Delay(left, cancel));
         if (_writing.IsFaulted) await _writing;
+    }
+
+    /// <summary>Runs until the clients have sent so many requests, or the time since the start is over.</summary>
+    public async Task RunRequestsAsync(int count, TimeSpan within, CancellationToken cancel)
+    {
+        while (_clients.Sum(client => client.Attempts) < count && Elapsed < within)
+            await RunUntilAsync(Elapsed + TimeSpan.FromMilliseconds(100), cancel);
     }
 
     /// <summary>Waits until every client has finished its last request.</summary>

@@ -14,11 +14,11 @@ public sealed class PauseTests : ClusterTest
         await load.RunUntilAsync(Load.Duration / 4, Cancel);
 
         await hanging.PauseAsync();
-        await load.RunUntilAsync(Load.Duration / 2, Cancel);
+        await WaitNoticedAsync(hanging, living);
 
-        // All nodes have noticed by now, so writes no longer wait for it.
+        // A stall of the machine delays one request of each client. The hanging node would delay a share of all.
         using var later = new Load(living, Cancel);
-        await load.RunUntilAsync(Load.Duration * 3 / 4, Cancel);
+        await later.RunRequestsAsync(100 * Load.ClientCount, within: TimeSpan.FromMinutes(1), Cancel);
         await load.StopAsync();
         await later.StopAsync();
         await hanging.ResumeAsync();
@@ -45,8 +45,7 @@ public sealed class PauseTests : ClusterTest
         await Task.WhenAll(keys.Select(key => asked.Client.Sets.AddAsync("b", key, "x", cancel: Cancel)));
 
         // A remove is sent to only one coordinator, and would wait if that one hangs.
-        await Eventually.TrueAsync(
-            async token => (await asked.Client.MembersAsync(token)).Any(member => member.Name == hanging.Name && member.Reachable) ? "the other nodes still reach it" : null, TimeSpan.FromSeconds(60), Cancel);
+        await WaitNoticedAsync(hanging, [asked]);
         foreach (var key in keys)
         {
             var read = await asked.Client.Sets.ReadAsync("b", key, cancel: Cancel);
@@ -65,5 +64,21 @@ public sealed class PauseTests : ClusterTest
         }
 
         Assert.True(back.Count == 0, $"{back.Count} of {keys.Length} removed elements have returned, the first in {back.FirstOrDefault()}");
+    }
+
+    private static async Task WaitNoticedAsync(ClusterNode hanging, ClusterNode[] observers)
+    {
+        foreach (var observer in observers)
+        {
+            await Eventually.TrueAsync(
+                async token =>
+                {
+                    var members = await observer.Client.MembersAsync(token);
+                    var isReached = members.Any(member => member.Name == hanging.Name && member.Reachable);
+                    return isReached ? $"{observer.Name} still reaches it" : null;
+                },
+                TimeSpan.FromSeconds(60),
+                Cancel);
+        }
     }
 }
