@@ -95,6 +95,7 @@ internal sealed class PeerLinks : IDetectorEffects
         _members = [.. members];
         var isOnDemand = view is { IsLarge: true, IsRingKnown: true };
         _detector.Learn(isOnDemand ? members.FindAll(member => member == _self || view.Can(member, Capability.Probes)) : [], Now);
+        if (isOnDemand) _detector.Fellows = view.Ring.FellowsOf(_self, view.NVals.Max());
         foreach (var (name, facts) in view.Peers)
         {
             if (name != _self) To(name).Locate(facts.Incarnation, facts.Remote.ToString());

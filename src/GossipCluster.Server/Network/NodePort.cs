@@ -23,6 +23,9 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
     private const int HandshakesOfAddressMax = 64;
     private const int HandshakesMax = 4_096;
 
+    // The connection of a closed link can be silent for minutes. A firewall would forget it, and the next request would be lost.
+    private const int KeepAliveSeconds = 60;
+
     private readonly AddressCounter _handshakes = new();
     private WebApplication? _server;
 
@@ -67,6 +70,8 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
         Stream? stream = null;
         try
         {
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
             using var deadline = new CancellationTokenSource(patience);
             await socket.ConnectAsync(peer.Host, peer.Port, deadline.Token);
             stream = new NetworkStream(socket, ownsSocket: true);

@@ -112,6 +112,7 @@ public sealed class LargeClusterFigures : ClusterTest
         Say($"  the last node was ready after {ready.TotalSeconds:0.0} s, and cost the others {joinCpu:0.0} s of CPU time");
         Say($"  KEYS *: {await TimesAsync(() => ListAsync(cluster[1]))}");
         Say($"  gossip doctor: {await TimesAsync(() => GossipCli.RunAsync(cluster[1], ["doctor"], Cancel))}");
+        Say($"  gossip doctor --quick: {await TimesAsync(() => GossipCli.RunAsync(cluster[1], ["doctor", "--quick"], Cancel))}");
 
         async Task TimeJoinAsync()
         {

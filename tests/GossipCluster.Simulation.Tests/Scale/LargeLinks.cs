@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Detection;
+using GossipCluster.Core.Cluster.Placement;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
@@ -32,8 +33,9 @@ internal sealed class LargeLinks : IDetectorEffects
 
     private TimeSpan Now => _cluster.Now;
 
-    public void Learn(IReadOnlyList<NodeName> members)
+    public void Learn(IReadOnlyList<NodeName> members, Ring ring)
     {
+        _detector.Fellows = ring.FellowsOf(_node.Name, LargeCluster.N);
         _detector.Learn(members.Count > _cluster.Plan.MeshMembersMax ? members : [], Now);
         foreach (var member in members.Where(member => member != _node.Name)) _detector.LinkTo(member, Now);
         FlushAll();

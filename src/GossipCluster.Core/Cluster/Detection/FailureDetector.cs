@@ -64,7 +64,10 @@ internal sealed class FailureDetector
 
     public DetectorRules Rules { get; init; } = DetectorRules.Standard;
 
-    /// <summary>The links that are not closed, or were closed only a moment ago.</summary>
+    /// <summary>The peers that share a partition with this node. Their closed links keep the connection, which costs no traffic.</summary>
+    public IReadOnlySet<NodeName> Fellows { get; set; } = new HashSet<NodeName>();
+
+    /// <summary>The links that have a connection, or try to get one.</summary>
     public IReadOnlyCollection<Link> Connected => _connected;
 
     /// <inheritdoc cref="LocalHealth.Grace"/>
@@ -230,6 +233,7 @@ internal sealed class FailureDetector
             if (link.IsReachable && link.IsSlow(now)) Doubt(link, now);
             if (!link.IsReachable && link.Phase == LinkPhase.Closed) _schedule.NoteLost(link, now);
             if (link.ClosedFor(now) < _terms.DisconnectAfter) continue;
+            if (link.IsReachable && Fellows.Contains(link.Peer)) continue;
 
             _connected.Remove(link);
             _effects.Disconnect(link.Peer);

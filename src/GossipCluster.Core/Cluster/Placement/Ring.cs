@@ -113,6 +113,20 @@ public sealed class Ring : IEquatable<Ring>
         return PreferenceList(partition).IsPrimary(node, n);
     }
 
+    /// <summary>The other primaries of the partitions of which a node is a primary.</summary>
+    internal HashSet<NodeName> FellowsOf(NodeName node, int n)
+    {
+        HashSet<NodeName> fellows = [];
+        for (var partition = 0; partition < PartitionCount; partition++)
+        {
+            if (!IsPrimary(node, partition, n)) continue;
+            foreach (var primary in PreferenceList(partition).Primaries(n)) fellows.Add(primary);
+        }
+
+        fellows.Remove(node);
+        return fellows;
+    }
+
     /// <summary>Makes the ring of the next version with this member, which is added or replaces the member of the same name.</summary>
     /// <remarks>If nothing changes, the ring stays the same: a new version would make all replicas query each other again.</remarks>
     public bool TryWith(RingMember member, [NotNullWhen(true)] out Ring? ring, [NotNullWhen(false)] out RingError? error)

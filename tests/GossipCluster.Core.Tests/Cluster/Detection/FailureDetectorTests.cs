@@ -112,6 +112,31 @@ public sealed class FailureDetectorTests : IDetectorEffects
     }
 
     [Fact]
+    public void The_connection_to_a_fellow_outlives_its_link_until_they_share_no_partition()
+    {
+        _detector.Fellows = new HashSet<NodeName> { B };
+
+        Run(2 * Terms.DisconnectAfter);
+        Assert.Equal([C], _disconnected);
+        Assert.True(LinkToB.IsResting);
+
+        _detector.Fellows = new HashSet<NodeName>();
+        Tick(Terms.TickInterval);
+        Assert.Equal([C, B], _disconnected);
+    }
+
+    [Fact]
+    public void The_connection_to_an_unreachable_fellow_is_closed()
+    {
+        _detector.Fellows = new HashSet<NodeName> { B };
+        LinkToB.Probe(_now);
+
+        Run(TimeSpan.FromMinutes(2));
+
+        Assert.Contains(B, _disconnected);
+    }
+
+    [Fact]
     public void A_node_accuses_nobody_if_no_helper_replies()
     {
         LinkToB.Probe(_now);

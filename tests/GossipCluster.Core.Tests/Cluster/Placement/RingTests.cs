@@ -34,6 +34,19 @@ public sealed class RingTests
     }
 
     [Fact]
+    public void The_fellows_of_a_node_are_the_other_primaries_of_its_partitions()
+    {
+        var ring = Ring.Of(Enumerable.Range(0, 40).Select(index => new RingMember(NodeName.Of($"n{index}"))), partitionCount: 30);
+        var lists = Enumerable.Range(0, 30).Select(partition => Ring.Of(ring.Members, 30).PreferenceList(partition).Members[..3]).ToList();
+
+        foreach (var node in ring.Members.Select(member => member.Name))
+        {
+            var expected = lists.Where(primaries => primaries.Contains(node)).SelectMany(primaries => primaries).Except([node]);
+            Assert.Equal(expected.Order(), ring.FellowsOf(node, n: 3).Order());
+        }
+    }
+
+    [Fact]
     public void Members_are_sorted_by_name()
     {
         var ring = Ring.Of([C, A, B]);
