@@ -31,6 +31,19 @@ public sealed class ScaleTests
     }
 
     [Fact]
+    public void An_invariant_check_leaves_out_the_partitions_that_a_node_has_handed_off()
+    {
+        var cluster = Filled();
+        cluster.Join();
+        Assert.Contains(cluster.Nodes.SelectMany(node => node.Replicas), hosted => !hosted.Protocol.IsPrimary);
+
+        var results = cluster.CheckInvariants();
+
+        Assert.Equal(LargeCluster.N * Partitions, results.Count);
+        Assert.Equal(LargeCluster.N * Keys, results.Sum(result => result.Items));
+    }
+
+    [Fact]
     public void The_questions_of_an_older_node_create_no_replicas()
     {
         var cluster = Filled();

@@ -9,8 +9,8 @@ namespace GossipCluster.Core.Shards.Operations;
 /// <summary>Checks in small steps whether replicas keep the rules of the kernel, while they continue to work. Changes no data.</summary>
 internal sealed class InvariantChecks(ShardContext shard, HostedReplicas replicas, IAuditJournal journal) : ShardPart
 {
-    // Each check waits for answers of peers. Running more at once would not make them end sooner.
-    private const int RunningMax = 8;
+    // To begin and end the check of a replica takes about as long as to check so many items.
+    private const int ItemsPerReplica = 128;
     private const int RequestsMax = 16;
     private static readonly RoundTerms StampTerms = new() { Patience = TimeSpan.FromSeconds(2) };
 
@@ -58,18 +58,10 @@ internal sealed class InvariantChecks(ShardContext shard, HostedReplicas replica
             _requests.AddRange(_nextRequests);
             _nextRequests.Clear();
             _results.Clear();
-            foreach (var hosted in replicas.All) _waiting.Enqueue(hosted);
+            foreach (var hosted in replicas.All.Where(hosted => !hosted.IsVacant)) _waiting.Enqueue(hosted);
         }
 
-        for (var left = Math.Min(RunningMax - _running.Count, _waiting.Count); left > 0; left--) Begin(_waiting.Dequeue());
-        if (!isLoaded || _ticks++ % ShardContext.LoadedTicksPerStep == 0)
-        {
-            var left = shard.Options.Audit.KeysPerStep;
-            foreach (var running in _running)
-            {
-                if (left > 0 && !running.Check.IsWalked) left -= running.Check.Step(left);
-            }
-        }
+        if (!isLoaded || _ticks++ % ShardContext.LoadedTicksPerStep == 0) Walk();
 
         for (var i = _running.Count - 1; i >= 0; i--)
         {
@@ -82,6 +74,28 @@ internal sealed class InvariantChecks(ShardContext shard, HostedReplicas replica
         if (_running.Count > 0 || _waiting.Count > 0) return;
         foreach (var request in _requests) request.Reply.Send(_results.Values.ToArray());
         _requests.Clear();
+    }
+
+    /// <summary>Reads one replica after another. It does not wait for the answers of peers, which may need a connection first.</summary>
+    private void Walk()
+    {
+        for (var left = shard.Options.Audit.KeysPerStep; left > 0;)
+        {
+            if (_running is [.., { Check: { IsWalked: false } check }])
+            {
+                left -= check.Step(left);
+                if (check.IsWalked) check.End();
+            }
+            else if (_waiting.TryDequeue(out var next))
+            {
+                Begin(next);
+                left -= ItemsPerReplica;
+            }
+            else
+            {
+                return;
+            }
+        }
     }
 
     /// <summary>Drops requests whose wait has ended, so that they neither cause checks nor delay other requests.</summary>

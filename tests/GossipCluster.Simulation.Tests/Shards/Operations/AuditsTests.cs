@@ -126,10 +126,12 @@ public sealed class AuditsTests
         Assert.Equal(KernelRule.ItemsAsWritten, Assert.Single(second.SelectMany(replica => replica.Violations)).Rule);
     }
 
-    [Fact]
-    public void An_invariant_check_does_not_wait_long_for_a_silent_peer()
+    [Theory]
+    [InlineData(4)]
+    [InlineData(64)]
+    public void An_invariant_check_does_not_wait_long_for_a_silent_peer(int partitions)
     {
-        var world = Filled();
+        var world = Filled(partitions: partitions);
         world.Silence(world.Nodes[1]);
         var before = world.Now;
 
@@ -150,9 +152,9 @@ public sealed class AuditsTests
         Assert.Contains(checks, check => check.Reply is not null);
     }
 
-    private static Scenario Filled(AuditOptions? audit = null)
+    private static Scenario Filled(AuditOptions? audit = null, int partitions = 4)
     {
-        var world = new Scenario(partitions: 4, options: new ShardOptions { Audit = audit ?? new AuditOptions() });
+        var world = new Scenario(partitions: partitions, options: new ShardOptions { Audit = audit ?? new AuditOptions() });
         world.Fill(KeyCount);
         world.Settle();
         return world;
