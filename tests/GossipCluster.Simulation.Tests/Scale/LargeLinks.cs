@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Detection;
-using GossipCluster.Core.Cluster.Placement;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
@@ -28,14 +27,10 @@ internal sealed class LargeLinks : IDetectorEffects
 
     public int OpenCount => _detector.Connected.Count(link => link.Phase != LinkPhase.Closed);
 
-    /// <summary>The links that have, or try to get, a connection.</summary>
-    public int ConnectedCount => _detector.Connected.Count;
-
     private TimeSpan Now => _cluster.Now;
 
-    public void Learn(IReadOnlyList<NodeName> members, Ring ring)
+    public void Learn(IReadOnlyList<NodeName> members)
     {
-        _detector.Fellows = ring.FellowsOf(_node.Name, LargeCluster.N);
         _detector.Learn(members.Count > _cluster.Plan.MeshMembersMax ? members : [], Now);
         foreach (var member in members.Where(member => member != _node.Name)) _detector.LinkTo(member, Now);
         FlushAll();

@@ -82,7 +82,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     {
         if (membership == _membership) return;
         _membership = membership;
-        Links.Learn(membership.Names, membership.Ring);
+        Links.Learn(membership.Names);
         Gossip.Learn(membership.Peers);
         DoAll(shard => shard.See(new View(_cluster, Name, membership.Ring) { LimitNVals = [LargeCluster.N] }));
     }

@@ -29,7 +29,7 @@ public sealed class ScaleMeasurements(ITestOutputHelper output)
         var cluster = run.Cluster;
         Say($"{nodes} nodes, {cluster.Nodes.Average(node => node.Replicas.Count()):0} replicas each");
         var frames = run.Rest(RestSeconds);
-        Say($"  at rest: {frames:0.0} frames a second, {cluster.Nodes.Average(node => node.Links.ConnectedCount):0} connections");
+        Say($"  at rest: {frames:0.0} frames a second");
         Say($"  a new bucket type is everywhere after {run.CreateType().TotalSeconds:0.00} s");
         Say($"  false alarms in a minute with 5 % loss: {run.Lose(.05, seconds: 60)}");
         Say($"  a forwarded write: {run.Write():0.0} messages");

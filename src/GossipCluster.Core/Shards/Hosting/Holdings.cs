@@ -33,9 +33,13 @@ internal sealed class Holdings(ShardContext shard, HostedReplicas replicas) : Sh
         if (!shard.View.HasRing) return;
         var empty = Empty;
         var knowsPrimaries = request.Ring == empty.RingVersion;
-        var held = replicas.All.Where(hosted => hosted.Protocol.IsPrimary ? !knowsPrimaries : shard.Rules.IsListed(!hosted.IsVacant));
+        var held = replicas.All.Where(hosted => hosted.Protocol.IsPrimary ? !knowsPrimaries : shard.Rules.IsListed(!IsEmpty(hosted)));
         int[] partitions = [.. held.Select(hosted => hosted.Address.Partition).Distinct()];
         var reply = new InventoryReply(request.Call, shard.Count, empty.RingVersion, empty.RefusedUpTo, partitions);
         shard.Effects.Send(at.From, at.Replica, reply);
     }
+
+    /// <summary>True if a fallback would answer every question like an <see cref="EmptyReplica"/>, and at once.</summary>
+    private static bool IsEmpty(HostedReplica hosted) =>
+        hosted.IsVacant && !hosted.Protocol.Commit.MustDefer && !hosted.Protocol.Role.IsUpToDate;
 }

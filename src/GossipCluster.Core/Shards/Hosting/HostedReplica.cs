@@ -55,13 +55,8 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <summary>True if the replica holds data, durable or still being written.</summary>
     public bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending || Protocol.Commit.IsPaused;
 
-    /// <summary>True if the replica would answer every question like an <see cref="EmptyReplica"/>, and at once.</summary>
-    public bool IsVacant =>
-        !Protocol.IsPrimary
-        && !HoldsData
-        && !Protocol.Commit.MustDefer
-        && !Protocol.Role.IsUpToDate
-        && Replica is { KeyCount: 0, Ballots.All.Count: 0 };
+    /// <summary>True if the replica is no primary and holds nothing, as after a handoff.</summary>
+    public bool IsVacant => !Protocol.IsPrimary && !HoldsData && Replica is { KeyCount: 0, Ballots.All.Count: 0 };
 
     /// <summary>True if the replica keeps writes for unreachable primaries, or data from when it was a primary.</summary>
     public bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;
