@@ -77,7 +77,7 @@ public sealed class PauseTests : ClusterTest
                     var isReached = members.Any(member => member.Name == hanging.Name && member.Reachable);
                     return isReached ? $"{observer.Name} still reaches it" : null;
                 },
-                TimeSpan.FromSeconds(60),
+                TimeSpan.FromSeconds(30),
                 Cancel);
         }
     }
