@@ -46,10 +46,10 @@ public sealed class OpenRequestsTests : TestKit
     public async Task A_watcher_is_reported_until_its_next_lease_only_in_a_large_ring(bool isLarge)
     {
         var shard = await StartWithoutReplicasAsync(isLarge);
-        var reader = new Reader(FeedScope.Of(Counter), Address.N, [Address.Partition], TimeSpan.Zero);
+        var options = new WatchOptions();
+        var hub = new FeedHub(FeedScope.Of(Counter), Address.N, 1, [Address.Partition], [shard], options, new FeedPace(options));
 
-        shard.Tell(new FeedCommand(feeds => feeds.Open(reader)));
-        shard.Tell(new FeedCommand(feeds => feeds.Close(reader)));
+        hub.Tell(feeds => feeds.Open(hub));
 
         Assert.Equal(isLarge, (await TakeReportsAsync(shard)).Exists(report => report.For >= TimeSpan.FromSeconds(1)));
     }
@@ -76,6 +76,4 @@ public sealed class OpenRequestsTests : TestKit
         while (!messages.Contains(end)) messages.Add(await ExpectMsgAsync<object>(Patience));
         return [.. messages.OfType<LinkProtocol.RequestsAreOpen>()];
     }
-
-    private sealed record Reader(FeedScope Scope, int N, ImmutableArray<int> Partitions, TimeSpan Interval) : IFeedReader;
 }
