@@ -1,6 +1,6 @@
 using GossipCluster.Actors.Links;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Metadata;
-using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Admin;

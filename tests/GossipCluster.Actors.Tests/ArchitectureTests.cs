@@ -13,6 +13,7 @@ public sealed class ArchitectureTests
             "Telemetry",
             "Scripts",
             "Loop",
+            "Memory",
             "Membership",
             "Links",
             "Dissemination",

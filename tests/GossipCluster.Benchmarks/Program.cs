@@ -13,17 +13,26 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- akka-limit large 300      Akka.Cluster alone: profile, most members
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- compare --help            versions of the node side by side
-// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- redis-load 6379 16        SET and WAIT 1: port, commands in a pipeline
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- capacity --help           keys that fit under a memory limit
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- margin --help             ordinary operations under that limit
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- redis-load 6379 16 'WAIT 1 0'    SET: port, pipeline, its last command
 if (args is ["compare", .. var versions])
 {
     Environment.ExitCode = await GossipCluster.Benchmarks.Compare.Comparison.RunAsync(versions);
     return;
 }
 
-if (args is ["redis-load", var port, var pipeline])
+if (args is ["capacity" or "margin", ..])
+{
+    Environment.ExitCode = await GossipCluster.Benchmarks.Memory.MemoryLimit.RunAsync(args);
+    return;
+}
+
+if (args is ["redis-load", var port, var pipeline, .. var wait])
 {
     var load = new RedisLoad(
-        int.Parse(port, CultureInfo.InvariantCulture), int.Parse(pipeline, CultureInfo.InvariantCulture), Keys: 10_000, Waits: true);
+        int.Parse(port, CultureInfo.InvariantCulture), int.Parse(pipeline, CultureInfo.InvariantCulture), Keys: 10_000,
+        wait.FirstOrDefault());
     Console.WriteLine(Math.Round(await load.RateAsync()));
     return;
 }

@@ -6,10 +6,12 @@ using static System.FormattableString;
 
 namespace GossipCluster.Benchmarks;
 
-/// <summary>Like <c>redis-benchmark -t set -d 100</c>. Each pipeline can end with <c>WAIT 1</c>, which that program cannot send.</summary>
-internal sealed record RedisLoad(int Port, int Pipeline, int Keys, bool Waits)
+/// <summary>Like <c>redis-benchmark -t set -d 100</c>. Each pipeline can end with a wait, which that program cannot send.</summary>
+internal sealed record RedisLoad(int Port, int Pipeline, int Keys, string? Wait)
 {
     private static readonly string Value = new('x', 100);
+
+    private bool WaitsForDisks => Wait!.StartsWith("WAITAOF", StringComparison.Ordinal);
 
     /// <summary>Returns the number of SET commands in a second, from 64 connections.</summary>
     public async Task<double> RateAsync()
@@ -29,15 +31,15 @@ internal sealed record RedisLoad(int Port, int Pipeline, int Keys, bool Waits)
         await socket.ConnectAsync(IPAddress.Loopback, Port);
         await using var stream = new NetworkStream(socket);
         var done = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("+OK\r\n", Pipeline)));
-        var replies = new byte[done.Length + (Waits ? ":1\r\n".Length : 0)];
+        var replies = new byte[done.Length + (Wait is null ? 0 : WaitsForDisks ? "*2\r\n:1\r\n:1\r\n".Length : ":1\r\n".Length)];
         List<double> latencies = [];
         var watch = Stopwatch.StartNew();
         while (watch.Elapsed is var start && start < time)
         {
             var commands = string.Concat(Enumerable.Range(0, Pipeline).Select(_ => Set(Random.Shared.Next(Keys))));
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(Waits ? commands + "WAIT 1 0\r\n" : commands));
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(Wait is null ? commands : $"{commands}{Wait}\r\n"));
             await stream.ReadExactlyAsync(replies);
-            if (!replies.AsSpan().StartsWith(done) || (Waits && replies is not [.., (byte)':', > (byte)'0', _, _]))
+            if (!replies.AsSpan().StartsWith(done) || (Wait is not null && replies is not [.., (byte)':', > (byte)'0', _, _]))
                 throw new InvalidOperationException($"A write was not confirmed: {Encoding.ASCII.GetString(replies)}");
             latencies.Add((watch.Elapsed - start).TotalMilliseconds);
         }

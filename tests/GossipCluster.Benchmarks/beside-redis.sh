@@ -31,7 +31,7 @@ for port in $redis $garnet; do
 done
 
 rate() { # PORT TEST PIPELINE
-  if [ "$2" = set+wait ]; then DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1 dotnet "$load" redis-load "$1" "$3"
+  if [ "$2" = set+wait ]; then DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1 dotnet "$load" redis-load "$1" "$3" 'WAIT 1 0'
   else redis-benchmark -p "$1" -t "$2" -P "$3" -c 64 -r 10000 -d 100 -n $(($3 > 1 ? 5 * count : count)) --csv | tail -n 1 | cut -d '"' -f 4
   fi
 }

@@ -22,12 +22,17 @@ public static class GossipCli
     /// <param name="node">The node to connect to.</param>
     /// <param name="arguments">Command and arguments.</param>
     /// <param name="cancel">Kills the process.</param>
-    public static async Task<CliResult> RunAsync(ClusterNode node, IReadOnlyList<string> arguments, CancellationToken cancel = default)
+    public static Task<CliResult> RunAsync(ClusterNode node, IReadOnlyList<string> arguments, CancellationToken cancel = default) =>
+        RunAsync(node, arguments, Patience, cancel);
+
+    /// <summary>Runs <c>gossip</c>, and kills it if it has not exited within a time.</summary>
+    public static async Task<CliResult> RunAsync(
+        ClusterNode node, IReadOnlyList<string> arguments, TimeSpan within, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(node);
         using var process = Start(node, arguments);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        patience.CancelAfter(Patience);
+        patience.CancelAfter(within);
         try
         {
             var (output, error) = (process.StandardOutput.ReadToEndAsync(patience.Token), process.StandardError.ReadToEndAsync(patience.Token));

@@ -54,7 +54,7 @@ internal sealed class RedisRun : ISeededRun
             SliceInterval = TimeSpan.FromMilliseconds(.1),
         };
         if (inRegions) plan = plan.InRegions();
-        _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new() }, trace);
+        _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, FillsMemory = false, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new() }, trace);
     }
 
     public Simulation World => _world;

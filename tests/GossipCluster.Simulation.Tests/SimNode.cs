@@ -163,6 +163,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     {
         if (!IsAlive) return;
         Shard.Now = world.Now;
+        world.ChangeMemoryOf(this);
         input(Shard);
         Shard.RunEffects();
         if (world.Plan.TurnTime is not { } time) Shard.EndTurn();

@@ -97,6 +97,12 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if writes go to the other primaries before they are durable.</summary>
     public bool SendsEarly { get; init; }
 
+    /// <summary>True if replicas pack their keys at random moments.</summary>
+    public bool Packs { get; init; } = Seed % 17 < 9;
+
+    /// <summary>True if the memory of nodes is short or full now and then.</summary>
+    public bool FillsMemory { get; init; }
+
     /// <summary>How long a turn of the loop takes further inputs; null if each input is a turn.</summary>
     public TimeSpan? TurnTime { get; init; }
 
@@ -238,6 +244,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             HintBytesMax = random.Next(3) == 0 ? 2_000 : 512 << 20,
             RetryWindow = (seed / 16 % 4) switch { 0 => TimeSpan.FromMilliseconds(100), 1 => TimeSpan.FromSeconds(1), _ => null },
             SendsEarly = seed % 11 >= 6,
+            FillsMemory = seed % 19 >= 16,
             TurnTime = seed % 7 < 3 ? TimeSpan.FromMilliseconds(seed % 7) : null,
             SliceInterval = seed % 10 == 7 ? TimeSpan.FromMilliseconds(1) : null,
             Expires = seed / 16 % 4 < 2 && seed / 64 % 2 == 1,

@@ -115,6 +115,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
     {
         _transport?.Links = null;
         _direct.CloseAll();
+        _links.ReleaseMemory();
         _metrics.Dispose();
     }
 

@@ -51,7 +51,8 @@ internal sealed class PeerLink(NodeName self, Link link, LinkOptions options, Re
         if (!IsOpen || Address is null) Address = address;
     }
 
-    public bool Enqueue(Lane lane, PooledBytes messageRun) => (lane == Lane.Foreground ? _foreground : _background).Add(messageRun);
+    public bool Enqueue(Lane lane, PooledBytes messageRun, long bytesMaxNow = long.MaxValue) =>
+        (lane == Lane.Foreground ? _foreground : _background).Add(messageRun, bytesMaxNow);
 
     /// <summary>True if a frame comes from another process than the one that is reachable under the name, such as a clone.</summary>
     public bool IsOfSecondProcess(in FrameHead head) =>

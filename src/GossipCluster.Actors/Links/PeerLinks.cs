@@ -1,4 +1,5 @@
 using Akka.Event;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Detection;
@@ -24,6 +25,7 @@ internal sealed class PeerLinks : IDetectorEffects
     private readonly ILoggingAdapter _log;
     private readonly FailureDetector _detector;
     private readonly Dictionary<NodeName, PeerLink> _links = [];
+    private readonly LinkMemory _memory = new(HeapUse.OfProcess);
     private readonly ReassemblyRoom _room;
     private HashSet<NodeName> _members = [];
 
@@ -38,7 +40,7 @@ internal sealed class PeerLinks : IDetectorEffects
         _direct = direct;
         _log = log;
         _detector = new FailureDetector(self, incarnation, options.Terms, this, new Random());
-        _room = new ReassemblyRoom(LargeMessagesMax * (long)options.MessageBytesMax);
+        _room = new ReassemblyRoom(LargeMessagesMax * (long)options.MessageBytesMax, _memory);
     }
 
     public Dictionary<NodeName, PeerLink>.ValueCollection All => _links.Values;
@@ -73,8 +75,15 @@ internal sealed class PeerLinks : IDetectorEffects
     public PeerLink? Enqueue(NodeName to, Lane lane, PooledBytes run)
     {
         var link = To(to);
-        return _detector.TryUse(link.Link, Now) && link.Enqueue(lane, run) ? link : null;
+        if (!_detector.TryUse(link.Link, Now)) return null;
+        if (link.BytesWaiting <= LinkMemory.ShortQueueBytes) return link.Enqueue(lane, run) ? link : null;
+
+        ReportMemory();
+        return link.Enqueue(lane, run, _memory.QueueBytesMaxFor(run.Memory.Length)) ? link : null;
     }
+
+    /// <summary>The links end, and their queues become garbage.</summary>
+    public void ReleaseMemory() => _memory.Report(0);
 
     /// <summary>Sends heartbeats on the link to a reachable peer for some seconds.</summary>
     public void KeepOpen(PeerLink link)
@@ -117,6 +126,7 @@ internal sealed class PeerLinks : IDetectorEffects
     {
         RemoveDeparted();
         _detector.Tick(Now, _state.Clock.GetUtcNow());
+        ReportMemory();
         JudgeClock();
     }
 
@@ -207,4 +217,6 @@ internal sealed class PeerLinks : IDetectorEffects
             _detector.Remove(gone);
         }
     }
+
+    private void ReportMemory() => _memory.Report(_room.Bytes + Connected.Sum(link => link.BytesWaiting));
 }

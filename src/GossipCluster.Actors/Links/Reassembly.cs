@@ -84,16 +84,16 @@ internal sealed class Reassembly(int messageBytesMax, ReassemblyRoom room)
 }
 
 /// <summary>The memory for unfinished messages, shared by the links to all peers. Beyond it, messages are dropped; later syncs transfer their content.</summary>
-internal sealed class ReassemblyRoom(long bytesMax)
+internal sealed class ReassemblyRoom(long bytesMax, LinkMemory? memory = null)
 {
-    private long _bytes;
+    public long Bytes { get; private set; }
 
     public bool TryTake(int bytes)
     {
-        if (_bytes + bytes > bytesMax) return false;
-        _bytes += bytes;
+        if (Bytes + bytes > bytesMax || memory?.HasRoomFor(bytes) == false) return false;
+        Bytes += bytes;
         return true;
     }
 
-    public void Return(int bytes) => _bytes -= bytes;
+    public void Return(int bytes) => Bytes -= bytes;
 }

@@ -27,10 +27,12 @@ internal sealed class SendQueue(Lane lane, int bytesMax)
     public long BytesDropped { get; private set; }
 
     /// <summary>Takes over a run of at least one message. False if it is dropped.</summary>
-    public bool Add(PooledBytes messageRun)
+    /// <param name="messageRun">The run.</param>
+    /// <param name="bytesMaxNow">A lower limit, while memory is short.</param>
+    public bool Add(PooledBytes messageRun, long bytesMaxNow = long.MaxValue)
     {
         var length = messageRun.Memory.Length;
-        if (Bytes > 0 && Bytes + length > bytesMax)
+        if (Bytes > 0 && Bytes + length > Math.Min(bytesMax, bytesMaxNow))
         {
             BytesDropped += length;
             return false;

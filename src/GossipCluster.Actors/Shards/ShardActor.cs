@@ -6,6 +6,7 @@ using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
@@ -31,9 +32,6 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     // How often a busy shard tells the links that it waits for answers.
     private static readonly TimeSpan RequestsInterval = TimeSpan.FromMilliseconds(200);
 
-    // A full cache evicts all the time.
-    private static readonly TimeSpan EvictionWarningInterval = TimeSpan.FromHours(1);
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly NodeName _self;
     private readonly int _index;
@@ -45,11 +43,9 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private readonly Outbox _outbox = new();
     private readonly ShardMetrics _metrics;
     private readonly Shard _shard;
+    private readonly ShardMemory _memory;
     private readonly HashSet<Due> _scheduled = [];
     private readonly Queue<RepairReport> _unsent = new();
-    private long _heldBytes;
-    private long _evictedWhenWarned;
-    private TimeSpan _nextWarningAt;
 
     // When to tell the links again that requests are open. Permanent links need not know.
     private TimeSpan _requestsDueAt = TimeSpan.MaxValue;
@@ -64,6 +60,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         _metrics = new ShardMetrics(index);
         _shard = CreateShard(self, index, count, options, _outbox, clock, _log);
         _inbox = new ShardInbox(_shard, _outbox);
+        _memory = new ShardMemory(_shard, HeapUse.OfProcess, _log);
         Become(Recovering);
     }
 
@@ -111,8 +108,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     private void Abandon()
     {
-        HeapUse.OfProcess.Report(_heldBytes, 0);
-        _heldBytes = 0;
+        _memory.Release();
         _outbox.AbandonRequests();
         foreach (var reader in _shard.Parts.Subscriptions.Readers) ((FeedHub)reader).End("A part of the node is restarting.");
     }
@@ -149,7 +145,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     private void Serving()
     {
-        On<LinkProtocol.Arrived>(_inbox.Receive);
+        On<LinkProtocol.Arrived>(arrived => _memory.NoteArrived(_inbox.Receive(arrived)));
         On<IPendingRequest>(request =>
         {
             _outbox.Expect(request);
@@ -215,11 +211,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private void Check()
     {
         _shard.Check();
-        ReportMemory();
+        _memory.Report();
         var counts = _shard.Count();
         _metrics.Publish(counts);
-        WarnOfEviction(counts.Evicted, _shard.Now);
-        _storage.Tell(new StorageProtocol.ShardMeasured(_index, _count, _heldBytes));
+        _memory.Check(counts.Evicted);
+        _storage.Tell(new StorageProtocol.ShardMeasured(_index, _count, _shard.Parts.Replicas.UnpackedBytes));
 
         // The outbox releases answered requests at the end of a turn.
         EndTurnSoon();
@@ -235,22 +231,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         }
 
         _outbox.Joins.Durable = default;
-        ReportMemory();
-    }
-
-    private void ReportMemory()
-    {
-        (var before, _heldBytes) = (_heldBytes, _shard.Parts.Replicas.HeldBytes);
-        _shard.Parts.Reclaiming.Evict(HeapUse.OfProcess.Report(before, _heldBytes));
-    }
-
-    private void WarnOfEviction(long evicted, TimeSpan now)
-    {
-        if (evicted == _evictedWhenWarned || now < _nextWarningAt) return;
-        _log.Warning(
-            "Memory is short: {Percent} % are in use, and {Keys} more keys were evicted. If they were needed, add memory or nodes",
-            HeapUse.OfProcess.Percent, evicted - _evictedWhenWarned);
-        (_evictedWhenWarned, _nextWarningAt) = (evicted, now + EvictionWarningInterval);
+        _memory.Report();
     }
 
     private void NotDurable(StorageProtocol.NotDurable lost)

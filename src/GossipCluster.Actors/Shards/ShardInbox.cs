@@ -12,10 +12,13 @@ namespace GossipCluster.Actors.Shards;
 internal sealed class ShardInbox(Shard shard, Outbox outbox)
 {
     /// <summary>Passes on all messages for the shard from one frame. Malformed messages are counted and dropped.</summary>
-    public void Receive(LinkProtocol.Arrived arrived)
+    /// <returns>Their size in bytes.</returns>
+    public int Receive(LinkProtocol.Arrived arrived)
     {
+        var bytes = 0;
         foreach (var envelope in arrived.MessageRun)
         {
+            bytes += envelope.Body.Length;
             if (!TryReceive(arrived.From, envelope, arrived.ClockAhead)) shard.Malformed++;
             if (envelope.Kind != MessageKind.Trace) outbox.Joins.ForgetContexts();
             shard.RunEffects();
@@ -23,6 +26,7 @@ internal sealed class ShardInbox(Shard shard, Outbox outbox)
 
         // Decoders read spans, so nothing refers to the frame any more.
         arrived.Frame.Release();
+        return bytes;
     }
 
     private bool TryReceive(NodeName from, in LinkProtocol.Envelope envelope, TimeSpan clockAhead)

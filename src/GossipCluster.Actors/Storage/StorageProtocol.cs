@@ -69,7 +69,7 @@ public static class StorageProtocol
     /// <summary>From each shard, about every second: the size of its data. It shows when snapshots are outdated. No answer.</summary>
     /// <param name="Shard">The number of the shard.</param>
     /// <param name="ShardCount">The number of shards.</param>
-    /// <param name="HeldBytes">The sum of <see cref="Replica.HeldBytes"/> over its replicas.</param>
+    /// <param name="HeldBytes">The sum of <see cref="Replica.UnpackedBytes"/> over its replicas.</param>
     public sealed record ShardMeasured(int Shard, int ShardCount, long HeldBytes) : INoSerializationVerificationNeeded;
 
     /// <summary>

@@ -163,6 +163,13 @@ internal sealed class Shard
         _shard.DiskTrouble = trouble;
     }
 
+    /// <summary>The process uses so much memory now.</summary>
+    public void SeeMemory(MemoryUse memory)
+    {
+        _shard.Memory = memory;
+        if (memory.ExcessBytes > 0) Parts.Reclaiming.ShortenLogs();
+    }
+
     /// <summary>Starts the periodic work of all parts. Call it every <see cref="RepairOptions.SyncInterval"/>.</summary>
     public void Check()
     {

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using GossipCluster.Actors.Shards;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;

@@ -37,7 +37,7 @@ public sealed class StorageSpaceSpec
         storage.Actor.Tell(new StorageProtocol.ShardStarted(0, 1), shard.Actor);
         await shard.WaitUntil(() =>
         {
-            var held = shard.Replicas.Values.Sum(replica => replica.HeldBytes);
+            var held = shard.Replicas.Values.Sum(replica => replica.UnpackedBytes);
             storage.Actor.Tell(new StorageProtocol.ShardMeasured(0, 1, held), shard.Actor);
             return BytesOf(database) < LeftBytesMax;
         });

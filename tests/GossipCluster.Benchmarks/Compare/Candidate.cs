@@ -153,7 +153,7 @@ internal sealed partial class Candidate : IAsyncDisposable
     {
         if (workload.Name == Workload.Pipeline)
         {
-            var load = new RedisLoad(_cluster[0].RedisPort, workload.OperationsInRequest, _keys, Waits: false);
+            var load = new RedisLoad(_cluster[0].RedisPort, workload.OperationsInRequest, _keys, Wait: null);
             return load.RunAsync(workload.Connections, time);
         }
 

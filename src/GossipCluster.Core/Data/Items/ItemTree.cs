@@ -123,8 +123,10 @@ internal readonly struct ItemTree
     public IdSum SumOfIds(ReadOnlySpan<byte> pathFrom, ReadOnlySpan<byte> pathTo, ReplicaTable table) =>
         IdTally.Of(this, pathFrom, pathTo, table).Sum;
 
-    /// <summary>True if both are the same tree in memory, and therefore have the same items. If false, the items may still be the same.</summary>
-    public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root);
+    /// <summary>True if both are the same tree in memory, or equal single leaves. If false, the items may still be the same.</summary>
+    /// <remarks>Each read of a packed key makes a new leaf.</remarks>
+    public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root)
+        || (_root is byte[] { Length: <= LeafBytesMax } leaf && other._root is byte[] otherLeaf && leaf.AsSpan().SequenceEqual(otherLeaf));
 
     internal static int BytesOf(object? node) => node switch
     {

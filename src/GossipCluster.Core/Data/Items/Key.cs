@@ -79,6 +79,9 @@ public readonly struct Key : IEquatable<Key>
     /// <summary>Creates a key from a flat form that was checked before, such as that of a parsed delta. Copies the bytes.</summary>
     internal static Key OfFlat(ReadOnlySpan<byte> flat) => new(flat.ToArray());
 
+    /// <summary>Like <see cref="OfFlat"/>, from two parts of the flat form.</summary>
+    internal static Key OfParts(ReadOnlySpan<byte> start, ReadOnlySpan<byte> rest) => new([.. start, .. rest]);
+
     /// <summary>Returns true if the bytes are the flat form of a key.</summary>
     internal static bool IsFlat(ReadOnlySpan<byte> flat)
     {

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Numerics;
-using System.Runtime.InteropServices;
 
 namespace GossipCluster.Core.Data.Items;
 
@@ -25,65 +24,96 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>The position at which a walk ends.</summary>
     public const ulong WalkEnd = 1UL << 32;
 
-    private Bucket[] _directory = [new Bucket(0, 0)];
+    private const int LooseKeyBytes = 120;
+
+    private KeyBucket[] _directory = [new KeyBucket()];
 
     public int Count { get; private set; }
 
-    /// <summary>The memory that all keys take, see <see cref="BytesOf"/>.</summary>
+    /// <summary>The approximate memory that all keys take.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>The sum of <see cref="BytesOf(Key, ItemTree)"/>. Unlike <see cref="Bytes"/>, it is never less than a snapshot.</summary>
+    public long UnpackedBytes { get; private set; }
 
     /// <summary>True once the table has had a limit.</summary>
     public bool HasHadLimits { get; private set; }
 
+    /// <summary>The keys by the earliest time at which they may end. It may have staged keys that are not in the table yet.</summary>
+    public ExpiryQueue Expiring { get; } = new();
+
     // Several directory entries may lead to the same table. Only the first counts.
-    private IEnumerable<Bucket> Buckets => _directory.Where((bucket, index) => index < 1 << bucket.Depth);
+    private IEnumerable<KeyBucket> Buckets => _directory.Where((bucket, index) => index < 1 << bucket.Range.Depth);
 
     /// <summary>The items of a key; empty if the table does not have it.</summary>
-    public ItemTree this[Key key] => BucketOf((uint)key.Hash).Trees.TryGetValue(key, out var tree) ? tree : default;
+    public ItemTree this[Key key] => BucketOf((uint)key.Hash)[key];
 
-    /// <summary>The memory that a key takes. 120 bytes are for its place in the table and the object headers.</summary>
-    public static long BytesOf(Key key, ItemTree tree) => tree.IsEmpty ? 0 : tree.ByteCount + key.Flat.Length + 120;
+    /// <summary>The memory that a key takes if it is not packed, with its place in the table and the object headers.</summary>
+    public static long BytesOf(Key key, ItemTree tree) => BytesOf(key, tree.ByteCount);
 
-    /// <summary>Sets the items of a key, and returns those that it had. A key without items is removed.</summary>
-    public ItemTree Put(Key key, ItemTree tree)
+    /// <summary>The memory that a key takes; null if it is not packed.</summary>
+    public int? PackedBytesOf(Key key) => BucketOf((uint)key.Hash).PackedBytesOf(key);
+
+    /// <summary>Sets the items of a key. A key without items is removed.</summary>
+    public void Put(Key key, ItemTree tree)
     {
-        var hash = (uint)key.Hash;
-        var bucket = BucketOf(hash);
-        bucket.BeforeChange();
-        ItemTree before;
-        if (tree.IsEmpty) bucket.Trees.Remove(key, out before);
-        else
+        var bucket = BucketOf((uint)key.Hash);
+        if (bucket.IsFrozen)
         {
-            ref var kept = ref CollectionsMarshal.GetValueRefOrAddDefault(bucket.Trees, key, out _);
-            (before, kept) = (kept, tree);
+            bucket = bucket.Copy();
+            Install(bucket);
         }
 
-        if (before.IsEmpty && !tree.IsEmpty) HasHadLimits |= tree.Type == DataType.Limit;
-        Count += (tree.IsEmpty ? 0 : 1) - (before.IsEmpty ? 0 : 1);
-        Bytes += tree.IsEmpty || before.IsEmpty ? BytesOf(key, tree) - BytesOf(key, before) : tree.ByteCount - before.ByteCount;
-        for (; bucket.Trees.Count > BucketKeysMax && bucket.Depth < DepthMax; bucket = BucketOf(hash)) Split(bucket, hash);
-        return before;
+        Bytes -= bucket.Bytes;
+        var bytesBefore = bucket.Put(key, tree, Expiring);
+        Bytes += bucket.Bytes;
+        UnpackedBytes += BytesOf(key, tree) - BytesOf(key, bytesBefore);
+        Count += (tree.IsEmpty ? 0 : 1) - (bytesBefore == 0 ? 0 : 1);
+        if (bytesBefore == 0 && !tree.IsEmpty) HasHadLimits |= tree.Type == DataType.Limit;
+        if (bucket.ShouldPack || HasTooManyKeys(bucket)) Pack(bucket);
+    }
+
+    /// <summary>For tests: packs all small keys now, however few have changed.</summary>
+    public void PackAll()
+    {
+        foreach (var bucket in Buckets.ToList()) Pack(bucket);
+    }
+
+    /// <summary>The time of a key in <see cref="Expiring"/>; <see cref="Lifespan.Never"/> if it has none.</summary>
+    public long EndOf(Key key) => BucketOf((uint)key.Hash).PackedEndOf(key) is var (ends, place)
+        ? Math.Min(ends[place].Time, Expiring.TimeOf(key))
+        : Expiring.TimeOf(key);
+
+    /// <summary>Adds a key that is not changing to <see cref="Expiring"/>. If the key is packed, its time takes no more memory.</summary>
+    public void LookAgainAt(Key key, long time)
+    {
+        if (BucketOf((uint)key.Hash).PackedEndOf(key) is var (ends, place)) Expiring.AddPacked(key, time, ends, place);
+        else Expiring.Add(key, time);
     }
 
     /// <summary>Returns the table's own key with these flat bytes, so that memory holds them only once. Otherwise a new key.</summary>
-    public Key Intern(ReadOnlySpan<byte> flat) =>
-        BucketOf((uint)Key.HashOf(flat)).ByBytes.TryGetValue(flat, out var key, out _) ? key : Key.OfFlat(flat);
+    public Key Intern(ReadOnlySpan<byte> flat) => BucketOf((uint)Key.HashOf(flat)).FindLoose(flat) ?? Key.OfFlat(flat);
 
-    /// <summary>Returns the keys as they are now, table by table. Copies nothing yet: O(tables).</summary>
-    public FrozenKeys[] Freeze() => [.. Buckets.Where(bucket => bucket.Trees.Count > 0).Select(bucket => bucket.Frozen ??= new FrozenKeys(bucket.Trees))];
+    /// <summary>Returns the keys as they are now, table by table. Copies nothing: a table is copied before it changes.</summary>
+    public IReadOnlyCollection<KeyValuePair<Key, ItemTree>>[] Freeze()
+    {
+        KeyBucket[] buckets = [.. Buckets.Where(bucket => bucket.Count > 0)];
+        foreach (var bucket in buckets) bucket.IsFrozen = true;
+        return buckets;
+    }
 
     /// <summary>Returns the keys of one table as one step of a walk. There are at most <see cref="BucketKeysMax"/>, except if their hashes cannot be separated.</summary>
     /// <param name="position">0 for the first step, then the <paramref name="next"/> of the previous step, until <see cref="WalkEnd"/>.</param>
     /// <param name="range">The range of hashes that the step covers.</param>
     /// <param name="next">The position of the next step.</param>
-    public IReadOnlyDictionary<Key, ItemTree> Walk(ulong position, out HashRange range, out ulong next)
+    public IReadOnlyCollection<KeyValuePair<Key, ItemTree>> Walk(ulong position, out HashRange range, out ulong next)
     {
         var bucket = BucketOf(Reverse((uint)position));
-        range = new HashRange(bucket.Bits, bucket.Depth);
+        range = bucket.Range;
 
         // If the walk began in another key table, it may be in the middle of a range.
-        next = (position | ((WalkEnd >> bucket.Depth) - 1)) + 1;
-        return bucket.Trees;
+        next = (position | ((WalkEnd >> range.Depth) - 1)) + 1;
+        return bucket;
     }
 
     /// <summary>Returns the keys whose hashes end in the given bits. Reads no other keys than those in the same tables.</summary>
@@ -93,16 +123,16 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         {
             // A table may hold more than the range. The step then leads to the end of the table, which is not before the end of the range.
             var bucket = BucketOf(Reverse((uint)position));
-            foreach (var entry in bucket.Trees)
+            foreach (var entry in bucket)
             {
-                if (bucket.Depth >= range.Depth || range.Contains(entry.Key)) yield return entry;
+                if (bucket.Range.Depth >= range.Depth || range.Contains(entry.Key)) yield return entry;
             }
 
-            position += WalkEnd >> bucket.Depth;
+            position += WalkEnd >> bucket.Range.Depth;
         }
     }
 
-    public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator() => Buckets.SelectMany(bucket => bucket.Trees).GetEnumerator();
+    public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator() => Buckets.SelectMany(bucket => bucket).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -115,44 +145,30 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         return BitOperations.RotateLeft(bits, 16);
     }
 
-    private Bucket BucketOf(uint hash) => _directory[hash & (uint)(_directory.Length - 1)];
+    private static long BytesOf(Key key, int itemBytes) => itemBytes == 0 ? 0 : itemBytes + key.Flat.Length + LooseKeyBytes;
 
-    private void Split(Bucket bucket, uint hash)
+    private static bool HasTooManyKeys(KeyBucket bucket) => bucket.Count > BucketKeysMax && bucket.Range.Depth < DepthMax;
+
+    private static bool MustSplit(KeyBucket bucket) => HasTooManyKeys(bucket) || (bucket.Range.Depth < DepthMax && bucket.MayOverflow);
+
+    private KeyBucket BucketOf(uint hash) => _directory[hash & (uint)(_directory.Length - 1)];
+
+    /// <summary>Replaces a table by one with a new page, or by two.</summary>
+    private void Pack(KeyBucket bucket)
     {
-        if (1 << bucket.Depth == _directory.Length) _directory = [.. _directory, .. _directory];
-        var depth = bucket.Depth + 1;
-        var (low, high) = (new Bucket(bucket.Bits, depth), new Bucket(bucket.Bits | (1u << bucket.Depth), depth));
-        foreach (var (key, tree) in bucket.Trees) (high.Contains((uint)key.Hash) ? high : low).Trees.Add(key, tree);
-        for (var place = (int)(hash & ((1u << bucket.Depth) - 1)); place < _directory.Length; place += 1 << bucket.Depth)
-        {
-            _directory[place] = high.Contains((uint)place) ? high : low;
-        }
+        var ranges = MustSplit(bucket) ? bucket.Range.Halves() : [bucket.Range];
+        var successors = Array.ConvertAll(ranges, range => bucket.Packed(range, Expiring));
+        bucket.Retire();
+        Bytes += successors.Sum(successor => successor.Bytes) - bucket.Bytes;
+        foreach (var successor in successors) Install(successor);
+        foreach (var successor in successors.Where(MustSplit)) Pack(successor);
     }
 
-    private sealed class Bucket
+    private void Install(KeyBucket bucket)
     {
-        public readonly uint Bits;
-        public readonly int Depth;
-        public readonly Dictionary<Key, ItemTree> Trees;
-        public readonly Dictionary<Key, ItemTree>.AlternateLookup<ReadOnlySpan<byte>> ByBytes;
-
-        public Bucket(uint bits, int depth)
-        {
-            (Bits, Depth) = (bits, depth);
-            Trees = new Dictionary<Key, ItemTree>(depth == 0 ? 0 : BucketKeysMax + 1, Key.Comparer.Instance);
-            ByBytes = Trees.GetAlternateLookup<ReadOnlySpan<byte>>();
-        }
-
-        public FrozenKeys? Frozen { get; set; }
-
-        public void BeforeChange()
-        {
-            if (Frozen is null) return;
-            Frozen.Detach();
-            Frozen = null;
-        }
-
-        public bool Contains(uint hash) => (hash & ((1u << Depth) - 1)) == Bits;
+        var step = 1 << bucket.Range.Depth;
+        if (step > _directory.Length) _directory = [.. _directory, .. _directory];
+        for (var place = (int)bucket.Range.Bits; place < _directory.Length; place += step) _directory[place] = bucket;
     }
 }
 
@@ -162,4 +178,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
 internal readonly record struct HashRange(uint Bits, int Depth)
 {
     public bool Contains(Key key) => ((uint)key.Hash & ((1u << Depth) - 1)) == Bits;
+
+    /// <summary>The two ranges that the next bit tells apart.</summary>
+    public HashRange[] Halves() => [new(Bits, Depth + 1), new(Bits | (1u << Depth), Depth + 1)];
 }

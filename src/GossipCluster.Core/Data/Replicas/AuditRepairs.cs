@@ -76,7 +76,7 @@ internal sealed class AuditRepairs(DurableState durable, PendingChanges pending,
         {
             added.Clear();
             foreach (ref readonly var item in slice) added.Add(ItemEdit.Add(item));
-            if (added.Count > 0) queues.NoteEdits(key, items, ItemEdit.Sorted(added));
+            if (added.Count > 0) queues.NoteEdits(durable.Keys, key, items, ItemEdit.Sorted(added));
             await slicer.Visit(slice.ByteCount);
         }
 

@@ -54,6 +54,9 @@ public sealed class Batch
 
     internal int RecordCount { get; private set; }
 
+    /// <summary>The approximate memory of the records and of the items and log entries that they make.</summary>
+    internal long HeapBytes { get; private set; }
+
     private Contents Readable =>
         _contents ?? throw new InvalidOperationException($"Batch {Number} can no longer be read: a later batch has been committed.");
 
@@ -61,6 +64,7 @@ public sealed class Batch
     {
         Readable.Records.Add(record);
         RecordCount++;
+        HeapBytes += (2L * record.Bytes.Length) + DeltaLog.EntryHeapBytes;
     }
 
     internal void Add(Record record, Ballot result)

@@ -35,6 +35,8 @@ internal sealed class Cleanup(
     /// <summary>A key whose end the members agree on; null if there is none.</summary>
     public Key? FirstEnded => queues.Ended.First() is var (key, at) && at <= AgreedUpTo ? key : null;
 
+    private ExpiryQueue Expiring => durable.Keys.Expiring;
+
     private long AgreedUpTo => Math.Max(settled.UpTo, Math.Max(settled.ExpiredUpTo, settled.PassedUpTo));
 
     // A paused change or a pending rewrite has queued keys that are not in the table yet. They would be dropped as deleted.
@@ -49,14 +51,14 @@ internal sealed class Cleanup(
         if (AreQueuesAhead) return 0;
         var (now, count) = (time(), 0);
         writes.Commands.ForgetIdle(now);
-        for (; count < keysMax && queues.Expiring.TryTake(now, out var key); count++)
+        for (; count < keysMax && Expiring.TryTake(now, out var key); count++)
         {
             var tree = pending.TreeOf(key);
             if (tree.IsEmpty) continue;
             queues.Ended.Set(key, now);
-            if (NextEndOf(tree, now) is > 0 and var end) queues.Expiring.Add(key, end);
+            if (NextEndOf(tree, now) is > 0 and var end) durable.Keys.LookAgainAt(key, end);
             else if (tree.IsSameAs(durable.TreeOf(key))) feed.NoteExpired(key);
-            else queues.Expiring.Add(key, now + 1); // Readers get the durable state, in which the key may not have expired.
+            else Expiring.Add(key, now + 1); // Readers get the durable state, in which the key may not have expired.
         }
 
         return count;
@@ -92,7 +94,7 @@ internal sealed class Cleanup(
     }
 
     /// <summary>The key of some bucket types that has expired or may expire first, and when; null if there is none.</summary>
-    public (Key Key, long Time)? FirstToExpire(ImmutableArray<string> types) => queues.Ended.First(types) ?? queues.Expiring.First(types);
+    public (Key Key, long Time)? FirstToExpire(ImmutableArray<string> types) => queues.Ended.First(types) ?? Expiring.First(types);
 
     /// <summary>Deletes a key from <see cref="FirstToExpire"/>. If it was renewed, only gives it its new place in the order.</summary>
     /// <returns>The delta and the memory that it frees; no delta if nothing is deleted.</returns>
@@ -105,10 +107,12 @@ internal sealed class Cleanup(
 
         // Only now, because the work may be aborted during a pause.
         queues.Ended.Remove(key);
-        queues.Expiring.Set(key, end > due ? end : Lifespan.Never);
+        Expiring.Remove(key);
+        if (end > due) durable.Keys.LookAgainAt(key, end);
         var rest = pending.TreeOf(key);
         if (!rest.IsEmpty && due <= time()) queues.AddWithNotes(key);
-        return (delta, delta is null ? 0 : KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, rest));
+        var freed = KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, rest);
+        return (delta, delta is null ? 0 : Math.Min(freed, durable.Keys.PackedBytesOf(key) ?? freed));
     }
 
     /// <summary>Frees what is kept for a key that had these items, without waiting for the time when it would have expired.</summary>
@@ -116,7 +120,7 @@ internal sealed class Cleanup(
     {
         writes.Commands.Forget(key);
         if (before.IsEmpty || !before.CanExpire || AreQueuesAhead || !pending.TreeOf(key).IsEmpty) return;
-        queues.Expiring.Remove(key);
+        Expiring.Remove(key);
         queues.Ended.Remove(key);
     }
 
@@ -125,7 +129,7 @@ internal sealed class Cleanup(
     {
         foreach (var key in pending.ChangedKeys)
         {
-            if (durable.TreeOf(key) is { IsEmpty: false, CanExpire: true }) queues.Expiring.Add(key, 0);
+            if (durable.TreeOf(key) is { IsEmpty: false, CanExpire: true }) Expiring.Add(key, 0);
         }
     }
 
@@ -141,7 +145,7 @@ internal sealed class Cleanup(
         if (tree.IsEmpty) return default;
         var isOpen = await settled.Delete(tree, time(), slicer) || (!deletes && !writes.IsDeltaEmpty);
         if (isOpen) queues.AddWithNotes(key);
-        else if (writes.IsDeltaEmpty && tree.CanExpire) queues.Expiring.Add(key, NextEndOf(tree, time()));
+        else if (writes.IsDeltaEmpty && tree.CanExpire) durable.Keys.LookAgainAt(key, NextEndOf(tree, time()));
         return (deletes ? await writes.End(key, tree, slicer) : null, isOpen);
     }
 }

@@ -14,9 +14,6 @@ internal sealed class CleanupQueues
     private long _settledUpTo;
     private long _bytesSinceSettling;
 
-    /// <summary>By the earliest time at which the key may end. It may have been renewed since.</summary>
-    public ExpiryQueue Expiring { get; } = new();
-
     /// <summary>By the time when the end was found.</summary>
     public ExpiryQueue Ended { get; } = new();
 
@@ -45,14 +42,15 @@ internal sealed class CleanupQueues
 
     public void RemoveFirstWithNotes() => _withNotes.Remove(_notesToCheck.Dequeue());
 
-    public void NoteEdits(Key key, ItemTree tree, ReadOnlySpan<ItemEdit> edits)
+    /// <summary>Notes the edits of a key that will be put into a table.</summary>
+    public void NoteEdits(KeyTable table, Key key, ItemTree tree, ReadOnlySpan<ItemEdit> edits)
     {
         foreach (ref readonly var edit in edits)
         {
             if (!edit.IsAdd) continue;
             var path = edit.Path.Span;
             var payload = edit.Content;
-            if (ItemPath.HasLifespan(path)) Expiring.Add(key, Lifespan.Read(edit.Payload.Span).Until);
+            if (ItemPath.HasLifespan(path)) table.Expiring.Add(key, Lifespan.Read(edit.Payload.Span).Until);
             if (ItemPath.IsAboutRemoves(path) || ItemPath.IsNote(path, payload)) AddWithNotes(key);
             if (ResetNote.Is(path, payload)) continue;
             var ids = path[1] == ItemPath.Removed ? payload[1..] : WriteId.Of(path, payload);
@@ -72,7 +70,6 @@ internal sealed class CleanupQueues
         _bytesSinceSettling = 0;
         _withNotes.Clear();
         _notesToCheck.Clear();
-        Expiring.Clear();
         Ended.Clear();
     }
 }

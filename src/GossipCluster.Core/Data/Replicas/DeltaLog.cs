@@ -16,6 +16,9 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     /// <summary>The approximate size of an entry without its delta, in bytes.</summary>
     public const int EntryBytes = 120;
 
+    /// <summary>The approximate memory that an entry takes, apart from the bytes of its delta.</summary>
+    public const int EntryHeapBytes = 380;
+
     // A range of dots takes half the memory of an entry. Nearly every entry has one range.
     private const long RangesPerEntryMax = 2;
 
@@ -39,6 +42,12 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     public int EntryCount { get; private set; }
 
     public long DeltaBytes { get; private set; }
+
+    /// <summary>The approximate size of the entries.</summary>
+    public long Bytes => DeltaBytes + ((long)EntryCount * EntryBytes);
+
+    /// <summary>Like <see cref="Bytes"/>, with the keys, the objects of the deltas and the indexes.</summary>
+    public long HeapBytes => DeltaBytes + ((long)EntryCount * EntryHeapBytes);
 
     /// <summary>How many entries lost their delta, and how many were removed, because of the limits. Since the start.</summary>
     public (long Deltas, long Entries) Shed { get; private set; }
@@ -139,6 +148,12 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
 
         while (DeltaBytes > deltaBytesMax) ShedDelta();
         while (EntryCount > entriesMax || _rangeCount > RangesPerEntryMax * entriesMax) Forget(_oldest!, isShed: true);
+    }
+
+    /// <summary>Removes the oldest entries until the others take so many <see cref="HeapBytes"/>.</summary>
+    public void Shorten(long heapBytesMax)
+    {
+        while (HeapBytes > heapBytesMax) Forget(_oldest!, isShed: true);
     }
 
     /// <summary>Finds the entry of a dot and the end of its range; null if the log does not have the dot.</summary>

@@ -14,14 +14,13 @@ internal sealed class Drafts
 {
     private readonly Replica _replica;
     private readonly PendingChanges _changes;
-    private readonly CleanupQueues _queues = new();
     private readonly LocalWrites _writes;
     private List<Delta> _deltas = [];
 
     public Drafts(Replica replica, ReplicaId id, DeltaBuilder delta)
     {
         (_replica, _changes) = (replica, new PendingChanges(replica.Durable, id));
-        _writes = new LocalWrites(replica.Durable, _changes, new KeyJoin(replica.Table, _changes, _queues), delta, replica.Settled);
+        _writes = new LocalWrites(replica.Durable, _changes, new KeyJoin(replica.Table, _changes, queues: null), delta, replica.Settled);
     }
 
     /// <summary>The durable dots at the start, and those of the operations since.</summary>
@@ -82,7 +81,6 @@ internal sealed class Drafts
     {
         _deltas = [];
         if (_changes.Seal() is { IsEmpty: false } batch) _changes.Remove(batch);
-        _queues.Clear();
         _writes.Release();
     }
 }

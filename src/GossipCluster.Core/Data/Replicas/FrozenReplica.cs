@@ -8,13 +8,13 @@ namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>The durable state of a replica at one moment, to be sent or saved in chunks while the replica continues to change.</summary>
 /// <remarks>
-/// Freezing copies no keys (<see cref="FrozenKeys"/>) and no items, because the trees of items are immutable. A chunk is identified by the index of its
+/// Freezing copies no keys (<see cref="KeyTable.Freeze"/>) and no items, because the trees of items are immutable. A chunk is identified by the index of its
 /// first key, so an interrupted transfer can continue where it stopped while this object exists.
 /// </remarks>
 public sealed class FrozenReplica
 {
     private const byte Version = 1;
-    private readonly IReadOnlyList<FrozenKeys> _parts;
+    private readonly IReadOnlyList<IReadOnlyCollection<KeyValuePair<Key, ItemTree>>> _parts;
     private readonly ReplicaTable _table;
 
     // The part that was read last, in the order of the key hashes, and the index of its first key.
@@ -24,7 +24,9 @@ public sealed class FrozenReplica
     // The buffer of the last chunk, for the next one. Null while a chunk is being built, which may pause.
     private WireWriter? _body;
 
-    internal FrozenReplica(ulong transfer, DotSet clock, ReplicaTable table, IReadOnlyList<FrozenKeys> parts, IReadOnlyList<Record> idCompactions)
+    internal FrozenReplica(
+        ulong transfer, DotSet clock, ReplicaTable table, IReadOnlyList<IReadOnlyCollection<KeyValuePair<Key, ItemTree>>> parts,
+        IReadOnlyList<Record> idCompactions)
     {
         (Transfer, Clock, IdCompactions, _table, _parts) = (transfer, clock, idCompactions, table, parts);
         KeyCount = parts.Sum(part => part.Count);
@@ -113,7 +115,7 @@ public sealed class FrozenReplica
             entries[i] = (key, await ItemCodec.Read(input, slots, table, editor, slicer));
         }
 
-        return input.End("the end of a transfer chunk") ? new TransferChunk(new Record(RecordKind.TransferChunk, input.Bytes), transfer, from, entries) : null;
+        return input.End("the end of a transfer chunk") ? new TransferChunk(transfer, from, entries) : null;
     }
 
     internal static (ulong Transfer, int Keys, DotSet Clock, List<IdCompaction> IdCompactions) ReadEnd(ref WireReader reader)
@@ -137,7 +139,7 @@ public sealed class FrozenReplica
         {
             var part = 0;
             for (_sortedFrom = 0; index >= _sortedFrom + _parts[part].Count; part++) _sortedFrom += _parts[part].Count;
-            _sorted = _parts[part].ToArray();
+            _sorted = [.. _parts[part]];
             var hashes = Array.ConvertAll(_sorted, entry => entry.Key.Hash);
             Array.Sort(hashes, _sorted);
         }
@@ -147,8 +149,7 @@ public sealed class FrozenReplica
 }
 
 /// <summary>Some keys of a full transfer.</summary>
-/// <param name="Record">The received record.</param>
 /// <param name="Transfer">The number of the transfer.</param>
 /// <param name="From">The index of the first key.</param>
 /// <param name="Entries">The keys with their live items.</param>
-internal sealed record TransferChunk(Record Record, ulong Transfer, int From, (Key Key, ItemTree Items)[] Entries);
+internal sealed record TransferChunk(ulong Transfer, int From, (Key Key, ItemTree Items)[] Entries);

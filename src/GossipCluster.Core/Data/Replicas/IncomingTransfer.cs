@@ -1,3 +1,4 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -7,17 +8,21 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>Keeps the chunks of a full transfer or of a snapshot, until its end puts all of them into effect.</summary>
 internal sealed class IncomingTransfer
 {
-    private Dictionary<Key, ItemTree> _keys = [];
+    private KeyTable _keys = new();
     private (ulong Transfer, int NextKey) _staged;
 
     /// <inheritdoc cref="Replica.Incoming"/>
     public (ulong Transfer, int NextKey)? Progress { get; private set; }
 
-    /// <summary>The durable chunks, as they were received.</summary>
-    public List<Record> Records { get; } = [];
+    /// <summary>The approximate memory that the durable chunks take.</summary>
+    public long Bytes => _keys.Bytes;
 
     /// <summary>The keys that have arrived of a transfer.</summary>
-    public Dictionary<Key, ItemTree> KeysOf(ulong transfer) => Progress?.Transfer == transfer ? _keys : [];
+    public KeyTable KeysOf(ulong transfer) => Progress?.Transfer == transfer ? _keys : new KeyTable();
+
+    /// <summary>The keys that have arrived, to be saved as chunks of the same transfer; null if none is running.</summary>
+    public FrozenReplica? Freeze(ReplicaTable table) =>
+        Progress is var (transfer, _) ? new FrozenReplica(transfer, DotSet.Empty, table, _keys.Freeze(), []) : null;
 
     /// <summary>Stages a chunk. Returns null, or why it is refused.</summary>
     public async Sliced<WireError?> Stage(Record record, ReplicaTable table, PendingChanges pending, Slicer slicer)
@@ -39,9 +44,8 @@ internal sealed class IncomingTransfer
         foreach (var chunk in chunks)
         {
             if (Progress?.Transfer != chunk.Transfer) Discard();
-            foreach (var (key, items) in chunk.Entries) _keys[key] = items;
+            foreach (var (key, items) in chunk.Entries) _keys.Put(key, items);
             Progress = (chunk.Transfer, (Progress?.NextKey ?? 0) + chunk.Entries.Length);
-            Records.Add(chunk.Record);
         }
     }
 
@@ -54,9 +58,5 @@ internal sealed class IncomingTransfer
         Abort();
     }
 
-    private void Discard()
-    {
-        (_keys, Progress) = ([], null);
-        Records.Clear();
-    }
+    private void Discard() => (_keys, Progress) = (new KeyTable(), null);
 }

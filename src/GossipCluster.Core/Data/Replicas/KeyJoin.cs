@@ -11,14 +11,15 @@ internal sealed class KeyJoin
 {
     private readonly ReplicaTable _table;
     private readonly PendingChanges _pending;
-    private readonly CleanupQueues _queues;
+    private readonly CleanupQueues? _queues;
     private readonly KeyEditor _editor;
     private readonly DeadDots _dead;
     private readonly List<SlotRange> _newDots = [];
     private Key _key;
     private UInt128 _hashDifference;
 
-    public KeyJoin(ReplicaTable table, PendingChanges pending, CleanupQueues queues) =>
+    /// <summary>Drafts have no <paramref name="queues"/>, because their changes are joined again when they are chosen.</summary>
+    public KeyJoin(ReplicaTable table, PendingChanges pending, CleanupQueues? queues) =>
         (_table, _pending, _queues, _editor, _dead) = (table, pending, queues, new KeyEditor(Edited), new DeadDots(table));
 
     /// <summary>Adds each item whose dot is new, removes each superseded item, and adds all dots of the delta to the clock.</summary>
@@ -189,7 +190,7 @@ internal sealed class KeyJoin
     private void Edited(ItemTree tree, ReadOnlySpan<ItemEdit> edits)
     {
         _hashDifference = unchecked(_hashDifference + StateHash.OfEdits(_key, edits, _table));
-        _queues.NoteEdits(_key, tree, edits);
+        _queues?.NoteEdits(_pending.Durable.Keys, _key, tree, edits);
     }
 
     /// <summary>Stages the new items and dots of the key. Before this call, other code sees none of the edits.</summary>

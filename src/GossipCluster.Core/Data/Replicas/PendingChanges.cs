@@ -30,6 +30,17 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     /// <summary>The number of the newest batch that is not empty and not durable yet; null if everything is durable.</summary>
     public long? LastNumber => !Gathering.IsEmpty ? Gathering.Number : _inFlight.Count > 0 ? Gathering.Number - 1 : null;
 
+    /// <inheritdoc cref="Batch.HeapBytes"/>
+    public long HeapBytes
+    {
+        get
+        {
+            var bytes = Gathering.HeapBytes;
+            foreach (var batch in _inFlight) bytes += batch.HeapBytes;
+            return bytes;
+        }
+    }
+
     public IEnumerable<Key> ChangedKeys => _inFlight.Append(Gathering).SelectMany(batch => batch.ChangedKeys);
 
     /// <summary>The state of voters, including everything that is staged.</summary>

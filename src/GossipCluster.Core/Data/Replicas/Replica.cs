@@ -85,7 +85,16 @@ public sealed class Replica
     public IEnumerable<Key> Keys => Durable.Keys.Select(entry => entry.Key).Where(Has);
 
     /// <summary>The approximate memory that items and log take, in bytes.</summary>
-    public long HeldBytes => Durable.Keys.Bytes + Log.DeltaBytes + ((long)Log.EntryCount * DeltaLog.EntryBytes);
+    public long HeldBytes => KeyBytes + Log.Bytes;
+
+    /// <summary>The approximate memory that the durable keys take.</summary>
+    public long KeyBytes => Durable.Keys.Bytes;
+
+    /// <summary>The approximate memory of what waits for peers or for the disk: log, incoming transfer and pending batches.</summary>
+    public long QueuedBytes => Log.HeapBytes + _incoming.Bytes + Pending.HeapBytes;
+
+    /// <summary>The memory that items and log would take if no key were packed.</summary>
+    public long UnpackedBytes => Durable.Keys.UnpackedBytes + Log.Bytes;
 
     /// <summary>True if something is staged that is not durable yet.</summary>
     public bool HasPending => Pending.LastNumber is not null;
@@ -191,9 +200,10 @@ public sealed class Replica
         foreach (var (key, (tree, hashDifference)) in batch.Changes)
         {
             Views.Keep(key);
-            var before = Durable.Keys.Put(key, tree);
+            var deleted = tree.IsEmpty ? Durable.TreeOf(key) : default;
+            Durable.Keys.Put(key, tree);
             Durable.HashTree.Add(key.Hash, hashDifference);
-            if (tree.IsEmpty) Cleanup.NoteDeleted(key, before);
+            if (tree.IsEmpty) Cleanup.NoteDeleted(key, deleted);
             Feed.NoteChange(key, tree);
         }
 

@@ -54,7 +54,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     {
         var step = durable.Keys.Walk(position, out _, out var after);
         next = after >= KeyTable.WalkEnd ? null : after;
-        return step.Keys;
+        return step.Select(entry => entry.Key);
     }
 
     /// <summary>The state of a key for readers of the feed. Without a value, it has items only if the key has expired.</summary>

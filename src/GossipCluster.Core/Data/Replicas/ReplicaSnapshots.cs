@@ -19,21 +19,18 @@ internal sealed class ReplicaSnapshots(
     public async Sliced<FrozenReplica> FreezeVisible(ulong transfer, IReadOnlySet<int> leaves, Slicer slicer)
     {
         // Notes must be read with the names that the items have now.
-        var (clock, names, time, selected) = (durable.Clock.ToSet(), new ReplicaTable(durable.Table), now(), new List<FrozenKeys>());
+        var (clock, names, time, selected) = (durable.Clock.ToSet(), new ReplicaTable(durable.Table), now(), new KeyTable());
         foreach (var part in leaves.Count > 0 ? durable.Keys.Freeze() : [])
         {
-            List<KeyValuePair<Key, ItemTree>> entries = [];
-            foreach (var (key, tree) in part.ToArray())
+            foreach (var (key, tree) in part)
             {
                 var visible = leaves.Contains(MerkleTree.LeafOf(key.Hash)) ? await KeyScan.VisibleOf(tree, names, time, slicer) : default;
-                if (!visible.IsEmpty) entries.Add(KeyValuePair.Create(key, visible));
+                if (!visible.IsEmpty) selected.Put(key, visible);
                 await slicer.Visit(Slicer.LookupBytes);
             }
-
-            selected.Add(new FrozenKeys(entries));
         }
 
-        return new FrozenReplica(transfer, clock, durable.Table, selected, []);
+        return new FrozenReplica(transfer, clock, durable.Table, selected.Freeze(), []);
     }
 
     /// <summary>The records from which a new replica gets the same state, each in its own batch. Null is a pause in a large key.</summary>
@@ -43,7 +40,7 @@ internal sealed class ReplicaSnapshots(
         var (frozen, log, slicer) = (Freeze(transfer: 1), LogState.Of(durable, bytesMax), new Slicer(durable.Options.SliceBytes));
 
         // Include a transfer that is being received. The log may contain its end after this snapshot, and the end needs the chunks.
-        Record[] received = [.. incoming.Records];
+        var received = incoming.Freeze(durable.Table);
         Record[] ballots = [.. durable.Ballots.Values.Select(ballot => ballot.ToRecord())];
         Record[] voters = ReferenceEquals(durable.Voters, VoterState.None) ? [] : [durable.Voters.ToRecord()];
 
@@ -55,6 +52,14 @@ internal sealed class ReplicaSnapshots(
         // at the end of the transfer says which events were seen.
         foreach (var idCompaction in frozen.IdCompactions) yield return idCompaction;
         yield return emptied;
+        foreach (var chunk in ChunksOf(frozen, bytesMax, slicer)) yield return chunk;
+        yield return frozen.End();
+        foreach (var chunk in received is null ? [] : ChunksOf(received, bytesMax, slicer)) yield return chunk;
+        foreach (var record in log.Concat(ballots).Concat(voters)) yield return record;
+    }
+
+    private static IEnumerable<Record?> ChunksOf(FrozenReplica frozen, int bytesMax, Slicer slicer)
+    {
         for (var next = 0; next < frozen.KeyCount;)
         {
             var work = frozen.Chunk(next, bytesMax, slicer.Reset());
@@ -62,8 +67,5 @@ internal sealed class ReplicaSnapshots(
             (var chunk, next) = work.GetResult();
             yield return chunk;
         }
-
-        yield return frozen.End();
-        foreach (var record in received.Concat(log).Concat(ballots).Concat(voters)) yield return record;
     }
 }

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -14,17 +15,30 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
 {
     private readonly RenamingStep[] _renamings = [.. names.Steps.Where(step => step.MayChangeItems)];
     private readonly DotSet.Builder _seen = names.Clock.ToBuilder();
+
+    // Flat keys, because a list of them would take more memory than the packed table.
+    private readonly WireWriter _changed = new();
     private Key _key;
 
     public NewNames Names => names;
 
     /// <summary>The keys of a full transfer, and the sender's clock with the new names; null for an id compaction.</summary>
-    public (Dictionary<Key, ItemTree> Keys, DotSet Clock)? Transfer { get; init; }
+    public (KeyTable Keys, DotSet Clock)? Transfer { get; init; }
 
-    /// <summary>All keys after the rewrite. Use this table only if <see cref="Changed"/> is not empty.</summary>
+    /// <summary>All keys after the rewrite. Use this table only if it <see cref="HasChanges"/>.</summary>
     public KeyTable Keys { get; } = new();
 
-    public List<Key> Changed { get; } = [];
+    public bool HasChanges => _changed.Length > 0;
+
+    /// <summary>The keys whose items have changed.</summary>
+    public IEnumerable<Key> Changed
+    {
+        get
+        {
+            var flat = _changed.ToArray();
+            for (var offset = 0; offset < flat.Length;) yield return Key.OfFlat(ItemView.ReadPrefixed(flat, ref offset).Span);
+        }
+    }
 
     /// <summary>What must be added to the leaves of the replica's hash tree.</summary>
     public MerkleTree Difference => field ??= new MerkleTree();
@@ -37,22 +51,27 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
     {
         if (Transfer is null && _renamings.Length == 0) return;
         var editor = new KeyEditor(Edited);
-        foreach (var (key, tree) in current.Freeze().SelectMany(part => part.ToArray())) await Add(key, editor.Start(tree, slicer));
-        foreach (var (key, _) in Transfer?.Keys ?? [])
+        foreach (var (key, tree) in current.Freeze().SelectMany(part => part))
+        {
+            Keys.Expiring.Add(key, current.EndOf(key));
+            await Add(key, editor.Start(tree, slicer), Transfer?.Keys[key] ?? default);
+        }
+
+        foreach (var (key, sent) in Transfer?.Keys ?? Enumerable.Empty<KeyValuePair<Key, ItemTree>>())
         {
             if (!current[key].IsEmpty) await slicer.Visit(Slicer.LookupBytes);
-            else await Add(key, editor.Start(ItemTree.Empty, slicer));
+            else await Add(key, editor.Start(ItemTree.Empty, slicer), sent);
         }
     }
 
-    private async Sliced Add(Key key, KeyEditor editor)
+    private async Sliced Add(Key key, KeyEditor editor, ItemTree sent)
     {
         _key = key;
         var before = editor.Apply();
         foreach (var renaming in before.IsEmpty ? [] : _renamings) await renaming.Rename(editor, names.Table);
-        if (Transfer is var (keys, clock) && !await KeyStates.Join(editor, _seen, keys.GetValueOrDefault(key), clock, names.Table)) HasUnknownDots = true;
+        if (Transfer is var (_, clock) && !await KeyStates.Join(editor, _seen, sent, clock, names.Table)) HasUnknownDots = true;
         var tree = editor.Apply();
-        if (!tree.IsSameAs(before)) Changed.Add(key);
+        if (!tree.IsSameAs(before)) _changed.WritePrefixed(key.Flat);
         Keys.Put(key, tree);
         await editor.Visit(2 * Slicer.LookupBytes);
     }
@@ -60,6 +79,6 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
     private void Edited(ItemTree tree, ReadOnlySpan<ItemEdit> edits)
     {
         Difference.Add(_key.Hash, StateHash.OfEdits(_key, edits, names.Table));
-        queues.NoteEdits(_key, tree, edits);
+        queues.NoteEdits(Keys, _key, tree, edits);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class Rewrites(
             isTransfer ? FrozenReplica.ReadEnd(ref reader) : (0, 0, DotSet.Empty, [IdCompaction.Read(ref reader)]);
 
         // An empty partition has no chunks, even if those of another transfer are stored here. Otherwise, all keys must have arrived.
-        var keys = isTransfer ? incoming.KeysOf(transfer) : [];
+        var keys = isTransfer ? incoming.KeysOf(transfer) : new KeyTable();
         if (count != keys.Count) reader.Fail("the end of a transfer whose chunks have all arrived");
         if (!reader.Failed && reader.Remaining > 0) reader.Fail($"the end of a record of kind {kind}");
         if (reader.Failed) return null;
@@ -45,7 +45,7 @@ internal sealed class Rewrites(
     {
         pending.IsRewriting = false;
         compactions.Learn(rewrite.Names);
-        if (rewrite.Changed.Count > 0)
+        if (rewrite.HasChanges)
         {
             durable.Keys = rewrite.Keys;
             for (var leaf = 0; leaf < MerkleTree.LeafCount; leaf++) durable.HashTree.Add((ulong)leaf, rewrite.Difference.Leaves[leaf]);

@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.AntiEntropy;
 
-/// <summary>Keeps a shard within its share of the <see cref="RepairBudget"/>: a replica requests more only if there is room.</summary>
+/// <summary>Keeps a shard within its share of the <see cref="RepairBudget"/>, and within its memory: a replica waits for room.</summary>
 internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
 {
     /// <summary>How long a client waits for a pull.</summary>
@@ -13,6 +13,9 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
     private readonly TokenBucket _bucket = new(Math.Max(1, shard.Options.Repair.BytesPerSecondMax / shard.Count));
     private readonly Dictionary<(ReplicaAddress Replica, NodeName Peer), Flow> _flows = [];
     private readonly Queue<Flow> _waiting = new();
+
+    // The transfer that may go on while memory is short.
+    private Flow? _onlyTransfer;
 
     // Since the last report.
     private TimeSpan _reportedAt;
@@ -78,7 +81,7 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
         flow.WantsChunk = isTransfer || (flow.Waits && flow.WantsChunk);
         if (flow.Waits) return false;
 
-        flow.Waits = !_bucket.HasRoom(shard.Now);
+        flow.Waits = !_bucket.HasRoom(shard.Now) || !HasMemoryFor(flow);
         if (flow.Waits) _waiting.Enqueue(flow);
         else Reserve(flow);
         return !flow.Waits;
@@ -98,7 +101,13 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
 
     public override void Tick()
     {
-        while (_waiting.Count > 0 && _bucket.HasRoom(shard.Now)) Release(_waiting.Dequeue());
+        for (var left = _waiting.Count; left > 0 && _bucket.HasRoom(shard.Now); left--)
+        {
+            var flow = _waiting.Dequeue();
+            if (HasMemoryFor(flow)) Release(flow);
+            else _waiting.Enqueue(flow);
+        }
+
         if (IsBusy && shard.Now - _reportedAt >= RepairBudget.Step) ReportUse();
     }
 
@@ -114,6 +123,17 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
         _hasSpent = false;
         _requests = 0;
         _latency = TimeSpan.Zero;
+    }
+
+    /// <summary>Transfers take memory until they end. If many shared what is left, none might reach its end.</summary>
+    private bool HasMemoryFor(Flow flow)
+    {
+        if (shard.Memory.IsFull) return false;
+        if (!shard.Memory.IsShort || !flow.WantsChunk) return true;
+
+        if (_onlyTransfer is not var (hosted, peer) || !(hosted.Protocol.Transfers.AcceptsFrom(peer) || hosted.Replica.Pending.IsRewriting))
+            _onlyTransfer = flow;
+        return _onlyTransfer.Hosted == flow.Hosted;
     }
 
     /// <summary>Sends a request that was held back.</summary>

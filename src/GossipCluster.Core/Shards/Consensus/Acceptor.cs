@@ -18,6 +18,7 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         var commit = hosted.Protocol.Commit;
         var reason = WhyNoVote(from, request);
         var isLearner = reason is null && parts.IsLearner(hosted, request.Ballot.Type);
+        if (reason is null && from != _shard.Self && !HasMemoryFor(request)) reason = RefusalReason.Busy;
         if (reason is null && !hosted.Protocol.Ids.TryLearn(request.Ballot.Slot?.Records ?? [])) reason = RefusalReason.Busy;
 
         if (reason is not null) Refuse(from, request, reason.Value);
@@ -43,6 +44,9 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         parts.Voting.CompareWith(hosted, from);
         return RefusalReason.NotSynced;
     }
+
+    private bool HasMemoryFor(VoteRequest request) => !_shard.Memory.IsFull || request.Ballot.Slot is not { Records: var records }
+        || Removals.In(records, hosted.Replica.Table).Count == records.Count;
 
     private void Defer(NodeName from, VoteRequest request)
     {

@@ -9,7 +9,11 @@ internal sealed class HintRoom(ShardContext shard)
     /// <summary>Writes that were refused because there was no room for hints, since the start.</summary>
     public long Refused { get; private set; }
 
-    public bool IsFull => shard.Rules.AreHintsFull(Bytes, shard.Options.Repair.HintBytesMax / shard.Count);
+    public bool IsFull => shard.Rules.AreHintsFull(Bytes, BytesMax / shard.Count);
+
+    /// <summary>Hints give way before the node's own data would be refused.</summary>
+    private long BytesMax =>
+        Math.Min(shard.Options.Repair.HintBytesMax, shard.Memory.ExcessBytes > 0 ? shard.Memory.QueueBytesMin : long.MaxValue);
 
     /// <summary>True if a fallback has no room for a write. A primary always accepts a write, because there it is not a hint.</summary>
     public bool Refuses(HostedReplica hosted, int bytes = 0)

@@ -19,6 +19,25 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     /// <summary>The approximate memory that items and logs take, in bytes. O(replicas).</summary>
     public long HeldBytes => _all.Values.Sum(hosted => hosted.Replica.HeldBytes);
 
+    /// <summary>The sums of <see cref="Replica.KeyBytes"/> and <see cref="Replica.QueuedBytes"/>.</summary>
+    public (long Keys, long Queued) Memory
+    {
+        get
+        {
+            var sums = (Keys: 0L, Queued: 0L);
+            foreach (var hosted in _all.Values)
+            {
+                sums.Keys += hosted.Replica.KeyBytes;
+                sums.Queued += hosted.Replica.QueuedBytes;
+            }
+
+            return sums;
+        }
+    }
+
+    /// <inheritdoc cref="Replica.UnpackedBytes"/>
+    public long UnpackedBytes => _all.Values.Sum(hosted => hosted.Replica.UnpackedBytes);
+
     public void Add(ReplicaAddress address, Replica replica) => _all[address] = Create(address, replica);
 
     public HostedReplica? Find(ReplicaAddress address) => _all.GetValueOrDefault(address);

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 
@@ -12,11 +13,36 @@ internal sealed class PeerMessages(ShardContext shard, HostedReplicas replicas, 
     {
         if (message is PeerMessage.Copies copies && ReasonToRefuseCopy(at) is { } reason)
         {
-            foreach (var op in copies.Ops) shard.Effects.Send(at.From, at.Replica, new CoordinationMessage.NotTaken(op, reason));
+            Refuse(at, copies, reason);
             return;
         }
 
-        replicas[at.Replica].Protocol.Receive(at.From, message);
+        var hosted = replicas[at.Replica];
+        if ((shard.Memory.IsFull ? WithoutGrowth(at, hosted, message) : message) is { } taken) hosted.Protocol.Receive(at.From, taken);
+    }
+
+    /// <summary>What a node with full memory takes of a message; null for nothing. Sync brings the rest when there is room.</summary>
+    private PeerMessage? WithoutGrowth(Arrival at, HostedReplica hosted, PeerMessage message)
+    {
+        switch (message)
+        {
+            case PeerMessage.Copies copies:
+                var removals = Removals.In(copies.Records, hosted.Replica.Table);
+                if (removals.Count == copies.Records.Count) return copies;
+                Refuse(at, copies, RefusalReason.Busy);
+                return new PeerMessage.Relay(removals, ToGateway: false);
+            case PeerMessage.Relay relay:
+                return relay with { Records = Removals.In(relay.Records, hosted.Replica.Table) };
+            case PeerMessage.SyncPart { Records.Count: > 0 } or PeerMessage.TransferPart or PeerMessage.Repair:
+                return null;
+            default:
+                return message;
+        }
+    }
+
+    private void Refuse(Arrival at, PeerMessage.Copies copies, RefusalReason reason)
+    {
+        foreach (var op in copies.Ops) shard.Effects.Send(at.From, at.Replica, new CoordinationMessage.NotTaken(op, reason));
     }
 
     /// <summary>A node that left the ring accepts no copies, because it may stop as soon as it has handed off its own data.</summary>

@@ -134,6 +134,8 @@ internal sealed class ShardContext(
 
     public string DiskTrouble { get; set; } = string.Empty;
 
+    public MemoryUse Memory { get; set; } = MemoryUse.Unlimited;
+
     /// <summary>Until then the disk counts as slow, because of the last batch of any replica.</summary>
     public TimeSpan DiskSlowUntil { get; set; }
 

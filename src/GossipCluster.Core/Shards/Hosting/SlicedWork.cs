@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// end early. Changes take turns, so that a short one does not wait for a long one. So do walks, because each must show its peer that it is still running.
 /// <para>Why a pause is safe:</para>
 /// <list type="bullet">
-/// <item>A snapshot or backup reads a copy-on-write view (<c>FrozenKeys</c>).</item>
+/// <item>A snapshot or backup reads a copy-on-write view (<c>KeyTable.Freeze</c>).</item>
 /// <item>A listing visits tables of at most 1,024 keys in hash order, so no key moves past it.</item>
 /// <item>A key of 256 KiB or more is read in slices, and its items are immutable.</item>
 /// <item>During a large change, the replica defers other changes, and reads use the durable state.</item>

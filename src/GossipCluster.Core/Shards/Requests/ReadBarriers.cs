@@ -32,7 +32,8 @@ internal sealed class ReadBarriers(ShardContext shard, HostedReplicas replicas, 
         var protocol = request.Hosted.Protocol;
 
         // This replica may lack whole keys, and another primary can run the commands.
-        if (protocol.Role is not { IsPrimary: true, HasSynced: true } && protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains))
+        var mayLackKeys = protocol.Role is not { IsPrimary: true, HasSynced: true } || (shard.Memory.IsFull && request.Origin is null);
+        if (mayLackKeys && protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains))
         {
             request.Resume(RefusalReason.NotSynced);
             return false;

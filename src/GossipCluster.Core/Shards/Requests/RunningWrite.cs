@@ -149,6 +149,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         : Shard.View.HasLeft ? RefusalReason.NotAPrimary
         : !Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? TimeSpan.MaxValue) ? RefusalReason.Late
         : Parts.HintRoom.Refuses(Hosted) ? RefusalReason.HintsFull
+        : Origin is not null && Shard.Memory.Refuses(Operation) ? RefusalReason.Busy
         : null;
 
     /// <summary>If the node is late, another one is asked. The id makes one write of both (docs/design.md#0023).</summary>

@@ -36,6 +36,19 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
         Evict();
     }
 
+    /// <summary>Shortens the logs of primaries if they take much memory. A peer that lacks the entries then gets a full transfer.</summary>
+    public void ShortenLogs()
+    {
+        var logs = replicas.All.Where(hosted => hosted.Protocol.IsPrimary).Select(hosted => hosted.Replica.Log);
+        var bytesMax = shard.Memory.QueueBytesMin / shard.Count;
+        if (logs.Sum(log => log.HeapBytes) <= bytesMax) return;
+
+        // A sync that is paused still reads the log.
+        var share = bytesMax / logs.Count(log => log.EntryCount > 0);
+        foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol is { IsPrimary: true, Commit.IsPaused: false }))
+            hosted.Replica.Log.Shorten(share);
+    }
+
     public override void Lost(HostedReplica hosted) => _pendingBytes = 0;
 
     public override void Check() => DeleteExpired();

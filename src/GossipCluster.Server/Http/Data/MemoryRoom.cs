@@ -1,4 +1,4 @@
-using GossipCluster.Actors.Shards;
+using GossipCluster.Actors.Memory;
 
 namespace GossipCluster.Node.Http.Data;
 

@@ -1,4 +1,4 @@
-using GossipCluster.Actors.Shards;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Commands.Doctor;
 using GossipCluster.Node.Http.Admin;
 

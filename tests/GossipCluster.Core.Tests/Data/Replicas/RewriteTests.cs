@@ -27,7 +27,7 @@ public sealed class RewriteTests
         PrepareAndCommit(replica, records[^1]);
 
         TestReplicas.AssertSame(source, replica);
-        Assert.Equal(atOnce.HeldBytes, replica.HeldBytes);
+        Assert.Equal(atOnce.UnpackedBytes, replica.UnpackedBytes);
     }
 
     [Fact]

@@ -1,52 +1,64 @@
-namespace GossipCluster.Actors.Shards;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Actors.Memory;
 
 /// <summary>Estimates how much of the heap is in use, without the garbage. Any thread may call it.</summary>
 /// <remarks>
 /// The runtime knows that only after a full collection, so deleted keys would count until the next one. The estimate is the size after
-/// the last full collection, plus what the shards have gained or lost since.
+/// the last full collection, plus what keys and queues have gained or lost since.
 /// </remarks>
 /// <param name="measure">Returns the last full collection.</param>
 public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
 {
-    // Writes are refused from 75 % on. The rest is for the writes that arrive while keys are being evicted.
-    private const double EvictionShare = 0.6;
-
     private readonly Lock _lock = new();
     private FullCollection _last = new(-1, 0, 0);
     private long _held;
-    private long _heldAtCollection;
+    private long _queued;
+    private long _countedAtCollection;
 
     /// <summary>The heap of this process, which all its nodes share.</summary>
     public static HeapUse OfProcess { get; } = new(new Collections().Last);
 
     /// <summary>The bytes that are free, and all that the process may use.</summary>
-    public (long Free, long Total) Measure() => Add(0);
+    public (long Free, long Total) Measure()
+    {
+        var use = Use;
+        return (use.LimitBytes - use.UsedBytes, use.LimitBytes);
+    }
+
+    /// <summary>The use now.</summary>
+    public MemoryUse Use => Add(held: 0, queued: 0);
 
     /// <summary>How much of the memory is in use, 0 to 100.</summary>
     public int Percent => Measure() is (var free, > 0 and var total) ? (int)Math.Clamp(100 - (100 * free / total), 0, 100) : 0;
 
-    /// <summary>A shard holds more bytes than before, or fewer. Returns how many bytes it should evict; 0 or less for none.</summary>
+    /// <summary>The keys of a shard take more bytes, or fewer. Returns how many bytes it should evict; 0 or less for none.</summary>
+    /// <remarks>Queues are no reason to evict. They are shortened, and the deletes of an eviction make them longer.</remarks>
     /// <param name="before">What the shard reported last.</param>
     /// <param name="now">What it holds now.</param>
     internal long Report(long before, long now)
     {
-        var (free, total) = Add(now - before);
-        return (long)((total - free - (EvictionShare * total)) * now / Math.Max(1, Volatile.Read(ref _held)));
+        var excess = Add(now - before, queued: 0).ExcessBytes - Volatile.Read(ref _queued);
+        return (long)((double)excess * now / Math.Max(1, Volatile.Read(ref _held)));
     }
+
+    /// <summary>Queues take so many bytes more than before. Returns the use with them.</summary>
+    internal MemoryUse ReportQueued(long more) => Add(held: 0, more);
 
     /// <summary>The later of the last blocking and the last background collection.</summary>
     /// <remarks>The runtime can list a blocking collection as a background collection too, with its index but without its sizes.</remarks>
     internal static FullCollection Later(FullCollection blocking, FullCollection background) =>
         background.Index > blocking.Index ? background : blocking;
 
-    private (long Free, long Total) Add(long bytes)
+    private MemoryUse Add(long held, long queued)
     {
         lock (_lock)
         {
             var collection = measure();
-            if (collection.Index > _last.Index) (_last, _heldAtCollection) = (collection, _held);
-            _held += bytes;
-            return (_last.LimitBytes - _last.LiveBytes - (_held - _heldAtCollection), _last.LimitBytes);
+            if (collection.Index > _last.Index) (_last, _countedAtCollection) = (collection, _held + _queued);
+            _held += held;
+            _queued += queued;
+            return new MemoryUse(_last.LiveBytes + _held + _queued - _countedAtCollection, _last.LimitBytes);
         }
     }
 

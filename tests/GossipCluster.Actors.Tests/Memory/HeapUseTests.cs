@@ -1,6 +1,6 @@
-using GossipCluster.Actors.Shards;
+using GossipCluster.Actors.Memory;
 
-namespace GossipCluster.Actors.Tests.Shards;
+namespace GossipCluster.Actors.Tests.Memory;
 
 public sealed class HeapUseTests
 {
@@ -40,5 +40,16 @@ public sealed class HeapUseTests
         Assert.True(heap.Report(0, 400) <= 0);
         Assert.Equal(20, heap.Report(0, 100));
         Assert.Equal(80, heap.Report(400, 400));
+    }
+
+    [Fact]
+    public void Queues_count_against_the_limit_but_evict_nothing()
+    {
+        var heap = new HeapUse(() => new HeapUse.FullCollection(1, LiveBytes: 200, LimitBytes: 1000));
+        heap.Report(0, 400);
+
+        Assert.True(heap.ReportQueued(300).IsFull);
+        Assert.Equal(0, heap.Report(400, 400));
+        Assert.False(heap.ReportQueued(-300).IsShort);
     }
 }

@@ -1,0 +1,209 @@
+using System.Collections;
+using System.Runtime.InteropServices;
+
+namespace GossipCluster.Core.Data.Items;
+
+/// <summary>The keys of one range of hashes: a <see cref="KeyPage"/>, and the <i>loose</i> keys that are large or have changed since.</summary>
+/// <remarks>A key is in one of the two, and the time when it expires is where the key is: in the page's ends, or in the queue.</remarks>
+internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree>>
+{
+    // So few keys of a replica are not worth a page.
+    private const int FirstPackAt = 256;
+
+    // Packing copies the page, so it waits until this part of the keys has changed. A few busy keys never cause it.
+    private const int ChangedPart = 8;
+    private const int ChangesMin = 16;
+
+    private readonly Dictionary<Key, ItemTree> _loose;
+    private readonly KeyPage _page;
+    private readonly PackedEnds? _ends;
+
+    // The places of the page whose keys are loose or deleted now; null if there are none.
+    private BitArray? _vacated;
+    private int _vacatedCount;
+    private int _packedBytes;
+    private int _looseAfterPacking;
+
+    public KeyBucket()
+        : this(default, KeyPage.Empty, ends: null, new Dictionary<Key, ItemTree>(Key.Comparer.Instance))
+    {
+    }
+
+    private KeyBucket(HashRange range, KeyPage page, PackedEnds? ends, Dictionary<Key, ItemTree> loose)
+    {
+        Range = range;
+        _page = page;
+        _ends = ends;
+        _loose = loose;
+    }
+
+    public HashRange Range { get; }
+
+    public int Count => _loose.Count + PackedCount;
+
+    /// <summary>The memory that the keys take. Vacated places are left out, because they are at most an eighth of the page.</summary>
+    public long Bytes => LooseBytes + _packedBytes + (PackedCount * IndexBytes);
+
+    /// <summary>True once a reader relies on this bucket not to change. A write then goes to a <see cref="Copy"/>.</summary>
+    public bool IsFrozen { get; set; }
+
+    /// <summary>True if so many keys have changed that a new page is worth its cost.</summary>
+    public bool ShouldPack => Math.Max(_loose.Count - _looseAfterPacking, _vacatedCount)
+        >= (Range.Depth == 0 && _page.Count == 0 ? FirstPackAt : Math.Max(ChangesMin, Count / ChangedPart));
+
+    /// <summary>True if one page may be too small for all small keys.</summary>
+    public bool MayOverflow => _packedBytes + _loose.Where(IsSmall).Sum(EntryBytesMax) > KeyPage.BytesMax;
+
+    private long LooseBytes { get; set; }
+
+    private int PackedCount => _page.Count - _vacatedCount;
+
+    private int IndexBytes => sizeof(uint) + (_ends is null ? 0 : PackedEnds.BytesPerKey);
+
+    /// <summary>The items of a key; empty if the bucket does not have it.</summary>
+    public ItemTree this[Key key] =>
+        _loose.TryGetValue(key, out var tree) ? tree : PlaceOf(key) is >= 0 and var place ? _page.TreeAt(place) : default;
+
+    /// <summary>Returns the bucket's own key with these flat bytes; null if it has no such loose key.</summary>
+    public Key? FindLoose(ReadOnlySpan<byte> flat) =>
+        _loose.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(flat, out var key, out _) ? key : null;
+
+    /// <summary>The memory that a key takes; null if it is not packed.</summary>
+    public int? PackedBytesOf(Key key) => PlaceOf(key) is >= 0 and var place ? _page.EntryAt(place).Length + IndexBytes : null;
+
+    /// <summary>Where the end of a key is kept; null if that is the queue.</summary>
+    public (PackedEnds Ends, int Place)? PackedEndOf(Key key) => _ends is not null && PlaceOf(key) is >= 0 and var place ? (_ends, place) : null;
+
+    /// <summary>Sets the items of a key, and returns the size of those that it had.</summary>
+    public int Put(Key key, ItemTree tree, ExpiryQueue expiring)
+    {
+        ItemTree before;
+        if (tree.IsEmpty)
+        {
+            _loose.Remove(key, out before);
+        }
+        else
+        {
+            ref var kept = ref CollectionsMarshal.GetValueRefOrAddDefault(_loose, key, out _);
+            before = kept;
+            kept = tree;
+        }
+
+        LooseBytes += KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, before);
+        return before.IsEmpty ? Vacate(key, expiring) : before.ByteCount;
+    }
+
+    public KeyBucket Copy() => new(Range, _page, _ends, new Dictionary<Key, ItemTree>(_loose, Key.Comparer.Instance))
+    {
+        _vacated = _vacated is null ? null : new BitArray(_vacated),
+        _vacatedCount = _vacatedCount,
+        _packedBytes = _packedBytes,
+        _looseAfterPacking = _looseAfterPacking,
+        LooseBytes = LooseBytes,
+    };
+
+    /// <summary>Returns a bucket for all or some of the keys, with a new page. This one stays readable. Call <see cref="Retire"/> then.</summary>
+    public KeyBucket Packed(HashRange range, ExpiryQueue expiring)
+    {
+        var kept = PlacesIn(range);
+        var loose = new Dictionary<Key, ItemTree>(Key.Comparer.Instance);
+        var added = SmallKeysIn(range, kept.Sum(place => _page.EntryAt(place).Length), loose);
+        var builder = KeyPageBuilder.OfThread;
+        builder.Start(_page, added);
+
+        var ends = new PackedEnds.Builder(kept.Count + added.Length);
+        for (int old = 0, next = 0; old < kept.Count || next < added.Length;)
+        {
+            if (next == added.Length || (old < kept.Count && _page.TagAt(kept[old]) <= KeyPage.TagOf(added[next].Key.Hash)))
+            {
+                if (_ends is not null) ends.Set(builder.Count, _ends[kept[old]]);
+                builder.Keep(_page, kept[old]);
+                old++;
+            }
+            else
+            {
+                ends.Set(builder.Count, expiring.TakeForPage(added[next].Key));
+                builder.Add(next, added[next].Key, added[next].Value);
+                next++;
+            }
+        }
+
+        var page = builder.Build();
+        return new KeyBucket(range, page, ends.Build(page, expiring), loose)
+        {
+            _packedBytes = builder.ByteCount,
+            _looseAfterPacking = loose.Count,
+            LooseBytes = loose.Sum(entry => KeyTable.BytesOf(entry.Key, entry.Value)),
+        };
+    }
+
+    /// <summary>Other buckets have taken over the keys and their ends.</summary>
+    public void Retire() => _ends?.Clear();
+
+    public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator()
+    {
+        foreach (var entry in _loose) yield return entry;
+        for (var place = 0; place < _page.Count; place++)
+        {
+            if (_vacated?[place] != true) yield return KeyValuePair.Create(_page.KeyAt(place), _page.TreeAt(place));
+        }
+    }
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) => entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax };
+
+    private static int EntryBytesMax(KeyValuePair<Key, ItemTree> entry) =>
+        entry.Key.Flat.Length + entry.Value.ByteCount + KeyPageBuilder.EntryOverheadMax;
+
+    private int PlaceOf(Key key) => _page.Find(key) is >= 0 and var place && _vacated?[place] != true ? place : -1;
+
+    /// <summary>Takes a key and its end out of the page. Returns the size of its items; 0 if it was not there.</summary>
+    private int Vacate(Key key, ExpiryQueue expiring)
+    {
+        var place = PlaceOf(key);
+        if (place < 0) return 0;
+
+        _vacated ??= new BitArray(_page.Count);
+        _vacated[place] = true;
+        _vacatedCount++;
+        _packedBytes -= _page.EntryAt(place).Length;
+        if (_ends is not null) expiring.Add(key, _ends.Take(place));
+        return _page.LeafBytesAt(place);
+    }
+
+    private List<int> PlacesIn(HashRange range)
+    {
+        var places = new List<int>(PackedCount);
+        for (var place = 0; place < _page.Count; place++)
+        {
+            if (_vacated?[place] != true && (range == Range || range.Contains(_page.KeyAt(place)))) places.Add(place);
+        }
+
+        return places;
+    }
+
+    /// <summary>The loose keys of a range that fit into a page beside so many bytes, by tag. The others go to <paramref name="rest"/>.</summary>
+    private Span<KeyValuePair<Key, ItemTree>> SmallKeysIn(HashRange range, int bytes, Dictionary<Key, ItemTree> rest)
+    {
+        var small = new List<KeyValuePair<Key, ItemTree>>(_loose.Count);
+        var tags = new List<int>(_loose.Count);
+        foreach (var entry in _loose)
+        {
+            if (!range.Contains(entry.Key)) continue;
+            if (!IsSmall(entry) || bytes + EntryBytesMax(entry) > KeyPage.BytesMax)
+            {
+                rest.Add(entry.Key, entry.Value);
+                continue;
+            }
+
+            bytes += EntryBytesMax(entry);
+            small.Add(entry);
+            tags.Add(KeyPage.TagOf(entry.Key.Hash));
+        }
+
+        var sorted = CollectionsMarshal.AsSpan(small);
+        CollectionsMarshal.AsSpan(tags).Sort(sorted);
+        return sorted;
+    }
+}

@@ -1,0 +1,69 @@
+namespace GossipCluster.Core.Data.Items;
+
+/// <summary>Small keys with their items, packed into one immutable array (docs/design.md#0061). A <i>place</i> numbers them.</summary>
+/// <param name="index">For each place, a <see cref="TagOf">tag</see> in the high 16 bits and an offset in the low ones. Sorted.</param>
+/// <param name="entries">For each place, the number of a model in one byte, and the difference from it.</param>
+/// <param name="models">The models. A page shares them with the pages that replace it.</param>
+internal sealed class KeyPage(uint[] index, byte[] entries, KeyModel[] models)
+{
+    /// <summary>The most bytes of entries. An offset has 16 bits, and the array stays off the large object heap.</summary>
+    public const int BytesMax = ushort.MaxValue;
+
+    public static readonly KeyPage Empty = new([], [], [KeyModel.None]);
+
+    public int Count => index.Length;
+
+    public ReadOnlySpan<KeyModel> Models => models;
+
+    /// <summary>16 bits of a key's hash that choose neither its partition nor its bucket.</summary>
+    public static int TagOf(ulong hash) => (ushort)(hash >> KeyTable.DepthMax);
+
+    /// <summary>Returns the place of a key; -1 if the page does not have it.</summary>
+    public int Find(Key key)
+    {
+        // Tags are spread evenly, so a tag is near its share of the index.
+        var tag = TagOf(key.Hash);
+        var place = (int)(((long)tag * Count) >> 16);
+        while (place > 0 && TagAt(place - 1) >= tag) place--;
+        while (place < Count && TagAt(place) < tag) place++;
+        for (; place < Count && TagAt(place) == tag; place++)
+        {
+            var start = ReadKey(place, out var rest, out _);
+            if (key.Flat.StartsWith(start) && key.Flat[start.Length..].SequenceEqual(rest)) return place;
+        }
+
+        return -1;
+    }
+
+    public int TagAt(int place) => (int)(index[place] >> 16);
+
+    /// <summary>The bytes of an entry. They stay valid in a page that has the same model under the same number.</summary>
+    public ReadOnlySpan<byte> EntryAt(int place) =>
+        entries.AsSpan(OffsetOf(place)..(place + 1 < Count ? OffsetOf(place + 1) : entries.Length));
+
+    public Key KeyAt(int place) => Key.OfParts(ReadKey(place, out var rest, out _), rest);
+
+    /// <summary>Unpacks the items into a new leaf.</summary>
+    public ItemTree TreeAt(int place)
+    {
+        ReadKey(place, out _, out var offset);
+        return new ItemTree(ModelOf(place).ReadLeaf(entries, offset));
+    }
+
+    /// <summary>The size of the leaf, unpacked.</summary>
+    public int LeafBytesAt(int place)
+    {
+        ReadKey(place, out _, out var offset);
+        return (int)ItemView.ReadVarint(entries, ref offset);
+    }
+
+    private int OffsetOf(int place) => (ushort)index[place];
+
+    private KeyModel ModelOf(int place) => models[entries[OffsetOf(place)]];
+
+    private ReadOnlySpan<byte> ReadKey(int place, out ReadOnlySpan<byte> rest, out int offsetOfLeaf)
+    {
+        offsetOfLeaf = OffsetOf(place) + 1;
+        return ModelOf(place).ReadKey(entries, ref offsetOfLeaf, out rest);
+    }
+}

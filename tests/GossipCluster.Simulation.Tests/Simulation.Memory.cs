@@ -1,0 +1,29 @@
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Simulation.Tests;
+
+/// <content>Packs keys and fills the memory of nodes at random moments. It has its own random numbers, so other faults stay the same.</content>
+internal sealed partial class Simulation
+{
+    private Random MemoryRandom => field ??= new Random(~Plan.Seed);
+
+    /// <summary>Called before each input of a node.</summary>
+    public void ChangeMemoryOf(SimNode node)
+    {
+        if (Plan.Packs && MemoryRandom.Next(8) == 0)
+        {
+            foreach (var hosted in node.Shard.Parts.Replicas.All) hosted.Replica.Durable.Keys.PackAll();
+        }
+
+        if (!Plan.FillsMemory) return;
+        if (_calm) node.Shard.SeeMemory(MemoryUse.Unlimited);
+        else if (MemoryRandom.Next(60) == 0) UseMemory(node, MemoryRandom.GetItems([0, 0, 0, 70, 80, 90], 1)[0]);
+    }
+
+    private void UseMemory(SimNode node, int percent)
+    {
+        Trace($"{node.Name} uses {percent} % of its memory");
+        Count($"memory: {percent} %");
+        node.Shard.SeeMemory(new MemoryUse(percent * 1_000, LimitBytes: 100_000));
+    }
+}
