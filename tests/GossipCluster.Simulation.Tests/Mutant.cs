@@ -234,6 +234,9 @@ public enum Mutant
     /// <summary>Redis: a command shares a barrier that had asked before the command arrived.</summary>
     OldBarrier,
 
+    /// <summary>Redis: all clocks have the same hash, so a shared barrier reports none.</summary>
+    ClocksAlike,
+
     /// <summary>Early copies: a replica keeps its id after its disk has refused dots that peers have.</summary>
     KeptIdAfterRefusal,
 

@@ -77,6 +77,8 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 
     public override bool MayShareBarrier(bool hasAsked) => base.MayShareBarrier(hasAsked) || world.Mutant == Mutant.OldBarrier;
 
+    public override ulong HashOf(DotSet clock) => world.Mutant == Mutant.ClocksAlike ? 0 : base.HashOf(clock);
+
     public override UInt128 DigestOf(in KeySnapshot snapshot) =>
         world.Mutant == Mutant.DigestsAlike ? snapshot.Key.Hash : base.DigestOf(snapshot);
 

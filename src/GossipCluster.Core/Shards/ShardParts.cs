@@ -45,10 +45,11 @@ internal sealed class ShardParts
         Admission[] admissions =
         [
             Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits), Replicas)),
-            Add(new ReadBarriers(shard, Replicas, latency)),
+            Add(new ReadBarriers(shard, latency)),
             Add(new ContextPulls(shard)),
             Add(new LimitAdmission(shard, tenures, Escrow)),
         ];
+        Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));
         var requestParts =

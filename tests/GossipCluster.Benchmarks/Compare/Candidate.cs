@@ -65,11 +65,12 @@ internal sealed partial class Candidate : IAsyncDisposable
     }
 
     /// <summary>Runs each workload until the compiler has finished with its code.</summary>
-    public async Task WarmUpAsync(IEnumerable<Workload> workloads, CancellationToken cancel)
+    public async Task WarmUpAsync(IReadOnlyList<Workload> workloads, CancellationToken cancel)
     {
         await Console.Error.WriteLineAsync($"Warming up {Name}, processes {string.Join(',', _cluster.Select(node => node.ProcessId))}");
         await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), cancel);
         await AddKeysAsync(0, _keys, cancel);
+        if (workloads.Any(one => one.Command is not null)) await new RedisLoad(_cluster[0].RedisPort, 1, _keys, Wait: null).FillAsync();
         foreach (var workload in workloads.Where(one => one.Connections > 1))
         {
             for (int round = 0, quiet = 0; round < WarmUpRoundsMax && quiet < 2; round++)
@@ -151,9 +152,12 @@ internal sealed partial class Candidate : IAsyncDisposable
     /// <summary>Returns the latencies of each connection.</summary>
     private Task<List<double>[]> RunAsync(Workload workload, TimeSpan time, CancellationToken cancel)
     {
-        if (workload.Name == Workload.Pipeline)
+        if (workload.Command is not null)
         {
-            var load = new RedisLoad(_cluster[0].RedisPort, workload.OperationsInRequest, _keys, Wait: null);
+            var load = new RedisLoad(_cluster[0].RedisPort, workload.OperationsInRequest, _keys, Wait: null)
+            {
+                Reads = workload.Command == "GET",
+            };
             return load.RunAsync(workload.Connections, time);
         }
 

@@ -42,7 +42,7 @@ internal static class Comparison
             {
                 foreach (var version in parsed.GetValue(versions)!)
                 {
-                    candidates.Add(new Candidate(version, servesRedis: workloads.Any(one => one.Name == Workload.Pipeline)));
+                    candidates.Add(new Candidate(version, servesRedis: workloads.Any(one => one.Command is not null)));
                     if (parsed.GetValue(warmUp) is > 0 and var seconds)
                         Console.WriteLine(await candidates[^1].WatchWarmUpAsync(workloads[0], seconds, cancel));
                     await candidates[^1].WarmUpAsync(workloads, cancel);

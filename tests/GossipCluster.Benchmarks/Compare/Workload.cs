@@ -8,9 +8,6 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
 {
     public const string LargeKey = "large-key";
 
-    /// <summary>Pipelines of SET commands, all to the Redis port of the first node.</summary>
-    public const string Pipeline = "pipeline";
-
     public static IReadOnlyList<Workload> All { get; } =
     [
         new("write", 64, 1, Increment),
@@ -18,10 +15,17 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
         new("set-add", 64, 1, keys => Post(PathOf("sets", keys), Invariant($$"""{"add":"element-{{Random.Shared.Next(16):00000000}}"}"""))),
         new("batch", 16, 100, keys => Increments(Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(keys)))),
         new("one-writer", 1, 1, Increment),
-        new(Pipeline, 64, 16, Increment),
+        new("set", 64, 1, Increment) { Command = "SET" },
+        new("one-set", 1, 1, Increment) { Command = "SET" },
+        new("pipeline", 64, 16, Increment) { Command = "SET" },
+        new("get", 64, 1, Increment) { Command = "GET" },
+        new("get-pipeline", 64, 16, Increment) { Command = "GET" },
         new("idle", 0, 1, Increment),
         new(LargeKey, 0, 1, Increment),
     ];
+
+    /// <summary>The command that is sent to the Redis port of the first node; null for HTTP requests.</summary>
+    public string? Command { get; init; }
 
     public static Workload Named(string name) => All.FirstOrDefault(one => one.Name == name) ?? throw new ArgumentException($"There is no workload '{name}'.", nameof(name));
 

@@ -96,8 +96,8 @@ public sealed class AvailabilityTests
     [Theory]
     [InlineData("SET other", Deciding.Never, 0, 0)]
     [InlineData("SET other NX", Deciding.Always, 1, 1)]
-    [InlineData("SET other XX", Deciding.Always, 3, 4)]
-    public void A_change_takes_three_rounds_and_a_failed_condition_one(string command, Deciding deciding, int rounds, int requests)
+    [InlineData("SET other XX", Deciding.Always, 2, 3)]
+    public void A_change_takes_two_rounds_and_a_failed_condition_one(string command, Deciding deciding, int rounds, int requests)
     {
         var s = new Story();
         s.Begin(s.A, "SET mine");
@@ -136,7 +136,7 @@ public sealed class AvailabilityTests
         s.Begin(s.A, $"SET {new string('x', 1_000_000)}");
         s.Wait(.4);
 
-        Assert.Equal(2, slow.Count);
+        Assert.Equal(1, slow.Count);
     }
 
     [Fact]

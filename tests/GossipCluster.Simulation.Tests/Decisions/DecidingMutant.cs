@@ -107,6 +107,15 @@ public enum DecidingMutant
 
     /// <summary>The founders choose a first list for an n_val that has had votes without a list.</summary>
     FirstListAfterVotes,
+
+    /// <summary>An acceptor stores the proposal of a barrier although the draft has missed one of its writes.</summary>
+    StoresAnyDraft,
+
+    /// <summary>A proposer keeps a draft although its barrier reports a write that the draft has missed.</summary>
+    KeepsAnyDraft,
+
+    /// <summary>A proposer runs a draft's commands again although a silent acceptor may have stored it.</summary>
+    DropsAnyDraft,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
@@ -139,6 +148,12 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
         base.IsDeposed(request, promise) && !(mutant == DecidingMutant.PromiseIgnored && request.Step == VoteStep.Accept);
 
     public override bool MayVoteOn(bool hasBasis) => base.MayVoteOn(hasBasis) || mutant == DecidingMutant.NoPast;
+
+    public override bool MayStoreDraft(bool hasSeenAll) => base.MayStoreDraft(hasSeenAll) || mutant == DecidingMutant.StoresAnyDraft;
+
+    public override bool MayKeepDraft(bool hasSeenAll) => base.MayKeepDraft(hasSeenAll) || mutant == DecidingMutant.KeepsAnyDraft;
+
+    public override bool MayDropDraft(bool isStoredNowhere) => base.MayDropDraft(isStoredNowhere) || mutant == DecidingMutant.DropsAnyDraft;
 
     public override Ballot Adopted(Ballot ballot) =>
         mutant == DecidingMutant.CensusWithoutSlot ? ballot with { Slot = null } : base.Adopted(ballot);

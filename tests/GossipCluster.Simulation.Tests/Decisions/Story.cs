@@ -95,7 +95,8 @@ internal sealed class Story
 
     /// <summary>Holds the requests of a holder from a step on, to one voter or to all.</summary>
     public HeldMessages Hold(SimNode holder, VoteStep from, SimNode? to = null) => World.Net.Hold(message =>
-        message.From == holder.Name && (to is null || message.To == to.Name) && (message.Content as VoteRequest)?.Step >= from);
+        message.From == holder.Name && (to is null || message.To == to.Name) && message.Content is VoteRequest request
+        && (request is { Step: VoteStep.Barrier, Ballot.Slot: not null } ? VoteStep.Accept : request.Step) >= from);
 
     /// <summary>Heals all other cuts.</summary>
     public void CutOff(SimNode? node)

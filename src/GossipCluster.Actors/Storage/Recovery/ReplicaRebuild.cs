@@ -7,7 +7,10 @@ namespace GossipCluster.Actors.Storage.Recovery;
 
 /// <summary>Rebuilds one replica from its records, in the order in which they were written.</summary>
 /// <remarks>Consecutive deltas share a batch, because nobody reads in between. Every other record has a batch of its own, as most kinds require.</remarks>
-internal sealed class ReplicaRebuild(ReplicaAddress address, ReplicaOptions options)
+/// <param name="address">The replica.</param>
+/// <param name="options">Its limits.</param>
+/// <param name="logBytesMax">Returns how much memory its log may take now. No peer has said yet what it has, so the log only grows.</param>
+internal sealed class ReplicaRebuild(ReplicaAddress address, ReplicaOptions options, Func<long> logBytesMax)
 {
     // The memory of larger batches would not be reused.
     private const int SharedRecordsMax = 256;
@@ -36,5 +39,9 @@ internal sealed class ReplicaRebuild(ReplicaAddress address, ReplicaOptions opti
         }
     }
 
-    private void Commit() => _replica.Commit(_replica.Seal());
+    private void Commit()
+    {
+        _replica.Commit(_replica.Seal());
+        _replica.Log.Shorten(logBytesMax());
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.Serialization;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
@@ -32,10 +33,11 @@ internal sealed record StorageContent(
 internal sealed class StorageReader(
     ICommitLog log, ISnapshotStore snapshots, StorageOptions options, ReplicaOptions replicaOptions, ReadScope scope, Action<StorageProtocol.Progress> progress, CancellationToken stop)
 {
-    private const int WindowEventsMin = 16;
+    private const int WindowEventsMin = 4;
     private const int WindowEventsMax = 1024;
-    private const int WindowBytes = 16 << 20;
+    private const int WindowBytesMax = 16 << 20;
 
+    private readonly long _heapBytes = HeapUse.OfProcess.Use.LimitBytes;
     private readonly Dictionary<ReplicaAddress, ReplicaRebuild> _rebuilds = [];
     private readonly ParallelOptions _parallel = new()
     {
@@ -79,7 +81,7 @@ internal sealed class StorageReader(
     {
         var manifests = catalogue.Manifests.Values.Where(manifest => scope.Has(manifest.Replica)).ToList();
         var (bytesRead, bytes) = (0L, Math.Max(1, catalogue.SnapshotBytes));
-        foreach (var manifest in manifests) _rebuilds[manifest.Replica] = new ReplicaRebuild(manifest.Replica, replicaOptions);
+        foreach (var manifest in manifests) _rebuilds[manifest.Replica] = NewRebuild(manifest.Replica);
         return Parallel.ForEachAsync(manifests, _parallel, async (manifest, _) =>
         {
             var (name, hash) = (RowNames.Replica(manifest.Replica), new SnapshotHash());
@@ -99,6 +101,15 @@ internal sealed class StorageReader(
 
             if (hash.Value != manifest.Hash) throw new StorageDamagedException($"Snapshot {manifest.Set} of replica {manifest.Replica} is damaged: its chunks are intact, but not the ones that were written.");
         });
+    }
+
+    private ReplicaRebuild NewRebuild(ReplicaAddress replica) => new(replica, replicaOptions, LogBytesMax);
+
+    /// <summary>The estimate of the heap knows nothing of what is being read, so this counts the garbage too.</summary>
+    private long LogBytesMax()
+    {
+        var memory = new MemoryUse(GC.GetTotalMemory(forceFullCollection: false), _heapBytes);
+        return memory.ExcessBytes > 0 ? memory.QueueBytesMin / (_rebuilds.Count * scope.ShardCount) : long.MaxValue;
     }
 
     private static string Where(SnapshotManifest manifest, int index) => $"Chunk {index} of {manifest.ChunkCount} of snapshot {manifest.Set} of replica {manifest.Replica}";
@@ -122,10 +133,10 @@ internal sealed class StorageReader(
         await rebuilding;
     }
 
-    private static int WindowSize(IReadOnlyList<LogRow> before)
+    private int WindowSize(IReadOnlyList<LogRow> before)
     {
         var bytes = before.Sum(row => (long)row.Bytes.Length) / Math.Max(1, before.Count);
-        return (int)Math.Clamp(WindowBytes / Math.Max(1, bytes), WindowEventsMin, WindowEventsMax);
+        return (int)Math.Clamp(Math.Min(WindowBytesMax, _heapBytes / 128) / Math.Max(1, bytes), WindowEventsMin, WindowEventsMax);
     }
 
     /// <summary>Checks the events, and sorts their batches by replica.</summary>
@@ -142,7 +153,7 @@ internal sealed class StorageReader(
                 tail.Needs(replica, position);
                 if (!batches.TryGetValue(replica, out var own)) batches[replica] = own = [];
                 own.Add((position, batch));
-                if (!_rebuilds.ContainsKey(replica)) _rebuilds[replica] = new ReplicaRebuild(replica, replicaOptions);
+                if (!_rebuilds.ContainsKey(replica)) _rebuilds[replica] = NewRebuild(replica);
             });
         }
 

@@ -87,6 +87,9 @@ public enum Capability : byte
 
     /// <summary>Opens links on demand, probes members for others, and chooses its route of dissemination by the size of the ring.</summary>
     Probes = 26,
+
+    /// <summary>Answers the barriers of several replicas at once, and barriers that travel with a proposal or a write.</summary>
+    SharedBarriers = 27,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -98,7 +101,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
-        "inventories", "probes",
+        "inventories", "probes", "shared-barriers",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -271,11 +271,14 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     {
         private readonly List<(long First, long Last, LogEntry Entry)> _ranges = [];
 
-        public int Count => _ranges.Count;
+        // So many ranges at the start are removed. A full log loses its oldest entry with each write, which must not move all others.
+        private int _removed;
+
+        public int Count => _ranges.Count - _removed;
 
         public void Add(long first, long last, LogEntry entry)
         {
-            if (_ranges.Count == 0 || _ranges[^1].Last < first) _ranges.Add((first, last, entry));
+            if (Count == 0 || _ranges[^1].Last < first) _ranges.Add((first, last, entry));
             else _ranges.Insert(IndexOf(first), (first, last, entry));
         }
 
@@ -298,14 +301,19 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
         {
             var i = IndexOf(first);
             if (i == _ranges.Count || _ranges[i].First != first || !ReferenceEquals(_ranges[i].Entry, entry)) return false;
-            _ranges.RemoveAt(i);
+            if (i > _removed) _ranges.RemoveAt(i);
+            else _ranges[_removed++] = default;
+            if (_removed <= Count) return true;
+
+            _ranges.RemoveRange(0, _removed);
+            _removed = 0;
             return true;
         }
 
         public void Trim(ReadOnlySpan<CounterRange> known, DeltaLog log)
         {
             if (known.IsEmpty) return;
-            int kept = 0, i = 0;
+            int kept = 0, i = _removed;
             var end = known[^1].Last;
             for (; i < _ranges.Count && _ranges[i].First <= end; i++)
             {
@@ -315,6 +323,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
             }
 
             _ranges.RemoveRange(kept, i - kept);
+            _removed = 0;
         }
 
         /// <summary>Removes and returns the ranges between two counters, both included.</summary>
@@ -331,7 +340,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
         /// <summary>The index of the first range that ends at or after a counter.</summary>
         private int IndexOf(long counter)
         {
-            int low = 0, high = _ranges.Count;
+            int low = _removed, high = _ranges.Count;
             while (low < high)
             {
                 var middle = (low + high) >>> 1;

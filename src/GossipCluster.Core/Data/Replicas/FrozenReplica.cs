@@ -17,12 +17,9 @@ public sealed class FrozenReplica
     private readonly IReadOnlyList<IReadOnlyCollection<KeyValuePair<Key, ItemTree>>> _parts;
     private readonly ReplicaTable _table;
 
-    // The part that was read last, in the order of the key hashes, and the index of its first key.
-    private KeyValuePair<Key, ItemTree>[] _sorted = [];
-    private int _sortedFrom;
-
-    // The buffer of the last chunk, for the next one. Null while a chunk is being built, which may pause.
-    private WireWriter? _body;
+    // The buffer of the thread's last chunk, for its next one. Null while a chunk is being built, which may pause.
+    [ThreadStatic]
+    private static WireWriter? _spareBody;
 
     internal FrozenReplica(
         ulong transfer, DotSet clock, ReplicaTable table, IReadOnlyList<IReadOnlyCollection<KeyValuePair<Key, ItemTree>>> parts,
@@ -51,13 +48,14 @@ public sealed class FrozenReplica
     /// <returns>The chunk, and the index where the next one starts: <see cref="KeyCount"/> after the last chunk.</returns>
     internal async Sliced<(Record Chunk, int Next)> Chunk(int from, int bytesMax, Slicer slicer)
     {
-        (var body, _body) = (_body ?? new WireWriter(4 << 10), null);
+        (var body, _spareBody) = (_spareBody ?? new WireWriter(4 << 10), null);
         var (ids, next) = (new LocalIds(_table), from);
-        while (next < KeyCount && (next == from || body.Length < bytesMax))
+        foreach (var (key, tree) in EntriesFrom(from))
         {
-            var (key, tree) = EntryAt(next++);
             body.WritePrefixed(key.Flat);
             await ItemCodec.Write(body, tree, ids, slicer);
+            next++;
+            if (body.Length >= bytesMax) break;
         }
 
         var head = new WireWriter(64);
@@ -68,7 +66,7 @@ public sealed class FrozenReplica
         head.WriteCount(next - from);
         byte[] bytes = [.. head.Written, .. body.Written];
         body.Clear();
-        if (next < KeyCount && bytes.Length <= 2L * bytesMax) _body = body;
+        if (bytes.Length <= 2L * bytesMax) _spareBody = body;
         return (new Record(RecordKind.TransferChunk, bytes), next);
     }
 
@@ -133,18 +131,21 @@ public sealed class FrozenReplica
         return end;
     }
 
-    private KeyValuePair<Key, ItemTree> EntryAt(int index)
+    /// <summary>The keys of each part are in the order of their hashes.</summary>
+    /// <remarks>A part is unpacked again for each chunk. A node that keeps one for each of its transfers can run out of memory.</remarks>
+    private IEnumerable<KeyValuePair<Key, ItemTree>> EntriesFrom(int index)
     {
-        if (index < _sortedFrom || index >= _sortedFrom + _sorted.Length)
+        foreach (var part in _parts)
         {
-            var part = 0;
-            for (_sortedFrom = 0; index >= _sortedFrom + _parts[part].Count; part++) _sortedFrom += _parts[part].Count;
-            _sorted = [.. _parts[part]];
-            var hashes = Array.ConvertAll(_sorted, entry => entry.Key.Hash);
-            Array.Sort(hashes, _sorted);
-        }
+            if (index < part.Count)
+            {
+                KeyValuePair<Key, ItemTree>[] sorted = [.. part];
+                Array.Sort(Array.ConvertAll(sorted, entry => entry.Key.Hash), sorted);
+                for (var place = index; place < sorted.Length; place++) yield return sorted[place];
+            }
 
-        return _sorted[index - _sortedFrom];
+            index = Math.Max(0, index - part.Count);
+        }
     }
 }
 

@@ -60,6 +60,10 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         {
             _shard.Send(from, hosted.Address, new Vote(request.Call, own with { Slot = null }, DotSet.Empty));
         }
+        else if (request is { Step: VoteStep.Barrier, Ballot.Slot: { } proposal })
+        {
+            VoteOnBoth(from, request, proposal);
+        }
         else if (HasBasis(request))
         {
             ballots.Stage(request.Ballot);
@@ -67,6 +71,24 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
             Agree(from, request, request.Step == VoteStep.Prepare ? ballots.Of(request.Ballot.Type)!.Slot : null);
         }
         else Wait(from, request);
+    }
+
+    /// <summary>A later proposer finishes what it finds in a slot. So a draft that has missed a write must not get there.</summary>
+    private void VoteOnBoth(NodeName from, VoteRequest barrier, Proposal proposal)
+    {
+        var clock = hosted.Replica.Clock;
+        var isRepeated = hosted.Replica.Ballots.Of(barrier.Ballot.Type)?.Slot?.Rank == proposal.Rank;
+        var hasSeenAll = hosted.Replica.Resolve(barrier.Basis).Dominates(clock);
+        if (!isRepeated && !(HasBasis(barrier) && parts.Rules.MayStoreDraft(hasSeenAll)))
+        {
+            Vote(from, barrier.WithoutProposal());
+            return;
+        }
+
+        // The proposer need not wait for this disk: the second vote confirms the term again.
+        var stored = barrier.Ballot with { Slot = Proposal.Empty(proposal.Term, proposal.Sequence) };
+        _shard.Send(from, hosted.Address, new Vote(barrier.Call, stored, clock));
+        Vote(from, barrier.AcceptAfter());
     }
 
     /// <summary>The changes are chosen, so a higher promise does not matter.</summary>

@@ -24,6 +24,15 @@ internal class DecidingRules
     /// <summary>An acceptor has what the commands have read, so that no later proposer finds less.</summary>
     public virtual bool MayVoteOn(bool hasBasis) => hasBasis;
 
+    /// <summary>An acceptor stores the proposal of a barrier only if the draft has seen all its changes.</summary>
+    public virtual bool MayStoreDraft(bool hasSeenAll) => hasSeenAll;
+
+    /// <summary>A draft from before its barrier counts only if it has seen all that the majority reports.</summary>
+    public virtual bool MayKeepDraft(bool hasSeenAll) => hasSeenAll;
+
+    /// <summary>The commands of a draft run again in the same term only if no acceptor can store it any more.</summary>
+    public virtual bool MayDropDraft(bool isStoredNowhere) => isStoredNowhere;
+
     /// <summary>A key that has expired for one command has expired for all later ones, whatever their clocks say.</summary>
     public virtual bool DeletesExpired => true;
 

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -33,6 +34,7 @@ internal enum ProposerPhase
 /// <code>
 ///   once for a term:  Preparing  ---------------> Accepting (the highest accepted proposal again, or nothing) -> Committing
 ///   for each batch:   Confirming -> Drafting ---> Accepting -> Committing -> Chosen
+///   or, if they agree: Drafting -> Confirming --> Accepting -> Committing -> Chosen       see EarlyDraft
 /// </code>
 /// A round that fails ends the term. The next term shows whether its batch was chosen. If not, the batch runs again. Each command leaves
 /// with one effect: <see cref="Chosen"/>, <see cref="Returned"/> or <see cref="InDoubt"/>.
@@ -47,8 +49,18 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private ProposerPhase _phase;
     private Drafter? _drafter;
 
-    // The round of the phase; null while idle. While drafting, it is the round that confirmed the term.
+    // The round of the phase; null while idle. While drafting, it is the round that confirmed the term, if there is one.
     private VoteRound? _round;
+
+    // Counts the drafts that have begun or were given up, so that a late one is recognized.
+    private long _drafts;
+
+    // Not null from a draft that precedes its barrier until that is answered.
+    private EarlyDraft? _early;
+
+    // True if the majority of the last barrier had nothing new.
+    private bool _agrees;
+    private DotSet _clockAtBarrier = DotSet.Empty;
 
     // From its drafting until it is known whether it was chosen, which may be in a later term.
     private DraftedBatch? _batch;
@@ -112,7 +124,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     /// <summary>Keeps the other acceptors from clearing their slots during a large change. That would end this term.</summary>
     public void ReportLongBatch()
     {
-        var isLong = _round is not null && (hosted.Protocol.Commit.IsPaused || _round.IsLarge);
+        var isLong = _phase != ProposerPhase.Idle && (hosted.Protocol.Commit.IsPaused || _round?.IsLarge == true);
         if (!isLong) return;
 
         var sign = new VoteRequest(VoteRequest.StillWorking, acceptors.Id, VoteStep.Barrier, new Ballot(type, _term, null), DotSet.Empty);
@@ -123,6 +135,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
 
     public void Received(NodeName from, Vote vote)
     {
+        if (from == _early?.Carrier && vote.Call == _early.Request.AcceptAfter().Call) _early.Acceptance = vote;
         if (_round?.Request.Call != vote.Call) return;
         if (vote.Ballot.Promise == _term)
         {
@@ -159,6 +172,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     {
         BecomeIdle();
         IsLeading = false;
+        _agrees = false;
         _prepareAt = _shard.Now + TimeSpan.FromMilliseconds(_shard.Random() % PauseMillisecondsMax);
 
         if (_batch is not { HasChanges: true }) RunBatchAgain();
@@ -210,8 +224,9 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
                 break;
 
             case ProposerPhase.Confirming:
-                _phase = ProposerPhase.Drafting;
-                Draft(won);
+                _agrees = won.OtherVotes.All(vote => HadAtBarrier(vote.Clock));
+                if (_early is { } early) Judge(early, won);
+                else Draft(batch => Propose(won, batch));
                 break;
 
             case ProposerPhase.Accepting when won.Request.Ballot.Slot is { Records.Count: > 0 }:
@@ -238,50 +253,120 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private void Confirm()
     {
         _confirmedCount = Math.Min(_waiting.Count, BatchCommandsMax);
-        Ask(ProposerPhase.Confirming, RequestOf(VoteStep.Barrier, proposal: null, DotSet.Empty), Preferred());
+        _clockAtBarrier = hosted.Replica.Clock;
+        if (Carrier() is { } carrier) Draft(batch => ConfirmWith(batch, carrier));
+        else ConfirmAlone();
     }
 
-    private void Draft(VoteRound confirmation)
+    /// <summary>The acceptor that can check a draft for a whole majority; null if the batch shall wait for its barrier.</summary>
+    private NodeName? Carrier() => _agrees && acceptors is { Majority: 2, Joint: null } && _fastest is [var fastest, ..]
+        && _shard.Reaches(fastest) && _shard.View.Can(fastest, Capability.SharedBarriers) ? fastest : null;
+
+    private void ConfirmAlone() => Ask(ProposerPhase.Confirming, RequestOf(VoteStep.Barrier, proposal: null, DotSet.Empty), Preferred());
+
+    private void ConfirmWith(DraftedBatch batch, NodeName carrier)
     {
-        if (_round != confirmation) return;
+        // The replica has changed during a pause, so nobody knows what the draft has seen.
+        if (!hosted.Replica.Clock.Equals(_clockAtBarrier))
+        {
+            ConfirmAlone();
+            return;
+        }
+
+        if (!TryAdopt(batch)) return;
+        var request = RequestOf(VoteStep.Barrier, batch.HasChanges ? batch.Proposal : null, _clockAtBarrier);
+        _shard.NextNumber(); // For the accept that the request implies.
+        _early = new EarlyDraft(carrier, batch.HasChanges ? request : request.WithoutProposal());
+        Ask(ProposerPhase.Confirming, request.WithoutProposal(), [carrier], _early);
+    }
+
+    private void Judge(EarlyDraft early, VoteRound barrier)
+    {
+        _early = null;
+        switch (early.FateAfter(barrier, parts.Rules, HadAtBarrier))
+        {
+            case DraftFate.Stands when early.IsStored(barrier):
+                Ask(ProposerPhase.Accepting, early.Request.AcceptAfter(), PreferredToAccept(_batch!.Proposal), early);
+                if (early.Acceptance is { } vote) Received(early.Carrier, vote);
+                break;
+
+            case DraftFate.Stands:
+                PutToVote(barrier);
+                break;
+
+            case DraftFate.Dropped:
+                RunBatchAgain();
+                _sequence++;
+                Draft(batch => Propose(barrier, batch));
+                break;
+
+            default:
+                EndTerm(RefusalReason.Busy);
+                break;
+        }
+    }
+
+    private bool HadAtBarrier(DotSet clock) => hosted.Replica.Resolve(_clockAtBarrier).Dominates(hosted.Replica.Resolve(clock));
+
+    private void Draft(Action<DraftedBatch> then)
+    {
+        _phase = ProposerPhase.Drafting;
+        _drafts++;
+        Draft(_drafts, then);
+    }
+
+    private void Draft(long number, Action<DraftedBatch> then)
+    {
+        if (_drafts != number) return;
         var commit = hosted.Protocol.Commit;
         if (commit.MustDefer)
         {
-            if (!commit.TryDefer(() => Draft(confirmation))) EndTerm(RefusalReason.Busy);
+            if (!commit.TryDefer(() => Draft(number, then))) EndTerm(RefusalReason.Busy);
             return;
         }
 
         var drafting = _drafter!.Run(_waiting[.._confirmedCount], _term, _sequence, commit.StartSlices());
-        commit.Then(drafting, batch => Propose(confirmation, batch));
+        commit.Then(drafting, batch =>
+        {
+            if (_drafts == number) then(batch);
+        });
     }
 
     private void Propose(VoteRound confirmation, DraftedBatch batch)
     {
-        if (_round != confirmation) return;
+        if (TryAdopt(batch)) PutToVote(confirmation);
+    }
+
+    /// <summary>Returns false if the batch must run again: a client whose time ended meanwhile was told that nothing was changed.</summary>
+    private bool TryAdopt(DraftedBatch batch)
+    {
         _batch = batch;
         _waiting.RemoveRange(0, batch.Commands.Count);
         foreach (var command in batch.Commands) command.IsProposed = command.Result.Staged.Delta is not null;
+        if (!batch.Commands.Exists(command => command.IsProposed && !parts.IsAwaited(command))) return true;
 
-        // A client whose time ended during the drafting was told that nothing was changed.
-        if (batch.Commands.Exists(command => command.IsProposed && !parts.IsAwaited(command)))
-        {
-            BecomeIdle();
-            RunBatchAgain();
-            return;
-        }
+        BecomeIdle();
+        RunBatchAgain();
+        return false;
+    }
 
-        // A batch that changes nothing needs no further round if the majority has all that it has read.
-        if (batch.HasChanges) Accept(batch.Proposal);
+    /// <summary>A batch that changes nothing needs no further round if the majority has all that it has read.</summary>
+    private void PutToVote(VoteRound confirmation)
+    {
+        if (_batch!.HasChanges) Accept(_batch.Proposal);
         else if (confirmation.Votes.All(vote => vote.Clock.Dominates(hosted.Replica.Clock))) Finish();
         else Accept(proposal: null);
     }
 
+    private void Accept(Proposal? proposal) =>
+        Ask(ProposerPhase.Accepting, RequestOf(VoteStep.Accept, proposal, basis: hosted.Replica.Clock), PreferredToAccept(proposal));
+
     /// <summary>Each acceptor gets a proposal now and then, or it would begin a term of its own to clear its slot.</summary>
-    private void Accept(Proposal? proposal)
+    private NodeName[]? PreferredToAccept(Proposal? proposal)
     {
         var preferred = Preferred();
         if (preferred is null && proposal is { Sequence: > 0 }) _askAllAt = _shard.Now + (_shard.Options.Repair.SyncInterval / 2);
-        Ask(ProposerPhase.Accepting, RequestOf(VoteStep.Accept, proposal, basis: hosted.Replica.Clock), preferred);
+        return preferred;
     }
 
     private void Finish()
@@ -297,6 +382,8 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     {
         _phase = ProposerPhase.Idle;
         _round = null;
+        _early = null;
+        _drafts++;
     }
 
     private void RunBatchAgain()
@@ -324,10 +411,10 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private VoteRequest RequestOf(VoteStep step, Proposal? proposal, DotSet basis) =>
         new(_shard.NextNumber(), acceptors.Id, step, new Ballot(type, _term, proposal), basis);
 
-    private void Ask(ProposerPhase phase, VoteRequest request, NodeName[]? preferred)
+    private void Ask(ProposerPhase phase, VoteRequest request, NodeName[]? preferred, EarlyDraft? early = null)
     {
         _phase = phase;
-        _round = new VoteRound(parts, hosted, acceptors, request, preferred);
+        _round = new VoteRound(parts, hosted, acceptors, request, preferred, early);
         _round.Begin();
     }
 }

@@ -26,14 +26,18 @@ internal sealed class VoteRound : IRoundReplica
     private readonly Round _others;
     private readonly Dictionary<NodeName, Vote> _votes = [];
     private Dictionary<NodeName, RefusalReason>? _refusals;
+    private EarlyDraft? _early;
 
     /// <param name="parts">The parts of the shard.</param>
     /// <param name="hosted">The replica.</param>
     /// <param name="acceptors">The acceptors.</param>
     /// <param name="request">The request.</param>
     /// <param name="preferred">The acceptors to ask at first; null for all. The others are asked if these do not answer soon.</param>
-    public VoteRound(ConsensusParts parts, HostedReplica hosted, Electorate acceptors, VoteRequest request, NodeName[]? preferred)
+    /// <param name="early">For a barrier: the draft that travels with it. For an accept: the draft that its carrier is storing.</param>
+    public VoteRound(
+        ConsensusParts parts, HostedReplica hosted, Electorate acceptors, VoteRequest request, NodeName[]? preferred, EarlyDraft? early)
     {
+        _early = early;
         _parts = parts;
         _hosted = hosted;
         _acceptors = acceptors;
@@ -41,7 +45,7 @@ internal sealed class VoteRound : IRoundReplica
         Request = request;
 
         var shard = parts.Shard;
-        var transferTime = TransferTimeOf(request, hosted);
+        var transferTime = TransferTimeOf(early?.Request ?? request, hosted);
         IsLarge = transferTime >= LargeFrom;
         var terms = new RoundTerms
         {
@@ -53,7 +57,7 @@ internal sealed class VoteRound : IRoundReplica
             FetchesInto = request.Step is VoteStep.Prepare or VoteStep.Barrier ? this : null,
         };
         var others = (preferred ?? []).Union(_joint?.Nodes ?? acceptors.Nodes).Where(node => node != shard.Self);
-        _others = new Round(shard, others, terms, node => shard.Send(node, hosted.Address, request));
+        _others = new Round(shard, others, terms, Ask);
     }
 
     public VoteRequest Request { get; }
@@ -66,6 +70,9 @@ internal sealed class VoteRound : IRoundReplica
 
     /// <summary>The votes that count.</summary>
     public IEnumerable<Vote> Votes => _votes.Where(vote => Counts(vote.Key)).Select(vote => vote.Value);
+
+    /// <summary>The votes of other nodes that count.</summary>
+    public IEnumerable<Vote> OtherVotes => _votes.Where(vote => _others.Counts(vote.Key)).Select(vote => vote.Value);
 
     public bool IsWon => Counts(Self) && (_joint?.IsMetBy(Counts) ?? _others.IsWon);
 
@@ -90,6 +97,9 @@ internal sealed class VoteRound : IRoundReplica
 
     /// <summary>Asks the acceptors that have not answered, and fetches what the others have, if it is time for that.</summary>
     public void Continue() => _others.Continue();
+
+    /// <summary>The first vote of a node, whether it counts or not; null if there is none.</summary>
+    public Vote? VoteOf(NodeName node) => _votes.GetValueOrDefault(node);
 
     public void Receive(NodeName from, Vote vote)
     {
@@ -117,6 +127,13 @@ internal sealed class VoteRound : IRoundReplica
         var bytes = proposal.Records.Sum(record => (long)record.Bytes.Length);
         var joinedItems = request.Step == VoteStep.Commit ? proposal.Dots.Count : 0;
         return TimeSpan.FromSeconds((bytes / BytesPerSecondMin) + (joinedItems / ItemsPerSecondMin));
+    }
+
+    private void Ask(NodeName node)
+    {
+        if (node != _early?.Carrier) _parts.Shard.Send(node, _hosted.Address, Request);
+        else if (Request.Step == VoteStep.Barrier) _parts.Shard.Send(node, _hosted.Address, _early.Request);
+        else _early = null; // The carrier is asked only if its vote is lost.
     }
 
     private bool Counts(NodeName node) => node == Self ? _votes.ContainsKey(node) : _others.Counts(node);

@@ -137,7 +137,9 @@ public static class CoordinationWire
         (29, VotersRequest.Form),
         (30, VotersReply.Form),
         (31, InventoryRequest.Form),
-        (32, InventoryReply.Form)));
+        (32, InventoryReply.Form),
+        (33, BarriersRequest.Form),
+        (34, BarriersReply.Form)));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

@@ -12,6 +12,10 @@ internal enum VoteStep
     Prepare = 0,
 
     /// <summary>Confirm the term, and report the clock.</summary>
+    /// <remarks>
+    /// With a proposal: if the clock is the basis, also store the proposal. Say so with an empty slot in the vote, and vote again as if the
+    /// <see cref="VoteRequest.AcceptAfter"/> had arrived.
+    /// </remarks>
     Barrier = 1,
 
     /// <summary>Confirm the term, have the basis, and store the proposal if there is one.</summary>
@@ -36,6 +40,12 @@ internal sealed record VoteRequest(ulong Call, long Ring, VoteStep Step, Ballot 
         Varint, Long, Number(0, (int)VoteStep.Commit, "the step of a decision"), Ballot.Form, DotSet.Form,
         (call, ring, step, ballot, basis) => new VoteRequest(call, ring, (VoteStep)step, ballot, basis),
         m => (m.Call, m.Ring, (int)m.Step, m.Ballot, m.Basis));
+
+    /// <summary>The request to accept the proposal of a barrier. The proposer has reserved its number.</summary>
+    public VoteRequest AcceptAfter() => this with { Call = Call + 1, Step = VoteStep.Accept };
+
+    /// <summary>The same barrier alone.</summary>
+    public VoteRequest WithoutProposal() => this with { Ballot = Ballot with { Slot = null }, Basis = DotSet.Empty };
 }
 
 /// <summary>An acceptor's answer. It agrees unless its promise is above the proposer's term.</summary>

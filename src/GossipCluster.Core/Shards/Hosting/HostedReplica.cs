@@ -24,6 +24,8 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     private readonly IRepairRate _rate;
     private readonly Inquiries _inquiries;
     private Candidates[]? _regions;
+    private BarrierPeers? _barrierPeers;
+    private (DotSet? Clock, ulong Hash) _hashed;
     private TimeSpan _writingSince;
 
     public HostedReplica(
@@ -64,6 +66,20 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <summary>True if the shard's last write, or the running write of this replica, is too slow for a node that leads.</summary>
     public bool HasSlowDisk => _shard.Now < _shard.DiskSlowUntil || (Protocol.Commit.IsWriting && IsWriteSlow);
 
+    /// <summary>A hash of the durable clock, by which a peer sees that it has the same.</summary>
+    public ulong ClockHash
+    {
+        get
+        {
+            var clock = Replica.Clock;
+            if (!ReferenceEquals(clock, _hashed.Clock)) _hashed = (clock, _shard.Rules.HashOf(clock));
+            return _hashed.Hash;
+        }
+    }
+
+    /// <summary>The other primaries of the own region, in the order in which a barrier asks them.</summary>
+    public BarrierPeers BarrierPeers => _barrierPeers ??= BarrierPeers.Of(_shard.Self, Candidates);
+
     /// <summary>The nodes that can take part in a request. A member is unreachable until this node has a message from it.</summary>
     public Candidates Candidates => Regions[0];
 
@@ -100,7 +116,11 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     }
 
     /// <summary>The ring or the reachable nodes have changed.</summary>
-    public void ForgetCandidates() => _regions = null;
+    public void ForgetCandidates()
+    {
+        _regions = null;
+        _barrierPeers = null;
+    }
 
     bool IRoundHost.Reaches(NodeName node) => _shard.Reaches(node);
 

@@ -70,6 +70,9 @@ internal class ShardRules
     /// <summary>A command shares only a barrier that has not asked yet. An earlier answer could miss an acknowledged write.</summary>
     public virtual bool MayShareBarrier(bool hasAsked) => !hasAsked;
 
+    /// <summary>A peer leaves a clock out of its answer to a barrier only if the caller has the same.</summary>
+    public virtual ulong HashOf(DotSet clock) => (ulong)AuditView.Fingerprint(clock);
+
     /// <summary>Replicas with equal digests have equal states of a key.</summary>
     public virtual UInt128 DigestOf(in KeySnapshot snapshot) => snapshot.Digest;
 

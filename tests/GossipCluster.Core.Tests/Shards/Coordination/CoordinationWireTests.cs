@@ -40,6 +40,8 @@ public sealed class CoordinationWireTests
         new VoteRequest(3, 17, VoteStep.Commit, new Ballot("redis", Term, new Proposal(Term, 4, [State], Clock, 99)), Clock),
         new Vote(3, new Ballot("redis", Term, Slot: null), Clock),
         new BallotsRequest(3, 17),
+        new BarriersRequest(3, 17, [new AskedReplica(3, 65_535, ulong.MaxValue), new AskedReplica(1, 0, 5)]),
+        new BarriersReply(3, OwnsAll: true, Behind: false, [new OtherClock(1, Clock)]),
         new InventoryRequest(3, 17),
         new InventoryReply(3, ShardCount: 2, Ring: 17, RefusedUpTo: 99, Held: [0, 65_535]),
         new VotersRequest(3, Voters, WantedRecord.WithOwed, new VotingRecord([new Ballot("redis", Term, Slot: null)], Clock)),

@@ -62,6 +62,45 @@ public sealed class ReadBarriersTests
         Assert.All(requests, request => Assert.IsType<WriteReply.Written>(request.Reply));
     }
 
+    [Theory]
+    [InlineData(Mutant.None, 1)]
+    [InlineData(Mutant.ClocksAlike, 0)]
+    public void The_partitions_of_a_turn_share_one_question_whose_answer_lists_only_what_differs(Mutant mutant, long expected)
+    {
+        var world = new Scenario(partitions: 8, mutant: mutant);
+        var copies = world.Hold<PeerMessage.Copies>(to: world[2]);
+        Assert.Equal(1, Await(world, world.Command(world[0], Members, "SADD a")));
+        var answers = world.Hold<BarriersReply>();
+        var single = world.Hold<CoordinationMessage.BarrierReply>();
+
+        var requests = CountInOneTurn(world, world[2]);
+        world.Pass(0.01);
+        Assert.Equal((0, expected), (single.Count, ((BarriersReply)Assert.Single(answers.Contents)).Clocks.Count));
+        answers.Deliver();
+        world.Pass(0.1);
+
+        Assert.Equal(1, copies.Count);
+        Assert.Equal(expected, requests.Sum(request => CountIn(request.Reply)));
+    }
+
+    [Fact]
+    public void A_peer_with_other_shards_is_asked_for_each_partition()
+    {
+        var world = new Scenario(partitions: 8);
+        world.Hold<PeerMessage.Copies>(to: world[2]);
+        Await(world, world.Command(world[0], Members, "SADD a"));
+        var shared = world.Hold<BarriersRequest>();
+        var requests = CountInOneTurn(world, world[2]);
+        world.Pass(0.01);
+
+        var refusal = new BarriersReply(((BarriersRequest)Assert.Single(shared.Contents)).Call, OwnsAll: false, Behind: true, []);
+        world[2].Do(shard => shard.Receive(world[0].Name, new ReplicaAddress(3, 0), refusal, TimeSpan.Zero, trace: null));
+        world.Pass(0.04);
+
+        Assert.Equal(1, shared.Count);
+        Assert.Equal(1, requests.Sum(request => CountIn(request.Reply)));
+    }
+
     [Fact]
     public void A_read_does_not_wait_for_the_disk_and_shows_nothing_that_is_not_durable()
     {
@@ -74,9 +113,29 @@ public sealed class ReadBarriersTests
         Assert.Null(write.Reply);
     }
 
+    /// <summary>Counts the members of the set, and of 30 sets that do not exist.</summary>
+    private static List<SimRequest> CountInOneTurn(Scenario world, SimNode node)
+    {
+        var read = new Operation.RunCommands([Operation.Utf8("SCARD")], OnlyReads: true, R: 2, Seed: 1);
+        List<SimRequest> requests = [];
+        node.Do(shard =>
+        {
+            foreach (var key in Enumerable.Range(0, 30).Select(number => Key.Of("redis", "0", $"k{number}")).Append(Members))
+            {
+                var command = new WriteCommand(key, DataType.Map, read, new WriteQuorum(3, 2, 2, 0, 0)) { TimeToLive = null };
+                requests.Add(new SimRequest());
+                shard.Write(requests[^1], command, new ReplicaAddress(3, world.Ring.PartitionOf(key.Hash)), trace: null);
+            }
+        });
+        return requests;
+    }
+
     private static long Await(Scenario world, ClientOp op)
     {
         world.SettleUntil(() => op.Reply is not null);
-        return Assert.IsType<RedisReply.Whole>(Assert.Single(Assert.IsType<WriteReply.Written>(op.Reply).Replies!)).Value;
+        return CountIn(op.Reply);
     }
+
+    private static long CountIn(object? reply) =>
+        Assert.IsType<RedisReply.Whole>(Assert.Single(Assert.IsType<WriteReply.Written>(reply).Replies!)).Value;
 }

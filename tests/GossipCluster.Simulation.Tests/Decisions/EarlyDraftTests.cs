@@ -1,0 +1,90 @@
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Simulation.Tests.Decisions;
+
+/// <summary>A proposal that travels with its barrier (docs/design.md#0048).</summary>
+public sealed class EarlyDraftTests
+{
+    internal static readonly Dictionary<DecidingMutant, Func<Story, bool>> Stories = new()
+    {
+        [DecidingMutant.StoresAnyDraft] = PlainWriteIsSeen,
+        [DecidingMutant.KeepsAnyDraft] = PlainWriteIsSeen,
+        [DecidingMutant.DropsAnyDraft] = DraftInDoubtCountsOnce,
+    };
+
+    public static TheoryData<DecidingMutant> Mutants => [.. Stories.Keys];
+
+    [Theory]
+    [MemberData(nameof(Mutants))]
+    public void A_story_ends_well_only_with_its_rule(DecidingMutant mutant)
+    {
+        Assert.True(Stories[mutant](new Story()));
+        Assert.False(Stories[mutant](new Story(mutant)));
+    }
+
+    [Fact]
+    public void A_lock_takes_two_requests_to_one_acceptor_and_a_refused_one_takes_one()
+    {
+        var s = new Story();
+        var carrier = Agree(s);
+        List<VoteStep> steps = [];
+        s.World.Net.Hold(message =>
+        {
+            if (message.Content is VoteRequest request && message.To == carrier.Name) steps.Add(request.Step);
+            return false;
+        });
+
+        Assert.Equal("1", s.Run(s.A, "SETNX mine").Text);
+        Assert.Equal("0", s.Run(s.A, "SETNX other").Text);
+
+        Assert.Equal([VoteStep.Barrier, VoteStep.Commit, VoteStep.Barrier], steps);
+    }
+
+    /// <summary>Makes A the proposer of acceptors that have the same data. Returns the one that gets its drafts.</summary>
+    private static SimNode Agree(Story s)
+    {
+        var slow = s.World.Net.Hold(message => message.Content is Vote && message.From == s.C.Name);
+        s.Run(s.A, "SET first NX");
+        s.Run(s.A, "DEL");
+        s.Run(s.A, "GET");
+        slow.Close();
+        return s.B;
+    }
+
+    private static HeldMessages HideWritesFrom(Story s, params SimNode[] nodes) => s.World.Net.Hold(message =>
+        message.Content is PeerMessage.Copies or PeerMessage.Offer && nodes.Any(node => node.Name == message.To));
+
+    private static bool PlainWriteIsSeen(Story s)
+    {
+        Agree(s);
+        HideWritesFrom(s, s.A);
+        s.Run(s.B, "SET plain", Deciding.Never);
+
+        return s.Run(s.A, "SETNX mine").Text == "0";
+    }
+
+    /// <summary>B stores the draft unheard, and C reports a write that it has missed. Then B leads for a while, and finishes it.</summary>
+    private static bool DraftInDoubtCountsOnce(Story s)
+    {
+        Agree(s);
+        var hidden = HideWritesFrom(s, s.A, s.B);
+        new Call(s.World, "other", "SET plain", Deciding.Never).SendTo(s.C, new WriteQuorum(3, 1, 1, 0, 0));
+        s.Wait(.01);
+        hidden.Close();
+        var unheard = s.World.Net.Hold(message => message.Content is Vote && message.From == s.B.Name && message.To == s.A.Name);
+        var unsent = s.World.Net.Hold(message => message.From == s.A.Name && message.Content is VoteRequest { Step: not VoteStep.Barrier });
+        var increment = s.Begin(s.A, "INCR");
+        s.Wait(.1);
+
+        s.Cut(s.A, s.B);
+        var late = s.World.Net.Hold(message => message.Content is Vote && message.To == s.A.Name);
+        s.Wait(.05);
+        s.Run(s.B, "GET");
+        foreach (var held in (HeldMessages[])[unheard, unsent, late]) held.Close();
+        s.CutOff(null);
+        s.Await(increment);
+        return s.Run(s.A, "GET").Text == "1";
+    }
+}
