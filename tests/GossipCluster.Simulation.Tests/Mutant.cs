@@ -243,6 +243,9 @@ public enum Mutant
     /// <summary>Early copies: only the last change of a key in a batch is sent.</summary>
     EarlyWithoutPending,
 
+    /// <summary>Early copies: the disk that has refused a write counts as one of its copies.</summary>
+    RefusedDiskCounts,
+
     /// <summary>Regions: a copy in another region counts towards a quorum.</summary>
     RemoteIsLocal,
 

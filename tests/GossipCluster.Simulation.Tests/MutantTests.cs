@@ -85,7 +85,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         Mutant[] tested =
         [
             Mutant.None, Mutant.NoBarrier, Mutant.OldBarrier, Mutant.ExpiredByOwnClock, Mutant.LoneSeedIsTheCluster,
-            Mutant.ResetIgnoresFolds, Mutant.FallbacksUnlisted, Mutant.ClocksAlike,
+            Mutant.ResetIgnoresFolds, Mutant.FallbacksUnlisted, Mutant.ClocksAlike, Mutant.RefusedDiskCounts,
             .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants, .. RegionTests.Mutants,
         ];
 

@@ -60,8 +60,11 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 
     public override bool Counts(bool hasPast) => base.Counts(hasPast) || world.Mutant == Mutant.UncountedCounts;
 
-    public override IEnumerable<LogEntry> SentEarly(List<LogEntry> ofKey) =>
+    public override List<LogEntry> SentEarly(List<LogEntry> ofKey) =>
         world.Mutant == Mutant.EarlyWithoutPending ? ofKey[^1..] : base.SentEarly(ofKey);
+
+    public override int CopiesWithoutOwnDisk(int wanted) =>
+        world.Mutant == Mutant.RefusedDiskCounts ? wanted - 1 : base.CopiesWithoutOwnDisk(wanted);
 
     public override bool IsContested(bool isRingConfirmed, long ringVersion, long requestRingVersion) =>
         world.Mutant != Mutant.AnyCopyIsAPrimarys && base.IsContested(isRingConfirmed, ringVersion, requestRingVersion);

@@ -142,10 +142,21 @@ internal sealed class WriteAttempt : IWriteTrace
 
     public void Committed(Delta? delta, bool isContested)
     {
+        Add(At.Name, isContested);
+        TookEffect(delta);
+    }
+
+    public void StoredElsewhere(Delta delta)
+    {
+        _world.Count("write: acknowledged without the own disk");
+        TookEffect(delta);
+    }
+
+    private void TookEffect(Delta? delta)
+    {
         var replica = At.ReplicaOf(Op.Partition);
         (IsCommitted, Delta, Found) = (true, delta, replica.Clock);
         PatientUntil = _world.Now + WriteOptions.PatienceOf(_timeout);
-        Add(At.Name, isContested);
         if (delta is null) return;
         Write = _world.Oracles[Op.Partition].Of(replica.Table[delta.WriterSlot], delta.First);
         Write.Attempt = this;

@@ -10,6 +10,9 @@ namespace GossipCluster.Actors.Memory;
 /// <param name="measure">Returns the last full collection.</param>
 public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
 {
+    /// <summary>Counts as used. A small heap could otherwise fail to find room for a large object beside its youngest generation.</summary>
+    public const long CollectorBytes = 16 << 20;
+
     private readonly Lock _lock = new();
     private FullCollection _last = new(-1, 0, 0);
     private long _held;
@@ -86,7 +89,7 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
         private static FullCollection Read(GCKind kind)
         {
             var info = GC.GetGCMemoryInfo(kind);
-            return new FullCollection(info.Index, info.HeapSizeBytes - info.FragmentedBytes, info.TotalAvailableMemoryBytes);
+            return new FullCollection(info.Index, info.HeapSizeBytes - info.FragmentedBytes + CollectorBytes, info.TotalAvailableMemoryBytes);
         }
     }
 }

@@ -62,6 +62,8 @@ internal sealed class WriteTrace : IWriteTrace
 
     public void Committed(Delta? delta, bool isContested) => _outbox.Joins.Durable.Trace(_write.Context);
 
+    public void StoredElsewhere(Delta delta) => _write.SetTag("gossipcluster.own_disk", "refused");
+
     public void End(object outcome)
     {
         foreach (var (_, span) in _calls) EndCall(span, "not awaited");

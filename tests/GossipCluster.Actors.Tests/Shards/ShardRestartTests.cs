@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.TestKit.Xunit;
 using GossipCluster.Actors.Shards;
@@ -37,5 +38,33 @@ public sealed class ShardRestartTests : TestKit
 
         Assert.Null(await open.Task.WaitAsync(Patience, TestContext.Current.CancellationToken));
         Assert.Equal(!sendsEarly, await keepsId.Task.WaitAsync(Patience, TestContext.Current.CancellationToken));
+    }
+
+    /// <summary>A node that is nearly full has no room to read its data beside the old copy.</summary>
+    [Fact]
+    public async Task A_shard_that_restarts_frees_its_keys_before_it_reads_them_again()
+    {
+        var shard = Sys.ActorOf(ShardActor.CreateProps(Id.Node, 0, 1, new ShardOptions(), storage: TestActor, links: ActorRefs.Nobody));
+        var keys = AdoptReplica(shard);
+
+        shard.Tell(new ShardCommand(_ => throw new InvalidOperationException("A fault of the test.")));
+        await FishForMessageAsync(message => message is StorageProtocol.RecoverShard, Patience);
+
+        await AwaitConditionAsync(() => Task.FromResult(IsCollected(keys)), Patience, TestContext.Current.CancellationToken);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference AdoptReplica(IActorRef shard)
+    {
+        var replica = new Replica(Id);
+        var replicas = ImmutableDictionary<ReplicaAddress, Replica>.Empty.Add(Address, replica);
+        shard.Tell(new ShardProtocol.Adopt(replicas, ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty, 0));
+        return new WeakReference(replica.Durable.Keys);
+    }
+
+    private static bool IsCollected(WeakReference target)
+    {
+        GC.Collect();
+        return !target.IsAlive;
     }
 }

@@ -65,6 +65,9 @@ internal sealed class WriteCoordination
     /// <summary>The outcome if the reachable nodes cannot meet the strict parts of the quorum; otherwise null.</summary>
     public WriteOutcome.Unsatisfied? OutOfReach => _copies.CheckStrictQuorums() ?? _remote.Unmet;
 
+    /// <inheritdoc cref="Candidates.BitOf"/>
+    public ulong BitOf(NodeName node) => _candidates.BitOf(node);
+
     /// <summary>True if the node was to get a copy, so that its answer counts.</summary>
     public bool HasAsked(NodeName node) => _copies.HasAsked(_candidates.BitOf(node)) || _remote.HasAsked(node);
 

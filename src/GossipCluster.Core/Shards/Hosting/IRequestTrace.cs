@@ -19,6 +19,9 @@ public interface IWriteTrace
     /// <param name="isContested">True if readers may not count this copy as a primary's, because the ring is changing.</param>
     void Committed(Delta? delta, bool isContested);
 
+    /// <summary>This node's disk has refused the write, but enough peers have it. <see cref="Acknowledged"/> follows for each.</summary>
+    void StoredElsewhere(Delta delta);
+
     /// <summary>The write is durable on another node.</summary>
     /// <param name="node">The node.</param>
     /// <param name="counts">False if the node may lack earlier writes to the key. Then this is not an acknowledgement.</param>

@@ -55,7 +55,10 @@ internal class ShardRules
     public virtual bool Counts(bool hasPast) => hasPast;
 
     /// <summary>An early copy includes all changes of its key in the batch: rule 8 (causal order).</summary>
-    public virtual IEnumerable<LogEntry> SentEarly(List<LogEntry> ofKey) => ofKey;
+    public virtual List<LogEntry> SentEarly(List<LogEntry> ofKey) => ofKey;
+
+    /// <summary>A write that the own disk has refused is acknowledged only if the other primaries have enough copies.</summary>
+    public virtual int CopiesWithoutOwnDisk(int wanted) => wanted;
 
     /// <summary>While the ring changes, a copy counts as a primary's only if readers would ask that node.</summary>
     public virtual bool IsContested(bool isRingConfirmed, long ringVersion, long requestRingVersion) => !isRingConfirmed || ringVersion != requestRingVersion;

@@ -198,8 +198,15 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     {
         host.Persist(_inFlight = batch);
         if (!host.SendsEarly) return;
-        var writes = _answers.Where(answer => answer.Delta is not null).ToLookup(answer => answer.Delta!.Key, answer => answer.Op);
-        if (writes.Count > 0) host.Report(new ReplicaEffect.Sealed(batch, writes));
+        List<StagedWrite>? writes = null;
+        foreach (var answer in _answers)
+        {
+            if (answer.Delta is not { } delta) continue;
+            writes ??= new List<StagedWrite>(_answers.Count);
+            writes.Add(new StagedWrite(answer.Op, delta, answer.Replies, answer.IsIdDropped));
+        }
+
+        if (writes is not null) host.Report(new ReplicaEffect.Sealed(batch, writes));
     }
 
     // A method of its own, so that work which does not pause allocates no closure.

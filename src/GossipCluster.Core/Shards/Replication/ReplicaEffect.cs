@@ -9,6 +9,9 @@ namespace GossipCluster.Core.Shards.Replication;
 /// <summary>What one part of a shard has done and another part must know. It waits in the shard's queue until the step has ended.</summary>
 internal abstract record ShardEffect;
 
+/// <summary>A local write that is not durable yet. For the parameters see <see cref="ReplicaEffect.Committed"/>.</summary>
+internal readonly record struct StagedWrite(ulong Op, Delta Delta, IReadOnlyList<RedisReply>? Replies, bool IsIdDropped);
+
 /// <summary>An effect of <see cref="ReplicaProtocol"/>. A closed set.</summary>
 internal abstract record ReplicaEffect : ShardEffect
 {
@@ -23,7 +26,7 @@ internal abstract record ReplicaEffect : ShardEffect
     public sealed record Refused(ulong Op, OperationError Error) : ReplicaEffect;
 
     /// <summary>A batch with the changes of these local writes is on its way to the disk.</summary>
-    public sealed record Sealed(Batch Batch, ILookup<Key, ulong> Ops) : ReplicaEffect;
+    public sealed record Sealed(Batch Batch, List<StagedWrite> Writes) : ReplicaEffect;
 
     /// <summary>A local write is durable here.</summary>
     /// <param name="Op">The write.</param>

@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
@@ -11,52 +14,105 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <remarks>A write that cannot travel with its whole past is left to <see cref="OutgoingCopies"/>.</remarks>
 internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, RunningRequests running) : ShardPart
 {
+    private readonly Dictionary<Key, OfKey> _keys = [];
+    private readonly List<NodeName> _peers = [];
+    private readonly List<LogEntry> _pending = [];
+    private readonly List<Record> _records = [];
+    private readonly List<ulong> _ops = [];
+
     public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Sealed>((at, batch) => Send(replicas[at.Replica], batch));
 
     private void Send(HostedReplica hosted, ReplicaEffect.Sealed batch)
     {
         if (!hosted.Protocol.IsPrimary || batch.Batch.WireBytes > shard.Options.Replication.PartBytesMax) return;
+        FindPeers(hosted);
+        FindKeys(batch);
+        foreach (var peer in _peers) SendTo(peer, hosted, batch);
+        _keys.Clear();
+        _pending.Clear();
+    }
 
-        // A write takes all changes of its key along, so all writes to that key must be able to go.
-        var keys = batch.Ops.Where(ofKey => ofKey.All(op => running[op] is RunningWrite write && MayGo(write))).ToList();
-        var pending = batch.Batch.LogEntries.ToLookup(entry => entry.Key);
-        foreach (var peer in hosted.Protocol.Role.LocalPrimaries)
+    private void FindPeers(HostedReplica hosted)
+    {
+        _peers.Clear();
+        var primaries = hosted.Protocol.Role.LocalPrimaries;
+        for (var i = 0; i < primaries.Count; i++)
         {
-            if (!shard.Reachable.Contains(peer) || !shard.View.Can(peer, Capability.JoinedCopies)) continue;
-            var (ops, records) = (new List<ulong>(), new List<Record>());
-            foreach (var ofKey in keys)
-            {
-                if (!TryAddKey(hosted, peer, [.. pending[ofKey.Key]], records)) continue;
-                ops.AddRange(ofKey);
-                foreach (var op in ofKey) ((RunningWrite)running[op]!).SentEarly(peer);
-            }
-
-            if (ops.Count == 0) continue;
-            hosted.Protocol.Commit.HasSentEarly = true;
-            shard.Effects.Send(peer, hosted.Address, new PeerMessage.ReplicateAll(ops, records, IsWhole: true));
+            if (shard.Reachable.Contains(primaries[i]) && shard.View.Can(primaries[i], Capability.JoinedCopies)) _peers.Add(primaries[i]);
         }
+    }
+
+    /// <summary>A write takes all changes of its key along, so all writes to that key must be able to go.</summary>
+    private void FindKeys(ReplicaEffect.Sealed batch)
+    {
+        foreach (var write in batch.Writes)
+        {
+            ref var ofKey = ref CollectionsMarshal.GetValueRefOrAddDefault(_keys, write.Delta.Key, out _);
+            ofKey.MustWait |= running[write.Op] is not RunningWrite request || !MayGo(request);
+        }
+
+        foreach (var entry in batch.Batch.LogEntries)
+        {
+            ref var ofKey = ref CollectionsMarshal.GetValueRefOrNullRef(_keys, entry.Key);
+            if (Unsafe.IsNullRef(ref ofKey)) continue;
+            ofKey.MustWait |= entry.Delta is not Delta;
+            ofKey.Changes = (ofKey.Changes ?? ImmutableStack<LogEntry>.Empty).Push(entry);
+        }
+    }
+
+    private void SendTo(NodeName peer, HostedReplica hosted, ReplicaEffect.Sealed batch)
+    {
+        foreach (var write in batch.Writes)
+        {
+            ref var ofKey = ref CollectionsMarshal.GetValueRefOrNullRef(_keys, write.Delta.Key);
+            if (ofKey.MustWait || ofKey.Changes is null) continue;
+            if (ofKey.TriedFor != peer) ofKey.IsAdded = TryAddKey(hosted, peer, ofKey.Changes);
+            ofKey.TriedFor = peer;
+            if (!ofKey.IsAdded) continue;
+
+            _ops.Add(write.Op);
+            ((RunningWrite)running[write.Op]!).SentEarly(peer, write);
+        }
+
+        if (_ops.Count == 0) return;
+        hosted.Protocol.Commit.HasSentEarly = true;
+        shard.Effects.Send(peer, hosted.Address, new PeerMessage.ReplicateAll(_ops.ToArray(), _records.ToArray(), IsWhole: true));
+        _ops.Clear();
+        _records.Clear();
     }
 
     /// <summary>
     /// Rights to a limit rely on rule 5. And <see cref="Settling"/> finds only what is durable somewhere, so a copy must have arrived or be
     /// lost before its id can be settled.
     /// </summary>
-    private bool MayGo(RunningWrite write) => write.Command.Type != DataType.Limit
+    private bool MayGo(RunningWrite write) => write.Command.Type != DataType.Limit && write.CopiesWithoutOwnDisk <= _peers.Count
         && (write.Id is not { } id || id.MadeAt - shard.RefusedUpTo > 2 * shard.Options.MessageLifetimeMax.TotalMilliseconds);
 
     /// <summary>Adds the logged past of a key and its changes in the batch. Adds nothing and returns false if one is missing.</summary>
-    private bool TryAddKey(HostedReplica hosted, NodeName peer, List<LogEntry> pending, List<Record> records)
+    private bool TryAddKey(HostedReplica hosted, NodeName peer, ImmutableStack<LogEntry> changes)
     {
-        var start = records.Count;
-        if (!pending.TrueForAll(entry => entry.Delta is Delta)
-            || !hosted.Protocol.TryPast(peer, pending[0].Key, null, shard.Options.Replication.PastMax, records))
+        var start = _records.Count;
+        if (!hosted.Protocol.TryPast(peer, changes.Peek().Key, null, shard.Options.Replication.PastMax, _records))
         {
-            records.RemoveRange(start, records.Count - start);
+            _records.RemoveRange(start, _records.Count - start);
             return false;
         }
 
-        hosted.Replica.Compactions.AddUsedBy(pending, null, records);
-        records.AddRange(shard.Rules.SentEarly(pending).Select(entry => entry.Delta!.ToRecord()));
+        _pending.Clear();
+        foreach (var change in changes) _pending.Add(change);
+        _pending.Reverse();
+        hosted.Replica.Compactions.AddUsedBy(_pending, null, _records);
+        foreach (var entry in shard.Rules.SentEarly(_pending)) _records.Add(entry.Delta!.ToRecord());
         return true;
+    }
+
+    /// <summary>A key that a local write of the batch changes.</summary>
+    private struct OfKey
+    {
+        /// <summary>Its entries in the batch, the newest first.</summary>
+        public ImmutableStack<LogEntry>? Changes;
+        public bool MustWait;
+        public NodeName? TriedFor;
+        public bool IsAdded;
     }
 }

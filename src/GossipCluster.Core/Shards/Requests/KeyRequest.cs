@@ -100,7 +100,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>The replies to commands, once they have run.</summary>
     public IReadOnlyList<RedisReply>? Replies { get; protected set; }
 
-    /// <summary>The answer of the node that coordinated in place of this one.</summary>
+    /// <summary>The answer of the node that coordinated or stored the write in place of this one.</summary>
     public CoordinationMessage.Relayed? Relayed { get; protected set; }
 
     /// <summary>True if a strict part of the quorum needs more copies than a decision has when it takes effect.</summary>
@@ -108,6 +108,9 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     /// <summary>True if a strict part of the quorum needs more than the copy of the coordinator.</summary>
     public bool NeedsOtherCopies => NeedsMoreThanMajority || Math.Max(command.Quorum.Pw, command.Quorum.NodeConfirms) > 1;
+
+    /// <summary>The clock of a replica that has the effect of the request.</summary>
+    public DotSet ClockAfter => Relayed?.Clock ?? hosted.Replica.Clock;
 
     protected RequestParts Parts => parts;
 
@@ -244,8 +247,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
         End(outcome);
         if (Origin is null) Reply(WriteReplies.For(this, outcome, Shard));
-        else if (Replies is null) Reply(CoordinationMessage.Relayed.Of(Origin.Call, outcome, hosted.Replica.Clock));
-        else Reply(new CoordinationMessage.RelayedReplies(Origin.Call, outcome, hosted.Replica.Clock, Replies));
+        else if (Replies is null) Reply(CoordinationMessage.Relayed.Of(Origin.Call, outcome, ClockAfter));
+        else Reply(new CoordinationMessage.RelayedReplies(Origin.Call, outcome, ClockAfter, Replies));
     }
 
     /// <summary>Adds to the outcome that the key had no room for the id, unless an older node waits for the outcome.</summary>

@@ -22,14 +22,22 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     private HashSet<NodeName>? _askedAgain;
     private LaggingPeers? _lagging;
 
-    // Peers that got the write before it was durable here, and their answers until then.
-    private Dictionary<NodeName, ReplicaEffect.Acknowledged?>? _early;
+    private EarlyPeers _early;
 
     public override TimeSpan NextDeadline => _lagging?.DueAt < coordination.NextDeadline ? _lagging.DueAt : coordination.NextDeadline;
+
+    /// <summary>How many other primaries must have the write if the own disk refuses it. <see cref="int.MaxValue"/> if none are enough.</summary>
+    public int CopiesWithoutOwnDisk => coordination.HasRemoteCopies || Command.ReturnValue
+        ? int.MaxValue
+        : Shard.Rules.CopiesWithoutOwnDisk(Math.Max(Math.Max(Command.Quorum.W, Command.Quorum.Dw), StrictCopies));
+
+    private int StrictCopies => Math.Max(Command.Quorum.Pw, Command.Quorum.NodeConfirms);
 
     /// <summary>Passes an input to the coordination, and takes the steps that follow from it.</summary>
     public override void Advance(in WriteInput input)
     {
+        if (input is { Kind: WriteInputKind.ReachabilityChanged, Yes: false } && _early.IsOnlyHope) GiveUpOn(input.Node);
+        if (Phase == RequestPhase.Ended) return;
         foreach (var peer in _lagging?.TakeDue() ?? []) Replicate(peer, isFirst: false, isNeeded: true);
         coordination.Handle(input, Shard.Now, Parts.Steps);
         foreach (var step in Parts.Steps)
@@ -76,36 +84,72 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         if (coordination.HasRemoteCopies) Parts.Relay.LeaveOut(_delta);
         foreach (var admission in Parts.Admissions) admission.Committed(this);
         Advance(WriteInput.Committed(isContested));
-        if (_early is null) return;
-        foreach (var answer in _early.Values)
+        foreach (var answer in _early.Answers)
         {
-            if (answer is not null && Phase != RequestPhase.Ended) Acknowledged(answer);
+            if (Phase != RequestPhase.Ended) Acknowledged(answer);
         }
     }
 
     /// <summary>The next message to a peer has the write, which is not durable yet.</summary>
-    public void SentEarly(NodeName peer)
+    public void SentEarly(NodeName peer, in StagedWrite staged)
     {
-        (_early ??= [])[peer] = null;
+        _early.Add(coordination.BitOf(peer));
+        _early.Replies = staged.Replies;
+        _delta = staged.Delta;
+        _isIdDropped = staged.IsIdDropped;
         Trace?.Call("replicate", peer, Number);
     }
 
-    /// <summary>If peers may have the write, another coordinator would apply it twice.</summary>
+    /// <summary>If peers may have the write, another coordinator would apply it twice. Their copies must then be enough.</summary>
     public override void Lost()
     {
-        if (_early is null) base.Lost();
-        else Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, 0, Command.Quorum.W));
+        if (!_early.WasSent)
+        {
+            base.Lost();
+            return;
+        }
+
+        _early.IsOnlyHope = true;
+        FinishWithoutOwnDisk();
     }
 
     /// <summary>A peer that refuses an early copy is asked again when the write is durable.</summary>
     public override void RefusedBy(NodeName node, RefusalReason reason)
     {
-        if (Phase != RequestPhase.Staging || _early?.Remove(node) != true) base.RefusedBy(node, reason);
+        if (Phase == RequestPhase.Staging && _early.Has(coordination.BitOf(node))) GiveUpOn(node);
+        else base.RefusedBy(node, reason);
     }
+
+    private void GiveUpOn(NodeName earlyPeer)
+    {
+        _early.Remove(coordination.BitOf(earlyPeer));
+        if (_early.IsOnlyHope) FinishWithoutOwnDisk();
+    }
+
+    private void FinishWithoutOwnDisk()
+    {
+        var copies = _early.Answers.Where(IsPrimaryCopy).DistinctBy(answer => answer.Peer).ToList();
+        if (copies.Count >= CopiesWithoutOwnDisk)
+        {
+            Trace?.StoredElsewhere(_delta!);
+            foreach (var copy in copies) Trace?.Acknowledged(copy.Peer, counts: true, isContested: false);
+            var outcome = new WriteOutcome.Written(copies.Count, copies.Count, copies.Count, Short: false);
+            Replies = _early.Replies;
+            Relayed = new CoordinationMessage.Relayed(Number, outcome, copies[0].Stamp.Clock, State: null);
+            Finish(outcome);
+        }
+        else if (copies.Count + _early.SilentCount < CopiesWithoutOwnDisk)
+        {
+            Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, copies.Count, Command.Quorum.W));
+        }
+    }
+
+    private bool IsPrimaryCopy(ReplicaEffect.Acknowledged answer) =>
+        answer.Counts && !Shard.Rules.IsContested(answer.Stamp.IsRingConfirmed, answer.Stamp.RingVersion, RingVersion);
 
     private void Replicate(NodeName to, bool isFirst, bool isNeeded = false)
     {
-        if (isFirst && _early?.ContainsKey(to) == true) return;
+        if (isFirst && _early.Has(coordination.BitOf(to))) return;
         Trace?.Call("replicate", to, Number);
         if (isFirst && _delta is not null) Parts.Copies.Add(Hosted, to, Number, _delta);
         else Hosted.Protocol.ReplicateTo(to, Number, Key, _delta, isNeeded);
@@ -117,7 +161,8 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         var (peer, stamp) = (answer.Peer, answer.Stamp);
         if (!coordination.HasAsked(peer))
         {
-            _early?[peer] = answer;
+            _early.Note(coordination.BitOf(peer), answer);
+            if (_early.IsOnlyHope) FinishWithoutOwnDisk();
             return;
         }
 

@@ -87,7 +87,7 @@ internal static class WriteReplies
     /// </summary>
     private static DotSet SeenBy(KeyRequest write)
     {
-        var clock = write.Relayed?.Clock ?? write.Hosted.Replica.Clock;
+        var clock = write.ClockAfter;
         return write.Prerequisite.Clock is { } before ? clock.Union(write.Hosted.Replica.Resolve(before)) : clock;
     }
 }

@@ -47,7 +47,8 @@ internal sealed class MemoryRoom(Func<(long Free, long Total)> measure)
     private static (long Free, long Total) MeasureProcess()
     {
         var heap = GC.GetGCMemoryInfo();
-        var (free, total) = (heap.TotalAvailableMemoryBytes - heap.HeapSizeBytes + heap.FragmentedBytes, heap.TotalAvailableMemoryBytes);
+        var total = heap.TotalAvailableMemoryBytes;
+        var free = total - heap.HeapSizeBytes + heap.FragmentedBytes - HeapUse.CollectorBytes;
         var estimate = HeapUse.OfProcess.Measure().Free;
         if (free < total / KeptPart && estimate > total / KeptPart) GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
         return (Math.Max(free, estimate), total);

@@ -33,7 +33,7 @@ public sealed class EarlyCopiesTests
     }
 
     [Fact]
-    public void If_the_disk_refuses_it_the_write_is_uncertain_counts_once_and_the_replica_takes_a_new_id()
+    public void If_the_disk_refuses_it_the_write_succeeds_on_the_peers_counts_once_and_the_replica_takes_a_new_id()
     {
         var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);
         var before = world[0].ReplicaOf(0).Self;
@@ -45,9 +45,43 @@ public sealed class EarlyCopiesTests
         world.Settle();
         world.Increment(world[0]);
 
-        Assert.IsType<WriteReply.Unsatisfied>(refused.Reply);
+        Assert.Equal(2, Assert.IsType<WriteReply.Written>(refused.Reply).Copies);
         Assert.NotEqual(before, world[0].ReplicaOf(0).Self);
         Assert.Equal("2", world.Value(world[1], world.Counter));
         world.End();
+    }
+
+    [Theory]
+    [InlineData(Mutant.None)]
+    [InlineData(Mutant.RefusedDiskCounts)]
+    public void One_copy_is_not_enough_if_the_own_disk_refuses_the_write(Mutant mutant)
+    {
+        var world = new Scenario(mutant, nodes: 3, n: 3, sendsEarly: true);
+        world[0].DiskFault = DiskFault.RefusesWrites;
+        world[2].DiskFault = DiskFault.Hangs;
+        ClientOp? write = null;
+
+        var noticed = Xunit.Record.Exception(() =>
+        {
+            write = world.IncrementBy(world[0]);
+            world.Pass(10);
+        });
+
+        Assert.Equal(mutant == Mutant.None, noticed is null && write!.Reply is WriteReply.Unsatisfied);
+    }
+
+    [Fact]
+    public void A_write_waits_for_the_own_disk_if_the_peers_alone_could_not_acknowledge_it()
+    {
+        var world = new Scenario(Mutant.None, nodes: 4, n: 3, sendsEarly: true);
+        world.Crash(world[2]);
+        world.Settle();
+        world[0].DiskFault = DiskFault.RefusesWrites;
+
+        var write = world.IncrementBy(world[0]);
+        world.Pass(2);
+
+        Assert.IsType<WriteReply.Written>(write.Reply);
+        Assert.Equal("1", world.Value(world[1], world.Counter));
     }
 }

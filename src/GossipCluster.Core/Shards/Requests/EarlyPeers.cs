@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Requests;
+
+/// <summary>The peers that got a write before it was durable here, as sets of <see cref="Candidates"/>, and their answers until then.</summary>
+/// <remarks>A struct, so that a write allocates less. Never copy it.</remarks>
+internal struct EarlyPeers
+{
+    private ulong _peers;
+    private ulong _answered;
+    private ImmutableStack<ReplicaEffect.Acknowledged>? _answers;
+
+    /// <summary>True if any peer may have the write, also one that has refused it since.</summary>
+    public bool WasSent { get; private set; }
+
+    /// <summary>True once the own disk has refused the write.</summary>
+    public bool IsOnlyHope { get; set; }
+
+    /// <summary>The replies to the commands, which the own disk may never confirm.</summary>
+    public IReadOnlyList<RedisReply>? Replies { get; set; }
+
+    public readonly ImmutableStack<ReplicaEffect.Acknowledged> Answers => _answers ?? ImmutableStack<ReplicaEffect.Acknowledged>.Empty;
+
+    /// <summary>How many peers may still answer.</summary>
+    public readonly int SilentCount => Candidates.Count(_peers & ~_answered);
+
+    public readonly bool Has(ulong peer) => (_peers & peer) != 0;
+
+    public void Add(ulong peer)
+    {
+        _peers |= peer;
+        WasSent = true;
+    }
+
+    public void Remove(ulong peer) => _peers &= ~peer;
+
+    public void Note(ulong peer, ReplicaEffect.Acknowledged answer)
+    {
+        if (!Has(peer)) return;
+        _answered |= peer;
+        _answers = Answers.Push(answer);
+    }
+}
