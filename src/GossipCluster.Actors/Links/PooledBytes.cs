@@ -11,8 +11,9 @@ namespace GossipCluster.Actors.Links;
 /// <param name="capacity">Room for so many bytes before the buffer first grows.</param>
 public sealed class PooledBytes(int capacity = 4 << 10)
 {
-    // Keeps 32 MiB at most. The shared pool would also keep the buffers of the largest messages.
-    private static readonly ArrayPool<byte> Pool = ArrayPool<byte>.Create(maxArrayLength: 1 << 20, maxArraysPerBucket: 16);
+    // Keeps a 32nd of the heap, and 32 MiB at most. The shared pool would also keep the buffers of the largest messages.
+    private static readonly ArrayPool<byte> Pool = ArrayPool<byte>.Create(
+        maxArrayLength: (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1024, 128 << 10, 1 << 20), maxArraysPerBucket: 16);
 
     private readonly WireWriter _writer = new(capacity, Pool);
     private int _owners = 1;

@@ -17,14 +17,18 @@ namespace GossipCluster.Actors.Shards;
 /// <summary>Collects the batches and messages of a shard during a turn. They leave together at its end.</summary>
 internal sealed class Outbox : IShardEffects
 {
+    // A run that grew without bound would need one large buffer, for which a nearly full heap may have no room.
+    private const int RunBytesMax = 32 << 10;
+
     private readonly List<IPendingRequest> _requests = [];
+    private readonly List<(NodeName To, Lane Lane, PooledBytes Run)> _fullRuns = [];
     private readonly Dictionary<(NodeName To, Lane Lane), PooledBytes> _runs = [];
     private readonly ImmutableArray<StagedBatch>.Builder _batches = ImmutableArray.CreateBuilder<StagedBatch>(64);
     private readonly List<StorageProtocol.PutFact> _facts = [];
     private readonly List<RepairReport> _reports = [];
     private readonly Dictionary<(NodeName To, ulong Call), ActivityContext> _traces = [];
 
-    public bool IsEmpty => _runs.Count == 0 && _batches.Count == 0 && _facts.Count == 0 && _reports.Count == 0;
+    public bool IsEmpty => _runs.Count == 0 && _fullRuns.Count == 0 && _batches.Count == 0 && _facts.Count == 0 && _reports.Count == 0;
 
     public JoinTraces Joins { get; } = new();
 
@@ -67,6 +71,8 @@ internal sealed class Outbox : IShardEffects
         if (_batches.Count > 0) sink.Append(_batches.DrainToImmutable());
         foreach (var fact in _facts) sink.Put(fact);
         _facts.Clear();
+        foreach (var (to, lane, run) in _fullRuns) sink.Send(to, lane, run);
+        _fullRuns.Clear();
         foreach (var ((to, lane), run) in _runs) sink.Send(to, lane, run);
         _runs.Clear();
         foreach (var report in _reports) sink.Report(report);
@@ -102,7 +108,12 @@ internal sealed class Outbox : IShardEffects
         writer.WriteCount(replica.N);
         writer.WriteCount(replica.Partition);
         write(writer, message);
-        return writer.EndPrefixed(start);
+        var bytes = writer.EndPrefixed(start);
+        if (writer.Length < RunBytesMax || kind == MessageKind.Trace) return bytes;
+
+        _runs.Remove((to, lane));
+        _fullRuns.Add((to, lane, run));
+        return bytes;
     }
 }
 

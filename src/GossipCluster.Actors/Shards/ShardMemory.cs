@@ -30,6 +30,14 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
         _unreportedBytes = 0;
         var excess = heap.Report(before.Keys, _reported.Keys);
         _use = heap.ReportQueued(_reported.Queued - before.Queued);
+        if (before == default && _reported != default && _use.ExcessBytes > 0)
+        {
+            // A collection during the start has counted restored keys, which this first report has added again.
+            GC.Collect();
+            excess = heap.Report(_reported.Keys, _reported.Keys);
+            _use = heap.Use;
+        }
+
         shard.SeeMemory(_use);
         shard.Parts.Reclaiming.Evict(excess);
     }
