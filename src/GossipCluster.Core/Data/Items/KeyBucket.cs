@@ -7,9 +7,6 @@ namespace GossipCluster.Core.Data.Items;
 /// <remarks>A key is in one of the two, and the time when it expires is where the key is: in the page's ends, or in the queue.</remarks>
 internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree>>
 {
-    // So few keys of a replica are not worth a page.
-    private const int FirstPackAt = 256;
-
     // Packing copies the page, so it waits until this part of the keys has changed. A few busy keys never cause it.
     private const int ChangedPart = 8;
     private const int ChangesMin = 16;
@@ -41,15 +38,17 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
     public int Count => _loose.Count + PackedCount;
 
-    /// <summary>The memory that the keys take. Vacated places are left out, because they are at most an eighth of the page.</summary>
+    /// <summary>The memory that the keys take. Vacated places are left out, because packing soon drops them.</summary>
     public long Bytes => LooseBytes + _packedBytes + (PackedCount * IndexBytes);
 
     /// <summary>True once a reader relies on this bucket not to change. A write then goes to a <see cref="Copy"/>.</summary>
     public bool IsFrozen { get; set; }
 
+    /// <summary>About how many keys were added, changed or deleted since the page was made.</summary>
+    public int ChangedCount => Math.Max(_loose.Count - _looseAfterPacking, _vacatedCount);
+
     /// <summary>True if so many keys have changed that a new page is worth its cost.</summary>
-    public bool ShouldPack => Math.Max(_loose.Count - _looseAfterPacking, _vacatedCount)
-        >= (Range.Depth == 0 && _page.Count == 0 ? FirstPackAt : Math.Max(ChangesMin, Count / ChangedPart));
+    public bool ShouldPack => ChangedCount >= Math.Max(ChangesMin, Count / ChangedPart);
 
     /// <summary>True if one page may be too small for all small keys.</summary>
     public bool MayOverflow => _packedBytes + _loose.Where(IsSmall).Sum(EntryBytesMax) > KeyPage.BytesMax;

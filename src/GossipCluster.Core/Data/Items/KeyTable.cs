@@ -26,7 +26,11 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
 
     private const int LooseKeyBytes = 120;
 
+    // So many changed keys cause no packing. They may be the busy ones, which would be unpacked again at once.
+    private const int BusyKeysMax = 384;
+
     private KeyBucket[] _directory = [new KeyBucket()];
+    private int _changedCount;
 
     public int Count { get; private set; }
 
@@ -64,13 +68,13 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
             Install(bucket);
         }
 
-        Bytes -= bucket.Bytes;
+        Subtract(bucket);
         var bytesBefore = bucket.Put(key, tree, Expiring);
-        Bytes += bucket.Bytes;
+        Add(bucket);
         UnpackedBytes += BytesOf(key, tree) - BytesOf(key, bytesBefore);
         Count += (tree.IsEmpty ? 0 : 1) - (bytesBefore == 0 ? 0 : 1);
         if (bytesBefore == 0 && !tree.IsEmpty) HasHadLimits |= tree.Type == DataType.Limit;
-        if (bucket.ShouldPack || HasTooManyKeys(bucket)) Pack(bucket);
+        if ((_changedCount > BusyKeysMax && bucket.ShouldPack) || HasTooManyKeys(bucket)) Pack(bucket);
     }
 
     /// <summary>For tests: packs all small keys now, however few have changed.</summary>
@@ -159,9 +163,26 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         var ranges = MustSplit(bucket) ? bucket.Range.Halves() : [bucket.Range];
         var successors = Array.ConvertAll(ranges, range => bucket.Packed(range, Expiring));
         bucket.Retire();
-        Bytes += successors.Sum(successor => successor.Bytes) - bucket.Bytes;
-        foreach (var successor in successors) Install(successor);
+        Subtract(bucket);
+        foreach (var successor in successors)
+        {
+            Add(successor);
+            Install(successor);
+        }
+
         foreach (var successor in successors.Where(MustSplit)) Pack(successor);
+    }
+
+    private void Add(KeyBucket bucket)
+    {
+        Bytes += bucket.Bytes;
+        _changedCount += bucket.ChangedCount;
+    }
+
+    private void Subtract(KeyBucket bucket)
+    {
+        Bytes -= bucket.Bytes;
+        _changedCount -= bucket.ChangedCount;
     }
 
     private void Install(KeyBucket bucket)

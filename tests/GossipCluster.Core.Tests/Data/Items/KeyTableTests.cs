@@ -23,6 +23,20 @@ public sealed class KeyTableTests
     }, times: 20);
 
     [Fact]
+    public void A_few_hundred_busy_keys_stay_unpacked_beside_quiet_ones()
+    {
+        var table = new KeyTable();
+        for (var number = 0; number < 2_000; number++) table.Put(Named(number), Tree);
+        table.PackAll();
+        var busy = Enumerable.Range(0, 300).Select(Named).ToList();
+
+        foreach (var key in busy) table.Put(key, Tree);
+
+        Assert.All(busy, key => Assert.Null(table.PackedBytesOf(key)));
+        Assert.NotNull(table.PackedBytesOf(Named(1_000)));
+    }
+
+    [Fact]
     public void Frozen_keys_stay_as_they_were_while_the_table_changes_and_packs() => Property.ForAll(Gen.Int[0, 1_000_000], seed =>
     {
         var random = new Random(seed);
