@@ -48,13 +48,12 @@ rate() { # PORT TEST PIPELINE
 round() { # TEST PIPELINE: prints the rates of the peer, of the cluster, and of Garnet, which has no replica to wait for
   case $1 in
     set+waitaof) echo "$(set_rate "$valkey" "$2" 'WAITAOF 1 1 0') $(set_rate "$ours" "$2")" ;;
-    set+wait) echo "$(set_rate $redis "$2" 'WAIT 1 0') $(set_rate "$ours" "$2" 'WAIT 1 0')" ;;
     *) echo "$(rate $redis "$@") $(rate "$ours" "$@") $([ -z "$garnet" ] || rate "$garnet" "$@")" ;;
   esac
 }
 
 for test in set incr get; do for pipeline in 16 1; do round $test $pipeline >/dev/null; done; done # Warms up the compilers.
-for test in ${valkey:+set+waitaof} set+wait set incr get; do
+for test in ${valkey:+set+waitaof} set incr get; do
   peer=$([ "$test" = set+waitaof ] && echo Valkey || echo Redis)
   for pipeline in 1 16; do
     for _ in $(seq "$rounds"); do round "$test" $pipeline; done |

@@ -54,7 +54,12 @@ internal sealed class RedisRun : ISeededRun
             SliceInterval = TimeSpan.FromMilliseconds(.1),
         };
         if (inRegions) plan = plan.InRegions();
-        _world = new Simulation(_hasFaults ? plan : plan with { Loss = 0, WriteFailure = 0, FillsMemory = false, CrashBetweenEffects = 0, PaceMax = 64 << 20, Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new() }, trace);
+        var withoutFaults = plan with
+        {
+            Loss = 0, WriteFailure = 0, FillsMemory = false, CrashBetweenEffects = 0, PaceMax = 64 << 20,
+            Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new(),
+        };
+        _world = new Simulation(_hasFaults ? plan : withoutFaults, trace);
     }
 
     public Simulation World => _world;

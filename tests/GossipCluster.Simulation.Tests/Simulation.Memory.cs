@@ -2,7 +2,7 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <content>Packs keys and fills the memory of nodes at random moments. It has its own random numbers, so other faults stay the same.</content>
+/// <content>Packs keys and fills the memory of nodes at random moments. Its own random numbers leave other faults as they are.</content>
 internal sealed partial class Simulation
 {
     private Random MemoryRandom => field ??= new Random(~Plan.Seed);

@@ -89,7 +89,8 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
         private static FullCollection Read(GCKind kind)
         {
             var info = GC.GetGCMemoryInfo(kind);
-            return new FullCollection(info.Index, info.HeapSizeBytes - info.FragmentedBytes + CollectorBytes, info.TotalAvailableMemoryBytes);
+            var liveBytes = info.HeapSizeBytes - info.FragmentedBytes;
+            return new FullCollection(info.Index, liveBytes + CollectorBytes, info.TotalAvailableMemoryBytes);
         }
     }
 }

@@ -73,7 +73,7 @@ internal sealed class LimitedCluster : IAsyncDisposable
         return process.PeakWorkingSet64;
     }
 
-    /// <summary>Writes random keys again, half as often as there are keys. Each goes through any node, so counters get more shares.</summary>
+    /// <summary>Writes random keys again, half as many as there are. They go through any node, so counters get more shares.</summary>
     private async Task<string> OverwriteAsync() => Describe(await _load.RunAsync(Ports(), Keys / 2, _ => Random.Shared.NextInt64(Keys)));
 
     private async Task<string> BackUpAsync()
@@ -152,7 +152,8 @@ internal sealed class LimitedCluster : IAsyncDisposable
         var exhausted = _cluster.Count(node => node.LogTail(10_000).Any(line => line.Contains("OutOfMemory", StringComparison.Ordinal)));
         Console.WriteLine(
             Invariant($"{_load.Name}, {step}: {result}; {watch.Elapsed.TotalSeconds:0} s. Data and logs {held.Max() / 1e6:N0} MB, ")
-            + Invariant($"peak of a process {Running.Max(PeakOf) / 1e6:N0} MB. {Running.Count()} nodes run, {exhausted} ran out of memory."));
+            + Invariant($"peak of a process {Running.Max(PeakOf) / 1e6:N0} MB. ")
+            + Invariant($"{Running.Count()} nodes run, {exhausted} ran out of memory."));
     }
 
     private async Task<double> MetricAsync(ClusterNode node, string name)

@@ -54,7 +54,8 @@ internal static class MemoryLimit
     {
         foreach (var load in LoadsOf(parsed))
         {
-            await using var cluster = new LimitedCluster(parsed.GetValue(Node)!, parsed.GetValue(Nodes), parsed.GetValue(Heap), load, cancel);
+            var folder = parsed.GetValue(Node)!;
+            await using var cluster = new LimitedCluster(folder, parsed.GetValue(Nodes), parsed.GetValue(Heap), load, cancel);
             await cluster.FillAsync(parsed.GetValue(Keys));
             foreach (var step in parsed.GetValue(Steps)!.Split(',')) await cluster.RunAsync(step);
         }

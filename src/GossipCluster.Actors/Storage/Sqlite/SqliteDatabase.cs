@@ -13,6 +13,7 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
 
     private const string LockFile = "lock";
 
+    // Pages keep SQLite's default size. With larger ones, a small commit writes more bytes in the same CPU time.
     // On macOS, fsync leaves the data in the cache of the drive. Other systems ignore the last two settings.
     private const string WaitForDisk = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON";
 

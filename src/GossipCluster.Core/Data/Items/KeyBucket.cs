@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>The keys of one range of hashes: a <see cref="KeyPage"/>, and the <i>loose</i> keys that are large or have changed since.</summary>
+/// <summary>The keys of one range of hashes: a <see cref="KeyPage"/>, and the <i>loose</i> keys, which are large or changed.</summary>
 /// <remarks>A key is in one of the two, and the time when it expires is where the key is: in the page's ends, or in the queue.</remarks>
 internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree>>
 {
@@ -71,7 +71,8 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     public int? PackedBytesOf(Key key) => PlaceOf(key) is >= 0 and var place ? _page.EntryAt(place).Length + IndexBytes : null;
 
     /// <summary>Where the end of a key is kept; null if that is the queue.</summary>
-    public (PackedEnds Ends, int Place)? PackedEndOf(Key key) => _ends is not null && PlaceOf(key) is >= 0 and var place ? (_ends, place) : null;
+    public (PackedEnds Ends, int Place)? PackedEndOf(Key key) =>
+        _ends is not null && PlaceOf(key) is >= 0 and var place ? (_ends, place) : null;
 
     /// <summary>Sets the items of a key, and returns the size of those that it had.</summary>
     public int Put(Key key, ItemTree tree, ExpiryQueue expiring)
@@ -101,7 +102,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         LooseBytes = LooseBytes,
     };
 
-    /// <summary>Returns a bucket for all or some of the keys, with a new page. This one stays readable. Call <see cref="Retire"/> then.</summary>
+    /// <summary>Returns a bucket with a new page for a range. This one stays readable. Call <see cref="Retire"/> then.</summary>
     public KeyBucket Packed(HashRange range, ExpiryQueue expiring)
     {
         var kept = PlacesIn(range);
@@ -182,7 +183,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         return places;
     }
 
-    /// <summary>The loose keys of a range that fit into a page beside so many bytes, by tag. The others go to <paramref name="rest"/>.</summary>
+    /// <summary>Loose keys of a range that fit into a page beside so many bytes, by tag. Adds the rest to <paramref name="rest"/>.</summary>
     private Span<KeyValuePair<Key, ItemTree>> SmallKeysIn(HashRange range, int bytes, Dictionary<Key, ItemTree> rest)
     {
         var small = new List<KeyValuePair<Key, ItemTree>>(_loose.Count);

@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>When a key may expire, and the number that its <see cref="ExpiryQueue"/> has for its bucket type. The default is never.</summary>
+/// <summary>When a key may expire, and the number of its bucket type in the <see cref="ExpiryQueue"/>. The default is never.</summary>
 internal readonly struct PackedEnd(long time, int type)
 {
     public const int TypeMax = ushort.MaxValue;
@@ -14,7 +14,7 @@ internal readonly struct PackedEnd(long time, int type)
     public bool IsNever => Time == Lifespan.Never;
 }
 
-/// <summary>When the keys of a <see cref="KeyPage"/> may expire. The <see cref="ExpiryQueue"/> has only the earliest of each type.</summary>
+/// <summary>When the keys of a <see cref="KeyPage"/> may expire. The <see cref="ExpiryQueue"/> has the earliest of each type.</summary>
 internal sealed class PackedEnds(KeyPage page, PackedEnd[] ends)
 {
     public const int BytesPerKey = sizeof(ulong);

@@ -8,8 +8,8 @@ namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>The durable state of a replica at one moment, to be sent or saved in chunks while the replica continues to change.</summary>
 /// <remarks>
-/// Freezing copies no keys (<see cref="KeyTable.Freeze"/>) and no items, because the trees of items are immutable. A chunk is identified by the index of its
-/// first key, so an interrupted transfer can continue where it stopped while this object exists.
+/// Freezing copies no keys (<see cref="KeyTable.Freeze"/>) and no items, because the trees of items are immutable. A chunk is identified by
+/// the index of its first key, so an interrupted transfer can continue where it stopped while this object exists.
 /// </remarks>
 public sealed class FrozenReplica
 {

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>The peers that got a write before it was durable here, as sets of <see cref="Candidates"/>, and their answers until then.</summary>
+/// <summary>The peers that got a write before it was durable here, as sets of <see cref="Candidates"/>, and their answers.</summary>
 /// <remarks>A struct, so that a write allocates less. Never copy it.</remarks>
 internal struct EarlyPeers
 {

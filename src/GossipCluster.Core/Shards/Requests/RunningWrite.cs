@@ -26,7 +26,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     public override TimeSpan NextDeadline => _lagging?.DueAt < coordination.NextDeadline ? _lagging.DueAt : coordination.NextDeadline;
 
-    /// <summary>How many other primaries must have the write if the own disk refuses it. <see cref="int.MaxValue"/> if none are enough.</summary>
+    /// <summary>The other primaries that must have a write which the own disk refuses; <see cref="int.MaxValue"/> if none suffice.</summary>
     public int CopiesWithoutOwnDisk => coordination.HasRemoteCopies || Command.ReturnValue
         ? int.MaxValue
         : Shard.Rules.CopiesWithoutOwnDisk(Math.Max(Math.Max(Command.Quorum.W, Command.Quorum.Dw), StrictCopies));

@@ -7,7 +7,10 @@ using GossipCluster.Node.Security;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Passes reads and small writes of one key straight to their endpoint, ahead of routing (decision 0041).</summary>
-/// <remarks>It takes only requests that the rest of the pipeline would pass on unchanged. It refuses nothing: every other request goes through the pipeline.</remarks>
+/// <remarks>
+/// It takes only requests that the rest of the pipeline would pass on unchanged. It refuses nothing: every other request goes through the
+/// pipeline. Kestrel still parses them, which takes only a small part of a request's time.
+/// </remarks>
 internal sealed class ShortcutMiddleware(
     RequestDelegate next, DatatypeEndpoints data, IStore store, AccessTokens tokens, ClientLimits limits, FaultHandler faults)
 {

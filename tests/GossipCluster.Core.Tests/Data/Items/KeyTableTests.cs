@@ -8,7 +8,7 @@ public sealed class KeyTableTests
     private static readonly ItemTree Tree = new ItemTreeEditor().Apply(ItemTree.Empty, [ItemEdit.Add(new byte[] { 1 }, 0, 1, new byte[] { 1 })]);
 
     [Fact]
-    public void A_key_table_behaves_like_a_dictionary() => Property.ForAll(Gen.Select(Gen.Int[0, 9_000], Gen.Int[0, 100_000]), (count, seed) =>
+    public void A_table_behaves_like_a_dictionary() => Property.ForAll(Gen.Select(Gen.Int[0, 9_000], Gen.Int[0, 100_000]), (count, seed) =>
     {
         var random = new Random(seed);
         var (table, model) = (new KeyTable(), new Dictionary<Key, ItemTree>());
