@@ -108,7 +108,7 @@ spec:
             - {name: http, containerPort: 8098}
             - {name: nodes, containerPort: 4053}
             - {name: redis, containerPort: 6379}
-          # For about a million keys: docs/production.md. From the memory limit, a node knows when to refuse writes.
+          # For eight million counters: docs/production.md. From the memory limit, a node knows when to refuse writes.
           # There is no CPU limit, because throttling delays heartbeats.
           resources:
             requests: {cpu: "1", memory: 2Gi}

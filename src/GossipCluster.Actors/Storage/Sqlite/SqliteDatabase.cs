@@ -14,6 +14,7 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     private const string LockFile = "lock";
 
     // Pages keep SQLite's default size. With larger ones, a small commit writes more bytes in the same CPU time.
+    // A preallocated log file in front of SQLite would save little under load, and need a second format.
     // On macOS, fsync leaves the data in the cache of the drive. Other systems ignore the last two settings.
     private const string WaitForDisk = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON";
 

@@ -183,7 +183,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         return places;
     }
 
-    /// <summary>Loose keys of a range that fit into a page beside so many bytes, by tag. Adds the rest to <paramref name="rest"/>.</summary>
+    /// <summary>Loose keys of a range that fit in a page beside so many bytes, by tag. Others go to <paramref name="rest"/>.</summary>
     private Span<KeyValuePair<Key, ItemTree>> SmallKeysIn(HashRange range, int bytes, Dictionary<Key, ItemTree> rest)
     {
         var small = new List<KeyValuePair<Key, ItemTree>>(_loose.Count);

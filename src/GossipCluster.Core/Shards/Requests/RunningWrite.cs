@@ -26,7 +26,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     public override TimeSpan NextDeadline => _lagging?.DueAt < coordination.NextDeadline ? _lagging.DueAt : coordination.NextDeadline;
 
-    /// <summary>The other primaries that must have a write which the own disk refuses; <see cref="int.MaxValue"/> if none suffice.</summary>
+    /// <summary>How many peers must have a write that the own disk refuses; <see cref="int.MaxValue"/> if none suffice.</summary>
     public int CopiesWithoutOwnDisk => coordination.HasRemoteCopies || Command.ReturnValue
         ? int.MaxValue
         : Shard.Rules.CopiesWithoutOwnDisk(Math.Max(Math.Max(Command.Quorum.W, Command.Quorum.Dw), StrictCopies));
