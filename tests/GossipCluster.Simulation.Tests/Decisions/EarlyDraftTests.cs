@@ -42,6 +42,65 @@ public sealed class EarlyDraftTests
         Assert.Equal([VoteStep.Barrier, VoteStep.Commit, VoteStep.Barrier], steps);
     }
 
+    [Fact]
+    public void A_lock_that_was_refused_is_not_left_in_a_slot_by_a_repeated_barrier()
+    {
+        var s = new Story();
+        Agree(s);
+        s.B.DiskFault = DiskFault.IsSlow;
+        new Call(s.World, "key", "SET plain", Deciding.Never).SendTo(s.B);
+        s.Wait(.05);
+        var basis = HideWritesFrom(s, s.B);
+        var syncs = s.World.Net.Hold(message => message.Content is PeerMessage.SyncPart && message.To == s.B.Name);
+        new Call(s.World, "other", "SET basis", Deciding.Never).SendTo(s.A);
+        s.Wait(.05);
+        var lost = s.World.Net.Hold(message =>
+            message.Content is Vote vote && message.To == s.A.Name && message.From != s.A.Name
+            && (message.From == s.C.Name || vote.Ballot.Slot is not null));
+
+        var lockCall = s.Begin(s.A, "SETNX mine");
+        s.B.DiskFault = DiskFault.None;
+        basis.Release();
+        syncs.Close();
+        s.Wait(1.3);
+        lost.Close();
+        s.World.AdvanceUntil(() => lockCall.Reply is not null);
+        s.CutOff(s.A);
+        s.Wait(5);
+
+        Assert.Equal(lockCall.Text == "1" ? "mine" : "plain", s.Run(s.B, "GET").Text);
+    }
+
+    [Fact]
+    public void A_dropped_draft_runs_again_without_the_commands_that_a_slow_proposer_has_returned()
+    {
+        var s = new Story();
+        Agree(s);
+        var unheard = s.World.Net.Hold(message => message.Content is Vote && message.From == s.C.Name);
+        var votes = s.World.Net.Hold(message => message.Content is Vote && message.From == s.B.Name);
+        s.Begin(s.A, "SETNX first");
+        var value = new string('x', 600_000);
+        var calls = Enumerable.Range(0, 3)
+            .Select(key => new Call(s.World, $"large{key}", $"SETNX {value}", Deciding.Always) { Timeout = TimeSpan.FromSeconds(10) })
+            .ToList();
+        foreach (var call in calls) call.SendTo(s.A);
+        var hidden = s.World.Net.Hold(message => message.Content is PeerMessage && message.From == s.B.Name);
+        new Call(s.World, "other", "SET plain", Deciding.Never).SendTo(s.B, new WriteQuorum(3, 1, 1, 0, 0));
+        s.Wait(.2);
+        votes.Release();
+        s.Wait(.05);
+
+        s.A.DiskFault = DiskFault.IsSlow;
+        new Call(s.World, "slow", "SET plain", Deciding.Never).SendTo(s.A);
+        s.Wait(1);
+        s.A.DiskFault = DiskFault.None;
+        hidden.Release();
+        s.Wait(1);
+        unheard.Close();
+
+        Assert.All(calls, call => Assert.Equal("1", s.Await(call).Text));
+    }
+
     /// <summary>Makes A the proposer of acceptors that have the same data. Returns the one that gets its drafts.</summary>
     private static SimNode Agree(Story s)
     {

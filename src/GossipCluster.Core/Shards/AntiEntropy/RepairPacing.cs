@@ -128,8 +128,8 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
     /// <summary>Transfers take memory until they end. If many shared what is left, none might reach its end.</summary>
     private bool HasMemoryFor(Flow flow)
     {
-        if (shard.Memory.IsFull) return false;
         if (!shard.Memory.IsShort || !flow.WantsChunk) return true;
+        if (shard.Memory.IsFull) return false;
 
         if (_onlyTransfer is not var (hosted, peer) || !(hosted.Protocol.Transfers.AcceptsFrom(peer) || hosted.Replica.Pending.IsRewriting))
             _onlyTransfer = flow;

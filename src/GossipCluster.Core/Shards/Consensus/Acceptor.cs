@@ -81,7 +81,7 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         var hasSeenAll = hosted.Replica.Resolve(barrier.Basis).Dominates(clock);
         if (!isRepeated && !(HasBasis(barrier) && parts.Rules.MayStoreDraft(hasSeenAll)))
         {
-            Vote(from, barrier.WithoutProposal());
+            RefuseDraft(from, barrier.WithoutProposal(), clock);
             return;
         }
 
@@ -89,6 +89,15 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         var stored = barrier.Ballot with { Slot = Proposal.Empty(proposal.Term, proposal.Sequence) };
         _shard.Send(from, hosted.Address, new Vote(barrier.Call, stored, clock));
         Vote(from, barrier.AcceptAfter());
+    }
+
+    /// <summary>Confirms only the term. A later clock could show a write that did not keep a repeated draft out of the slot.</summary>
+    private void RefuseDraft(NodeName from, VoteRequest barrier, DotSet clockAtRefusal)
+    {
+        var commit = hosted.Protocol.Commit;
+        hosted.Replica.Ballots.Stage(barrier.Ballot);
+        commit.PersistSoon();
+        commit.WhenDurable(() => _shard.Send(from, hosted.Address, new Vote(barrier.Call, barrier.Ballot, clockAtRefusal)));
     }
 
     /// <summary>The changes are chosen, so a higher promise does not matter.</summary>

@@ -295,6 +295,8 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
                 break;
 
             case DraftFate.Dropped:
+                // Further confirmed commands may have been returned meanwhile.
+                _confirmedCount = _batch!.Commands.Count;
                 RunBatchAgain();
                 _sequence++;
                 Draft(batch => Propose(barrier, batch));

@@ -33,11 +33,20 @@ internal sealed class PeerMessages(ShardContext shard, HostedReplicas replicas, 
                 return new PeerMessage.Relay(removals, ToGateway: false);
             case PeerMessage.Relay relay:
                 return relay with { Records = Removals.In(relay.Records, hosted.Replica.Table) };
-            case PeerMessage.SyncPart { Records.Count: > 0 } or PeerMessage.TransferPart or PeerMessage.Repair:
+            case PeerMessage.SyncPart part when hosted.Protocol.Sync.Accepts(part):
+                return WithoutGrowth(hosted, part);
+            case PeerMessage.TransferPart or PeerMessage.Repair:
                 return null;
             default:
                 return message;
         }
+    }
+
+    /// <summary>A part that is taken only in part ends the sync, which would otherwise bring the rest again at once.</summary>
+    private static PeerMessage WithoutGrowth(HostedReplica hosted, PeerMessage.SyncPart part)
+    {
+        var removals = Removals.In(part.Records, hosted.Replica.Table);
+        return removals.Count == part.Records.Count ? part : new PeerMessage.Relay(removals, ToGateway: false);
     }
 
     private void Refuse(Arrival at, PeerMessage.Copies copies, RefusalReason reason)

@@ -57,10 +57,20 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
         request.Prerequisite = request.Prerequisite with { IsWaived = !isSeen };
 
         // Commands go to another primary instead. That one runs them on what it has, so that not all refuse them after a long split.
-        var forwards = request is { Prerequisite.IsOfBarrier: true, Origin: null }
-            && request.Hosted.Protocol.Role.LocalPrimaries.Any(shard.Reachable.Contains);
+        var forwards = request.Prerequisite.IsOfBarrier && LeavesToAnother(request);
         request.Resume(isSeen || (shard.Rules.AcceptsUnseen && !forwards) ? null : RefusalReason.NotSynced);
         return true;
+    }
+
+    /// <summary>A full node cannot catch up, so it also refuses forwarded commands, unless it is the last primary that is asked.</summary>
+    private bool LeavesToAnother(KeyRequest request)
+    {
+        if (request.Origin is not { } origin) return request.Hosted.Protocol.Role.LocalPrimaries.Any(shard.Reachable.Contains);
+        if (!shard.Memory.IsFull) return false;
+
+        var nodes = request.Hosted.Candidates;
+        var later = nodes.NodesOf(nodes.Primaries).SkipWhile(node => node != shard.Self).Skip(1);
+        return later.Any(node => node != origin.Node && shard.Reachable.Contains(node));
     }
 
     /// <param name="Request">The request that waits.</param>

@@ -44,6 +44,37 @@ public sealed class MemoryUseTests
     }
 
     [Fact]
+    public void A_full_node_that_has_refused_a_write_does_not_run_forwarded_commands()
+    {
+        var world = new Scenario(nodes: 4);
+        Use(world[0], percent: 90);
+        world.Command(world[1], Name, "SET a");
+        world.Settle();
+
+        var delete = world.Command(world[3], Name, "DEL");
+        world.Pass(3);
+
+        Assert.IsType<WriteReply.Written>(delete.Reply);
+        Assert.False(Has(world[1], Name));
+    }
+
+    [Fact]
+    public void A_full_node_fetches_the_removes_that_it_has_missed()
+    {
+        var world = new Scenario();
+        world.Fill(3);
+        Use(world[2], percent: 90);
+        var lost = world.Hold<PeerMessage.Copies>(to: world[2]);
+        world.WriteBy(world[0], Scenario.KeyOf(0), Operation.Delete.Instance);
+        world.WriteBy(world[0], Scenario.KeyOf(7), new Operation.Increment(1));
+        lost.Close();
+
+        world.Pass(10);
+
+        Assert.Equal((false, false), (Has(world[2], Scenario.KeyOf(0)), Has(world[2], Scenario.KeyOf(7))));
+    }
+
+    [Fact]
     public void Nodes_that_are_all_full_still_delete()
     {
         var world = new Scenario();
