@@ -143,16 +143,16 @@ internal sealed class WriteAttempt : IWriteTrace
     public void Committed(Delta? delta, bool isContested)
     {
         Add(At.Name, isContested);
-        TookEffect(delta);
+        TookEffect(delta, isOnOwnDisk: true);
     }
 
     public void StoredElsewhere(Delta delta)
     {
         _world.Count("write: acknowledged without the own disk");
-        TookEffect(delta);
+        TookEffect(delta, isOnOwnDisk: false);
     }
 
-    private void TookEffect(Delta? delta)
+    private void TookEffect(Delta? delta, bool isOnOwnDisk)
     {
         var replica = At.ReplicaOf(Op.Partition);
         (IsCommitted, Delta, Found) = (true, delta, replica.Clock);
@@ -160,6 +160,9 @@ internal sealed class WriteAttempt : IWriteTrace
         if (delta is null) return;
         Write = _world.Oracles[Op.Partition].Of(replica.Table[delta.WriterSlot], delta.First);
         Write.Attempt = this;
+
+        // The clock lacks the write itself if the own disk has refused it.
+        if (!isOnOwnDisk) Found = Found.Union(Write.Own);
         if (Write.Items.Any(item => !item.IsNote && ItemPath.IsPlaceOfShares(item.Path) && Subtotal.Is(item.Payload)))
             _world.Checks.Count(Promise.Folds, 1);
         CoverChecks.Run(_world.Oracles[Op.Partition], this, Write);
