@@ -1,33 +1,10 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Consensus;
-
-/// <summary>What a <see cref="Proposer"/> is waiting for.</summary>
-internal enum ProposerPhase
-{
-    /// <summary>For a command, or for the end of its pause after a lost term.</summary>
-    Idle,
-
-    /// <summary>For a majority to promise a new term: phase 1 of Paxos.</summary>
-    Preparing,
-
-    /// <summary>For a majority to confirm the term, and for the plain writes that it reports.</summary>
-    Confirming,
-
-    /// <summary>For the commands to run on the drafts.</summary>
-    Drafting,
-
-    /// <summary>For a majority to accept the proposal: phase 2 of Paxos.</summary>
-    Accepting,
-
-    /// <summary>For a majority to join the chosen changes.</summary>
-    Committing,
-}
 
 /// <summary>Decides the commands of one bucket type in one replica, one batch at a time (docs/design.md#0048).</summary>
 /// <remarks>
@@ -46,6 +23,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
 
     private readonly ShardContext _shard = parts.Shard;
     private readonly List<ClientCommand> _waiting = [];
+    private readonly PreferredAcceptors _preferred = new(parts.Shard, acceptors);
     private ProposerPhase _phase;
     private Drafter? _drafter;
 
@@ -69,10 +47,6 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private Term _term;
     private long _sequence;
     private TimeSpan _prepareAt;
-
-    // The other acceptors in the majority of the last round.
-    private NodeName[]? _fastest;
-    private TimeSpan _askAllAt;
 
     // So many of the waiting commands came before the round that confirms the term.
     private int _confirmedCount;
@@ -163,7 +137,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
         // Nodes that were removed by force may still commit a proposal, so its dots must not be declared void.
         Ballots.Proposers.Remove(_term.Proposer);
         _drafter = null;
-        _fastest = null;
+        _preferred.Fastest = null;
         EndTerm(RefusalReason.NotSynced);
     }
 
@@ -215,7 +189,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
 
     private void Advance(VoteRound won)
     {
-        _fastest = won.Fastest;
+        _preferred.Fastest = won.Fastest;
         switch (_phase)
         {
             case ProposerPhase.Preparing:
@@ -254,15 +228,12 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     {
         _confirmedCount = Math.Min(_waiting.Count, BatchCommandsMax);
         _clockAtBarrier = hosted.Replica.Clock;
-        if (Carrier() is { } carrier) Draft(batch => ConfirmWith(batch, carrier));
+        if (_agrees && _preferred.Carrier is { } carrier) Draft(batch => ConfirmWith(batch, carrier));
         else ConfirmAlone();
     }
 
-    /// <summary>The acceptor that can check a draft for a whole majority; null if the batch shall wait for its barrier.</summary>
-    private NodeName? Carrier() => _agrees && acceptors is { Majority: 2, Joint: null } && _fastest is [var fastest, ..]
-        && _shard.Reaches(fastest) && _shard.View.Can(fastest, Capability.SharedBarriers) ? fastest : null;
-
-    private void ConfirmAlone() => Ask(ProposerPhase.Confirming, RequestOf(VoteStep.Barrier, proposal: null, DotSet.Empty), Preferred());
+    private void ConfirmAlone() =>
+        Ask(ProposerPhase.Confirming, RequestOf(VoteStep.Barrier, proposal: null, DotSet.Empty), _preferred.ForRound(IsLeading));
 
     private void ConfirmWith(DraftedBatch batch, NodeName carrier)
     {
@@ -286,7 +257,7 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
         switch (early.FateAfter(barrier, parts.Rules, HadAtBarrier))
         {
             case DraftFate.Stands when early.IsStored(barrier):
-                Ask(ProposerPhase.Accepting, early.Request.AcceptAfter(), PreferredToAccept(_batch!.Proposal), early);
+                Ask(ProposerPhase.Accepting, early.Request.AcceptAfter(), _preferred.ForAccept(_batch!.Proposal, IsLeading), early);
                 if (early.Acceptance is { } vote) Received(early.Carrier, vote);
                 break;
 
@@ -360,15 +331,10 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
         else Accept(proposal: null);
     }
 
-    private void Accept(Proposal? proposal) =>
-        Ask(ProposerPhase.Accepting, RequestOf(VoteStep.Accept, proposal, basis: hosted.Replica.Clock), PreferredToAccept(proposal));
-
-    /// <summary>Each acceptor gets a proposal now and then, or it would begin a term of its own to clear its slot.</summary>
-    private NodeName[]? PreferredToAccept(Proposal? proposal)
+    private void Accept(Proposal? proposal)
     {
-        var preferred = Preferred();
-        if (preferred is null && proposal is { Sequence: > 0 }) _askAllAt = _shard.Now + (_shard.Options.Repair.SyncInterval / 2);
-        return preferred;
+        var request = RequestOf(VoteStep.Accept, proposal, basis: hosted.Replica.Clock);
+        Ask(ProposerPhase.Accepting, request, _preferred.ForAccept(proposal, IsLeading));
     }
 
     private void Finish()
@@ -407,8 +373,6 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     {
         foreach (var command in commands) _shard.Enqueue(hosted.Address, effectOf(command));
     }
-
-    private NodeName[]? Preferred() => IsLeading && _shard.Now < _askAllAt ? _fastest : null;
 
     private VoteRequest RequestOf(VoteStep step, Proposal? proposal, DotSet basis) =>
         new(_shard.NextNumber(), acceptors.Id, step, new Ballot(type, _term, proposal), basis);
