@@ -31,6 +31,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
 
     private KeyBucket[] _directory = [new KeyBucket()];
     private int _changedCount;
+    private uint _loadedHash;
 
     public int Count { get; private set; }
 
@@ -61,20 +62,24 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>Sets the items of a key. A key without items is removed.</summary>
     public void Put(Key key, ItemTree tree)
     {
-        var bucket = BucketOf((uint)key.Hash);
-        if (bucket.IsFrozen)
-        {
-            bucket = bucket.Copy();
-            Install(bucket);
-        }
+        var bucket = Set(key, tree);
+        if (ShouldPack(bucket) || HasTooManyKeys(bucket)) Pack(bucket);
+    }
 
-        Subtract(bucket);
-        var bytesBefore = bucket.Put(key, tree, Expiring);
-        Add(bucket);
-        UnpackedBytes += BytesOf(key, tree) - BytesOf(key, bytesBefore);
-        Count += (tree.IsEmpty ? 0 : 1) - (bytesBefore == 0 ? 0 : 1);
-        if (bytesBefore == 0 && !tree.IsEmpty) HasHadLimits |= tree.Type == DataType.Limit;
-        if ((_changedCount > BusyKeysMax && bucket.ShouldPack) || HasTooManyKeys(bucket)) Pack(bucket);
+    /// <summary>Like <see cref="Put"/>, for keys that come table by table. Each table is packed once, when the next one begins.</summary>
+    public void Load(Key key, ItemTree tree)
+    {
+        if (BucketOf(_loadedHash) != BucketOf((uint)key.Hash)) EndLoad();
+        _loadedHash = (uint)key.Hash;
+        var bucket = Set(key, tree);
+        if (HasTooManyKeys(bucket)) Pack(bucket);
+    }
+
+    /// <summary>Packs the table of the last key that was loaded.</summary>
+    public void EndLoad()
+    {
+        var bucket = BucketOf(_loadedHash);
+        if (ShouldPack(bucket)) Pack(bucket);
     }
 
     /// <summary>For tests: packs all small keys now, however few have changed.</summary>
@@ -156,6 +161,27 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     private static bool MustSplit(KeyBucket bucket) => HasTooManyKeys(bucket) || (bucket.Range.Depth < DepthMax && bucket.MayOverflow);
 
     private KeyBucket BucketOf(uint hash) => _directory[hash & (uint)(_directory.Length - 1)];
+
+    private bool ShouldPack(KeyBucket bucket) => _changedCount > BusyKeysMax && bucket.ShouldPack;
+
+    /// <summary>Returns the table that has the key.</summary>
+    private KeyBucket Set(Key key, ItemTree tree)
+    {
+        var bucket = BucketOf((uint)key.Hash);
+        if (bucket.IsFrozen)
+        {
+            bucket = bucket.Copy();
+            Install(bucket);
+        }
+
+        Subtract(bucket);
+        var bytesBefore = bucket.Put(key, tree, Expiring);
+        Add(bucket);
+        UnpackedBytes += BytesOf(key, tree) - BytesOf(key, bytesBefore);
+        Count += (tree.IsEmpty ? 0 : 1) - (bytesBefore == 0 ? 0 : 1);
+        if (bytesBefore == 0 && !tree.IsEmpty) HasHadLimits |= tree.Type == DataType.Limit;
+        return bucket;
+    }
 
     /// <summary>Replaces a table by one with a new page, or by two.</summary>
     private void Pack(KeyBucket bucket)

@@ -44,7 +44,7 @@ internal sealed class IncomingTransfer
         foreach (var chunk in chunks)
         {
             if (Progress?.Transfer != chunk.Transfer) Discard();
-            foreach (var (key, items) in chunk.Entries) _keys.Put(key, items);
+            foreach (var (key, items) in chunk.Entries) _keys.Load(key, items);
             Progress = (chunk.Transfer, (Progress?.NextKey ?? 0) + chunk.Entries.Length);
         }
     }

@@ -62,6 +62,8 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
             if (!current[key].IsEmpty) await slicer.Visit(Slicer.LookupBytes);
             else await Add(key, editor.Start(ItemTree.Empty, slicer), sent);
         }
+
+        Keys.EndLoad();
     }
 
     private async Sliced Add(Key key, KeyEditor editor, ItemTree sent)
@@ -72,7 +74,7 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
         if (Transfer is var (_, clock) && !await KeyStates.Join(editor, _seen, sent, clock, names.Table)) HasUnknownDots = true;
         var tree = editor.Apply();
         if (!tree.IsSameAs(before)) _changed.WritePrefixed(key.Flat);
-        Keys.Put(key, tree);
+        Keys.Load(key, tree);
         await editor.Visit(2 * Slicer.LookupBytes);
     }
 

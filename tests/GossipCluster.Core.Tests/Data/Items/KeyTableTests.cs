@@ -102,6 +102,23 @@ public sealed class KeyTableTests
         Assert.InRange(table.Expiring.Count, 0, table.Count / 3);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Loaded_keys_are_packed_in_whichever_order_they_come(bool isByTable)
+    {
+        var source = new KeyTable();
+        for (var i = 0; i < 50_000; i++) source.Put(Named(i), Tree);
+        var table = new KeyTable();
+
+        foreach (var key in isByTable ? KeysOf(source) : Enumerable.Range(0, 50_000).Select(Named)) table.Load(key, Tree);
+        table.EndLoad();
+
+        AssertSame(source.ToDictionary(), table);
+        Assert.Equal(source.UnpackedBytes, table.UnpackedBytes);
+        Assert.InRange(KeysOf(table).Count(key => table.PackedBytesOf(key) is null), 0, table.Count / 8);
+    }
+
     [Fact]
     public void A_few_busy_keys_stay_loose_and_share_their_bytes()
     {
