@@ -18,6 +18,9 @@ internal sealed partial class SimNode
     /// <summary>A fault that a test causes. Random faults come from the plan.</summary>
     public DiskFault DiskFault { get; set; }
 
+    /// <summary>How long a write to the disk can take without a fault.</summary>
+    public int WriteMillisecondsMax { get; set; } = 2;
+
     /// <summary>For each partition, everything that the node ever deleted as a fallback.</summary>
     public DotSet[] Forgotten { get; } = [.. Enumerable.Repeat(DotSet.Empty, world.Plan.Partitions)];
 
@@ -52,7 +55,7 @@ internal sealed partial class SimNode
         else PersistWatched(replica, batch);
     }
 
-    private TimeSpan WriteTime() => DiskFault == DiskFault.IsSlow ? TimeSpan.FromSeconds(1.5) : world.Delay(2);
+    private TimeSpan WriteTime() => DiskFault == DiskFault.IsSlow ? TimeSpan.FromSeconds(1.5) : world.Delay(WriteMillisecondsMax);
 
     private void PersistWatched(ReplicaAddress replica, Batch batch)
     {

@@ -100,7 +100,7 @@ internal static class DataChecks
                 ])
             {
                 Blames = [.. Causes.Absence(snapshot.Away), .. Causes.Of(snapshot.Members.Select(member => member.Name), "disk-fails")],
-                Workarounds = ["Until then, you can raise the limit for hints: gossip-cluster.repair.hint-bytes-max"],
+                Workarounds = ["Until then, if memory is not short, you can raise the limit: gossip-cluster.repair.hint-bytes-max"],
             };
         }
     }

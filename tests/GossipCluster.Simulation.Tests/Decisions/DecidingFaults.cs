@@ -24,6 +24,9 @@ internal sealed class DecidingFaults
         (_frequent, _ambushes) = (Pick(_kinds[..8]), Pick([.02, .05, .15]));
         world.Net.Hold(IsLost);
         foreach (var node in world.Nodes) SetClock(node);
+
+        // A request is then repeated, and other acceptors are asked, while this node is still storing its vote.
+        if (world.Plan.Seed % 5 == 4) PickNode().WriteMillisecondsMax = 150;
     }
 
     public void Step()
@@ -40,7 +43,11 @@ internal sealed class DecidingFaults
         foreach (var node in _world.Nodes) node.Start();
     }
 
-    public void End() => _hasEnded = true;
+    public void End()
+    {
+        _hasEnded = true;
+        foreach (var node in _world.Nodes) node.WriteMillisecondsMax = 2;
+    }
 
     /// <summary>Many rounds and plain writes reach only a bare majority. Some reach nobody, and some lose their holder.</summary>
     private bool IsLost(SimMessage message)
