@@ -20,7 +20,7 @@ internal static partial class DirectedChains
         See(world, world.PreferredFromHereOn(newcomer), from: 0);
         world.Sync(newcomer, b);
 
-        AssertRead(world.ReadWith(b, r: 2));
+        AssertRead(world.ReadBeside(slow: a, at: b));
         world.End();
     }
 
@@ -41,7 +41,7 @@ internal static partial class DirectedChains
         if (add.Outcome is null) toB.Release();
         world.Settle();
 
-        AssertRead(world.ReadWith(b, r: 2));
+        AssertRead(world.ReadBeside(slow: a, at: b));
         toB.Release();
         world.End();
     }

@@ -328,7 +328,7 @@ public sealed class DirectedTests
 
         var add = world.Add(b, "p");
         Assert.Null(add.Outcome);
-        Assert.Equal("{o}", Simulation.Render(world.ReadWith(c, r: 2).Joined!.Value));
+        Assert.Equal("{o}", Simulation.Render(world.ReadBeside(slow: b, at: c).Joined!.Value));
 
         toA.Release();
         world.Settle();

@@ -246,6 +246,12 @@ public enum Mutant
     /// <summary>Early copies: the disk that has refused a write counts as one of its copies.</summary>
     RefusedDiskCounts,
 
+    /// <summary>Early copies: a change counts as being on the disk of its writer, although nobody has reported it.</summary>
+    EarlyIsElsewhere,
+
+    /// <summary>Redis reads: a read does not wait for the changes that its barrier has found.</summary>
+    ReadsWhatItHas,
+
     /// <summary>Regions: a copy in another region counts towards a quorum.</summary>
     RemoteIsLocal,
 

@@ -179,6 +179,16 @@ internal sealed partial class Scenario
         return read;
     }
 
+    /// <summary>Reads the set with a quorum of two, while one node answers only after the others.</summary>
+    public ClientRead ReadBeside(SimNode slow, SimNode at)
+    {
+        var late = HoldAnswers(slow, at);
+        var read = ReadWith(at, r: 2);
+        late.Release();
+        Settle();
+        return read;
+    }
+
     /// <summary>A client watches the sets through this node.</summary>
     public void WatchAt(SimNode node)
     {

@@ -27,6 +27,13 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
 
     public override bool MayBeOnlyHere(bool isOwn) => base.MayBeOnlyHere(isOwn) && world.Mutant != Mutant.OwnIsElsewhere;
 
+    public override DotSet MayBeEarlyCopies(DeltaLog log) => world.Mutant switch
+    {
+        Mutant.EarlyIsElsewhere => DotSet.Empty,
+        Mutant.OwnIsElsewhere => base.MayBeEarlyCopies(log).Without(own.Self),
+        _ => base.MayBeEarlyCopies(log),
+    };
+
     public override bool MayDelete(bool isVoter) =>
         base.MayDelete(isVoter) || world.Plan.Deciding == Decisions.DecidingMutant.VoterEmptiedEarly;
 

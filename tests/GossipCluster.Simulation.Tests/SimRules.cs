@@ -63,6 +63,9 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
     public override List<LogEntry> SentEarly(List<LogEntry> ofKey) =>
         world.Mutant == Mutant.EarlyWithoutPending ? ofKey[^1..] : base.SentEarly(ofKey);
 
+    public override bool MayReadDirectly(bool lacksNothing) =>
+        base.MayReadDirectly(lacksNothing) || world.Mutant == Mutant.ReadsWhatItHas;
+
     public override int CopiesWithoutOwnDisk(int wanted) =>
         world.Mutant == Mutant.RefusedDiskCounts ? wanted - 1 : base.CopiesWithoutOwnDisk(wanted);
 

@@ -87,7 +87,7 @@ internal sealed class Shard
     public void Write(IReply<WriteReply> client, WriteCommand command, ReplicaAddress replica, IWriteTrace? trace)
     {
         if (ReasonToRefuse() is { } reason) client.Send(new WriteReply.Unavailable(reason, WriteReplies.RetryAfter));
-        else Parts.Requests.Begin(client, command, replica, trace);
+        else if (!Parts.DirectReads.TryBegin(client, command, replica, trace)) Parts.Requests.Begin(client, command, replica, trace);
     }
 
     /// <summary>Starts a read for a client of this node.</summary>

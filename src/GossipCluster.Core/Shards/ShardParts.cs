@@ -42,19 +42,16 @@ internal sealed class ShardParts
         var tenures = Add(new Tenures(shard, census, voting));
         Escrow = Add(new Escrow(shard, Replicas, tenures, relay));
         var acceptors = Add(new AcceptorCensus(shard, Replicas, census, voting, deciding));
-        Admission[] admissions =
-        [
-            Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits), Replicas)),
-            Add(new ReadBarriers(shard, latency)),
-            Add(new ContextPulls(shard)),
-            Add(new LimitAdmission(shard, tenures, Escrow)),
-        ];
+        var decisions = Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits), Replicas));
+        var barriers = Add(new ReadBarriers(shard, latency));
+        Admission[] admissions = [decisions, barriers, Add(new ContextPulls(shard)), Add(new LimitAdmission(shard, tenures, Escrow))];
         Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));
         var requestParts =
             new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds, Replicas);
         Requests = Add(new KeyRequests(shard, Replicas, requestParts));
+        DirectReads = Add(new DirectReads(shard, Replicas, barriers, Requests, pacing));
         Waits = Add(new ConvergenceWaits(shard, Replicas));
         Reads = Add(new Reads(shard, Replicas, Waits, pacing, Work));
         Add(new ReadAnswers(shard, Replicas, Work));
@@ -78,7 +75,7 @@ internal sealed class ShardParts
         T Add<T>(T part)
             where T : ShardPart
         {
-            shard.Parts.Add(part);
+            shard.Add(part);
             return part;
         }
     }
@@ -102,6 +99,8 @@ internal sealed class ShardParts
     public Escrow Escrow { get; }
 
     public KeyRequests Requests { get; }
+
+    public DirectReads DirectReads { get; }
 
     public ConvergenceWaits Waits { get; }
 

@@ -43,6 +43,9 @@ public enum RecordKind : byte
 
     /// <summary>What this replica knows about voters: <see cref="Core.Data.Replicas.VoterState"/>. Never accepted from peers.</summary>
     Voters = 13,
+
+    /// <summary>In a snapshot, if there are any: the dots of <see cref="Core.Data.Replicas.DeltaLog.Unconfirmed"/>.</summary>
+    Unconfirmed = 14,
 }
 
 /// <summary>One input that changes the durable state of a replica: the unit of the commit log, of sync and of handoff.</summary>
@@ -71,7 +74,7 @@ public readonly record struct Record(RecordKind Kind, ReadOnlyMemory<byte> Bytes
     public static Record Read(ref WireReader reader)
     {
         var kind = reader.ReadByte();
-        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Voters) reader.Fail("the kind of a record, 1 to 13");
+        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Unconfirmed) reader.Fail("the kind of a record, 1 to 14");
         return new Record((RecordKind)kind, reader.ReadPrefixed().ToArray());
     }
 }

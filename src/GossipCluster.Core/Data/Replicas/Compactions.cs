@@ -97,7 +97,7 @@ internal sealed class Compactions(DurableState durable, PendingChanges pending, 
             durable.Log.Rename(step.Renaming);
         }
 
-        foreach (var dots in (DotSet.Builder[])[durable.Clock, durable.Log.Unlogged, durable.Log.Stable])
+        foreach (var dots in (DotSet.Builder[])[durable.Clock, durable.Log.Unlogged, durable.Log.Stable, durable.Log.Unconfirmed])
             dots.Set(Table.Resolve(dots.ToSet()));
     }
 

@@ -39,6 +39,9 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     /// <summary>Dots that every primary is known to have had. A delta can be sent without them: rule 8 (causal order).</summary>
     public DotSet.Builder Stable { get; } = new();
 
+    /// <summary>Dots whose deltas were shed, and that no peer has reported since. An early copy among them may be only here.</summary>
+    public DotSet.Builder Unconfirmed { get; } = new();
+
     public int EntryCount { get; private set; }
 
     public long DeltaBytes { get; private set; }
@@ -169,6 +172,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
         if (Stable.Dominates(knownToAll)) return;
         Stable.Add(knownToAll);
         Unlogged.Add(knownToAll);
+        if (!Unconfirmed.IsEmpty) Unconfirmed.Remove(knownToAll);
         for (var slot = 0; slot < _slots.Count; slot++)
         {
             if (_slots[slot].Count > 0) _slots[slot].Trim(knownToAll.RangesOf(table[slot]), this);
@@ -208,6 +212,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
         _newestOfKey.Clear();
         Unlogged.Clear();
         Stable.Clear();
+        Unconfirmed.Clear();
         (_oldest, Newest, _oldestWithDelta) = (null, null, null);
         (EntryCount, _rangeCount, DeltaBytes) = (0, 0, 0);
         Array.Clear(_countOfPriority);
@@ -225,6 +230,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     {
         while (_oldestWithDelta!.Delta is null) _oldestWithDelta = _oldestWithDelta.Newer;
         DeltaBytes -= _oldestWithDelta.Delta.Bytes.Length;
+        _oldestWithDelta.AddDotsTo(Unconfirmed, table);
         _oldestWithDelta.Delta = null;
         _oldestWithDelta = _oldestWithDelta.Newer;
         Shed = (Shed.Deltas + 1, Shed.Entries);
@@ -232,6 +238,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
 
     private void Forget(LogEntry entry, bool isShed)
     {
+        if (isShed && entry.Delta is not null) entry.AddDotsTo(Unconfirmed, table);
         foreach (var range in entry.Ranges)
         {
             if (_slots[range.Slot].Remove(range.First, entry) && isShed) Unlogged.Add(table[range.Slot], range.First, range.Last);

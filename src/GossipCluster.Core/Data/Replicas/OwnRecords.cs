@@ -16,6 +16,8 @@ internal sealed class OwnRecords(
     /// <summary>True if the key of some dot is not known, because the log had to remove its entry or a full transfer brought it.</summary>
     public bool CannotAttribute => !durable.Log.Unlogged.IsEmpty;
 
+    public static Record UnconfirmedOf(DotSet dots) => RecordOf(RecordKind.Unconfirmed, dots.Write);
+
     public static Record IdentityOf(ReplicaId id) => RecordOf(RecordKind.Identity, id.Write);
 
     public static Record EmptiedAfter(long counter) => RecordOf(RecordKind.Emptied, writer => writer.WriteVarint((ulong)counter + 1));
@@ -61,6 +63,7 @@ internal sealed class OwnRecords(
             RecordKind.Emptied => ReadEmptied(ref reader),
             RecordKind.HintsDropped => ReadHintsDropped(ref reader),
             RecordKind.LogState => LogState.Read(ref reader, durable),
+            RecordKind.Unconfirmed => ReadUnconfirmed(ref reader),
             _ => null,
         };
         if (apply is null) reader.Fail("a record that changes the whole replica");
@@ -88,6 +91,13 @@ internal sealed class OwnRecords(
         if (reader.ReadByte() != Version) reader.Fail("a record of version 1");
         var id = ReplicaId.Read(ref reader);
         return () => pending.Own.Assume(id);
+    }
+
+    private Action ReadUnconfirmed(ref WireReader reader)
+    {
+        if (reader.ReadByte() != Version) reader.Fail("a record of version 1");
+        var dots = DotSet.Read(ref reader);
+        return () => durable.Log.Unconfirmed.Add(dots);
     }
 
     private Action ReadEmptied(ref WireReader reader)

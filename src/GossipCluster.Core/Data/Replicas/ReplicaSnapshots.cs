@@ -18,18 +18,23 @@ internal sealed class ReplicaSnapshots(
     /// <summary>For a backup: freezes the items that are visible now in some leaves of the hash tree.</summary>
     public async Sliced<FrozenReplica> FreezeVisible(ulong transfer, IReadOnlySet<int> leaves, Slicer slicer)
     {
+        var clock = durable.Clock.ToSet();
+        var time = now();
+        var selected = new KeyTable();
+
         // Notes must be read with the names that the items have now.
-        var (clock, names, time, selected) = (durable.Clock.ToSet(), new ReplicaTable(durable.Table), now(), new KeyTable());
+        var names = new ReplicaTable(durable.Table);
         foreach (var part in leaves.Count > 0 ? durable.Keys.Freeze() : [])
         {
             foreach (var (key, tree) in part)
             {
                 var visible = leaves.Contains(MerkleTree.LeafOf(key.Hash)) ? await KeyScan.VisibleOf(tree, names, time, slicer) : default;
-                if (!visible.IsEmpty) selected.Put(key, visible);
+                if (!visible.IsEmpty) selected.Load(key, visible);
                 await slicer.Visit(Slicer.LookupBytes);
             }
         }
 
+        selected.EndLoad();
         return new FrozenReplica(transfer, clock, durable.Table, selected.Freeze(), []);
     }
 
@@ -43,6 +48,7 @@ internal sealed class ReplicaSnapshots(
         var received = incoming.Freeze(durable.Table);
         Record[] ballots = [.. durable.Ballots.Values.Select(ballot => ballot.ToRecord())];
         Record[] voters = ReferenceEquals(durable.Voters, VoterState.None) ? [] : [durable.Voters.ToRecord()];
+        Record[] unconfirmed = durable.Log.Unconfirmed.IsEmpty ? [] : [OwnRecords.UnconfirmedOf(durable.Log.Unconfirmed.ToSet())];
 
         // The counter when this replica was last emptied. Later dots are in the clock.
         var emptied = OwnRecords.EmptiedAfter(own.Floor);
@@ -55,7 +61,7 @@ internal sealed class ReplicaSnapshots(
         foreach (var chunk in ChunksOf(frozen, bytesMax, slicer)) yield return chunk;
         yield return frozen.End();
         foreach (var chunk in received is null ? [] : ChunksOf(received, bytesMax, slicer)) yield return chunk;
-        foreach (var record in log.Concat(ballots).Concat(voters)) yield return record;
+        foreach (var record in log.Concat(unconfirmed).Concat(ballots).Concat(voters)) yield return record;
     }
 
     private static IEnumerable<Record?> ChunksOf(FrozenReplica frozen, int bytesMax, Slicer slicer)

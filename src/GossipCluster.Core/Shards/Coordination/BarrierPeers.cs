@@ -3,11 +3,7 @@ using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Shards.Coordination;
 
-/// <summary>The other primaries of a partition, in an order that depends only on their names. Compared by content.</summary>
-/// <remarks>
-/// So the partitions of a turn ask the same peer, which needs one frame for all. Each node begins after its own name, so that no peer gets
-/// the questions of all nodes.
-/// </remarks>
+/// <summary>The other primaries of a partition, in the order of <see cref="Candidates.NextByName"/>. Compared by content.</summary>
 internal sealed class BarrierPeers : IEquatable<BarrierPeers>
 {
     private readonly int _hash;
@@ -20,10 +16,21 @@ internal sealed class BarrierPeers : IEquatable<BarrierPeers>
 
     public ImmutableArray<NodeName> Nodes { get; }
 
-    public static BarrierPeers Of(NodeName self, Candidates nodes) =>
-        new([.. nodes.NodesOf(nodes.Primaries & ~nodes.Self).OrderBy(node => node.CompareTo(self) < 0).ThenBy(node => node)]);
+    public static BarrierPeers Of(NodeName self, Candidates nodes)
+    {
+        var peers = ImmutableArray.CreateBuilder<NodeName>();
+        for (var left = nodes.Primaries & ~nodes.Self; left != 0;)
+        {
+            var next = nodes.NextByName(left, after: self);
+            peers.Add(nodes.First(next));
+            left &= ~next;
+        }
 
-    public bool Equals(BarrierPeers? other) => other is not null && Nodes.AsSpan().SequenceEqual(other.Nodes.AsSpan());
+        return new BarrierPeers(peers.ToImmutable());
+    }
+
+    public bool Equals(BarrierPeers? other) =>
+        ReferenceEquals(this, other) || (other is not null && Nodes.AsSpan().SequenceEqual(other.Nodes.AsSpan()));
 
     public override bool Equals(object? obj) => Equals(obj as BarrierPeers);
 

@@ -46,6 +46,9 @@ public sealed class Candidates
     /// <summary>Nodes that the failure detector considers unreachable. Never contains the coordinator itself.</summary>
     internal ulong Down { get; }
 
+    /// <summary>The primary that this primary asks first (<see cref="NextByName"/>); 0 if this node is no primary.</summary>
+    internal ulong Neighbor => (Self & Primaries) == 0 ? 0 : NextByName(Primaries & ~Self, after: First(Self));
+
     internal ulong Fallbacks => All & ~Primaries;
 
     internal NodeName? FirstReachablePrimary => (Primaries & ~Down) is var up and not 0 ? First(up) : null;
@@ -89,6 +92,24 @@ public sealed class Candidates
         var nodes = ImmutableArray.CreateBuilder<NodeName>(Count(set));
         for (; set != 0; set &= set - 1) nodes.Add(First(set));
         return nodes.MoveToImmutable();
+    }
+
+    /// <summary>The node of a set whose name follows another name, or else the first by name. 0 if the set is empty.</summary>
+    /// <remarks>
+    /// If a node asks its peers in this order, the partitions of a turn ask the same peer, which needs one frame for all. Each node begins
+    /// after its own name, so that no peer gets the questions of all nodes.
+    /// </remarks>
+    internal ulong NextByName(ulong set, NodeName after)
+    {
+        var next = FirstOf(set);
+        for (; set != 0; set &= set - 1)
+        {
+            if (RankOf(First(set)).CompareTo(RankOf(First(next))) < 0) next = FirstOf(set);
+        }
+
+        return next;
+
+        (bool, NodeName) RankOf(NodeName node) => (node.CompareTo(after) < 0, node);
     }
 
     /// <summary>The set that contains only the first node of a set.</summary>

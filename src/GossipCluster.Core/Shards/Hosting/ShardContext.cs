@@ -29,6 +29,7 @@ internal sealed class ShardContext(
     // count up.
     private ulong _numbers = random() >> 2;
     private readonly Dictionary<NodeName, TimeSpan> _reachedAt = [];
+    private readonly List<IHasRequests> _withRequests = [];
     private long _refusedUpTo;
 
     public NodeName Self { get; } = self;
@@ -46,13 +47,13 @@ internal sealed class ShardContext(
     /// <summary>All parts of the shard, in their order.</summary>
     public List<ShardPart> Parts { get; } = [];
 
-    /// <inheritdoc cref="ShardPart.RequestCount"/>
+    /// <summary>How many requests of clients wait for this shard.</summary>
     public int RequestCount
     {
         get
         {
             var requests = 0;
-            foreach (var part in Parts) requests += part.RequestCount;
+            foreach (var part in _withRequests) requests += part.RequestCount;
             return requests;
         }
     }
@@ -76,16 +77,7 @@ internal sealed class ShardContext(
     /// Nodes rely on it, so it never decreases, whatever happens to the clock or to the time for retries. But a node that has met no peer
     /// has told nobody, and its clock may still be corrected.
     /// </remarks>
-    public long RefusedUpTo
-    {
-        get
-        {
-            var upTo = Math.Max(_refusedUpTo, (WallClock - View.RetryWindow).ToUnixTimeMilliseconds());
-            var isBinding = _refusedUpTo > 0 || Reachable.Count > 0 || View.Ring.Members.Length == 1;
-            if (isBinding) _refusedUpTo = upTo;
-            return upTo;
-        }
-    }
+    public long RefusedUpTo => RefusedUpToAt(WallClock);
 
     /// <summary>The rules of coordination. Only the simulator replaces them.</summary>
     public ShardRules Rules { get; init; } = ShardRules.Default;
@@ -139,16 +131,26 @@ internal sealed class ShardContext(
     /// <summary>Until then the disk counts as slow, because of the last batch of any replica.</summary>
     public TimeSpan DiskSlowUntil { get; set; }
 
+    public void Add(ShardPart part)
+    {
+        Parts.Add(part);
+        if (part is IHasRequests requests) _withRequests.Add(requests);
+    }
+
     public bool Reaches(NodeName node) => node == Self || Reachable.Contains(node);
 
     /// <summary>Adds to the context of a write what holds for all writes at this moment.</summary>
-    public WriteContext Complete(in WriteContext context) => context with
+    public WriteContext Complete(in WriteContext context)
     {
-        Now = WallClock,
-        HasOlderMembers = HasOlderCounters,
-        LacksTimedCovers = LacksTimedCovers,
-        RefusedUpTo = RefusedUpTo,
-    };
+        var now = WallClock;
+        return context with
+        {
+            Now = now,
+            HasOlderMembers = HasOlderCounters,
+            LacksTimedCovers = LacksTimedCovers,
+            RefusedUpTo = RefusedUpToAt(now),
+        };
+    }
 
     public void Enqueue(ReplicaAddress replica, ShardEffect effect) => Queue.Enqueue((replica, effect));
 
@@ -192,6 +194,14 @@ internal sealed class ShardContext(
     public bool Owns(ReplicaAddress replica) => replica.Partition % Count == Index;
 
     public bool IsPrimary(ReplicaAddress replica, NodeName node) => View.Ring.IsPrimary(node, replica.Partition, replica.N);
+
+    private long RefusedUpToAt(DateTimeOffset now)
+    {
+        var upTo = Math.Max(_refusedUpTo, (now - View.RetryWindow).ToUnixTimeMilliseconds());
+        var isBinding = _refusedUpTo > 0 || Reachable.Count > 0 || View.Ring.Members.Length == 1;
+        if (isBinding) _refusedUpTo = upTo;
+        return upTo;
+    }
 }
 
 /// <summary>A message that this node has sent to itself.</summary>

@@ -27,8 +27,8 @@ public sealed record ShardOptions
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan MessageLifetimeMax { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Whether a write goes to the other primaries while the own disk writes it. Default: false.</summary>
-    public bool SendEarly { get; init; }
+    /// <summary>Whether a write goes to the other primaries while the own disk writes it. Default: true.</summary>
+    public bool SendEarly { get; init; } = true;
 
     /// <summary>Settings of repairs, in a section of their own.</summary>
     public RepairOptions Repair { get; init; } = new();

@@ -4,15 +4,18 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
+/// <summary>A part for which requests of clients wait. They count against the shard's limit.</summary>
+internal interface IHasRequests
+{
+    int RequestCount { get; }
+}
+
 /// <summary>One feature of a shard, with its own state. The shard passes each event to all parts, in the order of their creation.</summary>
 /// <remarks>A part calls only parts that were created before it. It reaches later ones through effects: see <see cref="Routes"/>.</remarks>
 internal abstract class ShardPart
 {
     /// <summary>True while the part needs <see cref="Tick"/>.</summary>
     public virtual bool IsBusy => false;
-
-    /// <summary>How many requests of clients wait for this part. They count against the shard's limit.</summary>
-    public virtual int RequestCount => 0;
 
     /// <summary>The replicas of its running requests. They may be <see cref="HostedReplicas.ForRequest">stand-ins</see>.</summary>
     public virtual IEnumerable<HostedReplica> InUse => [];

@@ -70,6 +70,9 @@ internal class ShardRules
     /// <summary>Redis commands run only on a replica that has everything that a read quorum has.</summary>
     public virtual DotSet ClockBeforeCommands(DotSet ofQuorum) => ofQuorum;
 
+    /// <summary>A read runs right after its barrier only if the replica has all that the barrier found.</summary>
+    public virtual bool MayReadDirectly(bool lacksNothing) => lacksNothing;
+
     /// <summary>A command shares only a barrier that has not asked yet. An earlier answer could miss an acknowledged write.</summary>
     public virtual bool MayShareBarrier(bool hasAsked) => !hasAsked;
 

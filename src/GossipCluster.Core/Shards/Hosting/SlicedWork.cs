@@ -16,7 +16,7 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// <item>A rewrite swaps its keys in when its record is durable.</item>
 /// </list>
 /// </remarks>
-internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : ShardPart
+internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : ShardPart, IHasRequests
 {
     // A few seconds of work. In a longer queue, reads would time out before their turn.
     private const long ReadBytesMax = 512 << 20;
@@ -30,7 +30,7 @@ internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : 
     public override bool IsBusy => RequestCount + _rewrites.Count + _changes.Count > 0;
 
     /// <summary>The number of jobs that a client is waiting for.</summary>
-    public override int RequestCount => _reads.Count + _walks.Count;
+    public int RequestCount => _reads.Count + _walks.Count;
 
     /// <summary>True if new reads of large keys must be refused.</summary>
     public bool IsFull => _readBytes >= ReadBytesMax;

@@ -126,14 +126,14 @@ internal sealed class ReplicaProtocol
         : _rules.TryPast(Replica, delta, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit);
 
     /// <summary>The changes that are also on another disk: those that other nodes have reported, or else have written.</summary>
+    /// <remarks>Only for changes whose deltas the log cannot send.</remarks>
     public DotSet OnOtherDisks()
     {
-        var written = Replica.Clock;
+        var written = Replica.Clock.Except(_rules.MayBeEarlyCopies(Replica.Log));
         foreach (var id in Replica.Clock.Replicas)
         {
-            // A report shows whether the writer has lost its changes. An early copy may never have been on its disk.
-            var isDoubtful = Watermarks.HasReportOf(id.Node) || _host.SendsEarly;
-            if (isDoubtful || _rules.MayBeOnlyHere(isOwn: id.Node == Role.Self)) written = written.Without(id);
+            // A report shows whether the writer has lost its changes.
+            if (Watermarks.HasReportOf(id.Node) || _rules.MayBeOnlyHere(isOwn: id.Node == Role.Self)) written = written.Without(id);
         }
 
         return written.Union(Watermarks.KnownToAny());
@@ -207,6 +207,7 @@ internal sealed class ReplicaProtocol
     /// </remarks>
     public void TrimLog()
     {
+        if (!Replica.Log.Unconfirmed.IsEmpty) Replica.Log.Unconfirmed.Remove(Replica.Resolve(Watermarks.KnownToAny()));
         if (!IsPrimary) return;
         Replica.Trim(Watermarks.KnownToAll() ?? Replica.Clock);
         _trimAt = Math.Max(TrimEntriesMin, 2 * Replica.Log.EntryCount);

@@ -36,6 +36,9 @@ internal class ReplicaRules
     /// <summary>A change of another node has come from another disk. An own change may have reached none: rule 8 (causal order).</summary>
     public virtual bool MayBeOnlyHere(bool isOwn) => isOwn;
 
+    /// <summary>An early copy may never have reached the disk of its writer (docs/design.md#0046).</summary>
+    public virtual DotSet MayBeEarlyCopies(DeltaLog log) => log.Unconfirmed.ToSet();
+
     /// <summary>Returns the state of a key with every change to it that a peer lacks: rule 4 (key state).</summary>
     public virtual Record? RepairOf(Replica replica, Key key, DotSet peerClock) => replica.RepairOf(key, peerClock);
 

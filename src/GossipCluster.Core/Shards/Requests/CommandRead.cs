@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>Redis commands that change nothing: admit, run on the durable state of one replica, answer.</summary>
 internal sealed class CommandRead : KeyRequest
 {
-    private static readonly WriteOutcome Done = new WriteOutcome.Written(0, 0, 0, Short: false);
+    public static readonly WriteOutcome Done = new WriteOutcome.Written(0, 0, 0, Short: false);
 
     private readonly ReachableNodes _reachable;
     private CoordinatorChoice _coordinator;

@@ -53,7 +53,8 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
     {
         var request = pull.Request;
         var isSeen = request.Hosted.HasAll(request.Prerequisite.Clock!);
-        if (!isSeen && !pull.Round.HasEnded) return false;
+        var cannotCatchUp = shard.Memory.IsFull && request.Prerequisite.IsOfBarrier;
+        if (!isSeen && !pull.Round.HasEnded && !cannotCatchUp) return false;
         request.Prerequisite = request.Prerequisite with { IsWaived = !isSeen };
 
         // Commands go to another primary instead. That one runs them on what it has, so that not all refuse them after a long split.
@@ -62,11 +63,12 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
         return true;
     }
 
-    /// <summary>A full node cannot catch up, so it also refuses forwarded commands, unless it is the last primary that is asked.</summary>
+    /// <summary>A full node also refuses forwarded commands. But the last primary that is asked runs removes, which free memory.</summary>
     private bool LeavesToAnother(KeyRequest request)
     {
         if (request.Origin is not { } origin) return request.Hosted.Protocol.Role.LocalPrimaries.Any(shard.Reachable.Contains);
         if (!shard.Memory.IsFull) return false;
+        if (request is CommandRead) return true;
 
         var nodes = request.Hosted.Candidates;
         var later = nodes.NodesOf(nodes.Primaries).SkipWhile(node => node != shard.Self).Skip(1);

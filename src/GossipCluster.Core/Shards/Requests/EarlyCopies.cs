@@ -5,6 +5,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
@@ -20,12 +21,22 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
     private readonly List<Record> _records = [];
     private readonly List<ulong> _ops = [];
 
-    public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Sealed>((at, batch) => Send(replicas[at.Replica], batch));
+    // Peers that have refused something since their last acknowledgement. They could not stand in for the own disk.
+    private readonly HashSet<NodeName> _refusing = [];
+
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<ReplicaEffect.Sealed>((at, batch) => Send(replicas[at.Replica], batch));
+        routes.On<CoordinationMessage.NotTaken>((at, _) => _refusing.Add(at.From));
+        routes.On<ReplicaEffect.Acknowledged>((_, answer) => _refusing.Remove(answer.Peer));
+    }
 
     private void Send(HostedReplica hosted, ReplicaEffect.Sealed batch)
     {
         if (!hosted.Protocol.IsPrimary || batch.Batch.WireBytes > shard.Options.Replication.PartBytesMax) return;
         FindPeers(hosted);
+        if (_peers.Count == 0) return;
+
         FindKeys(batch);
         foreach (var peer in _peers) SendTo(peer, hosted, batch);
         _keys.Clear();
@@ -38,7 +49,8 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
         var primaries = hosted.Protocol.Role.LocalPrimaries;
         for (var i = 0; i < primaries.Count; i++)
         {
-            if (shard.Reachable.Contains(primaries[i]) && shard.View.Can(primaries[i], Capability.JoinedCopies)) _peers.Add(primaries[i]);
+            if (!shard.Reachable.Contains(primaries[i]) || _refusing.Contains(primaries[i])) continue;
+            if (shard.View.Can(primaries[i], Capability.JoinedCopies)) _peers.Add(primaries[i]);
         }
     }
 

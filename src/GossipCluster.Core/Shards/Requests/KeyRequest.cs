@@ -116,6 +116,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     protected ShardContext Shard => parts.Shard;
 
+    public static TimeSpan AtLeastTimeoutMin(TimeSpan left) => left < TimeoutMin ? TimeoutMin : left;
+
     public abstract void Advance(in WriteInput input);
 
     /// <summary>What the request has waited for is durable in the own replica.</summary>
@@ -224,8 +226,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     {
         // The other node must answer before the client's timeout.
         var left = EndsAt - Shard.Now;
-        left -= left / 10 < AnswerTime ? left / 10 : AnswerTime;
-        if (left < TimeoutMin) left = TimeoutMin;
+        left = AtLeastTimeoutMin(left - (left / 10 < AnswerTime ? left / 10 : AnswerTime));
         Phase = RequestPhase.Routing;
         Trace?.Call("forward", to, Number);
         Shard.Effects.Send(to, hosted.Address, new CoordinationMessage.Forward(

@@ -25,6 +25,17 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         else Begin(command, replicas.ForRequest(address), client, origin: null, trace);
     }
 
+    /// <summary>Starts a read that has waited for a barrier already.</summary>
+    public void BeginAfterBarrier(
+        IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace, Prerequisite prerequisite)
+    {
+        var request = NewPlainRequest(command, replicas.ForRequest(address), isForwarded: false, region: default);
+        request.Client = client;
+        request.Trace = trace;
+        request.Prerequisite = prerequisite;
+        Start(request);
+    }
+
     public override void AddRoutes(Routes routes)
     {
         var running = parts.Running;
@@ -124,6 +135,11 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         request.Origin = origin;
         request.Trace = trace;
         request.Region = region;
+        Start(request);
+    }
+
+    private void Start(KeyRequest request)
+    {
         parts.Running.Add(request);
         request.Advance(WriteInput.Start);
     }

@@ -9,7 +9,7 @@ using static GossipCluster.Core.Shards.Coordination.CoordinationMessage;
 namespace GossipCluster.Core.Shards.Requests;
 
 /// <summary>Answers the coordinators of reads on other nodes with the digest of a key or its state, and repairs peers for them.</summary>
-internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, SlicedWork work) : ShardPart
+internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, SlicedWork work) : ShardPart, IHasRequests
 {
     // Writes that are on their way arrive within this time. For older ones, the reader must join whole states.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
@@ -19,7 +19,7 @@ internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, S
     public override bool IsBusy => _waiting.Count > 0;
 
     /// <summary>The number of answers that wait for changes.</summary>
-    public override int RequestCount => _waiting.Count;
+    public int RequestCount => _waiting.Count;
 
     public override void AddRoutes(Routes routes)
     {

@@ -8,6 +8,12 @@ using GossipCluster.Core.Shards.Rounds;
 
 namespace GossipCluster.Core.Shards.Requests;
 
+/// <summary>A read that waits for its barrier without a <see cref="KeyRequest"/>: see <see cref="DirectReads"/>.</summary>
+internal readonly record struct DirectRead(IReply<WriteReply> Client, WriteCommand Command, IWriteTrace? Trace, TimeSpan StartedAt);
+
+/// <summary>The barrier of these reads has ended. The replica must have <paramref name="Lacking"/>; null if they need another.</summary>
+internal sealed record ReadsReleased(HostedReplica Hosted, List<DirectRead> Reads, DotSet? Lacking) : ShardEffect;
+
 /// <summary>Admits Redis commands and plain replacements once it is known what a read quorum has (docs/design.md#0043).</summary>
 /// <remarks>
 /// A <i>barrier</i> collects the clocks of a read quorum. A replica that has all their dots has every acknowledged write. The commands of a
@@ -15,7 +21,7 @@ namespace GossipCluster.Core.Shards.Requests;
 /// </remarks>
 internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) : Admission, ITurnEnd
 {
-    private readonly Dictionary<(HostedReplica Hosted, Question Question), Waiting> _newest = [];
+    private readonly Dictionary<Place, Waiting> _newest = [];
     private readonly Dictionary<Question, Barrier> _unasked = [];
     private readonly Dictionary<ulong, Barrier> _running = [];
 
@@ -37,7 +43,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         var protocol = request.Hosted.Protocol;
 
         // This replica may lack whole keys, and another primary can run the commands.
-        var mayLackKeys = protocol.Role is not { IsPrimary: true, HasSynced: true } || (shard.Memory.IsFull && request.Origin is null);
+        var mayLackKeys = protocol.Role is not { IsPrimary: true, HasSynced: true };
         if (mayLackKeys && protocol.Watermarks.OtherPrimaries.Any(shard.Reachable.Contains))
         {
             request.Resume(RefusalReason.NotSynced);
@@ -45,10 +51,18 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         }
 
         if (request.Prerequisite.IsOfBarrier) return true;
-        var needed = shard.Rules.IsBehind(protocol, request.RingVersion) ? r : r - 1;
-        if (needed == 0) Pass(request, DotSet.Empty);
-        else Join(request, new(request.Hosted.BarrierPeers, needed, request.RingVersion, PatienceOf(request)));
-        return needed == 0;
+        var question = QuestionOf(request.Hosted, r, request.RingVersion, request.EndsAt - shard.Now);
+        if (question.Needed == 0) Pass(request, DotSet.Empty);
+        else Join(request.Hosted, question).Requests.Add(request);
+        return question.Needed == 0;
+    }
+
+    /// <summary>Keeps a read until <see cref="ReadsReleased"/>.</summary>
+    public void Keep(in DirectRead read, HostedReplica hosted, int r)
+    {
+        var question = QuestionOf(hosted, r, shard.View.Ring.Version, read.Command.Timeout);
+        if (question.Needed == 0) shard.Enqueue(hosted.Address, new ReadsReleased(hosted, [read], DotSet.Empty));
+        else Join(hosted, question).Reads.Add(read);
     }
 
     public void EndTurn()
@@ -80,19 +94,21 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         _ => null,
     };
 
-    private TimeSpan PatienceOf(KeyRequest request) => WriteOptions.PatienceOf(request.EndsAt - shard.Now);
-
-    private void Join(KeyRequest request, Question question)
+    private Question QuestionOf(HostedReplica hosted, int r, long ringVersion, TimeSpan timeLeft)
     {
-        var key = (request.Hosted, question);
-        if (!_newest.TryGetValue(key, out var waiting) || !shard.Rules.MayShareBarrier(waiting.Barrier.Round.HasAsked))
-        {
-            waiting = new Waiting(request.Hosted, question, UnaskedFor(request.Hosted, question));
-            waiting.Barrier.Replicas.Add(waiting);
-            _newest[key] = waiting;
-        }
+        var needed = shard.Rules.IsBehind(hosted.Protocol, ringVersion) ? r : r - 1;
+        return new Question(hosted.BarrierPeers, needed, ringVersion, WriteOptions.PatienceOf(timeLeft));
+    }
 
-        waiting.Requests.Add(request);
+    private Waiting Join(HostedReplica hosted, Question question)
+    {
+        var place = new Place(hosted, question);
+        if (_newest.TryGetValue(place, out var waiting) && shard.Rules.MayShareBarrier(waiting.Barrier.Round.HasAsked)) return waiting;
+
+        waiting = new Waiting(hosted, question, UnaskedFor(hosted, question));
+        waiting.Barrier.Replicas.Add(waiting);
+        _newest[place] = waiting;
+        return waiting;
     }
 
     private Barrier UnaskedFor(HostedReplica hosted, Question question)
@@ -149,8 +165,8 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         _running.Remove(barrier.Call);
         foreach (var waiting in barrier.Replicas)
         {
-            var key = (waiting.Hosted, waiting.Question);
-            if (_newest.GetValueOrDefault(key) == waiting) _newest.Remove(key);
+            var place = new Place(waiting.Hosted, waiting.Question);
+            if (_newest.GetValueOrDefault(place) == waiting) _newest.Remove(place);
 
             // Usually the replica has everything, and the commands need not compare clocks again.
             var lacking = waiting.Hosted.HasAll(waiting.Clock) ? DotSet.Empty : waiting.Clock;
@@ -159,6 +175,10 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
                 if (isAnswered) Pass(request, lacking);
                 request.Resume();
             }
+
+            if (waiting.Reads.Count == 0) continue;
+            var forReads = isAnswered ? shard.Rules.ClockBeforeCommands(lacking) : null;
+            shard.Enqueue(waiting.Hosted.Address, new ReadsReleased(waiting.Hosted, waiting.Reads, forReads));
         }
     }
 
@@ -174,6 +194,12 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
     private readonly record struct Question(
         BarrierPeers Peers, int Needed, long RingVersion, TimeSpan Patience, HostedReplica? OnlyFor = null);
 
+    private readonly record struct Place(HostedReplica Hosted, Question Question)
+    {
+        // A replica seldom has several questions, and each command looks up its place.
+        public override int GetHashCode() => Hosted.Address.Partition;
+    }
+
     /// <summary>The requests of one replica that wait for a barrier.</summary>
     private sealed class Waiting(HostedReplica hosted, Question question, Barrier barrier)
     {
@@ -184,6 +210,8 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         public Barrier Barrier => barrier;
 
         public List<KeyRequest> Requests { get; } = [];
+
+        public List<DirectRead> Reads { get; } = [];
 
         /// <summary>The union of the clocks that peers have reported.</summary>
         public DotSet Clock { get; set; } = DotSet.Empty;

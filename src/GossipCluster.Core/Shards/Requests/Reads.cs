@@ -22,7 +22,7 @@ namespace GossipCluster.Core.Shards.Requests;
 /// has what the other answers had, and its state is the result. If that fails, the read begins again with whole states.
 /// </remarks>
 internal sealed class Reads(ShardContext shard, HostedReplicas replicas, ConvergenceWaits waits, RepairPacing pacing, SlicedWork work)
-    : ShardPart
+    : ShardPart, IHasRequests
 {
     private static readonly ReadReply Overloaded = new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", WriteReplies.RetryAfter);
 
@@ -32,7 +32,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     public override bool IsBusy => _running.Count > 0;
 
-    public override int RequestCount => _running.Count;
+    public int RequestCount => _running.Count;
 
     public override IEnumerable<HostedReplica> InUse => _running.Values.Select(read => read.Hosted);
 

@@ -20,13 +20,13 @@ internal sealed record RequestParts(
 }
 
 /// <summary>The writes and Redis reads that have not ended, by their numbers.</summary>
-internal sealed class RunningRequests : ShardPart
+internal sealed class RunningRequests : ShardPart, IHasRequests
 {
     private readonly Dictionary<ulong, KeyRequest> _all = [];
 
     public override bool IsBusy => _all.Count > 0;
 
-    public override int RequestCount => _all.Count;
+    public int RequestCount => _all.Count;
 
     public override IEnumerable<HostedReplica> InUse => _all.Values.Select(request => request.Hosted);
 

@@ -111,7 +111,7 @@ public sealed class WireFormTests
 
     [Theory(DisplayName = "An unknown kind of record is refused")]
     [InlineData(0)]
-    [InlineData(14)]
+    [InlineData(15)]
     [InlineData(255)]
     public void Unknown_kinds_are_refused(byte kind)
     {

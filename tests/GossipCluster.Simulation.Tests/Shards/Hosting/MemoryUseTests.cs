@@ -90,6 +90,23 @@ public sealed class MemoryUseTests
     }
 
     [Fact]
+    public void Full_nodes_that_each_lack_a_write_refuse_a_read_until_they_have_room()
+    {
+        var world = new Scenario();
+        foreach (var node in world.Nodes) Use(node, percent: 90);
+        for (var place = 0; place < 3; place++) world.WriteBy(world[place], Scenario.KeyOf(place), new Operation.Increment(1), w: 1);
+
+        var refused = world.Command(world[0], Name, "STRLEN");
+        world.Pass(5);
+        foreach (var node in world.Nodes) Use(node, percent: 50);
+        var served = world.Command(world[0], Name, "STRLEN");
+        world.Pass(5);
+
+        Assert.IsType<WriteReply.Unavailable>(refused.Reply);
+        Assert.IsType<WriteReply.Written>(served.Reply);
+    }
+
+    [Fact]
     public void A_full_node_does_not_coordinate_new_data_for_others()
     {
         var world = new Scenario(nodes: 4);

@@ -71,6 +71,60 @@ public sealed class EarlyCopiesTests
     }
 
     [Fact]
+    public void Beside_a_peer_whose_disk_is_full_a_write_that_the_own_disk_refuses_goes_to_another_coordinator()
+    {
+        var world = new Scenario(Mutant.None, nodes: 4, n: 3, sendsEarly: true);
+        world[2].Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+        world.Increment(world[0]);
+        world[0].DiskFault = DiskFault.RefusesWrites;
+
+        var write = world.IncrementBy(world[0]);
+        world.Pass(2);
+
+        Assert.IsType<WriteReply.Written>(write.Reply);
+        Assert.Equal("2", world.Value(world[1], world.Counter));
+    }
+
+    /// <summary>The fallback cannot get the copy, so its answer must not count for a write that may build on it.</summary>
+    [Theory]
+    [InlineData(Mutant.None, false)]
+    [InlineData(Mutant.None, true)]
+    [InlineData(Mutant.EarlyIsElsewhere, true)]
+    public void An_early_copy_that_the_log_has_shed_is_not_taken_to_be_on_the_disk_of_its_writer(Mutant mutant, bool savesSnapshots)
+    {
+        var world = new Scenario(mutant, nodes: 4, n: 3, logDeltaBytesMax: 1, sendsEarly: true);
+        var (writer, survivor) = (world[0], world[1]);
+        writer.DiskFault = DiskFault.Hangs;
+        world.Hold<PeerMessage.Copies>(to: world[2]);
+        world.Hold<PeerMessage.Copies>(from: writer, to: world[3]);
+        world.Add(writer, "early");
+        world.Crash(writer);
+        world.Crash(world[2]);
+        if (savesSnapshots) survivor.SaveSnapshots();
+        world.Crash(survivor);
+        world.Start(survivor);
+
+        var isElsewhere = survivor.Protocols[0].OnOtherDisks().Dominates(survivor.ReplicaOf(0).Clock);
+
+        Assert.Equal("{early}", world.Value(survivor));
+        Assert.Equal(mutant != Mutant.None, isElsewhere);
+    }
+
+    [Fact]
+    public void A_shed_change_is_no_longer_in_doubt_once_a_peer_has_reported_it()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, logDeltaBytesMax: 1, sendsEarly: true);
+        world.Crash(world[2]);
+        world.Add(world[0], "p");
+        Assert.False(world[1].ReplicaOf(0).Log.Unconfirmed.IsEmpty);
+
+        world.Sync(world[1], world[0]);
+        world[1].Run(0, protocol => protocol.TrimLog());
+
+        Assert.True(world[1].ReplicaOf(0).Log.Unconfirmed.IsEmpty);
+    }
+
+    [Fact]
     public void A_write_waits_for_the_own_disk_if_the_peers_alone_could_not_acknowledge_it()
     {
         var world = new Scenario(Mutant.None, nodes: 4, n: 3, sendsEarly: true);

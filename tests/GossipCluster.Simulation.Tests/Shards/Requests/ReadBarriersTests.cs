@@ -1,3 +1,5 @@
+using System.Text;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
@@ -16,6 +18,7 @@ public sealed class ReadBarriersTests
     [Theory]
     [InlineData(Mutant.None, 1)]
     [InlineData(Mutant.NoBarrier, 0)]
+    [InlineData(Mutant.ReadsWhatItHas, 0)]
     public void A_replica_fetches_an_acknowledged_write_before_it_runs_a_command(Mutant mutant, long expected)
     {
         var world = new Scenario(mutant, nodes: 3, n: 3);
@@ -23,6 +26,46 @@ public sealed class ReadBarriersTests
         Assert.Equal(1, Await(world, world.Command(world[0], Members, "SADD a")));
 
         Assert.Equal(expected, Await(world, world.Command(world[2], Members, "SCARD")));
+    }
+
+    /// <summary>Why a SET waits for its barrier. A check after its copies have left would come too late for this reader.</summary>
+    [Theory]
+    [InlineData(Mutant.None, "10")]
+    [InlineData(Mutant.NoBarrier, "15")]
+    public void A_SET_never_merges_with_an_increment_that_was_acknowledged_before(Mutant mutant, string expected)
+    {
+        var world = new Scenario(mutant, nodes: 3, n: 3);
+        world.Hold<PeerMessage.Copies>(to: world[2]);
+        Assert.Equal(5, Await(world, world.Command(world[0], Members, "INCRBY 5")));
+        world.Hold<PeerMessage.Replicated>(to: world[2]);
+
+        var set = world.Command(world[2], Members, "SET 10");
+        world.Settle();
+        world.Crash(world[2]);
+        var read = world.Command(world[0], Members, "GET");
+        world.Settle();
+
+        Assert.IsNotType<WriteReply.Written>(set.Reply);
+        var value = Assert.IsType<RedisReply.Bulk>(Assert.Single(Assert.IsType<WriteReply.Written>(read.Reply).Replies!));
+        Assert.Equal(expected, Encoding.ASCII.GetString(value.Bytes.Span));
+    }
+
+    [Fact]
+    public void A_read_that_waits_for_its_barrier_counts_as_a_request_and_follows_a_change_of_the_ring()
+    {
+        var world = new Scenario(Mutant.None, nodes: 4, n: 3);
+        Await(world, world.Command(world[0], Members, "SADD a"));
+        var answers = world.Hold<CoordinationMessage.BarrierReply>(to: world[2]);
+        var read = world.Command(world[2], Members, "SCARD");
+        world.Pass(0.01);
+        world[2].Do(shard => Assert.True(shard.HasRequests));
+
+        world.Change(ring => ring.Without(world[2].Name));
+        answers.Close();
+        answers.Deliver();
+
+        Assert.Equal(1, Await(world, read));
+        world[2].Do(shard => Assert.False(shard.HasRequests));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Shards.Requests;
@@ -23,5 +24,23 @@ public sealed class ReadsTests
 
         Assert.IsType<ReadReply.NotFound>(world.ReadBy(reader, world.Set, r: 3));
         world.End();
+    }
+
+    [Fact]
+    public void The_reads_of_all_partitions_ask_the_same_peer_and_each_node_asks_another()
+    {
+        var world = new Scenario(partitions: 8);
+        world.Fill(30);
+        var questions = world.Nodes.Select(node => world.Hold<CoordinationMessage.ReadDigest>(to: node)).ToList();
+
+        foreach (var node in world.Nodes)
+        {
+            var before = questions.ConvertAll(held => held.Count);
+            for (var i = 0; i < 30; i++) world.BeginRead(node, Scenario.KeyOf(i));
+            world.Pass(0.001);
+            Assert.Equal([0, 0, 30], questions.Zip(before, (held, count) => held.Count - count).Order());
+        }
+
+        Assert.All(questions, held => Assert.Equal(30, held.Count));
     }
 }
