@@ -35,7 +35,7 @@ internal static partial class DirectedChains
         See(world, world.PreferredFromHereOn(newcomer), from: 1);
         world.Sync(newcomer, b);
         world.Sync(newcomer, c);
-        var toB = world.Hold<PeerMessage.Replicate>(a, b);
+        var toB = world.Hold<PeerMessage.Copies>(a, b);
         var add = world.Add(a, "p");
         if (mutant == Mutant.None) Assert.Null(add.Outcome);
         if (add.Outcome is null) toB.Release();
@@ -58,7 +58,7 @@ internal static partial class DirectedChains
         foreach (var node in (SimNode[])[a, b, newcomer]) node.See(ring);
         world.Sync(newcomer, a);
         world.Sync(newcomer, b);
-        var toB = world.Hold<PeerMessage.Replicate>(a, b);
+        var toB = world.Hold<PeerMessage.Copies>(a, b);
         Assert.IsType<WriteOutcome.Written>(world.Add(a, "p").Outcome);
         var fromA = world.HoldAnswers(a, c);
 
@@ -95,8 +95,8 @@ internal static partial class DirectedChains
     {
         var world = WithSet(mutant, nodes: 5);
         var (a, b, c) = (world[0], world[1], world[2]);
-        var toA = world.Hold<PeerMessage.Replicate>(c, a);
-        var toB = world.Hold<PeerMessage.Replicate>(c, b);
+        var toA = world.Hold<PeerMessage.Copies>(c, a);
+        var toB = world.Hold<PeerMessage.Copies>(c, b);
         var add = world.Add(c, "p");
         Assert.Null(add.Outcome);
         toA.Release();

@@ -121,7 +121,7 @@ internal static partial class DirectedChains
     {
         var world = new Scenario(mutant, nodes: 2, n: 2);
         var (a, b) = (world[0], world[1]);
-        var delta = world.Hold<PeerMessage.Replicate>(a, b);
+        var delta = world.Hold<PeerMessage.Copies>(a, b);
         world.AddUnsettled(a, "p");
         world.SettleUntil(() => delta.Count == 1);
         world.Crash(a);
@@ -259,7 +259,7 @@ internal static partial class DirectedChains
     /// </summary>
     private static void RemoveThatBuildsOnAnUnheardWrite(Mutant mutant, int logEntriesMax)
     {
-        var world = new Scenario(mutant, nodes: 3, n: 3, logEntriesMax);
+        var world = new Scenario(mutant, nodes: 3, n: 3, logEntriesMax, sendsEarly: false);
         var (a, b, c) = (world[0], world[1], world[2]);
         world.Add(b, "p");
         world.Unheard(() => world.Add(a, "p"));
@@ -395,8 +395,8 @@ internal static partial class DirectedChains
     {
         var world = new Scenario(mutant, nodes: 4, n: 3);
         var (a, b, c) = (world[0], world[1], world[2]);
-        var toB = world.Hold<PeerMessage.Replicate>(a, b);
-        var toC = world.Hold<PeerMessage.Replicate>(a, c);
+        var toB = world.Hold<PeerMessage.Copies>(a, b);
+        var toC = world.Hold<PeerMessage.Copies>(a, c);
         var add = world.Add(a, "p");
         for (var wait = 0; wait < 5; wait++) world.Settle();
         Check.That(add.Outcome is WriteOutcome.Written { Copies: >= 2, Short: false }, "late primaries cause an error");

@@ -324,7 +324,7 @@ public sealed class DirectedTests
         b.See(ring);
         newcomer.See(ring);
         foreach (var member in (SimNode[])[a, b, c]) world.Sync(newcomer, member);
-        var toA = world.Hold<PeerMessage.Replicate>(b, a);
+        var toA = world.Hold<PeerMessage.Copies>(b, a);
 
         var add = world.Add(b, "p");
         Assert.Null(add.Outcome);

@@ -56,7 +56,6 @@ public sealed class MutantTests(ITestOutputHelper output)
         [Mutant.AllSharesCount] = 0,
         [Mutant.OneChainForEachId] = 0,
         [Mutant.ResetWithoutNote] = 0,
-        [Mutant.NewChainAfterReset] = 0,
     };
 
     public static TheoryData<Mutant> Often => [.. KnownSeeds.Keys];
@@ -86,7 +85,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         [
             Mutant.None, Mutant.NoBarrier, Mutant.OldBarrier, Mutant.ExpiredByOwnClock, Mutant.LoneSeedIsTheCluster,
             Mutant.ResetIgnoresFolds, Mutant.FallbacksUnlisted, Mutant.ClocksAlike, Mutant.RefusedDiskCounts,
-            Mutant.EarlyIsElsewhere, Mutant.ReadsWhatItHas,
+            Mutant.EarlyIsElsewhere, Mutant.ReadsWhatItHas, Mutant.NewChainAfterReset,
             .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants, .. RegionTests.Mutants,
         ];
 

@@ -9,6 +9,8 @@ namespace GossipCluster.Simulation.Tests;
 /// <content>Writes batches to the disk and reports when they are durable.</content>
 internal sealed partial class SimNode
 {
+    // The last batch of each partition.
+    private readonly Dictionary<int, Batch> _writing = [];
     private DotSet? _beforeDrop;
 
     public SimDisk Disk { get; set; } = new(world.Plan.Partitions);
@@ -55,11 +57,13 @@ internal sealed partial class SimNode
         else PersistWatched(replica, batch);
     }
 
-    private TimeSpan WriteTime() => DiskFault == DiskFault.IsSlow ? TimeSpan.FromSeconds(1.5) : world.Delay(WriteMillisecondsMax);
+    private TimeSpan WriteTime() =>
+        DiskFault == DiskFault.IsSlow ? TimeSpan.FromSeconds(1.5) : world.Delay(world.WriteStalls() ? 800 : WriteMillisecondsMax);
 
     private void PersistWatched(ReplicaAddress replica, Batch batch)
     {
         var partition = replica.Partition;
+        _writing[partition] = batch;
         if (Mutant == Mutant.SpeakFirst)
         {
             // For a mutant: reports the batch as durable before it is written, if it is written at all.

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
@@ -41,7 +42,7 @@ internal sealed partial class SimNode : IShardEffects
     {
         if (message is PeerMessage.ReplicateAll)
             Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} cannot read joined copies");
-        if (message is PeerMessage.Copies early && Protocols[replica.Partition].Commit.HasSentEarly) RegisterEarly(replica, early);
+        if (message is PeerMessage.Copies early && IsEarly(replica, early)) RegisterEarly(replica, early);
         if (message is PeerMessage.TransferNeeded) world.Count(TransferNeeded);
         if (message is PeerMessage.Replicated { Counts: true } copy) world.CheckCopy(this, replica.Partition, copy.Op);
         if (message is PeerMessage.ReplicatedAll copies) foreach (var op in copies.Ops) world.CheckCopy(this, replica.Partition, op);
@@ -80,12 +81,21 @@ internal sealed partial class SimNode : IShardEffects
         return bytes;
     }
 
+    private bool IsEarly(ReplicaAddress replica, PeerMessage.Copies copies) =>
+        Protocols[replica.Partition].Commit.HasSentEarly && Shard.Parts.Running[copies.Ops[0]] is { Phase: RequestPhase.Staging };
+
     private void RegisterEarly(ReplicaAddress replica, PeerMessage.Copies copies)
     {
         world.Count("write: sent before it is durable");
-        foreach (var record in copies.Records.Where(record => record.Kind == Core.Data.Items.RecordKind.Delta))
+        var keys = copies.Records.Select(KeyOfDelta).OfType<Key>().ToHashSet();
+
+        // The message can have several of these deltas as one.
+        foreach (var record in _writing[replica.Partition].Records.Where(record => KeyOfDelta(record) is { } key && keys.Contains(key)))
             Register(replica.Partition, record);
     }
+
+    private static Key? KeyOfDelta(Core.Data.Items.Record record) =>
+        record.Kind == RecordKind.Delta && Delta.TryRead(record.Bytes, new ReplicaTable(), null, out var delta, out _) ? delta.Key : null;
 
     private delegate bool TryRead<T>(ReadOnlySpan<byte> bytes, out T? message, out WireError error);
 

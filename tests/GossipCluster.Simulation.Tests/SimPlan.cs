@@ -95,7 +95,10 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     public TimeSpan? RetryWindow { get; init; }
 
     /// <summary>True if writes go to the other primaries before they are durable.</summary>
-    public bool SendsEarly { get; init; }
+    public bool SendsEarly { get; init; } = true;
+
+    /// <summary>True if some writes to a disk take longer than a client is patient.</summary>
+    public bool HasStallingDisks { get; init; }
 
     /// <summary>True if replicas pack their keys at random moments.</summary>
     public bool Packs { get; init; } = Seed % 17 < 9;
@@ -243,7 +246,8 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             PaceMax = partBytesMax <= 200 && random.Next(3) == 0 ? 5_000 : 64 << 20,
             HintBytesMax = random.Next(3) == 0 ? 2_000 : 512 << 20,
             RetryWindow = (seed / 16 % 4) switch { 0 => TimeSpan.FromMilliseconds(100), 1 => TimeSpan.FromSeconds(1), _ => null },
-            SendsEarly = seed % 11 >= 6,
+            SendsEarly = seed % 11 >= 3,
+            HasStallingDisks = seed % 17 >= 14,
             FillsMemory = seed % 19 >= 16,
             TurnTime = seed % 7 < 3 ? TimeSpan.FromMilliseconds(seed % 7) : null,
             SliceInterval = seed % 10 == 7 ? TimeSpan.FromMilliseconds(1) : null,

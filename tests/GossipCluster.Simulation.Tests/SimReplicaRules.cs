@@ -59,6 +59,9 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
     public override bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, bool joins, PastLimit? limit) =>
         world.Mutant == Mutant.NoPast || base.TryPast(replica, delta, known, past, joins, limit) || world.Mutant == Mutant.PastUnsure;
 
+    public override bool TryPast(Replica replica, Key key, DotSet known, List<Record> past, bool joins, PastLimit? limit) =>
+        world.Mutant == Mutant.NoPast || base.TryPast(replica, key, known, past, joins, limit) || world.Mutant == Mutant.PastUnsure;
+
     public override bool RetiresId(bool hasSentDots) => base.RetiresId(hasSentDots) && world.Mutant != Mutant.KeptIdAfterRefusal;
 
     public override Record? RepairOf(Replica replica, Key key, DotSet peerClock)

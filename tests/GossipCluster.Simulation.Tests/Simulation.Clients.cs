@@ -61,6 +61,13 @@ internal sealed partial class Simulation
         if (id is not null && Chance(.6)) Repeat(first, Plan.RetryWindow!.Value);
     }
 
+    /// <summary>Random writes can miss the set, and its check would then find nothing to check.</summary>
+    private void AddToGrowOnlySetIfEmpty()
+    {
+        if (Ops.Any(op => op.Operation is Operation.AddToGSet) || Array.Find(_nodes, node => node.IsAlive) is not { } node) return;
+        Write(node, KeyOf(DataType.GSet), DataType.GSet, new Operation.AddToGSet(Operation.Utf8("p")));
+    }
+
     private Key PickKey() =>
         Plan.FoldsCounters && Chance(.9) ? KeyOf(Plan.BusyType!.Value)
         : Plan.BusyType is { } busy && Chance(.5) ? Pick([.. _keys.Where(key => TypeOf(key) == busy)])

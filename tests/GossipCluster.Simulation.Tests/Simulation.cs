@@ -121,6 +121,7 @@ internal sealed partial class Simulation : ISeededRun
         for (var step = 0; step < Plan.Steps; step++)
         {
             Step();
+            if (step == Plan.Steps / 2) AddToGrowOnlySetIfEmpty();
             Watcher?.Follow(Pick(_nodes));
             Advance(_burstAt is null ? Delay(12) : TimeSpan.Zero);
             if (step % StepsPerInvariantCheck == 0) BeginInvariantChecks();
@@ -148,6 +149,8 @@ internal sealed partial class Simulation : ISeededRun
     public bool CrashesHere() => !_calm && Chance(Plan.CrashBetweenEffects);
 
     public bool WritesFail() => !_calm && Chance(Plan.WriteFailure);
+
+    public bool WriteStalls() => !_calm && Plan.HasStallingDisks && Chance(.03);
 
     public TimeSpan Delay(int millisecondsMax) => TimeSpan.FromMilliseconds(_random.NextDouble() * millisecondsMax);
 

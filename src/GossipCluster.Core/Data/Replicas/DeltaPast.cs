@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 
@@ -50,6 +51,16 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
         else if (Exceeds(limit)) return false;
         else foreach (var entry in _run) past.Add(entry.Delta!.ToRecord());
         return isWhole;
+    }
+
+    /// <summary>Adds the deltas of one key that are not durable yet. As in a past, those before the newest may be joined.</summary>
+    public void AddPending(List<LogEntry> pending, List<Record> records, bool joins)
+    {
+        _run.Clear();
+        _run.AddRange(CollectionsMarshal.AsSpan(pending)[..^1]);
+        if (joins && _run.Count > 1 && Joined(DotSet.Empty) is { } joined) records.Add(joined.ToRecord());
+        else foreach (var entry in _run) records.Add(entry.Delta!.ToRecord());
+        records.Add(pending[^1].Delta!.ToRecord());
     }
 
     /// <summary>True if a peer's durable clock shows that it has a write, with or without a delta, and all before it on its key.</summary>

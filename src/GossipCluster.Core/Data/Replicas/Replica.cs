@@ -295,6 +295,9 @@ public sealed class Replica
     public bool TryPast(Key key, DotSet known, List<Record> past, bool joins = true, PastLimit? limit = null) =>
         _past.TryFind(key, null, known, past, joins, limit);
 
+    /// <inheritdoc cref="DeltaPast.AddPending"/>
+    internal void AddPending(List<LogEntry> pending, List<Record> records, bool joins) => _past.AddPending(pending, records, joins);
+
     /// <inheritdoc cref="DeltaPast.IsKnownTo"/>
     public bool HasWithPast(Key key, Delta? delta, DotSet peer, DotSet? elsewhere = null) => _past.IsKnownTo(key, delta, peer, elsewhere);
 

@@ -17,11 +17,11 @@ internal sealed class PreferredAcceptors(ShardContext shard, Electorate acceptor
     public NodeName? Carrier => acceptors is { Majority: 2, Joint: null } && Fastest is [var fastest, ..]
         && shard.Reaches(fastest) && shard.View.Can(fastest, Capability.SharedBarriers) ? fastest : null;
 
-    /// <summary>Null for all.</summary>
+    /// <summary>Returns null if all acceptors are asked at once.</summary>
     public NodeName[]? ForRound(bool isLeading) => isLeading && shard.Now < _askAllAt ? Fastest : null;
 
     /// <summary>Each acceptor gets a proposal now and then, or it would begin a term of its own to clear its slot.</summary>
-    public NodeName[]? ForAccept(Proposal? proposal, bool isLeading)
+    public NodeName[]? BeginAccept(Proposal? proposal, bool isLeading)
     {
         var preferred = ForRound(isLeading);
         if (preferred is null && proposal is { Sequence: > 0 }) _askAllAt = shard.Now + (shard.Options.Repair.SyncInterval / 2);

@@ -257,7 +257,8 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
         switch (early.FateAfter(barrier, parts.Rules, HadAtBarrier))
         {
             case DraftFate.Stands when early.IsStored(barrier):
-                Ask(ProposerPhase.Accepting, early.Request.AcceptAfter(), _preferred.ForAccept(_batch!.Proposal, IsLeading), early);
+                var preferred = _preferred.BeginAccept(_batch!.Proposal, IsLeading);
+                Ask(ProposerPhase.Accepting, early.Request.AcceptAfter(), preferred, early);
                 if (early.Acceptance is { } vote) Received(early.Carrier, vote);
                 break;
 
@@ -334,7 +335,8 @@ internal sealed class Proposer(ConsensusParts parts, HostedReplica hosted, strin
     private void Accept(Proposal? proposal)
     {
         var request = RequestOf(VoteStep.Accept, proposal, basis: hosted.Replica.Clock);
-        Ask(ProposerPhase.Accepting, request, _preferred.ForAccept(proposal, IsLeading));
+        var preferred = _preferred.BeginAccept(proposal, IsLeading);
+        Ask(ProposerPhase.Accepting, request, preferred);
     }
 
     private void Finish()

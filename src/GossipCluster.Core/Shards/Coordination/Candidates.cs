@@ -47,7 +47,7 @@ public sealed class Candidates
     internal ulong Down { get; }
 
     /// <summary>The primary that this primary asks first (<see cref="NextByName"/>); 0 if this node is no primary.</summary>
-    internal ulong Neighbor => (Self & Primaries) == 0 ? 0 : NextByName(Primaries & ~Self, after: First(Self));
+    internal ulong FirstPeer => (Self & Primaries) == 0 ? 0 : NextByName(Primaries & ~Self, after: First(Self));
 
     internal ulong Fallbacks => All & ~Primaries;
 

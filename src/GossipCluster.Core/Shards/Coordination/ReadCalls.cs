@@ -172,7 +172,7 @@ internal sealed class ReadCalls(Candidates candidates, TimeSpan hedgeDelay, bool
         if (nodes == 0) return false;
 
         var nearest = nodes & candidates.Self & candidates.Primaries;
-        if (nearest == 0) nearest = nodes & candidates.Neighbor;
+        if (nearest == 0) nearest = nodes & candidates.FirstPeer;
         if (_callCount == _calls.Length) Array.Resize(ref _calls, _callCount * 2);
         ref var call = ref _calls[_callCount++];
         call.Node = nearest != 0 ? nearest : Candidates.FirstOf(nodes);

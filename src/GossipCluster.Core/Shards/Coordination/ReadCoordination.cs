@@ -2,7 +2,8 @@ namespace GossipCluster.Core.Shards.Coordination;
 
 /// <summary>Coordinates one read until its quorum is met: which nodes to ask, and when to answer.</summary>
 /// <remarks>
-/// Nodes are asked in order, primaries first, as many as R and PR require. A node that is unreachable or refuses is replaced immediately.
+/// Nodes are asked in order, primaries first, as many as R and PR require. A primary begins with itself and its
+/// <see cref="Candidates.FirstPeer"/>. A node that is unreachable or refuses is replaced immediately.
 /// If a node is late, the next one is asked as well; a late answer still counts.
 /// <see cref="ReadCalls"/> keeps the answers, and <see cref="ReadDecision"/> says whether they are enough.
 /// <para>Not thread-safe. Monotonic time is passed as <c>now</c>, with any origin.</para>

@@ -122,11 +122,14 @@ internal sealed class ReplicaProtocol
 
     /// <summary>Adds the earlier writes to a key that a peer may lack. False if they may be incomplete: rule 8 (causal order).</summary>
     public bool TryPast(NodeName peer, Key key, Delta? delta, PastLimit? limit, List<Record> past) => delta is null
-        ? Replica.TryPast(key, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit)
+        ? _rules.TryPast(Replica, key, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit)
         : _rules.TryPast(Replica, delta, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit);
 
+    /// <summary>True if a peer may get several deltas as one.</summary>
+    public bool JoinsFor(NodeName peer) => _rules.JoinsFor(peer, _options.JoinsDeltas && _host.Can(peer, Capability.JoinedDeltas));
+
     /// <summary>The changes that are also on another disk: those that other nodes have reported, or else have written.</summary>
-    /// <remarks>Only for changes whose deltas the log cannot send.</remarks>
+    /// <remarks>The result is valid only for changes whose deltas the log cannot send.</remarks>
     public DotSet OnOtherDisks()
     {
         var written = Replica.Clock.Except(_rules.MayBeEarlyCopies(Replica.Log));
@@ -318,8 +321,6 @@ internal sealed class ReplicaProtocol
         if (!IsPrimary) Fallback.TryEmpty();
         else if (Replica.Log.EntryCount >= _trimAt) TrimLog();
     }
-
-    private bool JoinsFor(NodeName peer) => _rules.JoinsFor(peer, _options.JoinsDeltas && _host.Can(peer, Capability.JoinedDeltas));
 
     private bool Defers(NodeName from, PeerMessage message) => Commit.MustDefer && Commit.Defers(Later(from, message));
 

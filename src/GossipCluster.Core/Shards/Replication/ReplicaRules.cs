@@ -33,6 +33,10 @@ internal class ReplicaRules
     /// <summary>Collects the earlier writes that must travel with a delta: rule 8 (causal order).</summary>
     public virtual bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, bool joins, PastLimit? limit) => replica.TryPast(delta, known, past, joins, limit);
 
+    /// <summary>The same for a write that has no durable delta.</summary>
+    public virtual bool TryPast(Replica replica, Key key, DotSet known, List<Record> past, bool joins, PastLimit? limit) =>
+        replica.TryPast(key, known, past, joins, limit);
+
     /// <summary>A change of another node has come from another disk. An own change may have reached none: rule 8 (causal order).</summary>
     public virtual bool MayBeOnlyHere(bool isOwn) => isOwn;
 

@@ -13,19 +13,25 @@ internal sealed class CommandRead : KeyRequest
     public static readonly WriteOutcome Done = new WriteOutcome.Written(0, 0, 0, Short: false);
 
     private readonly ReachableNodes _reachable;
+    private readonly TimeSpan _hedgeDelay;
     private CoordinatorChoice _coordinator;
+
+    // If the own disk has not written by then what the read waits for, another primary runs it.
+    private TimeSpan _diskLateAt = TimeSpan.MaxValue;
 
     public CommandRead(RequestParts parts, HostedReplica hosted, WriteCommand command, Candidates nodes, in WriteOptions options)
         : base(parts, hosted, command)
     {
         _reachable = new ReachableNodes(nodes);
+        _hedgeDelay = options.HedgeDelay;
         _coordinator = new CoordinatorChoice(nodes, _reachable, options);
     }
 
-    public override TimeSpan NextDeadline => _coordinator.NextDeadline;
+    public override TimeSpan NextDeadline => _diskLateAt < _coordinator.NextDeadline ? _diskLateAt : _coordinator.NextDeadline;
 
     public override void Advance(in WriteInput input)
     {
+        if (Shard.Now >= _diskLateAt) LeaveOwnDisk();
         if (input.Kind == WriteInputKind.ReachabilityChanged) _reachable.See(input.Node, input.Yes);
         switch (_coordinator.Handle(input, Shard.Now))
         {
@@ -44,14 +50,33 @@ internal sealed class CommandRead : KeyRequest
         }
     }
 
-    public override void Committed(ReplicaEffect.Committed committed) => Run();
+    public override void Committed(ReplicaEffect.Committed committed)
+    {
+        if (Phase == RequestPhase.Staging) Run();
+    }
 
     protected override void Coordinate()
     {
         if (!Admit(refusal: null)) return;
         Phase = RequestPhase.Staging;
         if (Prerequisite.IsWaived || Hosted.HasAll(Prerequisite.Clock!)) Run();
-        else Hosted.Protocol.AwaitDurable(Number, Prerequisite.Clock!);
+        else AwaitOwnDisk();
+    }
+
+    private void AwaitOwnDisk()
+    {
+        var isDiskBad = !Shard.DiskTakesWrites || Hosted.HasSlowDisk;
+        if (Origin is null) _diskLateAt = isDiskBad ? Shard.Now : Shard.Now + _hedgeDelay;
+        Hosted.Protocol.AwaitDurable(Number, Prerequisite.Clock!);
+    }
+
+    private void LeaveOwnDisk()
+    {
+        _diskLateAt = TimeSpan.MaxValue;
+        if (Phase != RequestPhase.Staging || !Hosted.Protocol.Role.LocalPrimaries.Any(Shard.Reachable.Contains)) return;
+
+        Phase = RequestPhase.Routing;
+        Resume(RefusalReason.StorageUnavailable);
     }
 
     private void Run()

@@ -31,8 +31,9 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
         var protocol = request.Hosted.Protocol;
         var holders = request.Prerequisite.IsOfBarrier ? protocol.Role.LocalPrimaries : protocol.Role.OtherMembers;
 
-        // A fallback accepts no data from peers.
-        var round = new Round(shard, protocol.IsPrimary ? holders : [], Terms, request.Hosted.Pull);
+        // A fallback accepts no data from peers. A full node takes only removes, and must not start a sync for each command.
+        var canCatchUp = protocol.IsPrimary && !(shard.Memory.IsFull && request.Prerequisite.IsOfBarrier);
+        var round = new Round(shard, canCatchUp ? holders : [], Terms, request.Hosted.Pull);
         var pull = new Pull(request, round, protocol.Sync.RequestsSoFar);
         round.Continue();
         if (!TryEnd(pull)) _pulls.Add(pull);
@@ -53,8 +54,7 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
     {
         var request = pull.Request;
         var isSeen = request.Hosted.HasAll(request.Prerequisite.Clock!);
-        var cannotCatchUp = shard.Memory.IsFull && request.Prerequisite.IsOfBarrier;
-        if (!isSeen && !pull.Round.HasEnded && !cannotCatchUp) return false;
+        if (!isSeen && !pull.Round.HasEnded) return false;
         request.Prerequisite = request.Prerequisite with { IsWaived = !isSeen };
 
         // Commands go to another primary instead. That one runs them on what it has, so that not all refuse them after a long split.

@@ -6,7 +6,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Answers the plain Redis reads that need nothing but a barrier. Most do, and a <see cref="CommandRead"/> costs more.</summary>
+/// <summary>Answers the plain Redis reads that need only a barrier. That costs less than a <see cref="CommandRead"/> for each.</summary>
 /// <remarks>A read that needs anything else becomes a <see cref="CommandRead"/>, and keeps the result of its barrier.</remarks>
 internal sealed class DirectReads(
     ShardContext shard, HostedReplicas replicas, ReadBarriers barriers, KeyRequests requests, RepairPacing pacing) : ShardPart, IHasRequests

@@ -21,7 +21,7 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
     private readonly List<Record> _records = [];
     private readonly List<ulong> _ops = [];
 
-    // Peers that have refused something since their last acknowledgement. They could not stand in for the own disk.
+    // Peers that have refused a message since their last acknowledgement. Their disks may be unable to replace the own one.
     private readonly HashSet<NodeName> _refusing = [];
 
     public override void AddRoutes(Routes routes)
@@ -114,7 +114,7 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
         foreach (var change in changes) _pending.Add(change);
         _pending.Reverse();
         hosted.Replica.Compactions.AddUsedBy(_pending, null, _records);
-        foreach (var entry in shard.Rules.SentEarly(_pending)) _records.Add(entry.Delta!.ToRecord());
+        hosted.Replica.AddPending(shard.Rules.SentEarly(_pending), _records, hosted.Protocol.JoinsFor(peer));
         return true;
     }
 

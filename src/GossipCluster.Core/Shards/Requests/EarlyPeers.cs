@@ -5,6 +5,18 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Requests;
 
+/// <summary>What the coordinator's disk does with a write that is not durable there.</summary>
+internal enum OwnDisk : byte
+{
+    Writing,
+
+    /// <summary>The disk is slow, hangs, or is full and tries again. It may still store the write.</summary>
+    Late,
+
+    /// <summary>The disk will never store the write.</summary>
+    Refused,
+}
+
 /// <summary>The peers that got a write before it was durable here, as sets of <see cref="Candidates"/>, and their answers.</summary>
 /// <remarks>A struct, so that a write allocates less. Never copy it.</remarks>
 internal struct EarlyPeers
@@ -16,8 +28,7 @@ internal struct EarlyPeers
     /// <summary>True if any peer may have the write, also one that has refused it since.</summary>
     public bool WasSent { get; private set; }
 
-    /// <summary>True once the own disk has refused the write.</summary>
-    public bool IsOnlyHope { get; set; }
+    public OwnDisk OwnDisk { get; set; }
 
     /// <summary>The replies to the commands, which the own disk may never confirm.</summary>
     public IReadOnlyList<RedisReply>? Replies { get; set; }

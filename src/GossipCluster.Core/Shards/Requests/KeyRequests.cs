@@ -27,14 +27,8 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
 
     /// <summary>Starts a read that has waited for a barrier already.</summary>
     public void BeginAfterBarrier(
-        IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace, Prerequisite prerequisite)
-    {
-        var request = NewPlainRequest(command, replicas.ForRequest(address), isForwarded: false, region: default);
-        request.Client = client;
-        request.Trace = trace;
-        request.Prerequisite = prerequisite;
-        Start(request);
-    }
+        IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace, Prerequisite prerequisite) =>
+        Begin(command, replicas.ForRequest(address), client, origin: null, trace, region: default, prerequisite);
 
     public override void AddRoutes(Routes routes)
     {
@@ -46,7 +40,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(answer.Error));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) => running[refusal.Call]?.RefusedBy(at.From, refusal.Reason));
         routes.On<ReplicaEffect.Committed>((_, committed) => running[committed.Op]?.Committed(committed));
-        routes.On<ReplicaEffect.Refused>((_, refused) => running[refused.Op]?.RefusedHere(refused.Error));
+        routes.On<ReplicaEffect.Refused>((_, refused) => RefusedHere(refused));
         routes.On<ReplicaEffect.Acknowledged>((_, answer) => Acknowledged(answer));
         routes.On<Resumed>((_, resumed) => resumed.Request.Continue(resumed.Refusal));
         routes.On<RefusedUnsynced>((_, refused) => refused.Request.ContinueIfSynced());
@@ -111,6 +105,12 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         Begin(command, request.Hosted, request.Client, origin: null, request.Trace, passed.Region);
     }
 
+    /// <summary>A read may have left for another node while the replica was busy.</summary>
+    private void RefusedHere(ReplicaEffect.Refused refused)
+    {
+        if (parts.Running[refused.Op] is { Phase: RequestPhase.Staging } request) request.RefusedHere(refused.Error);
+    }
+
     private void Acknowledged(ReplicaEffect.Acknowledged answer)
     {
         for (var i = 0; i < answer.Ops.Count; i++) (parts.Running[answer.Ops[i]] as RunningWrite)?.Acknowledged(answer);
@@ -125,7 +125,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
 
     private void Begin(
         WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace,
-        RegionRoute region = default)
+        RegionRoute region = default, Prerequisite? prerequisite = null)
     {
         var quorum = RegionQuorums.InRingOf(hosted, command.Quorum);
         if (quorum != command.Quorum) command = command with { Quorum = quorum };
@@ -135,11 +135,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         request.Origin = origin;
         request.Trace = trace;
         request.Region = region;
-        Start(request);
-    }
-
-    private void Start(KeyRequest request)
-    {
+        request.Prerequisite = prerequisite ?? request.Prerequisite;
         parts.Running.Add(request);
         request.Advance(WriteInput.Start);
     }

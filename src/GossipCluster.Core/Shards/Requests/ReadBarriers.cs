@@ -11,7 +11,7 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>A read that waits for its barrier without a <see cref="KeyRequest"/>: see <see cref="DirectReads"/>.</summary>
 internal readonly record struct DirectRead(IReply<WriteReply> Client, WriteCommand Command, IWriteTrace? Trace, TimeSpan StartedAt);
 
-/// <summary>The barrier of these reads has ended. The replica must have <paramref name="Lacking"/>; null if they need another.</summary>
+/// <summary>The barrier of these reads has ended. <paramref name="Lacking"/> is what it found, or null if it must be repeated.</summary>
 internal sealed record ReadsReleased(HostedReplica Hosted, List<DirectRead> Reads, DotSet? Lacking) : ShardEffect;
 
 /// <summary>Admits Redis commands and plain replacements once it is known what a read quorum has (docs/design.md#0043).</summary>

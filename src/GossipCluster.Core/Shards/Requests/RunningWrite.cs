@@ -24,19 +24,28 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     private EarlyPeers _early;
 
-    public override TimeSpan NextDeadline => _lagging?.DueAt < coordination.NextDeadline ? _lagging.DueAt : coordination.NextDeadline;
+    public override TimeSpan NextDeadline =>
+        (_lagging?.DueAt ?? DiskLateAt) is { } own && own < coordination.NextDeadline ? own : coordination.NextDeadline;
 
-    /// <summary>How many peers must have a write that the own disk refuses; <see cref="int.MaxValue"/> if none suffice.</summary>
+    /// <summary>How many peers must have a write that the own disk lacks; <see cref="int.MaxValue"/> if none suffice.</summary>
     public int CopiesWithoutOwnDisk => coordination.HasRemoteCopies || Command.ReturnValue
         ? int.MaxValue
         : Shard.Rules.CopiesWithoutOwnDisk(Math.Max(Math.Max(Command.Quorum.W, Command.Quorum.Dw), StrictCopies));
 
     private int StrictCopies => Math.Max(Command.Quorum.Pw, Command.Quorum.NodeConfirms);
 
+    /// <summary>From then on, early copies may replace the own one; null if the write does not wait for that moment.</summary>
+    private TimeSpan? DiskLateAt =>
+        Phase == RequestPhase.Staging && _early is { WasSent: true, OwnDisk: OwnDisk.Writing }
+            ? StartedAt + WriteOptions.PatienceOf(Command.Timeout)
+            : null;
+
     /// <summary>Passes an input to the coordination, and takes the steps that follow from it.</summary>
     public override void Advance(in WriteInput input)
     {
-        if (input is { Kind: WriteInputKind.ReachabilityChanged, Yes: false } && _early.IsOnlyHope) GiveUpOn(input.Node);
+        var hasLostPeer = input is { Kind: WriteInputKind.ReachabilityChanged, Yes: false };
+        if (hasLostPeer && _early.OwnDisk == OwnDisk.Refused) GiveUpOn(input.Node);
+        if (Shard.Now >= DiskLateAt) GoOnWithout(OwnDisk.Late);
         if (Phase == RequestPhase.Ended) return;
         foreach (var peer in _lagging?.TakeDue() ?? []) Replicate(peer, isFirst: false, isNeeded: true);
         coordination.Handle(input, Shard.Now, Parts.Steps);
@@ -103,14 +112,8 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>If peers may have the write, another coordinator would apply it twice. Their copies must then be enough.</summary>
     public override void Lost()
     {
-        if (!_early.WasSent)
-        {
-            base.Lost();
-            return;
-        }
-
-        _early.IsOnlyHope = true;
-        FinishWithoutOwnDisk();
+        if (_early.WasSent) GoOnWithout(OwnDisk.Refused);
+        else base.Lost();
     }
 
     /// <summary>A peer that refuses an early copy is asked again when the write is durable.</summary>
@@ -123,11 +126,19 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     private void GiveUpOn(NodeName earlyPeer)
     {
         _early.Remove(coordination.BitOf(earlyPeer));
-        if (_early.IsOnlyHope) FinishWithoutOwnDisk();
+        FinishWithoutOwnDisk();
     }
 
+    private void GoOnWithout(OwnDisk state)
+    {
+        _early.OwnDisk = state;
+        FinishWithoutOwnDisk();
+    }
+
+    /// <summary>Succeeds if enough peers have the write. Fails only if neither they nor the own disk can still store it.</summary>
     private void FinishWithoutOwnDisk()
     {
+        if (Phase != RequestPhase.Staging || _early.OwnDisk == OwnDisk.Writing) return;
         var copies = _early.Answers.Where(IsPrimaryCopy).DistinctBy(answer => answer.Peer).ToList();
         if (copies.Count >= CopiesWithoutOwnDisk)
         {
@@ -138,7 +149,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
             Relayed = new CoordinationMessage.Relayed(Number, outcome, copies[0].Stamp.Clock, State: null);
             Finish(outcome);
         }
-        else if (copies.Count + _early.SilentCount < CopiesWithoutOwnDisk)
+        else if (_early.OwnDisk == OwnDisk.Refused && copies.Count + _early.SilentCount < CopiesWithoutOwnDisk)
         {
             Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, copies.Count, Command.Quorum.W));
         }
@@ -162,7 +173,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         if (!coordination.HasAsked(peer))
         {
             _early.Note(coordination.BitOf(peer), answer);
-            if (_early.IsOnlyHope) FinishWithoutOwnDisk();
+            FinishWithoutOwnDisk();
             return;
         }
 

@@ -36,9 +36,11 @@ public sealed class MemoryUseTests
         world.Command(world[1], Name, "SET a");
         world.Settle();
 
+        var syncs = world.Hold<PeerMessage.SyncRequest>(from: world[0]);
         var read = world.Command(world[0], Name, "STRLEN");
         world.Settle();
 
+        Assert.Equal(0, syncs.Count);
         Assert.Equal([new Core.Data.Redis.RedisReply.Whole(1)], Assert.IsType<WriteReply.Written>(read.Reply).Replies);
         Assert.False(Has(world[0], Name));
     }
@@ -102,7 +104,7 @@ public sealed class MemoryUseTests
         var served = world.Command(world[0], Name, "STRLEN");
         world.Pass(5);
 
-        Assert.IsType<WriteReply.Unavailable>(refused.Reply);
+        Assert.Contains("memory", Assert.IsType<WriteReply.Unavailable>(refused.Reply).Sentence, StringComparison.Ordinal);
         Assert.IsType<WriteReply.Written>(served.Reply);
     }
 

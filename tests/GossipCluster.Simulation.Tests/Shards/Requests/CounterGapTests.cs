@@ -51,7 +51,7 @@ public sealed class CounterGapTests
     /// <summary>The second of three increments reaches no other node, and has left the log when the third one is sent.</summary>
     private static Scenario WithGap(bool hasOlderCounters = false)
     {
-        var world = new Scenario(Mutant.None, nodes: 3, n: 3, logEntriesMax: 1, hasOlderCounters: hasOlderCounters);
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, logEntriesMax: 1, sendsEarly: false, hasOlderCounters: hasOlderCounters);
         world.Increment(world[0]);
         world.Unheard(() => world.Increment(world[0]));
         world.WithoutCatchUp(() => world.Increment(world[0]));

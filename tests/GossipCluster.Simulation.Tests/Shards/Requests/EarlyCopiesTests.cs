@@ -1,3 +1,5 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 
@@ -17,6 +19,38 @@ public sealed class EarlyCopiesTests
 
         Assert.Equal(["nothing", "{p}", "{p}"], Enumerable.Range(0, 3).Select(place => world.Value(world[place])));
         Assert.Null(add.Reply);
+    }
+
+    /// <summary>A full disk does not refuse a batch, but tries again until it has room.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_second_the_copies_of_two_peers_replace_the_own_one(bool hangs)
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);
+        world[0].DiskFault = hangs ? DiskFault.Hangs : DiskFault.IsSlow;
+
+        var write = world.Command(world[0], Key.Of("redis", "0", "n"), "INCRBY 5");
+        world.Pass(1.1);
+
+        var written = Assert.IsType<WriteReply.Written>(write.Reply);
+        Assert.Equal(2, written.Copies);
+        Assert.Equal([RedisReply.Of(5)], written.Replies);
+    }
+
+    [Fact]
+    public void A_write_with_one_early_copy_keeps_waiting_for_a_slow_disk()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);
+        world[0].DiskFault = DiskFault.IsSlow;
+        world[2].Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+
+        var write = world.AddBy(world[0], "p", timeout: TimeSpan.FromSeconds(5));
+        world.Pass(1.2);
+        Assert.Null(write.Reply);
+        world.Pass(0.5);
+
+        Assert.Equal(2, Assert.IsType<WriteReply.Written>(write.Reply).Copies);
     }
 
     [Fact]

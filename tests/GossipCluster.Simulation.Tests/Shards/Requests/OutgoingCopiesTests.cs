@@ -10,11 +10,13 @@ public sealed class OutgoingCopiesTests
     private const int Writes = 200;
 
     [Theory]
-    [InlineData(DataType.Counter, 1)]
-    [InlineData(DataType.Set, Writes)]
-    public void The_writes_of_a_turn_to_one_key_reach_a_peer_in_one_message_and_none_twice(DataType type, int recordsMin)
+    [InlineData(DataType.Counter, 1, false)]
+    [InlineData(DataType.Counter, 1, true)]
+    [InlineData(DataType.Set, Writes, false)]
+    [InlineData(DataType.Set, Writes, true)]
+    public void The_writes_of_a_turn_to_one_key_reach_a_peer_in_one_message_and_none_twice(DataType type, int recordsMin, bool sendsEarly)
     {
-        var world = new Scenario(Mutant.None, nodes: 3, n: 3, turnTime: TimeSpan.Zero);
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, turnTime: TimeSpan.Zero, sendsEarly: sendsEarly);
         var copies = world.Hold<PeerMessage.Copies>(to: world[1]);
 
         var writes = Enumerable.Range(0, Writes).Select(number => type == DataType.Set

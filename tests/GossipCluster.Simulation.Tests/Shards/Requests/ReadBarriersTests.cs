@@ -22,7 +22,7 @@ public sealed class ReadBarriersTests
     public void A_replica_fetches_an_acknowledged_write_before_it_runs_a_command(Mutant mutant, long expected)
     {
         var world = new Scenario(mutant, nodes: 3, n: 3);
-        world.Hold<PeerMessage.Replicate>(to: world[2]);
+        world.Hold<PeerMessage.Copies>(to: world[2]);
         Assert.Equal(1, Await(world, world.Command(world[0], Members, "SADD a")));
 
         Assert.Equal(expected, Await(world, world.Command(world[2], Members, "SCARD")));
@@ -37,7 +37,7 @@ public sealed class ReadBarriersTests
         var world = new Scenario(mutant, nodes: 3, n: 3);
         world.Hold<PeerMessage.Copies>(to: world[2]);
         Assert.Equal(5, Await(world, world.Command(world[0], Members, "INCRBY 5")));
-        world.Hold<PeerMessage.Replicated>(to: world[2]);
+        world.Hold<PeerMessage.ReplicatedAll>(to: world[2]);
 
         var set = world.Command(world[2], Members, "SET 10");
         world.Settle();
@@ -74,7 +74,7 @@ public sealed class ReadBarriersTests
     public void A_command_does_not_use_an_answer_that_is_older_than_itself(Mutant mutant, long expected)
     {
         var world = new Scenario(mutant, nodes: 3, n: 3);
-        world.Hold<PeerMessage.Replicate>(to: world[2]);
+        world.Hold<PeerMessage.Copies>(to: world[2]);
         var answers = world.Hold<CoordinationMessage.BarrierReply>(to: world[2]);
         var earlier = world.Command(world[2], Members, "SCARD");
         world.Settle();
@@ -147,13 +147,27 @@ public sealed class ReadBarriersTests
     [Fact]
     public void A_read_does_not_wait_for_the_disk_and_shows_nothing_that_is_not_durable()
     {
-        var world = new Scenario(Mutant.None, nodes: 3, n: 3);
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: false);
         world[0].DiskFault = DiskFault.Hangs;
         var write = world.Command(world[0], Members, "SADD a");
         world.Settle();
 
         Assert.Equal(0, Await(world, world.Command(world[0], Members, "SCARD")));
         Assert.Null(write.Reply);
+    }
+
+    [Fact]
+    public void A_read_goes_to_another_primary_if_the_own_disk_does_not_write_what_the_quorum_has()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);
+        world[0].DiskFault = DiskFault.Hangs;
+        world.Command(world[0], Members, "SADD a");
+        world.Settle();
+
+        var read = world.Command(world[0], Members, "SCARD");
+        world.Pass(0.5);
+
+        Assert.Equal(1, CountIn(read.Reply));
     }
 
     /// <summary>Counts the members of the set, and of 30 sets that do not exist.</summary>
