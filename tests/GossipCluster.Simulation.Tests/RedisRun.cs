@@ -56,7 +56,7 @@ internal sealed class RedisRun : ISeededRun
         if (inRegions) plan = plan.InRegions();
         var withoutFaults = plan with
         {
-            Loss = 0, WriteFailure = 0, FillsMemory = false, CrashBetweenEffects = 0, PaceMax = 64 << 20,
+            Loss = 0, WriteFailure = 0, HasStallingDisks = false, FillsMemory = false, CrashBetweenEffects = 0, PaceMax = 64 << 20,
             Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new(),
         };
         _world = new Simulation(_hasFaults ? plan : withoutFaults, trace);
