@@ -69,6 +69,25 @@ public sealed class FullLogSpec : MultiNodeSpec
         Assert.Equal(0, (await full.Client.Counters.ReadAsync(Bucket, "refused", cancel: Cancel)).Value);
     }
 
+    [Fact(DisplayName = "The write that fills the log of its coordinator succeeds on the other primaries, and reads there go on")]
+    public async Task A_log_fills_up_during_a_write()
+    {
+        TakesLong();
+        var bound = new BoundedLog("n3", pages: 256);
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, IsPatient = true, EnvironmentOf = bound.EnvironmentOf });
+        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
+        using var client = await RedisClient.ConnectAsync(cluster[2].RedisPort);
+        var value = new string('x', 20_000);
+
+        for (var number = 0; number < 100; number++)
+        {
+            Assert.Equal("+OK", await client.RunAsync($"SET key-{number} {value}"));
+            Assert.Equal(":20000", await client.RunAsync($"STRLEN key-{number}"));
+        }
+
+        Assert.Contains("full", (await cluster[2].Client.ReadinessAsync(Cancel)).Sentence, StringComparison.Ordinal);
+    }
+
     [Theory(DisplayName = "A node whose log is full can leave the ring, whichever node gets the command, and no data is lost")]
     [InlineData(0)]
     [InlineData(2)]

@@ -17,6 +17,9 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
 
     public override bool IsBusy => _pulls.Count > 0;
 
+    /// <summary>True if memory or disk cannot take what this node lacks.</summary>
+    private bool IsFull => shard.Memory.IsFull || !shard.DiskTakesWrites;
+
     public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, synced) => _pulls.RemoveAll(pull =>
     {
         if (pull.Request.Hosted.Address != at.Replica || synced.Request <= pull.RequestsBefore) return false;
@@ -31,8 +34,8 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
         var protocol = request.Hosted.Protocol;
         var holders = request.Prerequisite.IsOfBarrier ? protocol.Role.LocalPrimaries : protocol.Role.OtherMembers;
 
-        // A fallback accepts no data from peers. A full node takes only removes, and must not start a sync for each command.
-        var canCatchUp = protocol.IsPrimary && !(shard.Memory.IsFull && request.Prerequisite.IsOfBarrier);
+        // A fallback accepts no data from peers. A full node would start a sync in vain for each command.
+        var canCatchUp = protocol.IsPrimary && !(IsFull && request.Prerequisite.IsOfBarrier);
         var round = new Round(shard, canCatchUp ? holders : [], Terms, request.Hosted.Pull);
         var pull = new Pull(request, round, protocol.Sync.RequestsSoFar);
         round.Continue();
@@ -67,7 +70,7 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
     private bool LeavesToAnother(KeyRequest request)
     {
         if (request.Origin is not { } origin) return request.Hosted.Protocol.Role.LocalPrimaries.Any(shard.Reachable.Contains);
-        if (!shard.Memory.IsFull) return false;
+        if (!IsFull) return false;
         if (request is CommandRead) return true;
 
         var nodes = request.Hosted.Candidates;

@@ -170,6 +170,22 @@ public sealed class ReadBarriersTests
         Assert.Equal(1, CountIn(read.Reply));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)] // It is no primary, and forwards the read to the full one.
+    public void A_primary_whose_disk_is_full_leaves_a_read_to_another_one_at_once(int client)
+    {
+        var world = new Scenario(nodes: 4);
+        world[0].Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+        world[0].DiskFault = DiskFault.Hangs;
+        Await(world, world.Command(world[1], Members, "SADD a"));
+
+        var read = world.Command(world[client], Members, "SCARD");
+        world.Pass(0.02);
+
+        Assert.Equal(1, CountIn(read.Reply));
+    }
+
     /// <summary>Counts the members of the set, and of 30 sets that do not exist.</summary>
     private static List<SimRequest> CountInOneTurn(Scenario world, SimNode node)
     {
