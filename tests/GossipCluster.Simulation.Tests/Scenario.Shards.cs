@@ -79,10 +79,10 @@ internal sealed partial class Scenario
         _world.Write(client, key, operation.Type ?? DataType.Set, operation, observed, quorum: new WriteQuorum(3, w, w, 0, 0), timeout: Timeout, returnsValue: true);
 
     /// <summary>A client sends a Redis command, without its key.</summary>
-    public ClientOp Command(SimNode client, Key key, string command)
+    public ClientOp Command(SimNode client, Key key, string command, int r = 2)
     {
         var words = command.Split(' ');
-        var run = new Operation.RunCommands([Operation.Utf8(words)], KeyCommand.All[words[0]].Use == KeyUse.Read, R: 2, Seed: 1);
+        var run = new Operation.RunCommands([Operation.Utf8(words)], KeyCommand.All[words[0]].Use == KeyUse.Read, r, Seed: 1);
         return _world.Write(client, key, DataType.Map, run, timeout: Timeout, timeToLive: new TimeToLive(TimeToLive.Never));
     }
 

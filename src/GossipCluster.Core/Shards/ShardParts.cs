@@ -44,7 +44,9 @@ internal sealed class ShardParts
         var acceptors = Add(new AcceptorCensus(shard, Replicas, census, voting, deciding));
         var decisions = Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits), Replicas));
         var barriers = Add(new ReadBarriers(shard, latency));
-        Admission[] admissions = [decisions, barriers, Add(new ContextPulls(shard)), Add(new LimitAdmission(shard, tenures, Escrow))];
+        var comparisons = Add(new KeyComparisons(shard));
+        var pulls = Add(new ContextPulls(shard));
+        Admission[] admissions = [decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
         Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));

@@ -128,6 +128,9 @@ internal sealed class ShardContext(
 
     public MemoryUse Memory { get; set; } = MemoryUse.Unlimited;
 
+    /// <summary>True if memory or disk cannot take the changes that this node lacks.</summary>
+    public bool IsFull => Memory.IsFull || !DiskTakesWrites;
+
     /// <summary>Until then the disk counts as slow, because of the last batch of any replica.</summary>
     public TimeSpan DiskSlowUntil { get; set; }
 

@@ -17,6 +17,9 @@ internal sealed class ReplicaProtocol
 {
     public const string ExpiredId = "The time in which the write may be repeated is over.";
 
+    public static readonly OperationError LacksQuorum =
+        new(OperationProblem.ContextNotSeen, "This replica lacks changes that a read quorum has.", DataType.Map);
+
     private const int TrimEntriesMin = 32;
 
     private readonly IReplicaHost _host;
@@ -99,7 +102,7 @@ internal sealed class ReplicaProtocol
     {
         if (Commit.MustDefer) Defer(op, DataType.Map, AwaitLater(op, clock));
         else if (Replica.Pending.Clock.Dominates(Replica.Resolve(clock))) Commit.ReportWhenDurable(op, null, null);
-        else Refuse(op, DataType.Map, OperationProblem.ContextNotSeen, "This replica lacks changes that a read quorum has.");
+        else _host.Report(new ReplicaEffect.Refused(op, LacksQuorum));
     }
 
     /// <summary>Runs Redis commands that change nothing on the durable state.</summary>

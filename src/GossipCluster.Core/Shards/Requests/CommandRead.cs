@@ -16,8 +16,9 @@ internal sealed class CommandRead : KeyRequest
     private readonly TimeSpan _hedgeDelay;
     private CoordinatorChoice _coordinator;
 
-    // If the own disk has not written by then what the read waits for, another primary runs it.
+    // A read that waits for the local disk also goes to another primary at this time. The first result counts.
     private TimeSpan _diskLateAt = TimeSpan.MaxValue;
+    private bool _isDiskLate;
 
     public CommandRead(RequestParts parts, HostedReplica hosted, WriteCommand command, Candidates nodes, in WriteOptions options)
         : base(parts, hosted, command)
@@ -31,7 +32,7 @@ internal sealed class CommandRead : KeyRequest
 
     public override void Advance(in WriteInput input)
     {
-        if (Shard.Now >= _diskLateAt) LeaveOwnDisk();
+        if (Shard.Now >= _diskLateAt) AskAnotherPrimary();
         if (input.Kind == WriteInputKind.ReachabilityChanged) _reachable.See(input.Node, input.Yes);
         switch (_coordinator.Handle(input, Shard.Now))
         {
@@ -40,6 +41,8 @@ internal sealed class CommandRead : KeyRequest
                 break;
             case { Kind: WriteEffectKind.StageLocally }:
                 Coordinate();
+                break;
+            case { Outcome: WriteOutcome.NoCoordinator } when _isDiskLate:
                 break;
             case { Outcome: { } outcome }:
                 Answer(outcome);
@@ -52,7 +55,8 @@ internal sealed class CommandRead : KeyRequest
 
     public override void Committed(ReplicaEffect.Committed committed)
     {
-        if (Phase == RequestPhase.Staging) Run();
+        _isDiskLate = false;
+        Run();
     }
 
     protected override void Coordinate()
@@ -60,22 +64,23 @@ internal sealed class CommandRead : KeyRequest
         if (!Admit(refusal: null)) return;
         Phase = RequestPhase.Staging;
         if (Prerequisite.IsWaived || Hosted.HasAll(Prerequisite.Clock!)) Run();
-        else AwaitOwnDisk();
+        else if (Shard.DiskTakesWrites) AwaitDisk();
+        else RefusedHere(ReplicaProtocol.LacksQuorum);
     }
 
-    private void AwaitOwnDisk()
+    private void AwaitDisk()
     {
-        var isDiskBad = !Shard.DiskTakesWrites || Hosted.HasSlowDisk;
-        if (Origin is null) _diskLateAt = isDiskBad ? Shard.Now : Shard.Now + _hedgeDelay;
+        if (Origin is null) _diskLateAt = Hosted.HasSlowDisk ? Shard.Now : Shard.Now + _hedgeDelay;
         Hosted.Protocol.AwaitDurable(Number, Prerequisite.Clock!);
     }
 
-    private void LeaveOwnDisk()
+    private void AskAnotherPrimary()
     {
         _diskLateAt = TimeSpan.MaxValue;
         if (Phase != RequestPhase.Staging || !Hosted.Protocol.Role.LocalPrimaries.Any(Shard.Reachable.Contains)) return;
 
         Phase = RequestPhase.Routing;
+        _isDiskLate = true;
         Resume(RefusalReason.StorageUnavailable);
     }
 

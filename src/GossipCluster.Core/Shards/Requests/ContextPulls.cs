@@ -17,9 +17,6 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
 
     public override bool IsBusy => _pulls.Count > 0;
 
-    /// <summary>True if memory or disk cannot take what this node lacks.</summary>
-    private bool IsFull => shard.Memory.IsFull || !shard.DiskTakesWrites;
-
     public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, synced) => _pulls.RemoveAll(pull =>
     {
         if (pull.Request.Hosted.Address != at.Replica || synced.Request <= pull.RequestsBefore) return false;
@@ -35,7 +32,7 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
         var holders = request.Prerequisite.IsOfBarrier ? protocol.Role.LocalPrimaries : protocol.Role.OtherMembers;
 
         // A fallback accepts no data from peers. A full node would start a sync in vain for each command.
-        var canCatchUp = protocol.IsPrimary && !(IsFull && request.Prerequisite.IsOfBarrier);
+        var canCatchUp = protocol.IsPrimary && !(shard.IsFull && request.Prerequisite.IsOfBarrier);
         var round = new Round(shard, canCatchUp ? holders : [], Terms, request.Hosted.Pull);
         var pull = new Pull(request, round, protocol.Sync.RequestsSoFar);
         round.Continue();
@@ -70,8 +67,7 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
     private bool LeavesToAnother(KeyRequest request)
     {
         if (request.Origin is not { } origin) return request.Hosted.Protocol.Role.LocalPrimaries.Any(shard.Reachable.Contains);
-        if (!IsFull) return false;
-        if (request is CommandRead) return true;
+        if (!shard.IsFull) return false;
 
         var nodes = request.Hosted.Candidates;
         var later = nodes.NodesOf(nodes.Primaries).SkipWhile(node => node != shard.Self).Skip(1);

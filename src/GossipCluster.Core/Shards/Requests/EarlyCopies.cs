@@ -21,7 +21,7 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
     private readonly List<Record> _records = [];
     private readonly List<ulong> _ops = [];
 
-    // Peers that have refused a message since their last acknowledgement. Their disks may be unable to replace the own one.
+    // Peers that have refused a message since their last acknowledgement. Their disks may be unable to replace the local one.
     private readonly HashSet<NodeName> _refusing = [];
 
     public override void AddRoutes(Routes routes)

@@ -24,8 +24,14 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     private EarlyPeers _early;
 
-    public override TimeSpan NextDeadline =>
-        (_lagging?.DueAt ?? DiskLateAt) is { } own && own < coordination.NextDeadline ? own : coordination.NextDeadline;
+    public override TimeSpan NextDeadline
+    {
+        get
+        {
+            var due = _lagging?.DueAt ?? DiskLateAt;
+            return due < coordination.NextDeadline ? due.Value : coordination.NextDeadline;
+        }
+    }
 
     /// <summary>How many peers must have a write that the own disk lacks; <see cref="int.MaxValue"/> if none suffice.</summary>
     public int CopiesWithoutOwnDisk => coordination.HasRemoteCopies || Command.ReturnValue
@@ -34,9 +40,11 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     private int StrictCopies => Math.Max(Command.Quorum.Pw, Command.Quorum.NodeConfirms);
 
-    /// <summary>From then on, early copies may replace the own one; null if the write does not wait for that moment.</summary>
+    /// <summary>When the write stops waiting for the local disk, if peers have it; null if there is no such time.</summary>
+    /// <remarks>Redis commands with <c>r=1</c> keep waiting, because the client's next read asks no peer.</remarks>
     private TimeSpan? DiskLateAt =>
         Phase == RequestPhase.Staging && _early is { WasSent: true, OwnDisk: OwnDisk.Writing }
+        && Operation is not Operation.RunCommands { R: 1 }
             ? StartedAt + WriteOptions.PatienceOf(Command.Timeout)
             : null;
 
@@ -45,7 +53,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     {
         var hasLostPeer = input is { Kind: WriteInputKind.ReachabilityChanged, Yes: false };
         if (hasLostPeer && _early.OwnDisk == OwnDisk.Refused) GiveUpOn(input.Node);
-        if (Shard.Now >= DiskLateAt) GoOnWithout(OwnDisk.Late);
+        if (Shard.Now >= DiskLateAt) TryFinishWithDisk(OwnDisk.Late);
         if (Phase == RequestPhase.Ended) return;
         foreach (var peer in _lagging?.TakeDue() ?? []) Replicate(peer, isFirst: false, isNeeded: true);
         coordination.Handle(input, Shard.Now, Parts.Steps);
@@ -112,7 +120,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>If peers may have the write, another coordinator would apply it twice. Their copies must then be enough.</summary>
     public override void Lost()
     {
-        if (_early.WasSent) GoOnWithout(OwnDisk.Refused);
+        if (_early.WasSent) TryFinishWithDisk(OwnDisk.Refused);
         else base.Lost();
     }
 
@@ -129,7 +137,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         FinishWithoutOwnDisk();
     }
 
-    private void GoOnWithout(OwnDisk state)
+    private void TryFinishWithDisk(OwnDisk state)
     {
         _early.OwnDisk = state;
         FinishWithoutOwnDisk();

@@ -42,8 +42,8 @@ internal static class WriteReplies
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
             $"Nothing was taken: a primary is still catching up, or {NoEarlierVoters}. Try again, or run gossip doctor.", RetryAfter),
-        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when shard.Memory.IsFull => new WriteReply.Unavailable(
-            "No reachable primary has all changes, and memory is too full to fetch them. Delete keys, or add memory.", RetryAfter),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write is CommandRead && shard.IsFull =>
+            new WriteReply.Unavailable("The copies of this key differ, and memory or disks are full. Run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
             $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),

@@ -91,21 +91,42 @@ public sealed class MemoryUseTests
         Assert.DoesNotContain(world.Nodes, node => Has(node, Name));
     }
 
-    [Fact]
-    public void Full_nodes_that_each_lack_a_write_refuse_a_read_until_they_have_room()
+    [Theory]
+    [InlineData(Mutant.None, false)]
+    [InlineData(Mutant.None, true)]
+    [InlineData(Mutant.DigestsAlike, false)]
+    public void Full_nodes_that_lack_each_others_writes_refuse_only_reads_of_keys_that_differ(Mutant mutant, bool areDisksFull)
     {
-        var world = new Scenario();
-        foreach (var node in world.Nodes) Use(node, percent: 90);
-        for (var place = 0; place < 3; place++) world.WriteBy(world[place], Scenario.KeyOf(place), new Operation.Increment(1), w: 1);
+        var world = new Scenario(mutant: mutant);
+        var differing = Key.Of("redis", "0", "members");
+        world.Command(world[0], Name, "SET a");
+        world.Settle();
+        foreach (var node in world.Nodes) world.CutOff(node);
+        foreach (var node in world.Nodes) world.Command(node, differing, $"SADD {node.Name}");
+        world.Settle();
+        foreach (var node in world.Nodes) Fill(node);
+        world.Heal();
+        world.Pass(1);
 
-        var refused = world.Command(world[0], Name, "STRLEN");
-        world.Pass(5);
-        foreach (var node in world.Nodes) Use(node, percent: 50);
         var served = world.Command(world[0], Name, "STRLEN");
-        world.Pass(5);
+        var refused = world.Command(world[0], differing, "SCARD");
+        world.Pass(0.5);
 
-        Assert.Contains("memory", Assert.IsType<WriteReply.Unavailable>(refused.Reply).Sentence, StringComparison.Ordinal);
-        Assert.IsType<WriteReply.Written>(served.Reply);
+        Assert.Equal([new Core.Data.Redis.RedisReply.Whole(1)], Assert.IsType<WriteReply.Written>(served.Reply).Replies);
+        var sentence = (refused.Reply as WriteReply.Unavailable)?.Sentence ?? "answered";
+        Assert.Equal(mutant == Mutant.None, sentence.Contains("memory or disks are full", StringComparison.Ordinal));
+
+        void Fill(SimNode node)
+        {
+            if (!areDisksFull)
+            {
+                Use(node, percent: 90);
+                return;
+            }
+
+            node.Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+            node.DiskFault = DiskFault.Hangs;
+        }
     }
 
     [Fact]

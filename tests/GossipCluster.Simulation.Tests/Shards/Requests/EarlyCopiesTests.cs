@@ -39,6 +39,20 @@ public sealed class EarlyCopiesTests
     }
 
     [Fact]
+    public void A_client_whose_reads_ask_no_peer_waits_for_the_disk_of_its_node()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3);
+        world[0].DiskFault = DiskFault.IsSlow;
+
+        var write = world.Command(world[0], Key.Of("redis", "0", "n"), "SET a", r: 1);
+        world.Pass(1.2);
+        Assert.Null(write.Reply);
+        world.Pass(0.5);
+
+        Assert.IsType<WriteReply.Written>(write.Reply);
+    }
+
+    [Fact]
     public void A_write_with_one_early_copy_keeps_waiting_for_a_slow_disk()
     {
         var world = new Scenario(Mutant.None, nodes: 3, n: 3, sendsEarly: true);

@@ -170,6 +170,27 @@ public sealed class ReadBarriersTests
         Assert.Equal(1, CountIn(read.Reply));
     }
 
+    [Fact]
+    public void A_read_that_no_other_primary_takes_waits_for_a_slow_disk()
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n: 3);
+        world[0].DiskFault = DiskFault.IsSlow;
+        world.Command(world[0], Members, "SADD a");
+        world.Settle();
+        var forwards = world.Hold<CoordinationMessage.Forward>();
+        var read = world.Command(world[0], Members, "SCARD");
+
+        foreach (var peer in (SimNode[])[world[1], world[2]])
+        {
+            world.Pass(0.1);
+            var refusal = new CoordinationMessage.NotTaken(((CoordinationMessage)forwards.Contents.First()).Call, RefusalReason.NotSynced);
+            world[0].Do(shard => shard.Receive(peer.Name, new ReplicaAddress(3, 0), refusal, TimeSpan.Zero, trace: null));
+        }
+
+        Assert.Equal(2, forwards.Count);
+        Assert.Equal(1, Await(world, read));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(3)] // It is no primary, and forwards the read to the full one.
