@@ -100,10 +100,14 @@ public sealed class FaultSpec : MultiNodeSpec
                 await begin.ExecuteNonQueryAsync(Cancel);
             }
 
-            // The first write is waiting for the disk when it hangs. No other node may repeat it, because it may have been written. So its client waits.
+            // The first write needs this disk. No other node may repeat it, because it may have been written. So its client waits.
             var hung = System.Diagnostics.Stopwatch.StartNew();
             using var patient = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [cluster[2].Url], RequestTimeout = Patience });
-            var first = patient.Counters.IncrementAsync("pages", "home", 1, new WriteOptions { Timeout = Patience }, Cancel);
+            var first = patient.Counters.IncrementAsync("pages", "home", 1, new WriteOptions { Timeout = Patience, W = Quorum.All }, Cancel);
+
+            // For a quorum, the other two primaries are enough.
+            var second = await patient.Counters.IncrementAsync("pages", "about", 1, new WriteOptions { Timeout = Patience }, Cancel);
+            Assert.Equal(2, second.Copies);
             await Eventually.TrueAsync(
                 async token => (await cluster[2].LogAsync(token)).Contains("a write is overdue", StringComparison.Ordinal) ? null : "n3 does not log that its database hangs", Patience, Cancel);
             await Healing.IncrementAsync(cluster[0], Counters, 1, Cancel);
@@ -121,5 +125,6 @@ public sealed class FaultSpec : MultiNodeSpec
         Assert.Contains("The disk takes writes again", await cluster[2].LogAsync(Cancel), StringComparison.Ordinal);
         foreach (var node in cluster) await Healing.AssertCountersAsync(node, Counters, 3, Cancel);
         Assert.Equal(1, (await cluster[0].Client.Counters.ReadAsync("pages", "home", cancel: Cancel)).Value);
+        Assert.Equal(1, (await cluster[2].Client.Counters.ReadAsync("pages", "about", cancel: Cancel)).Value);
     }
 }

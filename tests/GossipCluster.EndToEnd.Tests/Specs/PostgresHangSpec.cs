@@ -40,9 +40,9 @@ public sealed class PostgresHangSpec : MultiNodeSpec
         _relay.Hold();
         var hung = Stopwatch.StartNew();
 
-        // The first write is waiting for the server when it hangs. No other node may repeat it, because it may have been written. So its client waits.
+        // The first write needs this server. No other node may repeat it, because it may have been written. So its client waits.
         using var patient = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [waiting.Url], RequestTimeout = Patience });
-        var first = patient.Counters.IncrementAsync(Bucket, "home", 1, new WriteOptions { Timeout = Patience }, Cancel);
+        var first = patient.Counters.IncrementAsync(Bucket, "home", 1, new WriteOptions { Timeout = Patience, W = Quorum.All }, Cancel);
         await Eventually.TrueAsync(
             async token => await waiting.Client.ReadinessAsync(token) is var readiness && readiness.IsReady && readiness.Sentence.Contains("it cannot write to its disk", StringComparison.Ordinal) ? null : readiness.Sentence,
             Patience, Cancel);
