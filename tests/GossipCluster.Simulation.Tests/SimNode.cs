@@ -255,7 +255,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
     /// <summary>
     /// A node that has reached its limit of hints accepts no more until it has dropped some. Hints that it accepted earlier may become durable
-    /// after the next check, or later if they are joined in slices.
+    /// after the next check, or later if they are joined in slices or the disk stalls.
     /// </summary>
     private void CheckHints()
     {
@@ -265,7 +265,10 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
         // A compaction of retired ids takes some bytes, and is never refused.
         Check.That(_fullChecks < 2 || bytes <= _hintBytes + 500, $"{Name} has no room for hints, but they grew from {_hintBytes} to {bytes} bytes");
-        (_hintBytes, _fullChecks) = (bytes, bytes < world.Plan.Shard.Repair.HintBytesMax || Protocols.Any(protocol => protocol.Commit.IsPaused) ? 0 : _fullChecks + 1);
+        var isStalled = world.Plan.HasStallingDisks && Protocols.Any(protocol => !protocol.IsPrimary && protocol.Commit.IsWriting);
+        var mayGrow = bytes < world.Plan.Shard.Repair.HintBytesMax || isStalled || Protocols.Any(protocol => protocol.Commit.IsPaused);
+        _hintBytes = bytes;
+        _fullChecks = mayGrow ? 0 : _fullChecks + 1;
     }
 
     private sealed class SimReply<T>(SimNode node, Action<T> answered) : IReply<T>
