@@ -103,7 +103,8 @@ public sealed class FaultSpec : MultiNodeSpec
             // The first write needs this disk. No other node may repeat it, because it may have been written. So its client waits.
             var hung = System.Diagnostics.Stopwatch.StartNew();
             using var patient = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [cluster[2].Url], RequestTimeout = Patience });
-            var first = patient.Counters.IncrementAsync("pages", "home", 1, new WriteOptions { Timeout = Patience, W = Quorum.All }, Cancel);
+            var onAllDisks = new WriteOptions { Timeout = Patience, W = Quorum.All };
+            var first = patient.Counters.IncrementAsync("pages", "home", 1, onAllDisks, Cancel);
 
             // For a quorum, the other two primaries are enough.
             var second = await patient.Counters.IncrementAsync("pages", "about", 1, new WriteOptions { Timeout = Patience }, Cancel);
