@@ -31,6 +31,29 @@ public sealed class PauseTests : ClusterTest
         await load.AssertNothingLostAsync(hanging, Cancel);
     }
 
+    [Fact]
+    public async Task The_first_reads_after_a_long_pause_of_their_node_have_the_writes_of_the_others()
+    {
+        TakesLong();
+        var cluster = Start(3, new ClusterPlan { Redis = true });
+        await cluster.WaitRingCompleteAsync(TimeSpan.FromSeconds(180), Cancel);
+        var (paused, other) = (cluster[2], cluster[0]);
+        using var reader = await RedisClient.ConnectAsync(paused.RedisPort);
+        using var writer = await RedisClient.ConnectAsync(other.RedisPort);
+        Assert.Equal("+OK", await reader.RunAsync("SET k old"));
+        await Healing.WaitConvergedAsync(cluster, TimeSpan.FromSeconds(60), Cancel);
+        await paused.PauseAsync();
+        await Eventually.TrueAsync(
+            async token => (await other.LogAsync(token)).Contains("connections are reset", StringComparison.Ordinal) ? null : "still connected",
+            TimeSpan.FromSeconds(30),
+            Cancel);
+        Assert.Equal("+OK", await writer.RunAsync("SET k new"));
+
+        await paused.ResumeAsync();
+
+        for (var reads = 0; reads < 1000; reads++) Assert.Equal("new", await reader.RunAsync("GET k"));
+    }
+
     // If the coordinator of an add does not answer, another node coordinates the add. When the first coordinator resumes, it must not repeat
     // the add: no remove has seen that new change, so the element would return.
     [Fact]

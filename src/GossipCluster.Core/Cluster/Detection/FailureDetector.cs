@@ -40,6 +40,7 @@ internal sealed class FailureDetector
     private long _ticks;
     private TimeSpan _requestsUntil;
     private TimeSpan? _tickedAt;
+    private TimeSpan? _ranAt;
     private TimeSpan? _stalledAt;
     private TimeSpan? _sweptAt;
 
@@ -107,6 +108,7 @@ internal sealed class FailureDetector
     /// <summary>Opens a link for a message. False if the peer is unreachable: drop the message.</summary>
     public bool TryUse(Link link, TimeSpan now)
     {
+        NoteRunning(now);
         if (!link.IsReachable) return false;
         if (link.Phase == LinkPhase.Closed) _connected.Add(link);
         link.Use(now);
@@ -122,6 +124,7 @@ internal sealed class FailureDetector
     /// <summary>Takes the head of a frame; <see cref="Judge"/> must follow. False if the frame is outdated.</summary>
     public bool Receive(Link link, in LinkHead head, TimeSpan now)
     {
+        NoteRunning(now);
         var known = link.PeerIncarnation;
         if (link.Phase == LinkPhase.Closed) _connected.Add(link);
         if (!link.Receive(head, now)) return false;
@@ -147,14 +150,16 @@ internal sealed class FailureDetector
     /// <summary>An attempt to connect has failed.</summary>
     public void Refused(Link link, TimeSpan now)
     {
-        if (link is { Phase: LinkPhase.Opening, IsPermanent: false }) Break(link, now);
+        NoteRunning(now);
+        if (link.IsOnTrial) Break(link, now);
     }
 
     /// <summary>The connection of a link has ended. That is normal some time after the link has closed.</summary>
     public void Disconnected(Link link, TimeSpan now)
     {
-        if (link.Phase == LinkPhase.Open || link.IsPermanent) Break(link, now);
-        else if (link.Phase == LinkPhase.Opening) link.Greet();
+        NoteRunning(now);
+        if (link.IsOnTrial) link.Greet();
+        else if (link.Phase != LinkPhase.Closed || link.IsPermanent) Break(link, now);
         else if (link.IsReachable && link.ClosedFor(now) < _terms.DisconnectAfter / 2) Probe(link, now);
     }
 
@@ -179,6 +184,7 @@ internal sealed class FailureDetector
     /// <summary>Call it every <see cref="LinkTerms.TickInterval"/>. The time of day only spreads the probes evenly.</summary>
     public void Tick(TimeSpan now, DateTimeOffset wallClock)
     {
+        NoteRunning(now);
         var step = now - _tickedAt ?? TimeSpan.Zero;
         _tickedAt = now;
         if (step >= _terms.SlowAfter) _stalledAt = now;
@@ -192,6 +198,16 @@ internal sealed class FailureDetector
 
         foreach (var rumours in _unspread.Chunk(DetectorMessage.Rumours.CountMax)) _effects.Spread(new DetectorMessage.Rumours(rumours));
         _unspread.Clear();
+    }
+
+    /// <summary>Any input can be the first after a pause of this process, so each one comes here before it judges a link.</summary>
+    private void NoteRunning(TimeSpan now)
+    {
+        var pause = now - _ranAt ?? TimeSpan.Zero;
+        _ranAt = now;
+        if (pause <= _terms.SilenceMax || !Rules.KnowsOwnHealth) return;
+
+        foreach (var link in _connected) link.Resume(now);
     }
 
     private Link Add(NodeName peer, bool isPermanent, TimeSpan now)

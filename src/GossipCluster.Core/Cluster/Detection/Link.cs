@@ -38,6 +38,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
     private TimeSpan _metAt;
     private LinkSignal _peerSignal = LinkSignal.Closed;
     private bool _needsAck;
+    private bool _isResuming;
     private bool _knowsThisIncarnation;
     private bool _mayClose;
     private bool _owesLastFrame;
@@ -56,6 +57,9 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
 
     /// <summary>True if the link stays open because either end wants that.</summary>
     public bool StaysOpen => IsPermanent || _peerSignal == LinkSignal.Permanent;
+
+    /// <summary>True if the link is opening, and its failure would be news. It gets another connection if the present one ends.</summary>
+    public bool IsOnTrial => Phase == LinkPhase.Opening && (IsReachable || !IsPermanent);
 
     /// <summary>True if the link has nothing to send until it is opened again.</summary>
     public bool IsResting => Phase == LinkPhase.Closed && !_owesLastFrame;
@@ -94,6 +98,22 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
         Enter(LinkPhase.Opening, now);
         _needsAck = !IsPermanent;
         _owesLastFrame = false;
+        Greet();
+    }
+
+    /// <summary>This process was paused for so long that the peer may have given it up. The silence says nothing about the peer.</summary>
+    /// <remarks>
+    /// Frames that waited in the socket are old, so only the answer to a new frame opens the link again. A further pause before that
+    /// answer gives no more time, so a node that pauses all the time still finds a dead peer.
+    /// </remarks>
+    public void Resume(TimeSpan now)
+    {
+        if (!IsReachable || Phase == LinkPhase.Closed || _isResuming) return;
+
+        Enter(LinkPhase.Opening, now);
+        _acked = _sent;
+        _ackSeen = _sent;
+        _isResuming = true;
         Greet();
     }
 
@@ -147,7 +167,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
 
         // The grace keeps a link open, but only a recent frame opens one.
         var silenceMax = Phase == LinkPhase.Open ? SilenceMax : terms.SilenceMax;
-        if (now - ReceivedAt <= silenceMax && _knowsThisIncarnation && !_needsAck)
+        if (now - ReceivedAt <= silenceMax && _knowsThisIncarnation && !_needsAck && !_isResuming)
         {
             if (Phase != LinkPhase.Open) Open(now);
             return SetReachable(true);
@@ -187,7 +207,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
         var mustBeat = _sentAt == TimeSpan.MinValue || now - _sentAt >= pause;
         var mustAck = _received - _receivedAcked >= Math.Max(1, terms.FramesInFlightMax / 2);
         if (!hasMessages && !mustAck && !mustBeat) return null;
-        return HeadOf(signal, isNumbered: hasMessages || _needsAck || signal == LinkSignal.Asking, now);
+        return HeadOf(signal, isNumbered: hasMessages || _needsAck || _isResuming || signal == LinkSignal.Asking, now);
     }
 
     private LinkSignal SignalAt(TimeSpan now)
@@ -245,6 +265,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
         _acked = Math.Max(_acked, sequence);
         _ackedAt = now;
         _needsAck = false;
+        _isResuming = false;
     }
 
     private void Open(TimeSpan now)
@@ -263,6 +284,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
     private bool Fail(TimeSpan now)
     {
         if (Phase == LinkPhase.Open || !IsPermanent) _acked = _sent;
+        _isResuming = false;
         Enter(IsPermanent ? LinkPhase.Opening : LinkPhase.Closed, now);
         return SetReachable(false);
     }

@@ -59,6 +59,47 @@ public sealed class FailureDetectorTests : IDetectorEffects
     }
 
     [Fact]
+    public void After_its_own_pause_a_node_keeps_a_peer_that_has_closed_the_connection_and_answers_on_a_new_one()
+    {
+        var lastFrame = OpenForGood();
+
+        _now += TimeSpan.FromMinutes(1);
+        Acknowledge(lastFrame);
+        Assert.False(LinkToB.HasRoom);
+        _detector.Disconnected(LinkToB, _now);
+        Tick(Terms.TickInterval);
+        Acknowledge(LinkToB.NextHead(hasMessages: false, _now)!.Value);
+
+        Assert.True(LinkToB.HasRoom);
+        Assert.DoesNotContain((B, false), _reports);
+    }
+
+    [Fact]
+    public void A_peer_that_died_during_the_pause_is_unreachable_when_it_refuses_a_connection()
+    {
+        OpenForGood();
+
+        Tick(TimeSpan.FromMinutes(1));
+        _detector.Refused(LinkToB, _now);
+
+        Assert.Contains((B, false), _reports);
+    }
+
+    [Fact]
+    public void A_node_that_pauses_again_and_again_still_finds_a_silent_peer()
+    {
+        OpenForGood();
+
+        for (var pauses = 0; pauses < 8; pauses++)
+        {
+            Tick(TimeSpan.FromSeconds(10));
+            Run(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Contains((B, false), _reports);
+    }
+
+    [Fact]
     public void A_refutation_ends_a_suspicion_whichever_comes_first()
     {
         Hear(new Rumour(B, Incarnation, Confirmations: 4), new Rumour(B, Incarnation + 1, Confirmations: 0));
@@ -218,6 +259,20 @@ public sealed class FailureDetectorTests : IDetectorEffects
         _detector.Receive(link, new LinkHead(LinkSignal.Closed, incarnation, 0, Incarnation, probe.Sequence, _now, _now), _now);
         _detector.Judge(link, _now);
         link.NextHead(hasMessages: false, _now);
+    }
+
+    /// <summary>Makes the link to b permanent, and returns a frame with messages that is not acknowledged yet.</summary>
+    private LinkHead OpenForGood()
+    {
+        _detector.Learn([], _now);
+        Acknowledge(LinkToB.NextHead(hasMessages: false, _now)!.Value);
+        return LinkToB.NextHead(hasMessages: true, _now)!.Value;
+    }
+
+    private void Acknowledge(LinkHead frame)
+    {
+        _detector.Receive(LinkToB, new LinkHead(LinkSignal.Permanent, Incarnation, 0, Incarnation, frame.Sequence, _now, _now), _now);
+        _detector.Judge(LinkToB, _now);
     }
 
     private void Run(TimeSpan time)
