@@ -72,6 +72,23 @@ public interface IGossipCluster
     /// <exception cref="GossipClusterException">The whole batch was refused or got no answer.</exception>
     Task<IReadOnlyList<BatchResult>> BatchAsync(IReadOnlyCollection<BatchItem> items, CancellationToken cancel = default);
 
+    /// <summary>Runs operations on one atomic bucket in order. All of them take effect, or none. A decorator must pass it on.</summary>
+    /// <param name="bucketType">A type from <see cref="CreateAtomicTypeAsync"/>.</param>
+    /// <param name="bucket">The bucket of all keys.</param>
+    /// <param name="items">The operations and their conditions.</param>
+    /// <param name="idempotencyKey">As <see cref="WriteOptions.IdempotencyKey"/>, for the whole batch.</param>
+    /// <param name="cancel">Stops waiting. The batch may still take effect.</param>
+    /// <returns>One result for each item. Only reads have a value.</returns>
+    /// <exception cref="GossipClusterException">An operation was refused, a condition has failed, or there was no answer.</exception>
+    Task<IReadOnlyList<Datum<JsonElement>>> AtomicBatchAsync(
+        string bucketType, string bucket, IReadOnlyCollection<AtomicItem> items, Guid? idempotencyKey = null,
+        CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(AtomicBatchAsync)}.");
+
+    /// <summary>Like <see cref="CreateTypeAsync"/>, for a type whose buckets are atomic. A decorator must pass it on.</summary>
+    Task CreateAtomicTypeAsync(string name, string dataType, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(CreateAtomicTypeAsync)}.");
+
     /// <summary>Reports the changes of a key, or of a whole bucket if the key is null, until the caller ends the enumeration.</summary>
     /// <remarks>
     /// If a connection ends, the client continues on the next node from the last position. No change is lost, but some may be reported twice. If the connection ends before

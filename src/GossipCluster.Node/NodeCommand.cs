@@ -21,6 +21,7 @@ internal static class NodeCommand
         ("http-certificate", "A PEM file with the certificate for HTTPS. The node reads it again once a minute."),
         ("http-key", "A PEM file with the private key of that certificate."),
         ("redis", "IP:PORT at which this node serves Redis clients, such as 127.0.0.1:6379. It uses TLS if HTTP does. Default: off."),
+        ("redis-atomic", "IP:PORT of a second port for Redis clients, whose databases 0 to 15 are the atomic ones. Default: off."),
         ("remote", "HOST:PORT at which other nodes reach this node. Default: 127.0.0.1:4053."),
         ("seeds", "HOST:PORT,... of nodes through which this node joins the cluster, in the same order on every node. The first one creates the cluster."),
         ("data", "The data directory. Default: data."),

@@ -21,6 +21,8 @@ internal static class Preflight
         var http = new Uri(options.Http);
         if (ListenError(new HostPort(ServedHost(http), http.Port)) is { } httpError) yield return $"--http: this node cannot listen on {options.Http}: {httpError}";
         if (HostPort.TryParse(options.Redis, out var redis) && ListenError(redis) is { } redisError) yield return $"--redis: this node cannot listen on {redis}: {redisError}";
+        if (HostPort.TryParse(options.RedisAtomic, out var atomic) && ListenError(atomic) is { } atomicError)
+            yield return $"--redis-atomic: this node cannot listen on {atomic}: {atomicError}";
         if (CertificateError(options) is { } certificateError) yield return certificateError;
         if (DirectoryError(options) is { } dataError) yield return $"--data '{options.Data}' cannot be used: {dataError}";
     }

@@ -65,7 +65,7 @@ internal static class TestingEndpoints
     private static async Task<IResult> DamageAsync(string type, string bucket, string key, string kind, bool? disk, IAudits audits, IStore store)
     {
         if (store.Schema.Find(type) is not { } bucketType) return Refusal.UnknownType(type);
-        if (!Key.TryCreate(type, bucket, key, out var damaged, out var badKey)) return Refusal.BadKey(badKey);
+        if (!bucketType.TryKey(bucket, key, out var damaged, out var badKey)) return Refusal.BadKey(badKey);
         DamageKind? damage = kind switch
         {
             "lose-item" => DamageKind.LoseItem,

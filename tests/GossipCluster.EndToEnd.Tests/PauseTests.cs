@@ -44,7 +44,8 @@ public sealed class PauseTests : ClusterTest
         await Healing.WaitConvergedAsync(cluster, TimeSpan.FromSeconds(60), Cancel);
         await paused.PauseAsync();
         await Eventually.TrueAsync(
-            async token => (await other.LogAsync(token)).Contains("connections are reset", StringComparison.Ordinal) ? null : "still connected",
+            async token =>
+                (await other.LogAsync(token)).Contains("connections are reset", StringComparison.Ordinal) ? null : "still connected",
             TimeSpan.FromSeconds(30),
             Cancel);
         Assert.Equal("+OK", await writer.RunAsync("SET k new"));

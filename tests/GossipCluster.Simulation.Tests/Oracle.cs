@@ -6,6 +6,7 @@ using GossipCluster.Core.Data.Replicas;
 namespace GossipCluster.Simulation.Tests;
 
 /// <summary>Records everything that became durable anywhere in one partition and never forgets: a simple check for complex code.</summary>
+/// <remarks>A write of a lost disk can still arrive as the past of another delta. Forgetting it would blame a correct node.</remarks>
 internal sealed class Oracle
 {
     private readonly List<Write> _writes = [];

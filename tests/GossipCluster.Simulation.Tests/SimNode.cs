@@ -92,6 +92,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         {
             NVals = [.. NVals.Order()],
             LimitNVals = world.Plan.HasLimits && KnowsTypes ? [world.Plan.N] : [],
+            AtomicTypes = world.Plan.HasAtomicBucket && KnowsTypes ? [("redis", world.Plan.N)] : [],
             Departed = [.. world.Rings.Take(View).SelectMany(ring => ring.Members).Select(member => member.Name).Distinct().Where(name => !Ring.Contains(name))],
             HasOtherSeeds = IsAlone,
             FirstRegion = $"r{world.DefaultHomeIn(View)}",

@@ -145,6 +145,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>Nodes begin with the n_val 3, as real ones do. The run creates the bucket types with <see cref="N"/>.</summary>
     public bool HasFounders { get; init; }
 
+    /// <summary>True if the bucket type of Redis keys is atomic.</summary>
+    public bool HasAtomicBucket { get; init; }
+
     /// <summary>True if a bucket type holds limits.</summary>
     public bool HasLimits { get; init; }
 

@@ -6,6 +6,16 @@ using GossipCluster.Core.Causality;
 namespace GossipCluster.Actors.Links;
 
 /// <summary>Sends frames through Akka.Remote, and resets those of its connections that are open but carry nothing.</summary>
+/// <remarks>
+/// Akka.Remote 1.5.74 can keep such a connection (<c>EndpointManager.HandleInboundAssociation</c>). After a late handshake, it stops
+/// reading the working connection forever (<c>LateHandshakeSpec</c>). It writes to a half-open connection, or to the former process of a
+/// restarted node, for 20 to 24 s (<c>HalfOpenTests</c>). A faster failure detector misses the first case, and
+/// <c>use-passive-connections = off</c> misses restarts.
+/// <para>
+/// After a pause or split of more than 5 s, reconnecting takes up to 4 s. Akka.Remote does not say which of two connections has closed, so
+/// a working link can count as broken for 500 ms.
+/// </para>
+/// </remarks>
 internal sealed class RemoteConnections
 {
     private readonly IActorRef _self;

@@ -171,6 +171,7 @@ public sealed class ClusterDirectory : ISchema
             FirstRegion = table.DefaultHome(),
             HasOtherSeeds = HasOtherSeeds,
             EvictingTypes = [.. schema.All.Where(type => mayEvict && type.Properties.Evict).Select(type => type.Name)],
+            AtomicTypes = [.. schema.All.Where(type => type.IsAtomic).Select(type => (type.Name, type.N))],
             HasLeft = table.StandingOf(View.Self) == RingStanding.Left,
             NVals = [.. schema.All.Select(type => type.N).Distinct().Order()],
             LimitNVals = [.. schema.All.Where(type => type.DataType == Core.Data.Items.DataType.Limit).Select(type => type.N).Distinct()],

@@ -63,7 +63,9 @@ internal sealed record Schema
         if (type.Properties.Priority is < 0 or > Core.Data.Replicas.Replica.PriorityMax) return new MetadataError.Schema($"A priority must be 0 to {Core.Data.Replicas.Replica.PriorityMax}.");
         if (type.Properties.RetryWindow.TotalSeconds is < BucketProperties.RetrySecondsMin or > BucketProperties.RetrySecondsMax)
             return new MetadataError.Schema($"The retry_window must be {BucketProperties.RetrySecondsMin} to {BucketProperties.RetrySecondsMax} seconds.");
+        if (ConflictOf(type, type.Properties) is { } conflict) return conflict;
         if (!Types.TryGetValue(type.Name, out var known)) return null;
+        if (known.IsAtomic != type.IsAtomic) return new MetadataError.Schema($"Whether '{type.Name}' is atomic cannot change.");
         if (known.DataType != type.DataType) return new MetadataError.Schema($"The data type of '{type.Name}' is {known.DataType} and cannot change.");
         if (known.N != type.N) return new MetadataError.Schema($"The n_val of '{type.Name}' is {known.N} and cannot change.");
         if (known.Properties.TimeToLive is null != type.Properties.TimeToLive is null)
@@ -77,6 +79,10 @@ internal sealed record Schema
     public MetadataError? Refuse(string type, BucketProperties? properties)
     {
         if (!Types.TryGetValue(type, out var known)) return new MetadataError.Schema($"There is no bucket type '{type}'.");
+        if (properties is not null && ConflictOf(known, properties) is { } conflict) return conflict;
         return properties?.Quorums.Validate(known.N) is [var error, ..] ? new MetadataError.Schema(error.Sentence) : null;
     }
+
+    private static MetadataError.Schema? ConflictOf(BucketType type, BucketProperties properties) =>
+        type.ConflictsOf(properties).Select(one => new MetadataError.Schema($"{one.Property} {one.Reason}.")).FirstOrDefault();
 }

@@ -14,6 +14,7 @@ namespace GossipCluster.Actors.Metadata;
 /// Version 6 adds the flag <c>evict</c>; before, only <c>caches</c> has it. Version 7 adds flags for <c>ttl</c> and <c>regions=all</c>.
 /// Bucket: version byte, then 1 and properties, or 0 for a bucket that has none of its own any more.
 /// Version 8, of both, adds flags for <c>decide=all</c> and <c>multi=one-key</c>. In a bucket, 0 follows the type, 1 is on, 2 is off.
+/// Version 9 is that of an atomic type, with the fields of version 8.
 /// Properties: eight quorum values and flags, then the HLL precision. Quorum values are stored as clients write them, because <c>quorum</c> must not become a number.
 /// </remarks>
 internal static class SchemaValue
@@ -28,13 +29,15 @@ internal static class SchemaValue
     private const byte EvictVersion = 6;
     private const byte RegionsVersion = 7;
     private const byte DecisionsVersion = 8;
+    private const byte AtomicVersion = 9;
     private const int WordBytesMax = 32;
     private const byte Inherited = 0, On = 1, Off = 2;
 
     public static byte[] Of(BucketType type)
     {
         var (priority, retired, retryWindow) = (type.Properties.Priority, type.Properties.Retired, type.Properties.RetryWindow);
-        var version = NeedOf(type.Properties) is not null ? DecisionsVersion
+        var version = type.IsAtomic ? AtomicVersion
+            : NeedOf(type.Properties) is not null ? DecisionsVersion
             : type.Properties.WaitsForRegions ? RegionsVersion
             : NamesEvict(type) ? EvictVersion
             : type.Properties.TimeToLive is not null ? ExpiryVersion
@@ -59,7 +62,8 @@ internal static class SchemaValue
 
     /// <summary>What every node must support before such a type may exist. Nodes that do not would lose the type.</summary>
     public static Capability? NeedOf(BucketType type) =>
-        NeedOf(type.Properties) is { } need ? need
+        type.IsAtomic ? Capability.AtomicBuckets
+        : NeedOf(type.Properties) is { } need ? need
         : type.Properties.WaitsForRegions ? Capability.Regions
         : NamesEvict(type) ? Capability.Eviction
         : type.IsRedis || type.DataType is DataType.List or DataType.SortedSet ? Capability.Redis
@@ -91,7 +95,7 @@ internal static class SchemaValue
     {
         var reader = new WireReader(value);
         var version = reader.ReadByte();
-        if (version is < Version or > DecisionsVersion) reader.Fail("a bucket type of version 1 to 8");
+        if (version is < Version or > AtomicVersion) reader.Fail("a bucket type of version 1 to 9");
         var dataType = (DataType)reader.ReadByte();
         if (!Enum.IsDefined(dataType)) reader.Fail("a data type");
         var n = reader.ReadInt(QuorumProperties.NMax, "an n_val");
@@ -105,7 +109,9 @@ internal static class SchemaValue
         if (version >= RegionsVersion && !ReadFlag(ref reader)) properties = properties with { TimeToLive = null };
         if (version >= RegionsVersion) properties = properties with { WaitsForRegions = ReadFlag(ref reader) };
         if (version >= DecisionsVersion) properties = ReadDecisions(ref reader, properties);
-        return reader.AtEnd && properties.Quorums.Validate(n).Count == 0 ? new BucketType(name, dataType, n, properties) : null;
+        return reader.AtEnd && properties.Quorums.Validate(n).Count == 0
+            ? new BucketType(name, dataType, n, properties) { IsAtomic = version == AtomicVersion }
+            : null;
     }
 
     /// <summary>Reads a bucket's properties, null for a bucket that has none of its own. False if the bytes are anything else.</summary>

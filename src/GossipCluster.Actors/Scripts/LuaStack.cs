@@ -49,6 +49,7 @@ internal struct LuaStack
 
     public readonly void Push(RedisReply reply, bool isResp3)
     {
+        if (isResp3 && reply is Aggregate aggregate) reply = aggregate.InResp3;
         var field = reply switch
         {
             Status => "ok"u8,

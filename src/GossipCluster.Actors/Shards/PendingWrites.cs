@@ -54,14 +54,14 @@ internal sealed class PendingWrites(WriteCommand[] commands, Ring ring, Immutabl
         }
     }
 
-    private int ShardOf(int index) => ring.PartitionOf(commands[index].Key.Hash) % shards.Length;
+    private int ShardOf(int index) => ring.PartitionOf(commands[index].Key.PlacementHash) % shards.Length;
 
     private void Start(int number, Shard shard, Outbox outbox)
     {
         for (var i = 0; i < commands.Length; i++)
         {
             if (ShardOf(i) != number) continue;
-            var address = new ReplicaAddress(commands[i].Quorum.N, ring.PartitionOf(commands[i].Key.Hash));
+            var address = new ReplicaAddress(commands[i].Quorum.N, ring.PartitionOf(commands[i].Key.PlacementHash));
             shard.Write(new Reply(this, i), commands[i], address, WriteTrace.Begin(_trace, address, outbox));
             shard.RunEffects();
         }

@@ -25,8 +25,12 @@ internal static class StoreMetrics
     private static readonly KeyValuePair<string, object?> Unsatisfied = Outcome("unsatisfied");
     private static readonly KeyValuePair<string, object?> Unavailable = Outcome("unavailable");
 
-    public static void Ended(WriteReply reply, TimeSpan took, WriteCommand command) =>
-        Ended(reply, took, command.Operation is Operation.RunCommands { OnlyReads: true });
+    public static void Ended(WriteReply reply, TimeSpan took, WriteCommand command)
+    {
+        // The client of a blocking command wants it to take long.
+        if (command.Operation is Operation.RunInBucket { Patience.Ticks: > 0 }) return;
+        Ended(reply, took, command.Operation is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true });
+    }
 
     public static void Ended(WriteReply reply, TimeSpan took, bool onlyReads = false) => (onlyReads ? Reads : Writes).Record(took.TotalSeconds, reply switch
     {

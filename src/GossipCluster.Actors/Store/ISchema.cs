@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -60,6 +61,16 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     /// <summary>The type for Redis clients, as their first command creates it. A database is a bucket.</summary>
     public static BucketType Redis { get; } = new("redis", DataType.Map, 3, BucketProperties.Standard with { TimeToLive = TimeToLive.Never });
 
+    /// <summary>The type of the atomic Redis databases, as their first command creates it.</summary>
+    public static BucketType RedisAtomic { get; } =
+        Redis with { Name = "redis-atomic", IsAtomic = true, Properties = Redis.Properties with { DecidesAll = true } };
+
+    /// <summary>True if each bucket lives in one partition, so that a request can change several of its keys. It never changes.</summary>
+    public bool IsAtomic { get; init; }
+
+    /// <summary>The type that the first command of a Redis client creates; null for other names.</summary>
+    public static BucketType? OfferedToRedis(string name) => name == Redis.Name ? Redis : name == RedisAtomic.Name ? RedisAtomic : null;
+
     /// <summary>The type that its first write creates, if there is none with this name; null for other names.</summary>
     /// <remarks>Not built in, because users may want other types with these names, and older nodes must learn them.</remarks>
     public static BucketType? Offered(string name) => name switch
@@ -70,14 +81,41 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     };
 
     /// <summary>True if Redis clients use this type. Only its maps can have fields that version 0.1 cannot read.</summary>
-    public bool IsRedis => Name == Redis.Name && DataType == Redis.DataType && Properties.TimeToLive is not null;
+    public bool IsRedis => Name == (IsAtomic ? RedisAtomic : Redis).Name && DataType == Redis.DataType && Properties.TimeToLive is not null;
+
+    /// <summary>Creates a key of this type. On failure, says which name is wrong.</summary>
+    public bool TryKey(string bucket, string name, out Key key, [NotNullWhen(false)] out string? error)
+    {
+        if (!Key.TryCreate(Name, bucket, name, out key, out error)) return false;
+        if (IsAtomic) key = key.ToAtomic();
+        return true;
+    }
+
+    /// <summary>The properties that an atomic type or its bucket cannot have, each with the reason.</summary>
+    public IEnumerable<(string Property, string Reason)> ConflictsOf(BucketProperties properties)
+    {
+        ArgumentNullException.ThrowIfNull(properties);
+        if (!IsAtomic) yield break;
+        if (DataType == DataType.Limit) yield return ("atomic", "is not for limits, which never decide");
+        if (properties.Evict) yield return ("evict", "would delete single keys of a transaction in an atomic type");
+        if (properties is { DecidesAll: false, OverridesDecide: true } || !Properties.DecidesAll)
+            yield return ("decide", "is always 'all' in an atomic type");
+        if (properties.WaitsForRegions) yield return ("regions", "is always 'local' in an atomic type, whose home region decides");
+
+        var majority = (N / 2) + 1;
+        if (!WriteQuorum.TryResolve(N, QuorumParameters.None, properties.Quorums, [], out var quorum)) yield break;
+        (string Name, int Count)[] counts = [("w", quorum.W), ("dw", quorum.Dw), ("pw", quorum.Pw), ("node_confirms", quorum.NodeConfirms)];
+        foreach (var (name, _) in counts.Where(one => one.Count > majority).Take(1))
+            yield return (name, $"can be at most {majority} in an atomic type, which waits for a majority");
+    }
 
     /// <summary>
     /// Why the type refuses an operation; null if it accepts it. Only the node that the client writes to asks, so that operations in
     /// progress can finish.
     /// </summary>
     public OperationError? Refuse(Operation operation) => Properties.Retired
-        && operation.WithoutConditions() is not (null or Operation.Delete or Operation.RunCommands { OnlyReads: true })
+        && operation.WithoutConditions()
+            is not (null or Operation.Delete or Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true })
         ? new OperationError(OperationProblem.Retired, $"The bucket type '{Name}' is retired: its keys can be read and deleted. To write to it again, set its property \"retired\" to false.", DataType)
         : null;
 }

@@ -59,7 +59,7 @@ internal sealed class RunningShards
     {
         public bool TakesRequests => !Shards.IsEmpty && View is { Serves: true };
 
-        public ReplicaAddress AddressOf(Key key, int n) => new(n, View!.Ring.PartitionOf(key.Hash));
+        public ReplicaAddress AddressOf(Key key, int n) => new(n, View!.Ring.PartitionOf(key.PlacementHash));
 
         public IActorRef ShardOf(int partition) => Shards[partition % Shards.Length];
     }

@@ -30,7 +30,9 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
         {
             if (!_hubs.TryGetValue((request.Scope, request.N), out hub!) || hub.Ended is not null || hub.Shards != state.Shards)
             {
-                ImmutableArray<int> partitions = request.Scope.IsKey ? [ring.PartitionOf(request.Scope.Key.Hash)] : [.. Enumerable.Range(0, ring.PartitionCount)];
+                ImmutableArray<int> partitions = request.Scope.IsKey
+                    ? [ring.PartitionOf(request.Scope.Key.PlacementHash)]
+                    : [.. Enumerable.Range(0, ring.PartitionCount)];
                 hub = new FeedHub(request.Scope, request.N, ring.PartitionCount, partitions, state.Shards, options, _pace);
                 if (_hubs.Remove((request.Scope, request.N))) FeedMetrics.Scopes.Add(-1);
                 _hubs.Add((request.Scope, request.N), hub);

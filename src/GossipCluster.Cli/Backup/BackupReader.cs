@@ -31,7 +31,11 @@ internal sealed record BackupKey(
 /// <param name="Leaves">The hashes of all leaves.</param>
 /// <param name="Changed">The leaves whose keys the file has.</param>
 /// <param name="Keys">How many keys the leaves have. Those that were deleted minutes ago may be among them, and do not follow.</param>
-internal sealed record BackupHead(string Leaves, int[] Changed, long Keys);
+internal sealed record BackupHead(string Leaves, int[] Changed, long Keys)
+{
+    /// <summary>True if an atomic bucket of the partition may have half of a transaction.</summary>
+    public bool Torn { get; init; }
+}
 
 /// <summary>Reads a file of a backup, line by line.</summary>
 /// <exception cref="CommandException">The file is damaged.</exception>

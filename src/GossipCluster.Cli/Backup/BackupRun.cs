@@ -20,6 +20,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
 
     private readonly Dictionary<string, GossipClusterClient> _members = new(StringComparer.Ordinal);
     private readonly byte[] _buffer = new byte[64 << 10];
+    private int _tornCount;
 
     /// <summary>What is done and what to do, if the run ends now; null before the first partition.</summary>
     public string? State { get; private set; }
@@ -97,6 +98,8 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
             progress($"{done} of {partitions.Length} partitions, {KeyProgress.KeysOf(files.Sum(one => one.Keys))}");
         }
 
+        if (_tornCount > 0)
+            progress($"Warning: {_tornCount} partitions have no majority. An atomic bucket there may have half of a transaction.");
         return [.. files.OrderBy(file => (file.NVal, file.Partition))];
     }
 
@@ -119,6 +122,8 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
                 try
                 {
                     var head = await ReceiveAsync(member, partition, known, path, cancel);
+                    if (head.Torn && round == 0 && place + 1 < partition.Nodes.Length) continue;
+                    if (head.Torn) _tornCount++;
                     if (head.Changed.Length > 0) return new BackupFile(partition.NVal, partition.Number, name, head.Keys, new FileInfo(path).Length, await BackupFolder.HashOfAsync(path, cancel));
                     File.Delete(path);
                     return null;

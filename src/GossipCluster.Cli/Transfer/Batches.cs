@@ -37,7 +37,8 @@ internal static class Batches
         await SendAsync(node, "include_context=false", [.. deletes], cancel).CountAsync(cancel);
     }
 
-    private static FileKey KeyOf(StoredType type, string bucket, string key, JsonElement result)
+    /// <summary>A key from the members of a read with <c>view=full</c>.</summary>
+    public static FileKey KeyOf(StoredType type, string bucket, string key, JsonElement result)
     {
         if (!result.TryGetProperty("type", out var datatype))
             throw new CommandException("This node is too old for this command. Upgrade it.");

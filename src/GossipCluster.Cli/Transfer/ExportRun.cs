@@ -63,23 +63,35 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
 
     private async Task<long> WriteAsync(Action<FileKey> write, CancellationToken cancel)
     {
-        await foreach (var names in NamesAsync(cancel).Chunk(Batches.KeysMax).WithCancellation(cancel))
+        var keys =
+            type.Atomic ? BucketsAsync(cancel).SelectMany(name => Snapshots.ReadAsync(node, type, name, cancel)) : ReadEachAsync(cancel);
+        await foreach (var key in keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            // A key that is missing now was deleted or has expired since it was listed.
-            await foreach (var (key, _) in Batches.ReadAsync(node, type, names, "include_context=false", cancel))
-            {
-                if (key is null) continue;
-                write(key);
-                _exported.Add(1);
-            }
+            write(key);
+            _exported.Add(1);
         }
 
         return _exported.Count;
     }
 
+    private async IAsyncEnumerable<FileKey> ReadEachAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        await foreach (var names in NamesAsync(cancel).Chunk(Batches.KeysMax).WithCancellation(cancel))
+        {
+            // A key that is missing now was deleted or has expired since it was listed.
+            await foreach (var (key, _) in Batches.ReadAsync(node, type, names, "include_context=false", cancel))
+            {
+                if (key is not null) yield return key;
+            }
+        }
+    }
+
+    private IAsyncEnumerable<string> BucketsAsync(CancellationToken cancel) =>
+        bucket is null ? node.BucketsAsync(type.Name, cancel) : AsyncEnumerable.Repeat(bucket, 1);
+
     private async IAsyncEnumerable<(string Bucket, string Key)> NamesAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        await foreach (var name in bucket is null ? node.BucketsAsync(type.Name, cancel) : AsyncEnumerable.Repeat(bucket, 1))
+        await foreach (var name in BucketsAsync(cancel))
         {
             await foreach (var key in node.KeysAsync(type.Name, name, cancel))
             {

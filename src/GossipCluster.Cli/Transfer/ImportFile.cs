@@ -147,7 +147,8 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         if (!isRedisValue && datatype != type.Datatype)
             throw new InvalidDataException($"datatype is {FileKey.Quote(datatype)}, but the bucket type {name} has {type.Datatype}s.");
         key = key with { Datatype = datatype, Value = key.Cell?.ToJson(datatype) ?? key.Value, Cell = null, Expires = ExpiryOf(key, type) };
-        if (isRedisValue) return new ImportKey(key with { Key = RedisJson.StoredName(key.Key) }, type, RedisJson.EntryOf(key), line);
+        if (isRedisValue)
+            return new ImportKey(key with { Key = RedisJson.StoredName(key.Key) }, type, RedisJson.EntryOf(key, type.Atomic), line);
         ValueCheck.Check(key, type.IsRedis);
         return new ImportKey(key, type, Redis: null, line);
     }

@@ -69,7 +69,9 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
 
     private async Task WriteAsync(RedisTarget redis, ImportKey key, CancellationToken cancel)
     {
-        if (await redis.WriteAsync(key.Redis!, cancel) is { } refusal) throw new CommandException($"{key.Key.Name} was refused: {refusal}");
+        var databases = key.Type.Atomic ? redis.Atomic : redis;
+        if (await databases.WriteAsync(key.Redis!, cancel) is { } refusal)
+            throw new CommandException($"{key.Key.Name} was refused: {refusal}");
         _written.Add(1);
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Core.Data.Redis;
@@ -8,10 +9,13 @@ namespace GossipCluster.Cli.Transfer;
 /// <summary>Reads a Redis key from its form in a file. It throws <see cref="InvalidDataException"/>.</summary>
 internal static class RedisJson
 {
-    public static RedisEntry EntryOf(FileKey key)
+    public static RedisEntry EntryOf(FileKey key, bool isAtomic = false)
     {
         if (RedisText.IntegerOf(Encoding.UTF8.GetBytes(key.Bucket)) is not (>= 0 and <= int.MaxValue and var database))
             throw new InvalidDataException($"The bucket of a Redis key is the number of its database, not {FileKey.Quote(key.Bucket)}.");
+        if (isAtomic) database -= RedisEntry.Databases;
+        if (isAtomic && database is < 0 or >= RedisEntry.Databases) throw new InvalidDataException("The atomic databases are 16 to 31.");
+        if (!isAtomic && key.Datatype == "stream") throw new InvalidDataException("A stream needs --type redis-atomic --bucket 16.");
         var entry = new RedisEntry((int)database, NameOf(key.Key), DataOf(key), key.Expires == FileKey.Never ? null : key.Expires);
         return entry.Problem is { } problem ? throw new InvalidDataException(problem) : entry;
     }
@@ -27,11 +31,29 @@ internal static class RedisJson
         "list" => new RedisData.List(ElementsOf(key)),
         "set" => new RedisData.Set(ElementsOf(key)),
         "zset" => new RedisData.SortedSet(JsonValues.Scores(key.Value, "value")),
+        "stream" => StreamOf(key.Value),
         "hyperloglog" =>
             new RedisData.HyperLogLog(ValueCheck.RegistersOf(key.Registers), key.HashFunction ?? RedisData.HyperLogLog.OwnHash),
         _ => throw new InvalidDataException(
-            $"datatype is {FileKey.Quote(key.Datatype!)}. A Redis key is a string, hash, list, set, zset or hyperloglog."),
+            $"datatype is {FileKey.Quote(key.Datatype!)}. A Redis key is a string, hash, list, set, zset, stream or hyperloglog."),
     };
+
+    private static RedisData.Entries StreamOf(JsonElement value)
+    {
+        if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty("last_id", out var last)
+            || !value.TryGetProperty("entries", out var entries))
+            throw new InvalidDataException("The value of a stream is an object with last_id and entries.");
+
+        return new RedisData.Entries(IdOf(last), [.. JsonValues.Items(entries, "entries").Select(EntryOf)]);
+
+        static StreamId IdOf(JsonElement id) =>
+            StreamId.TryParse(JsonValues.Bytes(id, "An id"))
+                ?? throw new InvalidDataException("An id of a stream has the form 1700000000000-0.");
+
+        static StreamEntry EntryOf(JsonElement entry) => JsonValues.Items(entry, "An entry").ToArray() is [var id, .. var words]
+            ? new StreamEntry(IdOf(id), [.. words.Select(word => (ReadOnlyMemory<byte>)JsonValues.Bytes(word, "A field or value"))])
+            : throw new InvalidDataException("An entry is an array: its id, and then fields and values in turn.");
+    }
 
     private static byte[][] ElementsOf(FileKey key) =>
         [.. JsonValues.Items(key.Value, "value").Select(element => JsonValues.Bytes(element, "An element"))];

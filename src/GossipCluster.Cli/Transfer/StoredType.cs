@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Transfer;
@@ -15,12 +16,19 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
     /// <summary>The type of Redis clients, as their first command creates it.</summary>
     public static readonly StoredType Redis = new("redis", "map", Ttl: 0);
 
-    public bool IsRedis => (Name, Datatype) == (Redis.Name, Redis.Datatype) && Ttl is not null;
+    /// <summary>The same for atomic databases.</summary>
+    public static readonly StoredType RedisAtomic = Redis with { Name = "redis-atomic", Atomic = true };
+
+    /// <summary>True if its buckets are atomic.</summary>
+    public bool Atomic { get; init; }
+
+    public bool IsRedis => (Name, Datatype) == ((Atomic ? RedisAtomic : Redis).Name, Redis.Datatype) && Ttl is not null;
 
     /// <summary>The type that its first write creates; null for other names.</summary>
     public static StoredType? Offered(string name) => name switch
     {
         "redis" => Redis,
+        "redis-atomic" => RedisAtomic,
         "lists" => new(name, "list", Ttl: null),
         "sortedsets" => new(name, "sortedset", Ttl: null),
         _ => null,
@@ -52,7 +60,9 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
 
     public Task CreateAsync(GossipClusterClient node, CancellationToken cancel)
     {
-        object props = Ttl is null ? new { datatype = Datatype } : new { datatype = Datatype, ttl = Ttl };
+        var props = new JsonObject { ["datatype"] = Datatype };
+        if (Ttl is not null) props["ttl"] = Ttl;
+        if (Atomic) props["atomic"] = true;
         return node.JsonAsync(HttpMethod.Put, $"/types/{Uri.EscapeDataString(Name)}", JsonSerializer.Serialize(new { props }), cancel);
     }
 }

@@ -243,4 +243,4 @@ internal sealed record TypeAnswer(string Name, string Datatype = "set", int NVal
 }
 
 /// <summary>One entry of <c>refused</c> in the answer of <c>/cluster/redis</c>.</summary>
-internal sealed record RefusedCommand(string Command, long Count, double SecondsAgo, string Reason);
+internal sealed record RefusedCommand(string Command, long Count, double SecondsAgo, string Reason, bool NeedsAtomic = false);

@@ -11,7 +11,7 @@ internal static class DecisionChecks
     private const string InPartitions = Refused + " for these keys. Limits sell only the stock that these nodes already hold. "
         + "Pops can hand out an element twice. Other requests need no majority, unless they set pw, pr or regions=all.";
 
-    // Fewer or older refusals are somebody who tries a command.
+    // Fewer or older refusals are somebody who tries a command. But a library that needs an atomic database may give up at once.
     private const int RefusalsMin = 10, RefusalSecondsMax = 600, CommandsMax = 5;
 
     public static ImmutableArray<Check> All { get; } =
@@ -90,16 +90,25 @@ internal static class DecisionChecks
 
     private static IEnumerable<Finding> CommandsRefused(ClusterSnapshot snapshot) => (
         from command in snapshot.Nodes
-            .SelectMany(node => node.RefusedCommands, (node, one) => (node.Name, one.Command, one.Count, one.SecondsAgo, one.Reason))
+            .SelectMany(
+                node => node.RefusedCommands,
+                (node, one) => (node.Name, one.Command, one.Count, one.SecondsAgo, one.Reason, one.NeedsAtomic))
             .Where(one => one.SecondsAgo <= RefusalSecondsMax).GroupBy(one => one.Command, StringComparer.Ordinal)
         let count = command.Sum(one => one.Count)
-        where count >= RefusalsMin
+        let needsAtomic = command.Any(one => one.NeedsAtomic)
+        where count >= RefusalsMin || needsAtomic
+        let sent = count >= RefusalsMin
+            ? $"Redis clients keep sending {command.Key}, which was refused {count} times."
+            : $"A Redis client has sent {command.Key}, which was refused."
+        let advice = needsAtomic
+            ? "Change the database in the connection string of that application: see docs/moving-from-redis.md."
+            : "Look up the library that sends it in docs/moving-from-redis.md."
         orderby count descending
         select new Finding(
             "commands-refused", Gravity.Service, Names(command.Select(one => one.Name)),
-            $"Redis clients keep sending {command.Key}, which was refused {count} times. {command.First().Reason}",
+            $"{sent} {command.MaxBy(one => one.NeedsAtomic).Reason}",
             "A library may hide the error, or fall back to commands that lose updates.",
-            "Look up the library that sends it in docs/moving-from-redis.md. This finding ends 10 minutes after the last one."))
+            $"{advice} This finding ends 10 minutes after the last one."))
         .Take(CommandsMax);
 
     /// <summary>The members without the capability, also those that are away. None if no node has it.</summary>

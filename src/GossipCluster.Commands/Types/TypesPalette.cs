@@ -48,6 +48,7 @@ public static class TypesPalette
     private static IEnumerable<string> NotesOf(JsonElement props)
     {
         if (props.GetProperty("retired").GetBoolean()) yield return "retired";
+        if (props.TryGetProperty("atomic", out _)) yield return "atomic";
         if (props.TryGetProperty("decide", out var decide)) yield return $"decide={decide}";
         if (props.TryGetProperty("multi", out var multi)) yield return $"multi={multi}";
     }

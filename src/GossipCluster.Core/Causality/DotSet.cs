@@ -8,7 +8,8 @@ namespace GossipCluster.Core.Causality;
 /// The set keeps a sorted list of disjoint, non-adjacent counter ranges for each replica id. The range that starts at 1 is the base of a version
 /// vector. The other ranges are what a bitmapped version vector (Goncalves et al., DottedDB, SRDS 2017, section III) keeps as bits above the base.
 /// Ranges are used instead of bits because a fallback holds dots far above a base that it never had: a bitmap would cost one bit for each dot in
-/// between (docs/design.md#0003). The form is canonical: sets with the same dots are equal in memory and have the same bytes on the wire. A lookup
+/// between. An isolated dot takes 16 bytes, until a sync closes the gap.
+/// The form is canonical: sets with the same dots are equal in memory and have the same bytes on the wire. A lookup
 /// scans the few replica ids, then takes O(log n) in the number of ranges of one replica id.
 /// </remarks>
 public sealed partial class DotSet : IEquatable<DotSet>, IEnumerable<DotRange>

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Atomic;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -54,6 +55,7 @@ internal sealed class ShardParts
             new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds, Replicas);
         Requests = Add(new KeyRequests(shard, Replicas, requestParts));
         DirectReads = Add(new DirectReads(shard, Replicas, barriers, Requests, pacing));
+        Repeats = Add(new Repeats(shard, Requests));
         Waits = Add(new ConvergenceWaits(shard, Replicas));
         Reads = Add(new Reads(shard, Replicas, Waits, pacing, Work));
         Add(new ReadAnswers(shard, Replicas, Work));
@@ -68,7 +70,7 @@ internal sealed class ShardParts
 
         Invariants = Add(new InvariantChecks(shard, Replicas, journal));
         Audits = Add(new Audits(shard, Replicas, Work, Invariants, journal));
-        Exports = Add(new Exports(shard, Replicas, Work, Syncs));
+        Exports = Add(new Exports(shard, Replicas, Work, Syncs, Requests, deciding.Buckets));
         Divergence = new Divergence(shard, Replicas, Syncs, pacing, Hints, acceptors, Audits, droppedIds);
 
         // All other parts see a peer's message before the replica does.
@@ -103,6 +105,8 @@ internal sealed class ShardParts
     public KeyRequests Requests { get; }
 
     public DirectReads DirectReads { get; }
+
+    public Repeats Repeats { get; }
 
     public ConvergenceWaits Waits { get; }
 

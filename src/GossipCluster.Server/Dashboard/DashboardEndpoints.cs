@@ -5,7 +5,12 @@ using GossipCluster.Node.Security;
 
 namespace GossipCluster.Node.Dashboard;
 
-/// <summary>Serves the files of the dashboard, which are part of this assembly. The page uses only the public API (docs/design.md#0039).</summary>
+/// <summary>Serves the files of the dashboard, which are part of this assembly. The page uses only the public API.</summary>
+/// <remarks>
+/// It is plain JavaScript. Blazor Server with MudBlazor adds 12 MB, violates the Content-Security-Policy, and loses its state with the
+/// node. A library from npm needs Node.js in the build. Each open page polls every node: every 2 s with up to 8 nodes, every 12 s with 50.
+/// Nodes sample their traffic even if nobody looks. Only <c>gossip dev</c> can inject faults, through a file.
+/// </remarks>
 internal static class DashboardEndpoints
 {
     private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "

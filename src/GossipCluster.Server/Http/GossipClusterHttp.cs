@@ -90,6 +90,7 @@ internal static class GossipClusterHttp
         services.AddSingleton<ListEndpoints>();
         services.AddSingleton<SchemaEndpoints>();
         services.AddSingleton<BatchEndpoints>();
+        services.AddSingleton<AtomicEndpoints>();
         services.AddSingleton(new Core.Shards.Feeds.FeedToken(options.TokenKeys));
         services.AddSingleton<WatchEndpoints>();
     }
@@ -119,6 +120,7 @@ internal static class GossipClusterHttp
         var data = app.MapGroup(string.Empty).WithTags("Data").Needs(Access.Read, Access.Write);
         services.GetRequiredService<DatatypeEndpoints>().Map(data);
         services.GetRequiredService<BatchEndpoints>().Map(data);
+        services.GetRequiredService<AtomicEndpoints>().Map(data);
         services.GetRequiredService<WatchEndpoints>().Map(data);
         services.GetRequiredService<ReplicaEndpoints>().Map(data);
         services.GetRequiredService<ListEndpoints>().Map(app.MapGroup(string.Empty).WithTags("Keys and buckets").Needs(Access.Read));

@@ -94,6 +94,18 @@ internal sealed class Channels
         lock (_gate) return _subscribers.ToDictionary(entry => entry.Key, entry => entry.Value.Count);
     }
 
+    /// <summary>To how many patterns a client has subscribed. Any thread may ask.</summary>
+    public int PatternCountOf(Subscriber subscriber)
+    {
+        lock (_gate) return _patterns.Keys.Count(pattern => _subscribers[pattern].Contains(subscriber));
+    }
+
+    /// <summary>The numbers of channels and of patterns with subscribers on this node.</summary>
+    public (int Channels, int Patterns) Totals()
+    {
+        lock (_gate) return (_subscribers.Count - _patterns.Count, _patterns.Count);
+    }
+
     /// <summary>Returns the number of subscribers on this node.</summary>
     public async ValueTask<int> PublishAsync(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
     {

@@ -21,6 +21,9 @@ internal sealed class CommandPlan(KeyCall[] calls, Func<KeyCall[], RedisReply> c
 
     public static CommandPlan Of(KeyCall call) => new([call], static one => one[0].Reply);
 
+    public static CommandPlan Of(KeyPlan plan) =>
+        new([.. plan.Steps.Select(step => new KeyCall(step))], calls => plan.Combine(Array.ConvertAll(calls, call => call.Reply)));
+
     /// <summary>A plan that fails if any call fails.</summary>
     public static CommandPlan Of<T>(IEnumerable<KeyCall> calls, Func<IEnumerable<T>, RedisReply> combine)
         where T : RedisReply =>

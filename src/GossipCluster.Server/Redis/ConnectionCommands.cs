@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Redis;
@@ -22,9 +23,9 @@ internal static class ConnectionCommands
         new("ECHO", 2) { Plan = args => CommandPlan.Of(Of(args.Next())) },
         RedisCommand.Local("SELECT", 2, Select),
         RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())) with { FollowsKeys = true },
-        RedisCommand.Local("CLIENT", -2, Client, difference: "Only `ID`, `INFO`, `SETNAME`, `GETNAME` and `SETINFO`."),
+        ClientCommand.Command,
         RedisCommand.Local("CONFIG", -2, Config, difference: "Only `GET`, for the few settings that clients read."),
-        RedisCommand.Local("COMMAND", -1, (_, args) => Command(args), difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty."),
+        RedisCommand.Local("COMMAND", -1, Command, difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty."),
         InfoCommand.Command,
         RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master."),
         RedisCommand.Local("WAIT", 3, Wait, difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`."),
@@ -59,7 +60,9 @@ internal static class ConnectionCommands
         while (args.Left > 0)
         {
             var (option, name) = (args.NextWord(), args.Next());
-            _ = option switch { "AUTH" => SignIn(client, args.Next()), "SETNAME" => SetName(client, name), _ => throw RedisCommandException.Syntax };
+            if (option == "AUTH") SignIn(client, args.Next());
+            else if (option == "SETNAME") ClientCommand.SetName(client, name);
+            else throw RedisCommandException.Syntax;
         }
 
         if (client.Caller is null) throw new RedisCommandException("NOAUTH Authentication required. Send HELLO 3 AUTH default TOKEN.");
@@ -81,7 +84,10 @@ internal static class ConnectionCommands
 
     private static RedisReply Select(RedisConnection client, Arguments args)
     {
-        client.Bucket = args.NextInteger() is >= 0 and < RedisLimits.Databases and var number ? Text(number) : throw new RedisCommandException("ERR DB index is out of range");
+        var number = args.NextInteger();
+        if (number < 0 || number >= client.DatabaseCount) throw new RedisCommandException("ERR DB index is out of range");
+
+        client.Select((int)number);
         return Ok;
     }
 
@@ -94,58 +100,44 @@ internal static class ConnectionCommands
         return Of(others);
     }
 
-    private static RedisReply Client(RedisConnection client, Arguments args) => args.NextWord() switch
-    {
-        "ID" => Of(client.Id),
-        "INFO" => Of($"id={client.Id} name={Encoding.ASCII.GetString(client.Name.GetValueOrDefault().Span)} db={client.Bucket} resp={(client.Output.IsResp3 ? 3 : 2)}\n"),
-        "GETNAME" => Of(client.Name),
-        "SETNAME" => SetName(client, args.Next()),
-        "SETINFO" => Ok,
-        var other => throw Unknown(args, other),
-    };
-
-    private static RedisReply SetName(RedisConnection client, ReadOnlyMemory<byte> name)
-    {
-        RedisLimits.Check(name.Length, RedisLimits.NameBytesMax, "bytes in a name");
-        if (name.Span.ContainsAnyExceptInRange((byte)'!', (byte)'~')) throw new RedisCommandException("ERR Client names cannot contain spaces, newlines or special characters.");
-        client.Name = name;
-        return Ok;
-    }
-
-    private static (string Name, string Value)[] SettingsOf(Keyspace keyspace) =>
+    private static (string Name, string Value)[] SettingsOf(RedisConnection client) =>
     [
-        ("databases", $"{RedisLimits.Databases}"), ("appendonly", "yes"), ("appendfsync", "always"), ("save", string.Empty),
-        ("maxmemory-policy", keyspace.EvictionPolicy), ("timeout", "0"),
+        ("databases", Text(client.DatabaseCount)), ("appendonly", "yes"), ("appendfsync", "always"), ("save", string.Empty),
+        ("maxmemory-policy", client.EvictionPolicy), ("timeout", "0"),
     ];
 
     private static RedisReply Config(RedisConnection client, Arguments args)
     {
         if (args.NextWord() is not "GET" and var other) throw Unknown(args, other);
         var patterns = Array.ConvertAll(args.Rest(), pattern => new Glob(pattern));
-        var found = SettingsOf(client.Server.Keyspace)
+        var found = SettingsOf(client)
             .Where(setting => patterns.Any(pattern => pattern.Matches(Encoding.ASCII.GetBytes(setting.Name))));
         return Many(found.SelectMany(setting => new[] { Of(setting.Name), Of(setting.Value) }), ReplyShape.Map);
     }
 
-    private static RedisReply Command(Arguments args) => (args.Left == 0 ? "INFO" : args.NextWord()) switch
+    private static RedisReply Command(RedisConnection client, Arguments args) => Command(RedisCommand.AllOf(client.IsAtomic), args);
+
+    private static RedisReply Command(FrozenDictionary<string, RedisCommand> all, Arguments args) => SubcommandOf(args) switch
     {
-        "COUNT" => Of(RedisCommand.All.Count),
-        "LIST" => Many(RedisCommand.All.Keys.Select(name => Of(name.ToLowerInvariant()))),
+        "COUNT" => Of(all.Count),
+        "LIST" => Many(all.Keys.Select(name => Of(name.ToLowerInvariant()))),
         "DOCS" => Many([], ReplyShape.Map),
-        "INFO" when args.Left == 0 => Many(RedisCommand.All.Values.Select(Describe)),
-        "INFO" => Describe(args.Rest()),
+        "INFO" when args.Left == 0 => Many(all.Values.Select(Describe)),
+        "INFO" => Describe(all, args.Rest()),
         var other => throw Unknown(args, other),
     };
 
-    private static RedisReply Describe(ReadOnlyMemory<byte>[] names)
+    private static RedisReply Describe(FrozenDictionary<string, RedisCommand> all, ReadOnlyMemory<byte>[] names)
     {
         RedisLimits.Check(names.Length, RedisLimits.DescriptionsMax, "names of commands");
-        var commands = names.Select(name => RedisCommand.All.GetValueOrDefault(Encoding.ASCII.GetString(name.Span)));
+        var commands = names.Select(name => all.GetValueOrDefault(Encoding.ASCII.GetString(name.Span)));
         return Many(commands.Select(command => command is null ? Nil : Describe(command)));
     }
 
     private static RedisReply Describe(RedisCommand command) =>
         Many([Of(command.Name.ToLowerInvariant()), Of(command.Arity), Many([]), Of(command.Keys.First), Of(command.Keys.Last), Of(command.Keys.Step), Many([]), Many([]), Many([]), Many([])]);
+
+    private static string SubcommandOf(Arguments args) => args.Left == 0 ? "INFO" : args.NextWord();
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

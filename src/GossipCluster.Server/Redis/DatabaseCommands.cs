@@ -52,13 +52,25 @@ internal static class DatabaseCommands
         client.Require(Access.Write, isAll ? string.Empty : client.Bucket);
         try
         {
-            foreach (var bucket in isAll ? await client.Server.Keyspace.DatabasesAsync(client.Server.Stopping) : [client.Bucket]) await CountAsync(client, bucket, "DEL");
+            if (isAll) await FlushAllAsync(client);
+            else if (client.IsAtomic) await AtomicCommands.FlushAsync(client, client.Bucket);
+            else await CountAsync(client, client.Bucket, "DEL");
             return Ok;
         }
         catch (RedisCommandException error)
         {
             return new Failure($"ERR Only some of the keys may have been deleted: {error.Message}");
         }
+    }
+
+    /// <summary>A client of the second port sees only the atomic databases.</summary>
+    private static async Task FlushAllAsync(RedisConnection client)
+    {
+        var keyspace = client.Server.Keyspace;
+        var plain = client.FirstDatabase == 0 ? await keyspace.DatabasesAsync(isAtomic: false, client.Server.Stopping) : [];
+        foreach (var bucket in plain) await CountAsync(client, bucket, "DEL");
+        foreach (var bucket in await keyspace.DatabasesAsync(isAtomic: true, client.Server.Stopping))
+            await AtomicCommands.FlushAsync(client, bucket);
     }
 
     /// <summary>Runs a command on every key, and adds up the replies.</summary>
@@ -70,7 +82,7 @@ internal static class DatabaseCommands
         for (var partition = 0; partition < client.Server.Keyspace.PartitionCount; partition++)
         {
             var keys = await client.Server.Keyspace.ListAsync(bucket, partition, walk, client.Server.Stopping);
-            count += ((Whole)await client.RunAsync(MultiKeyCommands.Count(command, keys), bucket)).Value;
+            count += ((Whole)await client.RunAsync(CommandPlan.Of(KeyPlan.Count(command, keys)), bucket)).Value;
         }
 
         return count;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Redis;
@@ -6,7 +7,10 @@ using GossipCluster.Node.Settings;
 namespace GossipCluster.Node.Redis;
 
 /// <summary>The keys of a database in the whole cluster. The figures about expiry come from a sample.</summary>
-internal sealed record DatabaseSize(string Bucket, long Keys, long Expiring, long MeanTimeToLiveMs);
+internal sealed record DatabaseSize(string Bucket, long Keys, long Expiring, long MeanTimeToLiveMs)
+{
+    public int Number => int.Parse(Bucket, CultureInfo.InvariantCulture);
+}
 
 /// <summary>Counts keys for INFO. That lists them all, and some clients send INFO with every connection. So counts are reused.</summary>
 internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimeProvider clock, IHostApplicationLifetime lifetime)
@@ -44,12 +48,8 @@ internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimePro
         var (startedAt, sizes) = (clock.GetTimestamp(), new List<DatabaseSize>());
         try
         {
-            foreach (var bucket in await keyspace.DatabasesAsync(lifetime.ApplicationStopping))
-            {
-                var isDatabase = RedisText.IntegerOf(Encoding.UTF8.GetBytes(bucket)) is >= 0 and < RedisLimits.Databases;
-                if (isDatabase && await CountAsync(bucket) is { Keys: > 0 } size) sizes.Add(size);
-            }
-
+            await AddAsync(sizes, isAtomic: false);
+            await AddAsync(sizes, isAtomic: true);
             _sizes = [.. sizes];
         }
         catch (RedisCommandException)
@@ -62,14 +62,25 @@ internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimePro
         (_endedAt, _pause) = (clock.GetTimestamp(), _sizes.Length == 0 && took < Patience ? TimeSpan.Zero : took * PauseFactor);
     }
 
-    private async Task<DatabaseSize> CountAsync(string bucket)
+    private async Task AddAsync(List<DatabaseSize> sizes, bool isAtomic)
+    {
+        var first = isAtomic ? RedisLimits.Databases : 0;
+        foreach (var bucket in await keyspace.DatabasesAsync(isAtomic, lifetime.ApplicationStopping))
+        {
+            var isDatabase = RedisText.IntegerOf(Encoding.UTF8.GetBytes(bucket)) - first is >= 0 and < RedisLimits.Databases;
+            if (isDatabase && await CountAsync(bucket, isAtomic) is { Keys: > 0 } size) sizes.Add(size);
+        }
+    }
+
+    private async Task<DatabaseSize> CountAsync(string bucket, bool isAtomic)
     {
         var (count, sample) = (0L, new List<KeyCall>());
         var walk = new PartitionWalk();
-        for (var partition = 0; partition < keyspace.PartitionCount; partition++)
+        foreach (var partition in keyspace.PartitionsOf(bucket, isAtomic))
         {
-            var keys = await keyspace.ListAsync(bucket, partition, walk, lifetime.ApplicationStopping);
-            sample.AddRange(MultiKeyCommands.Each("PTTL", keys.Shuffle().Take(SampleKeysMax - sample.Count)));
+            var keys = await keyspace.ListAsync(bucket, partition, walk, lifetime.ApplicationStopping, isAtomic);
+            var chosen = keys.Shuffle().Take(SampleKeysMax - sample.Count);
+            sample.AddRange(chosen.Select(key => isAtomic ? KeyCall.Atomic("PTTL", key) : new KeyCall("PTTL", key)));
             count += keys.Count;
         }
 

@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using System.Net;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Store;
@@ -12,16 +15,18 @@ namespace GossipCluster.Node.Redis;
 /// <summary>INFO, with the fields that clients and monitoring tools read.</summary>
 internal static class InfoCommand
 {
-    private static readonly (string Name, Func<RedisListener, FormattableString[]> Lines)[] Sections =
+    private static readonly string RunId = RandomNumberGenerator.GetHexString(40, lowercase: true);
+
+    private static readonly (string Name, Func<RedisConnection, FormattableString[]> Lines)[] Sections =
     [
-        ("Server", Server),
-        ("Clients", server => [$"connected_clients:{server.Statistics.OpenConnections}", $"blocked_clients:{server.Waiters.Count}"]),
+        ("Server", client => Server(client.Server, client.Context.LocalEndPoint as IPEndPoint ?? client.Server.Address)),
+        ("Clients", client => Clients(client.Server)),
         ("Memory", Memory),
-        ("Persistence", server => [$"loading:{(server.Keyspace.Status.IsReady ? 0 : 1)}", $"aof_enabled:1"]),
-        ("Stats", server => Stats(server.Statistics)),
+        ("Persistence", client => [$"loading:{(client.Server.Keyspace.Status.IsReady ? 0 : 1)}", $"aof_enabled:1"]),
+        ("Stats", client => Stats(client.Server.Statistics, client.Server.Channels.Totals())),
         ("Replication", _ => [$"role:master", $"connected_slaves:0"]),
         ("CPU", _ => Cpu(Environment.CpuUsage)),
-        ("Cluster", server => [$"cluster_enabled:0", $"gossipcluster_id:{server.Keyspace.ClusterId}"]),
+        ("Cluster", client => [$"cluster_enabled:0", $"gossipcluster_id:{client.Server.Keyspace.ClusterId}"]),
     ];
 
     public static RedisCommand Command => new("INFO", -1, "Has [fewer fields](../moving-from-redis.md#monitoring).")
@@ -34,12 +39,13 @@ internal static class InfoCommand
         var wanted = args.Rest().Select(name => Encoding.ASCII.GetString(name.Span)).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var isAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
         var texts = Sections.Where(section => isAll || wanted.Contains(section.Name))
-            .Select(section => Text(section.Name, section.Lines(client.Server))).ToList();
+            .Select(section => Text(section.Name, section.Lines(client))).ToList();
         if (isAll || wanted.Contains("Keyspace"))
         {
             var readable = (await client.Server.Sizes.ReadAsync())
+                .Where(size => size.Number >= client.FirstDatabase)
                 .Where(size => AccessRequirement.MissingOf(client.Caller!, Access.Read, BucketType.Redis.Name, size.Bucket) is null);
-            texts.Add(Text("Keyspace", readable.Select(Line)));
+            texts.Add(Text("Keyspace", readable.Select(size => Line(size, size.Number - client.FirstDatabase))));
         }
 
         return RedisReply.Of(string.Join("\r\n", texts));
@@ -48,34 +54,44 @@ internal static class InfoCommand
     private static string Text(string section, IEnumerable<FormattableString> lines) =>
         $"# {section}\r\n{string.Concat(lines.Select(line => Invariant(line) + "\r\n"))}";
 
-    private static FormattableString Line(DatabaseSize size) =>
-        $"db{size.Bucket}:keys={size.Keys},expires={size.Expiring},avg_ttl={size.MeanTimeToLiveMs}";
+    private static FormattableString Line(DatabaseSize size, int number) =>
+        $"db{number}:keys={size.Keys},expires={size.Expiring},avg_ttl={size.MeanTimeToLiveMs}";
 
-    private static FormattableString[] Server(RedisListener server) =>
+    private static FormattableString[] Server(RedisListener server, IPEndPoint address) =>
     [
         $"redis_version:{ConnectionCommands.RedisVersion}", $"redis_mode:standalone", $"server_name:gossipcluster",
         $"node_name:{server.Keyspace.Status.Name}", $"arch_bits:64", $"process_id:{Environment.ProcessId}",
-        $"tcp_port:{server.Address.Port}", $"uptime_in_seconds:{(long)server.Statistics.Uptime.TotalSeconds}",
-        $"uptime_in_days:{server.Statistics.Uptime.Days}",
+        $"tcp_port:{address.Port}", $"uptime_in_seconds:{(long)server.Statistics.Uptime.TotalSeconds}",
+        $"uptime_in_days:{server.Statistics.Uptime.Days}", $"run_id:{RunId}", $"os:{RuntimeInformation.OSDescription}",
+        $"server_time_usec:{(server.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond}",
     ];
 
-    private static FormattableString[] Memory(RedisListener server)
+    private static FormattableString[] Clients(RedisListener server) =>
+    [
+        $"connected_clients:{server.Statistics.OpenConnections}", $"blocked_clients:{server.Waiters.Count}",
+        $"maxclients:{server.ConnectionsMax}",
+    ];
+
+    private static FormattableString[] Memory(RedisConnection client)
     {
         using var process = Process.GetCurrentProcess();
+        var used = GC.GetTotalMemory(forceFullCollection: false);
         return
         [
-            .. Size("used_memory", GC.GetTotalMemory(forceFullCollection: false)), .. Size("used_memory_rss", process.WorkingSet64),
+            .. Size("used_memory", used), .. Size("used_memory_rss", process.WorkingSet64),
             .. Size("used_memory_peak", process.PeakWorkingSet64), .. Size("maxmemory", HeapUse.OfProcess.Measure().Total),
-            $"maxmemory_policy:{server.Keyspace.EvictionPolicy}", $"number_of_cached_scripts:{server.Scripts.Count}",
+            $"maxmemory_policy:{client.EvictionPolicy}", $"number_of_cached_scripts:{client.Server.Scripts.Count}",
+            $"mem_fragmentation_ratio:{process.WorkingSet64 / (double)used:F2}",
         ];
 
         static FormattableString[] Size(string name, long bytes) => [$"{name}:{bytes}", $"{name}_human:{bytes / (double)(1 << 20):F2}M"];
     }
 
-    private static FormattableString[] Stats(RedisStatistics node) =>
+    private static FormattableString[] Stats(RedisStatistics node, (int Channels, int Patterns) subscribed) =>
     [
         $"total_connections_received:{node.Connections}", $"total_commands_processed:{node.Counts.Commands}",
         $"keyspace_hits:{node.Counts.Hits}", $"keyspace_misses:{node.Counts.Misses}",
+        $"pubsub_channels:{subscribed.Channels}", $"pubsub_patterns:{subscribed.Patterns}",
     ];
 
     private static FormattableString[] Cpu(Environment.ProcessCpuUsage used) =>

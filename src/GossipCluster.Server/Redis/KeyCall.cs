@@ -1,38 +1,63 @@
 using System.Collections.Frozen;
 using System.Text;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>A command on one key, and its reply once it has run.</summary>
-/// <param name="command">The command.</param>
-/// <param name="key">The key as the client sent it.</param>
-/// <param name="args">The arguments after the key.</param>
-internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, params ReadOnlySpan<ReadOnlyMemory<byte>> args)
+/// <summary>A command on one key or a whole command in an atomic database, and its reply once it has run.</summary>
+internal sealed class KeyCall
 {
     private static readonly FrozenDictionary<KeyCommand, ReadOnlyMemory<byte>[]> Names = KeyCommand.All.Values
         .ToFrozenDictionary(command => command, command => new ReadOnlyMemory<byte>[] { Encoding.ASCII.GetBytes(command.Name) });
+
+    private readonly KeyCommand? _onKey;
+    private readonly BucketCommand? _whole;
+
+    /// <param name="command">The command.</param>
+    /// <param name="key">The key as the client sent it.</param>
+    /// <param name="args">The arguments after the key.</param>
+    public KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, params ReadOnlySpan<ReadOnlyMemory<byte>> args)
+    {
+        _onKey = command;
+        Key = KeyOf(key);
+        Words = args.IsEmpty ? Names[command] : [Names[command][0], .. args];
+    }
 
     public KeyCall(string command, ReadOnlyMemory<byte> key, params ReadOnlySpan<ReadOnlyMemory<byte>> args)
         : this(KeyCommand.All[command], key, args)
     {
     }
 
-    public KeyCommand Command { get; } = command;
+    public KeyCall(KeyStep step)
+        : this(step.Command, step.Key, [.. step.Args])
+    {
+    }
 
-    /// <summary>The stored name of the key.</summary>
-    public string Key { get; } = KeyOf(key);
+    private KeyCall(ReadOnlyMemory<byte>[] words)
+    {
+        _whole = BucketCommand.All[new Arguments(words).Name];
+        Words = words;
+    }
 
-    /// <summary>The name of the command and its arguments, without the key. Calls without arguments share them.</summary>
-    public ReadOnlyMemory<byte>[] Words { get; } = args.IsEmpty ? Names[command] : [Names[command][0], .. args];
+    /// <summary>The stored name of the key. It is empty in an atomic database, so that all calls there form one group.</summary>
+    public string Key { get; } = string.Empty;
 
-    public KeyUse Use => Command.Use;
+    /// <summary>The name of the command and its arguments, without the key unless the call is atomic. Do not change them.</summary>
+    public ReadOnlyMemory<byte>[] Words { get; }
 
-    public bool Grows => Command.Grows;
+    public bool IsAtomic => _whole is not null;
 
-    public Deciding Deciding => Command.Decides || Command.DecidesWith?.Invoke(Words) == true ? Deciding.Always
-        : Command.Takes || Command.TakesWith?.Invoke(Words) == true ? Deciding.IfPossible : Deciding.Never;
+    public KeyUse Use => _onKey?.Use ?? _whole!.Use;
+
+    public bool Grows => _onKey?.Grows ?? _whole!.Grows;
+
+    public Deciding Deciding => _onKey is null || _onKey.Decides || _onKey.DecidesWith?.Invoke(Words) == true ? Deciding.Always
+        : _onKey.Takes || _onKey.TakesWith?.Invoke(Words) == true ? Deciding.IfPossible : Deciding.Never;
+
+    /// <inheritdoc cref="Core.Data.Types.Operation.RunInBucket.Patience"/>
+    public TimeSpan Patience { get; set; }
 
     public bool IsInTransaction { get; set; }
 
@@ -51,7 +76,7 @@ internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, para
     public int Copies { get; private set; }
 
     /// <summary>True if its reply can be large.</summary>
-    public bool NeedsRoom => Use != KeyUse.Write;
+    public bool NeedsRoom => Use != KeyUse.Write || IsAtomic;
 
     /// <summary>The bytes that it may use in its next request; 0 for no limit. See <see cref="ReplyRoom"/>.</summary>
     public long Room { get; set; }
@@ -61,9 +86,12 @@ internal sealed class KeyCall(KeyCommand command, ReadOnlyMemory<byte> key, para
 
     public static string KeyOf(ReadOnlyMemory<byte> name) => Encoding.UTF8.GetString(RedisText.ToStored(name).Span);
 
-    /// <summary>A string or score from a reply, as an argument.</summary>
-    public static ReadOnlyMemory<byte> WordOf(RedisReply item) =>
-        item is RedisReply.Real score ? Encoding.ASCII.GetBytes(RedisText.Format(score.Value)) : ((RedisReply.Bulk)item).Bytes;
+    /// <summary>A call for an atomic database, from the name of a <see cref="BucketCommand"/> and all its arguments.</summary>
+    public static KeyCall Atomic(IEnumerable<ReadOnlyMemory<byte>> words) => new([.. words]);
+
+    /// <inheritdoc cref="Atomic(IEnumerable{ReadOnlyMemory{byte}})"/>
+    public static KeyCall Atomic(string command, params ReadOnlySpan<ReadOnlyMemory<byte>> args) =>
+        new([RedisText.WordOf(command), .. args]);
 
     public void Complete(RedisReply reply, int copies) => (Reply, Copies, HasRun, IsDone) = (reply, copies, true, true);
 

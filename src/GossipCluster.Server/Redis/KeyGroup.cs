@@ -14,6 +14,8 @@ internal struct KeyGroup(KeyCall first)
 
     public readonly string Key => first.Key;
 
+    public readonly bool IsAtomic => first.IsAtomic;
+
     public bool OnlyReads { get; private set; } = true;
 
     public bool Grows { get; private set; }
@@ -40,11 +42,20 @@ internal struct KeyGroup(KeyCall first)
     }
 
     /// <param name="r">How many replicas the coordinator catches up with.</param>
-    public readonly Operation.RunCommands ToOperation(int r)
+    public readonly Operation ToOperation(int r)
     {
         var commands = new IReadOnlyList<ReadOnlyMemory<byte>>[_count];
         for (var (call, i) = (first, 0); call is not null; call = call.Next) commands[i++] = call.Words;
-        return new Operation.RunCommands(commands, OnlyReads, r, (ulong)Random.Shared.NextInt64(), first.IsInTransaction) { Room = _room };
+        var seed = (ulong)Random.Shared.NextInt64();
+        if (!IsAtomic) return new Operation.RunCommands(commands, OnlyReads, r, seed, first.IsInTransaction) { Room = _room };
+
+        return new Operation.RunInBucket(commands, seed, first.IsInTransaction)
+        {
+            OnlyReads = OnlyReads,
+            Grows = Grows,
+            Room = _room,
+            Patience = first.Patience,
+        };
     }
 
     /// <summary>Gives the calls their replies. If they were much work or need more room, the last ones stay undone.</summary>
@@ -95,7 +106,8 @@ internal struct KeyGroup(KeyCall first)
 
     private readonly void Distribute(IReadOnlyList<RedisReply> replies, int copies)
     {
-        for (var (call, i) = (first, _room > 0 ? 1 : 0); call is not null && i < replies.Count; call = call.Next, i++)
+        var firstReply = _room > 0 && !IsAtomic ? 1 : 0;
+        for (var (call, i) = (first, firstReply); call is not null && i < replies.Count; call = call.Next, i++)
         {
             if (replies[i] is RedisReply.Failure failure && ReplyRoom.NeededBy(failure.Text) is { } needed) Enlarge(call, needed);
             else call.Complete(replies[i], copies);

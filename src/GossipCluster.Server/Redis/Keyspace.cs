@@ -20,7 +20,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
-    private Task<SchemaReply>? _creation;
+    private readonly Dictionary<string, Task<SchemaReply>> _creations = new(StringComparer.Ordinal);
 
     public NodeStatus Status => store.Status;
 
@@ -56,9 +56,11 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         while (true)
         {
             WriteCommand[]? commands = null;
-            var replies = directory.Find(BucketType.Redis.Name) is null && await CreateTypeAsync(Left()) is { } noType
+            var offered = TypeOf(groups is [{ IsAtomic: true }]);
+            var replies = directory.Find(offered.Name) is null && await CreateTypeAsync(offered, Left()) is { } noType
                 ? Enumerable.Repeat(noType, groups.Length).ToArray()
-                : await new OnLoop<WriteReply[]>(store.WriteAllAsync(commands = Admit(bucket, ref groups, Left())), options.AnswersOnLoop);
+                : await new OnLoop<WriteReply[]>(
+                    store.WriteAllAsync(commands = Admit(offered, bucket, ref groups, Left())), options.AnswersOnLoop);
             List<KeyGroup>? again = null;
             for (var i = 0; i < groups.Length; i++)
             {
@@ -82,12 +84,18 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         TimeSpan Left() => TimeSpan.FromMilliseconds(Math.Max(1, (timeout - clock.GetElapsedTime(startedAt)).TotalMilliseconds));
     }
 
+    /// <summary>The partitions in which a database can have keys.</summary>
+    public IEnumerable<int> PartitionsOf(string bucket, bool isAtomic) => isAtomic
+        ? [directory.View.Ring.PartitionOf(Key.OfAtomicBucket(BucketType.RedisAtomic.Name, bucket).PlacementHash)]
+        : Enumerable.Range(0, PartitionCount);
+
     /// <summary>The keys in a partition. One that was just deleted may be among them.</summary>
-    public async Task<List<ReadOnlyMemory<byte>>> ListAsync(string bucket, int partition, PartitionWalk walk, CancellationToken cancel)
+    public async Task<List<ReadOnlyMemory<byte>>> ListAsync(
+        string bucket, int partition, PartitionWalk walk, CancellationToken cancel, bool isAtomic = false)
     {
         var keys = new List<ReadOnlyMemory<byte>>();
         if (!Status.IsReady) throw Incomplete;
-        await foreach (var part in store.NamesInAsync(BucketType.Redis.Name, bucket, partition, walk, cancel))
+        await foreach (var part in store.NamesInAsync(TypeOf(isAtomic).Name, bucket, partition, walk, cancel))
         {
             keys.AddRange((part ?? throw Incomplete).Select(name => RedisText.FromStored(Encoding.UTF8.GetBytes(name))));
         }
@@ -95,12 +103,18 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         return keys;
     }
 
-    public async Task<IReadOnlyList<string>> DatabasesAsync(CancellationToken cancel) => (Status.IsReady ? await store.BucketsAsync(BucketType.Redis.Name, cancel) : null) ?? throw Incomplete;
+    public async Task<IReadOnlyList<string>> DatabasesAsync(bool isAtomic, CancellationToken cancel)
+    {
+        if (isAtomic && directory.Find(BucketType.RedisAtomic.Name) is { IsRedis: false }) return [];
+        return (Status.IsReady ? await store.BucketsAsync(TypeOf(isAtomic).Name, cancel) : null) ?? throw Incomplete;
+    }
+
+    private static BucketType TypeOf(bool isAtomic) => isAtomic ? BucketType.RedisAtomic : BucketType.Redis;
 
     /// <summary>Makes a command for the store of each group. Those that must not run fail, and are removed.</summary>
-    private WriteCommand[] Admit(string bucket, ref KeyGroup[] groups, TimeSpan timeout)
+    private WriteCommand[] Admit(BucketType offered, string bucket, ref KeyGroup[] groups, TimeSpan timeout)
     {
-        var type = directory.Find(BucketType.Redis.Name)!;
+        var type = directory.Find(offered.Name)!;
         var properties = directory.PropertiesOf(type, bucket);
         var badType = Resolve(type, properties.Quorums, out var read, out var write);
         var (commands, count, isShort) = (new WriteCommand[groups.Length], 0, !memory.Has(0));
@@ -108,6 +122,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         {
             if (isShort && group.Grows) group.Fail(OutOfMemory().Message);
             else if (badType is not null) group.Fail($"ERR {badType}");
+            else if (group.IsAtomic) commands[count++] = CommandOf(Key.OfAtomicBucket(type.Name, bucket), group);
             else if (!Key.TryCreate(type.Name, bucket, group.Key, out var key, out var badKey)) group.Fail($"ERR {badKey}");
             else commands[count++] = CommandOf(key, group);
         }
@@ -133,26 +148,29 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, quorums, errors, out write);
         write = write with { InAllRegions = type.Properties.WaitsForRegions };
         if (type.IsRedis) return errors is [var error, ..] ? error.Sentence : null;
-        return "This cluster has a bucket type 'redis' for other data. "
-            + "Redis clients need it to have the data type map and the property ttl.";
+        var atomic =
+            type.Name == BucketType.RedisAtomic.Name ? ", and to be atomic" : type.IsAtomic ? ", and not to be atomic" : string.Empty;
+        return $"This cluster has a bucket type '{type.Name}' for other data. "
+            + $"Redis clients need it to have the data type map and the property ttl{atomic}.";
     }
 
-    /// <summary>The type is not built in, because it must not exist while a node of version 0.1 is a member.</summary>
+    /// <summary>The type is not built in, because it must not exist while a member cannot read it.</summary>
     /// <returns>Null if the type exists now.</returns>
-    private async Task<WriteReply?> CreateTypeAsync(TimeSpan timeout)
+    private async Task<WriteReply?> CreateTypeAsync(BucketType type, TimeSpan timeout)
     {
         if (Status is { IsReady: false } status) return new WriteReply.Unavailable(status.RecoveryProgress, RetryPause);
         Task<SchemaReply> creation;
         lock (_gate)
         {
-            if (directory.Find(BucketType.Redis.Name) is not null) return null;
-            if (_creation is not { IsCompleted: false }) _creation = directory.PutTypeAsync(BucketType.Redis, default).AsTask();
-            creation = _creation;
+            if (directory.Find(type.Name) is not null) return null;
+            if (_creations.GetValueOrDefault(type.Name) is not { IsCompleted: false })
+                _creations[type.Name] = directory.PutTypeAsync(type, default).AsTask();
+            creation = _creations[type.Name];
         }
 
         await ((Task)creation).WaitAsync(timeout / 2, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (directory.Find(BucketType.Redis.Name) is not null) return null;
+        if (directory.Find(type.Name) is not null) return null;
         var refusal = creation.IsCompleted ? (await creation).Refusal : null;
-        return new WriteReply.Unavailable(refusal ?? "The disk has not stored the bucket type 'redis' yet.", RetryPause);
+        return new WriteReply.Unavailable(refusal ?? $"The disk has not stored the bucket type '{type.Name}' yet.", RetryPause);
     }
 }

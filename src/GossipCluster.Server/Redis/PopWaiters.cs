@@ -2,12 +2,16 @@ using System.Threading.Channels;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Node.Redis;
 
 /// <summary>The clients of this node that wait in a blocking pop, in one queue for each key. Thread-safe.</summary>
-/// <remarks>While the change feed says that a key exists, the first client of its queue is woken. An empty key costs no requests.</remarks>
+/// <remarks>
+/// While the change feed says that a key exists, the first client of its queue is woken. An empty key costs no requests. In an atomic
+/// database the first client is woken at once, and waits at the key's proposer.
+/// </remarks>
 internal sealed class PopWaiters(NodeStore store, TimeProvider clock)
 {
     // The feed can show an element before a majority has it. So a client is woken again, after growing pauses.
@@ -20,9 +24,13 @@ internal sealed class PopWaiters(NodeStore store, TimeProvider clock)
     public int Count { get; private set; }
 
     /// <summary>Puts a client at the end of the queue of each key. It must <see cref="Leave"/> them.</summary>
-    public Waiter Enter(string bucket, ReadOnlyMemory<byte>[] names, string type)
+    public Waiter Enter(string bucket, IEnumerable<ReadOnlyMemory<byte>> names, string type, bool isAtomic = false)
     {
-        var waiter = new Waiter([.. names.Select(name => (Key.Of(BucketType.Redis.Name, bucket, KeyCall.KeyOf(name)), type)).Distinct()]);
+        var typeName = (isAtomic ? BucketType.RedisAtomic : BucketType.Redis).Name;
+        var keys = names.Select(name => Key.TryCreate(typeName, bucket, KeyCall.KeyOf(name), out var key, out var error)
+            ? (key, type)
+            : throw new RedisCommandException($"ERR {error}"));
+        var waiter = new Waiter([.. keys.Distinct()]);
         lock (_gate)
         {
             var added = waiter.Keys.Count(key => !_queues.ContainsKey(key));
@@ -31,8 +39,9 @@ internal sealed class PopWaiters(NodeStore store, TimeProvider clock)
             {
                 if (!_queues.TryGetValue(key, out var queue))
                 {
-                    _queues[key] = queue = new KeyQueue();
-                    _ = Task.Run(() => FollowAsync(key.Key, queue));
+                    _queues[key] = queue = new KeyQueue { MayHaveElements = isAtomic };
+                    if (isAtomic) waiter.Wake();
+                    else _ = Task.Run(() => FollowAsync(key.Key, queue));
                 }
 
                 queue.Waiters.Add(waiter);

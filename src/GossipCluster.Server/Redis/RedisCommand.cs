@@ -22,10 +22,11 @@ internal enum ClientState
 /// <param name="Difference">See <see cref="KeyCommand.Difference"/>.</param>
 internal sealed record RedisCommand(string Name, int Arity, string? Difference = null)
 {
+    /// <summary>The commands of a plain database. See also <see cref="AtomicCommands.All"/>.</summary>
     public static FrozenDictionary<string, RedisCommand> All { get; } =
         new[] { MultiKeyCommands.All, DatabaseCommands.All, ConnectionCommands.All, Transaction.Commands, ChannelCommands.All }
             .SelectMany(group => group).Concat(ScriptCommands.All)
-            .UnionBy(KeyCommand.All.Values.Where(command => !command.Name.Contains('.', StringComparison.Ordinal)).Select(OnOneKey), command => command.Name, StringComparer.Ordinal)
+            .UnionBy(KeyCommand.All.Values.Where(IsPlain).Select(OnOneKey), command => command.Name, StringComparer.Ordinal)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>For a command that can run in a batch with others.</summary>
@@ -58,10 +59,16 @@ internal sealed record RedisCommand(string Name, int Arity, string? Difference =
             AlsoRuns = alsoRuns | ClientState.Loading,
         };
 
-    public static RedisCommand Find(string name) => All.GetValueOrDefault(name) ?? throw new RedisCommandException(
-        RefusedCommands.Reasons.TryGetValue(name, out var reason) ? $"ERR {name.ToUpperInvariant()} is refused. {reason}" : $"ERR unknown command '{name}'");
+    public static FrozenDictionary<string, RedisCommand> AllOf(bool isAtomic) => isAtomic ? AtomicCommands.All : All;
+
+    public static RedisCommand Find(string name, bool isAtomic = false) =>
+        AllOf(isAtomic).GetValueOrDefault(name) ?? throw new RedisCommandException(RefusedCommands.ReasonFor(name) is { } reason
+            ? $"ERR {name.ToUpperInvariant()} is refused. {reason}"
+            : $"ERR unknown command '{name}'");
 
     public CommandPlan PlanOf(RedisConnection client, Arguments args) => Plan is not null ? Plan(args) : ClientPlan!(client, args);
+
+    private static bool IsPlain(KeyCommand command) => !command.IsOnlyAtomic && !command.Name.Contains('.', StringComparison.Ordinal);
 
     private static RedisCommand OnOneKey(KeyCommand command) =>
         new(command.Name, command.Arity, command.Difference) { Plan = args => CommandPlan.Of(new KeyCall(command, args.Next(), args.Rest())), Keys = (1, 1, 1) };

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text;
 using GossipCluster.Actors.Store;
@@ -12,8 +13,9 @@ namespace GossipCluster.Node.Redis;
 /// <remarks>
 /// A SET goes from <see cref="CommandInput"/> into the <see cref="Redis.Batch"/> as a <see cref="KeyCall"/>. The calls of each key become
 /// a <see cref="KeyGroup"/>, and <see cref="Keyspace"/> passes all of them to the store. The reply goes into <see cref="Output"/>.
+/// At the second port, <paramref name="firstDatabase"/> is the first atomic database. The client calls it 0.
 /// </remarks>
-internal sealed class RedisConnection(RedisListener server, ConnectionContext connection, long id)
+internal sealed class RedisConnection(RedisListener server, ConnectionContext connection, long id, int firstDatabase)
 {
     // Larger replies are not encoded on an event loop.
     private const int LargeReplyBytes = 64 << 10;
@@ -22,6 +24,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     private readonly CommandInput _input = new(connection.Transport.Input, server.Memory, server.Clock, server.Stopping);
     private RedisCommand? _lastCommand;
+    private Subscriber? _subscriber;
     private Queue<(ReadOnlyMemory<byte> Channel, ReadOnlyMemory<byte> Text)>? _unpublished;
     private long _heldBytes;
 
@@ -36,20 +39,52 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     public ReplyBuffer Output { get; } = new(connection, server.Memory, server.Clock);
 
-    public Subscriber Subscriber => field ??= new Subscriber(Output);
+    public Subscriber Subscriber => _subscriber ??= new Subscriber(Output);
+
+    /// <summary>Unlike <see cref="Subscriber"/>, it is for any thread.</summary>
+    public int SubscriptionCount => _subscriber?.Count ?? 0;
 
     /// <summary>Null until the client has sent a valid token.</summary>
     public Caller? Caller { get; set; } = server.Tokens.AreRequired ? null : Caller.Anybody;
 
     public ReadOnlyMemory<byte>? Name { get; set; }
 
-    /// <summary>The selected database.</summary>
-    public string Bucket { get; set; } = "0";
+    /// <summary>The name and the version of the client's library, if it has sent them.</summary>
+    public (string Name, string Version) Library { get; set; } = (string.Empty, string.Empty);
+
+    public ConnectionContext Context => connection;
+
+    public long OpenedAt { get; } = server.Clock.GetTimestamp();
+
+    /// <summary>When the client last sent something.</summary>
+    public long ActiveAt { get; private set; } = server.Clock.GetTimestamp();
+
+    public RedisCommand? LastCommand => _lastCommand;
+
+    /// <summary>True while a blocking command waits.</summary>
+    public bool IsBlocked { get; set; }
+
+    /// <summary>The number that this node uses for the client's database 0.</summary>
+    public int FirstDatabase => firstDatabase;
+
+    /// <summary>How many databases the client can select.</summary>
+    public int DatabaseCount => (2 * RedisLimits.Databases) - firstDatabase;
+
+    /// <summary>The selected database, as the client numbers it.</summary>
+    public int Database { get; private set; }
+
+    /// <summary>The bucket of the selected database.</summary>
+    public string Bucket { get; private set; } = firstDatabase.ToString(CultureInfo.InvariantCulture);
+
+    public bool IsAtomic => firstDatabase + Database >= RedisLimits.Databases;
+
+    /// <summary>Keys of atomic databases are never evicted. Job queues check that.</summary>
+    public string EvictionPolicy => IsAtomic ? "noeviction" : server.Keyspace.EvictionPolicy;
 
     /// <summary>Not null between MULTI and EXEC.</summary>
     public Transaction? Transaction { get; set; }
 
-    public WatchedKey? Watched { get; set; }
+    public Watch? Watched { get; set; }
 
     /// <inheritdoc cref="CommandInput.HasMore"/>
     public bool HasMoreInput => _input.HasMore;
@@ -89,6 +124,12 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         server.Memory.TryHold(ref _heldBytes, 0);
         await Output.DrainAsync();
         await _input.EndAsync();
+    }
+
+    public void Select(int database)
+    {
+        Database = database;
+        Bucket = (firstDatabase + database).ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>Throws unless the client has a permission. An empty bucket stands for all databases.</summary>
@@ -147,6 +188,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     {
         _isLoading &= !server.Keyspace.Status.IsReady;
         Batch.Deadline.Reset();
+        ActiveAt = server.Clock.GetTimestamp();
     }
 
     private ReadOnlyMemory<byte>[]? Next()
@@ -192,7 +234,8 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     private RedisCommand Find(ReadOnlySpan<byte> name, Arguments args)
     {
-        if (_lastCommand is null || !Ascii.EqualsIgnoreCase(name, _lastCommand.Name)) _lastCommand = RedisCommand.Find(args.Name);
+        // After SELECT, which is the same everywhere, the next other command is looked up for the new database.
+        if (_lastCommand is null || !Ascii.EqualsIgnoreCase(name, _lastCommand.Name)) _lastCommand = RedisCommand.Find(args.Name, IsAtomic);
         var command = _lastCommand;
         args.CheckArity(command.Arity);
         if (_isLoading && !command.AlsoRuns.HasFlag(ClientState.Loading))
@@ -202,8 +245,14 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
             throw new RedisCommandException($"ERR Can't execute '{command.Name.ToLowerInvariant()}': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT are allowed in this context");
         if (Transaction is not null && command is { HasPlan: false, FollowsKeys: false }
             && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
-            throw new RedisCommandException($"ERR {command.Name} is refused in a transaction. Send it before MULTI or after EXEC.");
+            throw RefusedInTransaction(command);
         return command;
+    }
+
+    private static RedisCommandException RefusedInTransaction(RedisCommand command)
+    {
+        var remedy = AtomicCommands.All[command.Name].HasPlan ? $" {ScriptRefusals.Remedy}" : string.Empty;
+        return new($"ERR {command.Name} is refused in a transaction. Send it before MULTI or after EXEC.{remedy}");
     }
 
     private async ValueTask RunAloneAsync(RedisCommand command, Arguments args)

@@ -14,6 +14,7 @@ internal static class RedisEndpoints
     /// `address` is the IP:PORT at which this node listens, and `cluster` is the id that INFO shows there as `gossipcluster_id`. Both are
     /// null if the node serves no Redis clients. `ttl` is the time to live of new Redis keys in seconds; 0 if they do not expire.
     /// `refused` counts the commands that clients have sent to this node and that it does not offer.
+    /// With `needs_atomic`, an atomic database has that command.
     /// </remarks>
     internal static IResult Port(HttpContext http)
     {

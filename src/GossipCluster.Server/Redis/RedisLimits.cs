@@ -23,6 +23,11 @@ internal static class RedisLimits
     /// <summary>For each key of a transaction, and for its commands without a key.</summary>
     public const int TransactionCommandsMax = 1000;
 
+    /// <summary>For a whole transaction in an atomic database.</summary>
+    public const int AtomicTransactionCommandsMax = 10_000;
+
+    public const int WatchedKeysMax = 1000;
+
     public const int PopKeysMax = 256;
 
     /// <summary>The keys for which the blocking pops of a node wait. Each is a watcher of the change feed.</summary>
@@ -44,6 +49,7 @@ internal static class RedisLimits
     /// <summary>For all connections of a node together, because each message is compared with every pattern.</summary>
     public const int PatternsMax = 1000;
 
+    /// <summary>There are so many plain databases, and after them as many atomic ones.</summary>
     public const int Databases = 16;
 
     /// <summary>The names in one COMMAND INFO.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -31,6 +32,12 @@ internal sealed class RedisListener(
 
     public ScriptCache Scripts { get; } = new();
 
+    /// <summary>The open connections, by their ids.</summary>
+    public ConcurrentDictionary<long, RedisConnection> Clients { get; } = [];
+
+    /// <summary>Together with those of HTTP.</summary>
+    public int ConnectionsMax => http.ConnectionsMax;
+
     public AccessTokens Tokens => tokens;
 
     public AuditLog Audit => audit;
@@ -48,12 +55,14 @@ internal sealed class RedisListener(
             .AddSingleton<PopWaiters>().AddSingleton<DatabaseSizes>().AddSingleton<RedisStatistics>();
 
     /// <summary>Kestrel takes either URLs or endpoints, so this address is a URL too.</summary>
-    public static string[] UrlsOf(NodeOptions options) => options.Redis.Length == 0 ? [] : [$"http://{IPEndPoint.Parse(options.Redis)}"];
+    public static string[] UrlsOf(NodeOptions options) =>
+        [.. new[] { options.Redis, options.RedisAtomic }.Where(text => text.Length > 0).Select(text => $"http://{IPEndPoint.Parse(text)}")];
 
     /// <summary>Returns false if the endpoint is that of HTTP.</summary>
     public bool TryServe(ListenOptions endpoint, HttpCertificate? certificate)
     {
-        if (!Address.Equals(endpoint.IPEndPoint)) return false;
+        var isAtomic = IPEndPoint.TryParse(options.RedisAtomic, out var second) && second.Equals(endpoint.IPEndPoint);
+        if (!isAtomic && !Address.Equals(endpoint.IPEndPoint)) return false;
         endpoint.Protocols = HttpProtocols.Http1;
         if (certificate is not null)
         {
@@ -63,16 +72,16 @@ internal sealed class RedisListener(
             });
         }
 
-        endpoint.Run(ServeAsync);
+        endpoint.Run(connection => ServeAsync(connection, isAtomic ? RedisLimits.Databases : 0));
         return true;
     }
 
-    private async Task ServeAsync(ConnectionContext connection)
+    private async Task ServeAsync(ConnectionContext connection, int firstDatabase)
     {
         // Idle connections stay open, so only TCP can notice that the machine of a client is gone.
         connection.Features.Get<IConnectionSocketFeature>()?.Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        var client = new RedisConnection(this, connection, Statistics.Open());
-        var openedAt = clock.GetTimestamp();
+        var client = new RedisConnection(this, connection, Statistics.Open(), firstDatabase);
+        Clients[client.Id] = client;
         await using var guard = tokens.AreRequired ? clock.CreateTimer(CheckToken, null, CheckInterval, CheckInterval) : null;
         try
         {
@@ -88,6 +97,7 @@ internal sealed class RedisListener(
         }
         finally
         {
+            Clients.TryRemove(client.Id, out _);
             Statistics.Close();
             channels.Forget(client.Subscriber);
             await client.EndAsync();
@@ -96,7 +106,8 @@ internal sealed class RedisListener(
         // A subscriber sends no commands that could be refused.
         void CheckToken(object? state)
         {
-            if (client.Caller is { } caller ? !tokens.IsValid(caller) : clock.GetElapsedTime(openedAt) > http.RequestHeadersTimeout) client.Output.Abort();
+            if (client.Caller is { } caller ? !tokens.IsValid(caller) : clock.GetElapsedTime(client.OpenedAt) > http.RequestHeadersTimeout)
+                client.Output.Abort();
         }
     }
 }

@@ -3,7 +3,11 @@ using GossipCluster.Core.Data.Redis;
 namespace GossipCluster.Node.Redis;
 
 /// <summary>A command that clients have sent in vain, with the time and the reason of its last refusal.</summary>
-internal sealed record RefusedCommand(string Command, long Count, long SecondsAgo, string Reason);
+internal sealed record RefusedCommand(string Command, long Count, long SecondsAgo, string Reason)
+{
+    /// <summary>True if an atomic database would run it.</summary>
+    public bool NeedsAtomic => Reason.EndsWith(ScriptRefusals.Remedy, StringComparison.Ordinal);
+}
 
 /// <summary>What the Redis clients of this node have done since it started. Thread-safe.</summary>
 internal sealed class RedisStatistics(TimeProvider clock)
@@ -44,7 +48,7 @@ internal sealed class RedisStatistics(TimeProvider clock)
         // Any other first word may be data or a password, and every token can read these names.
         var isName = name.Length is > 0 and <= NameLengthMax && name.All(letter => letter is (>= 'A' and <= 'Z') or '.' or '_' or '-');
         if (!isUnsupported || !isName || Probes.Contains(name, StringComparer.Ordinal)) return;
-        Count(name, RefusedCommands.Reasons.GetValueOrDefault(name) ?? error.Split(' ', 2)[1]);
+        Count(name, RefusedCommands.ReasonFor(name) ?? error.Split(' ', 2)[1]);
     }
 
     /// <summary>The same for the error of a script. Only its fixed beginning is kept, because the rest may be data.</summary>
@@ -52,7 +56,8 @@ internal sealed class RedisStatistics(TimeProvider clock)
     {
         foreach (var refusal in (ReadOnlySpan<string>)[ScriptRefusals.UnknownCommand, ScriptRefusals.OtherKey])
         {
-            if (error.StartsWith(refusal, StringComparison.Ordinal)) Count("EVAL", $"{refusal["ERR ".Length..]}.");
+            var remedy = error.Contains(ScriptRefusals.Remedy, StringComparison.Ordinal) ? $" {ScriptRefusals.Remedy}" : string.Empty;
+            if (error.StartsWith(refusal, StringComparison.Ordinal)) Count("EVAL", $"{refusal["ERR ".Length..]}.{remedy}");
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Node.Redis;
 
@@ -9,13 +10,12 @@ internal static class RefusedCommands
 
     public static readonly (string Names, string Reason)[] Groups =
     [
-        ("FCALL FCALL_RO FUNCTION", "Nodes store no functions. Use EVAL on one key."),
-        ("RENAME RENAMENX COPY MOVE SWAPDB SMOVE LMOVE RPOPLPUSH BLMOVE BRPOPLPUSH", "A change of two keys cannot be atomic. Write the new key, then change the old one."),
-        ("LSET LINSERT", "Lists take new elements only at their ends. Use a sorted set or a hash."),
-        ("XADD XREAD XREADGROUP XRANGE XREVRANGE XLEN XDEL XTRIM XACK XCLAIM XAUTOCLAIM XGROUP XINFO XPENDING XSETID", "A stream needs one order for all writers. Use a list, or the change feed over HTTP."),
+        ("FCALL FCALL_RO FUNCTION", "Nodes store no functions. Use EVAL."),
+        ("MOVE SWAPDB", "A change of two databases cannot be atomic. Write the new key, then delete the old one."),
+        ("XREADGROUP XACK XCLAIM XAUTOCLAIM XGROUP XPENDING", "Streams have no consumer groups. Use XREAD, or BLMOVE on a list."),
         ("SETBIT GETBIT BITCOUNT BITPOS BITOP BITFIELD BITFIELD_RO", "Concurrent writes to different bits would overwrite each other. Use a set or a hash."),
         ("GEOADD GEODIST GEOHASH GEOPOS GEOSEARCH GEOSEARCHSTORE GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO", "There is no geospatial index. Use a sorted set with geohashes as scores."),
-        ("ZRANGESTORE LCS RANDOMKEY", "Read the values, and compute the result in your application."),
+        ("LCS RANDOMKEY", "Read the values, and compute the result in your application."),
         ("SPUBLISH SSUBSCRIBE SUNSUBSCRIBE", "Every message reaches all nodes. Use PUBLISH and SUBSCRIBE."),
         ("SAVE BGSAVE BGREWRITEAOF LASTSAVE DUMP MIGRATE", "Every write is on disk before its reply. To copy data, use gossip backup."),
         ("RESTORE RESTORE-ASKING", $"A node cannot read the format of DUMP. {UseImport}"),
@@ -26,6 +26,12 @@ internal static class RefusedCommands
         ("RESET", "Open a new connection."),
         ("DEBUG OBJECT MEMORY LATENCY SLOWLOG MONITOR MODULE SHUTDOWN LOLWUT PFDEBUG PFSELFTEST", "It is about the internals of Redis. Use the dashboard, /metrics or gossip doctor."),
     ];
+
+    /// <summary>Why the database of a client does not have a command; null if Redis does not have it either.</summary>
+    public static string? ReasonFor(string name) => Reasons.GetValueOrDefault(name)
+        ?? (AtomicCommands.All.ContainsKey(name) && !RedisCommand.All.ContainsKey(name)
+            ? $"It cannot be merged with concurrent writes. {ScriptRefusals.Remedy}"
+            : null);
 
     public static FrozenDictionary<string, string> Reasons { get; } =
         Groups.SelectMany(group => group.Names.Split(' '), (group, name) => KeyValuePair.Create(name, group.Reason)).ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);

@@ -19,6 +19,7 @@ internal readonly struct RespWriter(ReplyBytes output, bool isResp3)
             case RedisReply.Real real: Write(RedisReply.Of(RedisText.Format(real.Value))); break;
             case RedisReply.Absent when isResp3: Line('_', string.Empty); break;
             case RedisReply.Absent absent: Line(absent.IsArray ? '*' : '$', -1); break;
+            case RedisReply.Aggregate { Shape: ReplyShape.MapOfPairs } pairs when isResp3: Write(pairs.InResp3); break;
             case RedisReply.Aggregate many: Write(many.Items, isResp3 ? many.Shape : ReplyShape.List); break;
             case RedisReply.Bulk bulk: Sized('$', bulk.Bytes); break;
             case RedisReply.Resp3Value value when !isResp3: Write(value.InResp2); break;

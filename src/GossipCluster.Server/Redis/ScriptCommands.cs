@@ -1,5 +1,6 @@
 using GossipCluster.Actors.Scripts;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -8,7 +9,7 @@ namespace GossipCluster.Node.Redis;
 /// <summary>Lua scripts. This node finds the text and checks permissions. The text then goes to the replica that runs it.</summary>
 internal static class ScriptCommands
 {
-    private const string OneKey = "At most one key, which the script must declare. See [scripts](../scripts.md).";
+    private const string OneKey = "Outside atomic databases at most one key, which it must declare. See [scripts](../scripts.md).";
 
     // A script without a key runs as a read of this key, which it cannot see. So it has the same limits as other scripts.
     private static readonly ReadOnlyMemory<byte> NoKey = "(script without a key)"u8.ToArray();
@@ -45,18 +46,19 @@ internal static class ScriptCommands
         var (keyCount, words) = (args.NextInteger(), args.Rest());
         if (keyCount < 0) throw new RedisCommandException("ERR Number of keys can't be negative");
         if (keyCount > words.Length) throw new RedisCommandException("ERR Number of keys can't be greater than number of args");
-        if (keyCount > 1)
-            throw new RedisCommandException("CROSSSLOT A script is atomic only on one key, so it cannot have several. Use one hash.");
+        if (keyCount > 1 && !client.IsAtomic)
+            throw new RedisCommandException($"CROSSSLOT In this database, a script can have only one key. {ScriptRefusals.Remedy}");
         onlyReads |= DeclaresNoWrites(script.Span);
         var mayPublish = !onlyReads && client.Caller!.May(Access.Write, Actors.Store.BucketType.Redis.Name, ChannelCommands.Bucket);
         var rights = ScriptRights.Resp3Values;
         if (!client.Server.Memory.IsShort) rights |= ScriptRights.Grow;
         if (mayPublish) rights |= ScriptRights.Publish;
-        var (command, key) = keyCount == 0 ? ("EVAL.KEYLESS", NoKey) : (onlyReads ? "EVAL.READ" : "EVAL.WRITE", words[0]);
-        var call = new KeyCall(command, key, [Digit((int)rights), script, Digit(keyCount), .. words]);
+        var command = onlyReads ? "EVAL.READ" : "EVAL.WRITE";
+        ReadOnlyMemory<byte>[] arguments = [RedisText.WordOf((int)rights), script, RedisText.WordOf(keyCount), .. words];
+        var call = client.IsAtomic ? KeyCall.Atomic(command, arguments)
+            : keyCount == 0 ? new KeyCall("EVAL.KEYLESS", NoKey, arguments)
+            : new KeyCall(command, words[0], arguments);
         return new CommandPlan([call], _ => ResultOf(client, call.Reply)) { IsComposite = true };
-
-        static ReadOnlyMemory<byte> Digit(long number) => new[] { (byte)('0' + number) };
     }
 
     private static bool DeclaresNoWrites(ReadOnlySpan<byte> script) =>
@@ -65,9 +67,20 @@ internal static class ScriptCommands
     private static RedisReply ResultOf(RedisConnection client, RedisReply reply)
     {
         var items = (reply as Aggregate)?.Items ?? [reply];
-        if (items[0] is Failure failure) client.Server.Statistics.CountIfUnsupportedScript(failure.Text);
+        var result = items[0] is Failure unknown && !client.IsAtomic ? WithRemedy(unknown) : items[0];
+        if (result is Failure failure) client.Server.Statistics.CountIfUnsupportedScript(failure.Text);
         for (var i = 1; i < items.Count; i += 2) client.PublishBeforeReply(((Bulk)items[i]).Bytes, ((Bulk)items[i + 1]).Bytes);
-        return ScriptResults.Unwrap(items[0]);
+        return ScriptResults.Unwrap(result);
+    }
+
+    /// <summary>Names the remedy if the script has called a command that the scripts of an atomic database have.</summary>
+    private static Failure WithRemedy(Failure error)
+    {
+        var start = $"{ScriptRefusals.UnknownCommand}: ";
+        var name = error.Text.StartsWith(start, StringComparison.Ordinal) ? error.Text[start.Length..].Split(' ')[0] : string.Empty;
+        return BucketCommand.All.GetValueOrDefault(name) is { IsForClients: true }
+            ? new Failure($"{error.Text.TrimEnd('.')}. {ScriptRefusals.Remedy}")
+            : error;
     }
 
     private static async ValueTask<RedisReply?> ManageAsync(RedisConnection client, Arguments args)

@@ -2,11 +2,12 @@ using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>The commands between MULTI and EXEC. Those of each key are atomic. Commands such as PUBLISH follow after all keys.</summary>
+/// <summary>The commands between MULTI and EXEC. Commands such as PUBLISH follow after all keys.</summary>
+/// <remarks>The calls of each key are atomic. In an atomic database, all calls count as those of one key.</remarks>
 internal sealed class Transaction(RedisConnection client)
 {
     private const string Difference =
-        "Atomic for each key, but not across keys. `PUBLISH` runs last. Commands such as `KEYS` and `SELECT` are refused inside it.";
+        "Atomic across keys only in an atomic database. `PUBLISH` runs last. Commands such as `SELECT` are refused inside it.";
 
     private static readonly CommandPlan NotRun =
         CommandPlan.Of(new RedisReply.Failure("ERR A key of the transaction has failed, so this command did not run."));
@@ -21,15 +22,17 @@ internal sealed class Transaction(RedisConnection client)
         RedisCommand.Local("MULTI", 1, (client, _) => Begin(client), ClientState.InTransaction, Difference),
         RedisCommand.Local("DISCARD", 1, (client, _) => Discard(client), ClientState.InTransaction),
         new("EXEC", 1) { Run = (client, _) => End(client, "EXEC").RunAsync(), AlsoRuns = ClientState.InTransaction | ClientState.Loading },
-        .. WatchedKey.Commands,
+        .. Watch.Commands,
     ];
 
     public bool HasFailed { get; set; }
 
+    public int Count => _plans.Count;
+
     /// <summary>The size of its commands.</summary>
     public long Bytes { get; private set; }
 
-    private WatchedKey? Watched { get; set; } = client.Watched;
+    private Watch? Watched { get; set; } = client.Watched;
 
     public void Add(RedisCommand command, Arguments args, long bytes)
     {
@@ -39,7 +42,8 @@ internal sealed class Transaction(RedisConnection client)
         if (plan.Calls.Length > 0) Admit(plan);
         var key = plan.Calls.FirstOrDefault()?.Key ?? string.Empty;
         var count = _countsByKey.GetValueOrDefault(key) + 1;
-        RedisLimits.Check(count, RedisLimits.TransactionCommandsMax, "commands in a transaction");
+        var countMax = client.IsAtomic ? RedisLimits.AtomicTransactionCommandsMax : RedisLimits.TransactionCommandsMax;
+        RedisLimits.Check(count, countMax, "commands in a transaction");
         if (!command.HasPlan) _deferred.Add((_plans.Count, command, args));
         _plans.Add(plan);
         (_countsByKey[key], Bytes) = (count, Bytes + bytes);
@@ -73,7 +77,7 @@ internal sealed class Transaction(RedisConnection client)
         if (Array.Exists(plan.Calls, call => call.Key != _firstKey) && client.Server.Keyspace.RefusesMultiKey(client.Bucket))
         {
             throw new RedisCommandException("CROSSSLOT A transaction on several keys would not be atomic. "
-                + "Put the values into one hash, or send a pipeline without MULTI.");
+                + $"Put the values into one hash, or send a pipeline without MULTI. {ScriptRefusals.Remedy}");
         }
 
         foreach (var call in plan.Calls) call.IsInTransaction = true;
@@ -86,7 +90,8 @@ internal sealed class Transaction(RedisConnection client)
         if (Watched?.Error is { } error) throw new RedisCommandException($"EXECABORT Transaction discarded because WATCH failed: {error}");
         if (Watched is { HasChanged: true }) return KeyVersion.Changed;
         var queued = _plans.SelectMany(plan => plan.Calls);
-        var whole = new CommandPlan([.. Watched is null ? queued : queued.Prepend(Watched.ToCheck())], Combine) { IsComposite = true };
+        KeyCall[] checks = [.. Watched?.ToChecks() ?? []];
+        var whole = new CommandPlan([.. checks, .. queued], calls => Combine(calls, checks)) { IsComposite = true };
         var reply = await client.RunAsync(whole, Watched?.Bucket);
         if (_deferred.Count == 0 || reply is not RedisReply.Aggregate all || Array.Exists(whole.Calls, call => !call.HasRun)) return reply;
         RedisReply[] replies = [.. all.Items];
@@ -95,10 +100,10 @@ internal sealed class Transaction(RedisConnection client)
     }
 
     /// <summary>One error stands for the whole transaction only if all its keys have that error.</summary>
-    private RedisReply Combine(KeyCall[] calls)
+    private RedisReply Combine(KeyCall[] calls, KeyCall[] checks)
     {
         if (calls.Length > 0 && Array.TrueForAll(calls, call => !call.HasRun && call.Reply == calls[0].Reply)) return calls[0].Reply;
-        if (Watched is not null && calls[0].Reply == KeyVersion.Changed) return KeyVersion.Changed;
+        if (Array.Exists(checks, check => check.Reply == KeyVersion.Changed)) return KeyVersion.Changed;
         return RedisReply.Many(_plans.Select(plan => CommandPlan.WithoutRetry(plan.Reply())));
     }
 }

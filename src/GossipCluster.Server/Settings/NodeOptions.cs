@@ -30,6 +30,10 @@ internal sealed record NodeOptions
     /// <value>IP:PORT. Default: none.</value>
     public string Redis { get; init; } = string.Empty;
 
+    /// <summary>A second address for Redis clients, at which the databases 0 to 15 are the atomic ones.</summary>
+    /// <value>IP:PORT. Default: none.</value>
+    public string RedisAtomic { get; init; } = string.Empty;
+
     /// <summary>The address at which other nodes reach this node.</summary>
     /// <value>HOST:PORT; port 0 selects a free port. Default: loopback.</value>
     public string Remote { get; init; } = "127.0.0.1:4053";

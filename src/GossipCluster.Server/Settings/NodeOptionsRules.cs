@@ -15,7 +15,8 @@ internal static class NodeOptionsRules
         else if (!NodeName.TryParse(options.Name, out _)) yield return $"--name '{options.Name}' is not a valid node name: {NodeName.Rule}";
 
         if (HttpErrorOf(options) is { } httpError) yield return httpError;
-        if (options.Redis.Length > 0 && RedisErrorOf(options) is { } redisError) yield return redisError;
+        if (options.Redis.Length > 0 && RedisErrorOf(options, "--redis", options.Redis) is { } redisError) yield return redisError;
+        if (options.RedisAtomic.Length > 0 && AtomicRedisErrorOf(options) is { } atomicError) yield return atomicError;
         foreach (var error in RemoteErrorsOf(options)) yield return error;
 
         foreach (var seed in options.Seeds)
@@ -72,10 +73,18 @@ internal static class NodeOptionsRules
         ? $"Other machines can reach {options.Http}, where tokens and data are not encrypted. Set --http https://HOST:PORT with --http-certificate and --http-key. If a proxy encrypts the connections: GOSSIPCLUSTER__HTTP_PLAIN=on."
         : null;
 
-    private static string? RedisErrorOf(NodeOptions options) =>
-        !IPEndPoint.TryParse(options.Redis, out var address) || address.Port == 0 ? $"--redis '{options.Redis}' is not a valid address. Write IP:PORT, such as 127.0.0.1:6379."
+    private static string? AtomicRedisErrorOf(NodeOptions options) =>
+        options.Redis.Length == 0 || options.Redis == options.RedisAtomic
+            ? "--redis-atomic is a second port for Redis clients. It needs --redis with another port."
+            : RedisErrorOf(options, "--redis-atomic", options.RedisAtomic);
+
+    private static string? RedisErrorOf(NodeOptions options, string flag, string text) =>
+        !IPEndPoint.TryParse(text, out var address) || address.Port == 0
+            ? $"{flag} '{text}' is not a valid address. Write IP:PORT, such as 127.0.0.1:6379."
         : IPAddress.IsLoopback(address.Address) || options.HttpCertificate.Length > 0 || options.HttpPlain || options.Open ? null
-        : $"Other machines can reach --redis {options.Redis}, where tokens and data are not encrypted. Turn on HTTPS: its certificate also serves Redis clients. If a proxy encrypts the connections: GOSSIPCLUSTER__HTTP_PLAIN=on.";
+        : $"Other machines can reach {flag} {text}, where tokens and data are not encrypted. "
+            + "Turn on HTTPS: its certificate also serves Redis clients. "
+            + "If a proxy encrypts the connections: GOSSIPCLUSTER__HTTP_PLAIN=on.";
 
     private static string? SecretErrorOf(NodeOptions options)
     {
@@ -97,7 +106,11 @@ internal static class NodeOptionsRules
         var listens = options.RemoteBind.Length == 0 ? options.Remote : options.RemoteBind;
         var host = HostPort.TryParse(listens, out var address) ? address.Host : listens;
         if (!IsLoopback(host)) return listens;
-        if (IPEndPoint.TryParse(options.Redis, out var redis) && !IPAddress.IsLoopback(redis.Address)) return options.Redis;
+        foreach (var text in new[] { options.Redis, options.RedisAtomic })
+        {
+            if (IPEndPoint.TryParse(text, out var redis) && !IPAddress.IsLoopback(redis.Address)) return text;
+        }
+
         return Uri.TryCreate(options.Http, UriKind.Absolute, out var http) && !IsLoopback(http.DnsSafeHost) ? options.Http : null;
     }
 

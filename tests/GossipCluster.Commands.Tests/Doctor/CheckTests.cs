@@ -263,6 +263,16 @@ public sealed class CheckTests
         Assert.Empty(Ids(Refuses(Refuses(Healthy, "n1", 9, secondsAgo: 3), "n2", 500, secondsAgo: 601)));
 
     [Fact]
+    public void One_refusal_of_a_command_that_an_atomic_database_has_is_a_finding()
+    {
+        var snapshot = Change(Healthy, "n2", node => node with { RefusedCommands = [new("LMOVE", 1, 3, "Use 16.", NeedsAtomic: true)] });
+
+        var finding = Assert.Single(Check.CheckInvariants(snapshot));
+
+        Assert.StartsWith("Change the database in the connection string", finding.Remedy[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Divergence_that_shrinks_or_is_recent_and_an_uncertain_clock_are_not_findings()
     {
         Assert.Empty(Check.CheckInvariants(Replicas(Healthy, "n2", replicas => replicas with { Lacking = Lacking("n3", 700, 500) })));

@@ -1,6 +1,7 @@
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Redis;
 
@@ -31,7 +32,7 @@ public sealed class KeyGroupTests
         Assert.Equal([true, false, false], calls.Select(call => call.IsDone));
         Assert.Equal((800L, 900L), (calls[1].Needed, calls[1].Room));
         var again = KeyGroup.ByKey([calls[1]])[0];
-        Assert.Equal(("GET", 900L), (NamesOf(again), again.ToOperation(r: 1).Room));
+        Assert.Equal(("GET", 900L), (NamesOf(again), ((Operation.RunCommands)again.ToOperation(r: 1)).Room));
     }
 
     [Theory]
@@ -76,5 +77,6 @@ public sealed class KeyGroupTests
         new(command.Split(' ')[0], Encoding.UTF8.GetBytes(key), [.. command.Split(' ').Skip(1).Select(Encoding.UTF8.GetBytes)]);
 
     private static string NamesOf(KeyGroup group) =>
-        string.Join(' ', group.ToOperation(r: 1).Commands.Select(words => Encoding.ASCII.GetString(words[0].Span)));
+        string.Join(
+            ' ', ((Operation.RunCommands)group.ToOperation(r: 1)).Commands.Select(words => Encoding.ASCII.GetString(words[0].Span)));
 }

@@ -19,6 +19,14 @@ public sealed class RedisNode : IAsyncLifetime
         return client;
     }
 
+    /// <summary>Connects to an empty atomic database.</summary>
+    public async Task<RedisClient> EmptyAtomicAsync()
+    {
+        var client = await RedisClient.ConnectAsync(Port);
+        await Eventually.EqualAsync("+OK; +OK", _ => client.RunAsync("SELECT 16; FLUSHDB"), client.Patience);
+        return client;
+    }
+
     /// <summary>A field of INFO; null if it is missing.</summary>
     public static async Task<string?> InfoAsync(RedisClient client, string field) =>
         (await client.RunAsync("INFO")).Split("\r\n").Select(line => line.Split(':')).FirstOrDefault(line => line[0] == field)?[1];

@@ -27,6 +27,26 @@ public sealed class RedisOracleTests(RedisNode node)
         "SORT key", "SORT key ALPHA DESC", "SORT_RO key LIMIT int int ALPHA", "~SORT key BY nosort", "MSETNX key text",
     ];
 
+    // Each group of an atomic database fills keys and then uses them.
+    private static readonly string[] AtomicCommands =
+    [
+        "SET key text", "SET key int EXAT time", "INCR key", "MSETNX key text key int", "MSET key int key text", "MGET key key key",
+        "RENAME key key", "RENAMENX key key", "COPY key key", "COPY key key REPLACE", "PEXPIRETIME key", "TYPE key", "DBSIZE", "~KEYS k*",
+        "HSET key text int", "HINCRBY key text int", "EXPIREAT key time", "RENAME key key", "~HGETALL key", "UNLINK key key",
+        "PFADD hll text int", "COPY hll hll REPLACE", "PFMERGE hll hll hll", "PFCOUNT hll hll",
+        "SADD key text text", "SADD key int", "SMOVE key key text", "SINTERSTORE key key key", "SDIFFSTORE key key key", "~SMEMBERS key",
+        "SUNIONSTORE key key key", "COPY key key REPLACE", "SORT key ALPHA STORE key", "SORT key BY k* GET # GET k* ALPHA",
+        "RPUSH key text text text", "LPUSH key int", "LMOVE key key side side", "RPOPLPUSH key key", "LSET key int text",
+        "LINSERT key BEFORE text text", "LINSERT key AFTER text int", "LRANGE key 0 -1", "BLMOVE key key side side 0.001",
+        "BRPOPLPUSH key key 0.001", "LMPOP 2 key key side COUNT int", "LREM key int text", "RENAME key key", "LRANGE key 0 -1",
+        "ZADD key real text real text", "ZINCRBY key real text", "ZRANGESTORE key key int int", "ZRANGESTORE key key bound bound BYSCORE",
+        "ZINTERSTORE key 2 key key", "ZUNIONSTORE key 2 key key WEIGHTS 2 3", "ZRANGE key 0 -1 WITHSCORES", "RENAME key key",
+        "XADD key id text text", "XADD key id text int text text", "XADD key MAXLEN int id text text", "XADD key NOMKSTREAM id text text",
+        "XADD key MINID id id text text", "XLEN key", "XRANGE key - +", "XRANGE key from to COUNT int", "XREVRANGE key to from",
+        "XDEL key id id", "XTRIM key MAXLEN int", "XTRIM key MINID id", "XREAD STREAMS key key id id", "XREAD COUNT 1 STREAMS key id",
+        "XREAD BLOCK 1 STREAMS key $", "XADD key 9-* text text", "COPY key key REPLACE", "TYPE key", "XADD key id text text",
+    ];
+
     private static readonly Dictionary<string, string[]> Values = new(StringComparer.Ordinal)
     {
         ["key"] = ["k1", "k2", "k3"],
@@ -35,13 +55,42 @@ public sealed class RedisOracleTests(RedisNode node)
         ["real"] = ["1", "2.5", "-0.25", "3"],
         ["bound"] = ["-inf", "+inf", "1", "(1", "(3", "2.5"],
         ["time"] = ["5000000000", "6000000000"],
+        ["hll"] = ["h1", "h2"],
+        ["side"] = ["LEFT", "RIGHT"],
+        ["id"] = ["0-0", "1", "1-1", "2-0", "3-5", "5", "7-1", "9-2"],
+        ["from"] = ["-", "1", "(1-1", "3-5", "(5"],
+        ["to"] = ["+", "3", "(3-5", "7-1"],
     };
 
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
     public Task Random_commands_get_the_replies_of_Redis(int protocol) =>
-        BesideRedisAsync(protocol, (redis, ours) => CompareAsync(redis, ours, new Random(protocol)));
+        BesideRedisAsync(protocol, (redis, ours) => CompareAsync(redis, ours, Commands, new Random(protocol)));
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Random_commands_over_several_keys_get_the_replies_of_Redis(int protocol) => BesideRedisAsync(
+        protocol, (redis, ours) => CompareAsync(redis, ours, [.. Commands, .. AtomicCommands], new Random(protocol)), isAtomic: true);
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Transactions_and_scripts_over_several_keys_get_the_replies_of_Redis(int protocol)
+    {
+        string[] pipelines =
+        [
+            "MULTI; RPUSH a 1 2; LMOVE a b LEFT LEFT; RENAME a c; INCR c; LRANGE c 0 -1; DBSIZE; EXEC",
+            "SET a 1; WATCH a b c; SET c 1; MULTI; INCR a; INCR b; EXEC; MGET a b",
+            "WATCH a b; GET a; MULTI; INCR a; INCR c; EXEC; WATCH a; RENAME c a; MULTI; DEL a; EXEC",
+            "SET a 1; WATCH a; FLUSHDB; MULTI; SET b 1; EXEC; EXISTS b",
+            "MULTI; BLMOVE a b LEFT LEFT 0; BRPOPLPUSH a b 0; XREAD BLOCK 0 STREAMS a $; BLPOP a b 0; EXEC",
+            "EVAL redis.call('set','b',ARGV[1])return(redis.call('mget',KEYS[1],'b','c')) 2 a c 7",
+            "RPUSH a 1; EVAL return(redis.call('rpoplpush','a','b')) 0; EVAL_RO return(redis.call('keys','*')) 0",
+        ];
+        return BesideRedisAsync(protocol, (redis, ours) => CompareAsync(redis, ours, pipelines), isAtomic: true);
+    }
 
     [Theory]
     [InlineData(2)]
@@ -61,8 +110,7 @@ public sealed class RedisOracleTests(RedisNode node)
             "MULTI; BLPOP a 0; RPUSH a 1; BLPOP a 0; BZPOPMIN b 0; EXEC",
         ];
 
-        foreach (var pipeline in pipelines.Select(commands => $"DEL a b; {commands}"))
-            Assert.Equal((pipeline, await redis.RunAsync(pipeline)), (pipeline, await ours.RunAsync(pipeline)));
+        await CompareAsync(redis, ours, pipelines);
     });
 
     [Fact]
@@ -84,7 +132,7 @@ public sealed class RedisOracleTests(RedisNode node)
                 .Select(reply => double.Parse(reply.TrimStart(':'), CultureInfo.InvariantCulture))];
     });
 
-    private async Task BesideRedisAsync(int protocol, Func<RedisClient, RedisClient, Task> compare)
+    private async Task BesideRedisAsync(int protocol, Func<RedisClient, RedisClient, Task> compare, bool isAtomic = false)
     {
         using var ports = PortRange.Take();
         string[] options = ["--bind", "127.0.0.1", "--port", $"{ports.First}", "--save", "", "--logfile", Platform.NullDevice];
@@ -93,7 +141,7 @@ public sealed class RedisOracleTests(RedisNode node)
         {
             await Eventually.EqualAsync("PONG", async _ => (await Tools.RunAsync("redis-cli", "-p", $"{ports.First}", "PING")).Trim(), TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
             using var redis = await RedisClient.ConnectAsync(ports.First);
-            using var ours = await node.EmptyAsync();
+            using var ours = await (isAtomic ? node.EmptyAtomicAsync() : node.EmptyAsync());
             await Task.WhenAll(redis.RunAsync($"HELLO {protocol}"), ours.RunAsync($"HELLO {protocol}"));
             await compare(redis, ours);
         }
@@ -103,14 +151,21 @@ public sealed class RedisOracleTests(RedisNode node)
         }
     }
 
-    private static async Task CompareAsync(RedisClient redis, RedisClient ours, Random random)
+    private static async Task CompareAsync(RedisClient redis, RedisClient ours, string[] pipelines)
+    {
+        foreach (var pipeline in pipelines.Select(commands => $"DEL a b c; {commands}"))
+            Assert.Equal((pipeline, await redis.RunAsync(pipeline)), (pipeline, await ours.RunAsync(pipeline)));
+    }
+
+    private static async Task CompareAsync(RedisClient redis, RedisClient ours, string[] known, Random random)
     {
         var history = new List<string>();
-        for (var round = 0; round < (LongTests.AreOn ? 600 : 100); round++)
+        for (var round = 0; round < known.Length * (LongTests.AreOn ? 8 : 2); round++)
         {
             // Neighbours in the list are mostly about the same type.
-            var near = random.Next(Commands.Length);
-            var patterns = Enumerable.Range(0, 25).Select(_ => Commands[(near + random.Next(16)) % Commands.Length]).Prepend("DEL key key").ToArray();
+            var near = random.Next(known.Length);
+            var patterns =
+                Enumerable.Range(0, 25).Select(_ => known[(near + random.Next(16)) % known.Length]).Prepend("DEL key key").ToArray();
             var commands = Array.ConvertAll(patterns, pattern => string.Join(' ', pattern.TrimStart('~').Split(' ').Select(word => random.GetItems(Values.GetValueOrDefault(word, [word]), 1)[0])));
             var (expected, actual) = ((await redis.RunAsync(string.Join("; ", commands))).Split("; "), (await ours.RunAsync(string.Join("; ", commands))).Split("; "));
             for (var i = 0; i < commands.Length; i++)

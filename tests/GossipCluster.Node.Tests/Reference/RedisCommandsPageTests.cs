@@ -4,6 +4,9 @@ namespace GossipCluster.Node.Tests.Reference;
 
 public sealed class RedisCommandsPageTests
 {
+    private static IEnumerable<RedisCommand> OnlyAtomic =>
+        AtomicCommands.All.Values.Where(command => !RedisCommand.All.ContainsKey(command.Name));
+
     [Fact]
     public void The_page_lists_every_command() => ReferencePages.AssertIs("redis-commands.md", $"""
         # Redis commands
@@ -24,6 +27,17 @@ public sealed class RedisCommandsPageTests
         | --- | --- |
         {Rows(RedisCommand.All.Values.Where(command => command.Difference is not null).GroupBy(command => command.Difference!, command => command.Name, StringComparer.Ordinal))}
 
+        ## Only in atomic databases
+
+        The [databases 16 to 31](../moving-from-redis.md#atomic-databases) also serve these:
+
+        {Names(OnlyAtomic.Where(command => command.Difference is null).Select(command => command.Name))}
+
+        | commands | difference |
+        | --- | --- |
+        {Rows(OnlyAtomic.Where(command => command.Difference is not null)
+            .GroupBy(command => command.Difference!, command => command.Name, StringComparer.Ordinal))}
+
         ## Refused
 
         The reply is an error with this text.
@@ -35,7 +49,8 @@ public sealed class RedisCommandsPageTests
         """);
 
     [Fact]
-    public void No_command_is_both_served_and_refused() => Assert.Empty(RedisCommand.All.Keys.Intersect(RefusedCommands.Reasons.Keys, StringComparer.Ordinal));
+    public void No_command_is_both_served_and_refused() =>
+        Assert.Empty(AtomicCommands.All.Keys.Intersect(RefusedCommands.Reasons.Keys, StringComparer.Ordinal));
 
     private static string Names(IEnumerable<string> names) => string.Join(", ", names.Order(StringComparer.Ordinal).Select(name => $"`{name}`"));
 

@@ -88,7 +88,7 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
 
     private NodeName[] PrimariesIn(int view) => world.Rings[view].PreferenceList(0).Primaries(world.Plan.N).ToArray();
 
-    private static IEnumerable<string> TextsOf(RedisReply reply) => reply switch
+    public static IEnumerable<string> TextsOf(RedisReply reply) => reply switch
     {
         RedisReply.Aggregate many => many.Items.SelectMany(TextsOf),
         RedisReply.Bulk text => [Encoding.ASCII.GetString(text.Bytes.Span)],

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
@@ -116,10 +117,30 @@ public enum DecidingMutant
 
     /// <summary>A proposer runs a draft's commands again although a silent acceptor may have stored it.</summary>
     DropsAnyDraft,
+
+    /// <summary>A transaction that is stopped keeps its first changes.</summary>
+    NoRollBack,
+
+    /// <summary>A request on an atomic bucket runs again when it is repeated.</summary>
+    NoReceipts,
+
+    /// <summary>The first attempt of a request still runs after a later attempt has changed nothing.</summary>
+    LateAttemptRuns,
+
+    /// <summary>An export copies a replica at any moment.</summary>
+    ExportsAtOnce,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
 {
+    public override BucketRules Buckets { get; } = new()
+    {
+        RollsBack = mutant != DecidingMutant.NoRollBack,
+        FindsReceipts = mutant != DecidingMutant.NoReceipts,
+        FencesEarlierAttempts = mutant != DecidingMutant.LateAttemptRuns,
+        ExportsWaitForCut = mutant != DecidingMutant.ExportsAtOnce,
+    };
+
     public override bool DeletesExpired => mutant != DecidingMutant.ExpiredStays;
 
     /// <summary>True for a rule that holds only beside older nodes.</summary>

@@ -1,24 +1,40 @@
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Voters;
+using GossipCluster.Simulation.Tests.Atomic;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>Clients decide on two keys through all nodes, during <see cref="DecidingFaults"/>. Then nothing may stay open.</summary>
+/// <summary>The clients of a <see cref="DecidingRun"/>.</summary>
+internal interface IDecidingClients
+{
+    /// <summary>The most by which two clocks may differ.</summary>
+    TimeSpan SkewMax { get; }
+
+    /// <summary>Sends a request. No other one has the same value.</summary>
+    void Send(Simulation world, string value);
+
+    /// <summary>Checks all answers, after the faults have ended.</summary>
+    void CheckHistory(Simulation world);
+}
+
+/// <summary>Clients decide through all nodes, during <see cref="DecidingFaults"/>. Then nothing may stay open.</summary>
 internal sealed class DecidingRun : ISeededRun
 {
     public const string Noticed = "clients notice";
 
+    /// <summary>When decisions must succeed after the faults. A census starts again after 10 s if changes were lost with a disk.</summary>
+    public static readonly TimeSpan RecoveryMax = TimeSpan.FromSeconds(15);
+
     private const int Steps = 100;
 
     private readonly Random _random;
-    private readonly Workload[] _workloads;
+    private readonly IDecidingClients _clients;
     private readonly DecidingFaults _faults;
-    private readonly List<Call> _calls = [];
 
-    public DecidingRun(int seed, DecidingMutant mutant = DecidingMutant.None, bool trace = false)
+    public DecidingRun(int seed, Func<Random, IDecidingClients> clients, DecidingMutant mutant = DecidingMutant.None, bool trace = false)
     {
         _random = new Random(~seed);
-        _workloads = [.. _random.GetItems(Workload.All, 2).Distinct()];
+        _clients = clients(_random);
         var n = Pick([1, 2, 3, 3, 3, 3, 3, 3, 3, 5]);
         var plan = SimPlan.Of(seed) with
         {
@@ -26,11 +42,11 @@ internal sealed class DecidingRun : ISeededRun
             IsUpgrade = false, Expires = false, HasEqualClocks = true, DelayMax = Pick([3, 3, 10, 30]), Loss = Pick([0, 0, .05]),
             CrashBetweenEffects = Pick([0, 0, .001]), RetryWindow = TimeSpan.FromSeconds(2), PaceMax = 64 << 20, EventsMax = 300_000,
             SliceInterval = TimeSpan.FromMilliseconds(.1), HasOlderVoters = seed % 8 == 7 || SimDecidingRules.IsOfCensus(mutant),
-            HasFounders = n != Founding.FoundersN,
+            HasFounders = n != Founding.FoundersN, HasAtomicBucket = _clients is BucketClients,
         };
         if (_random.Next(8) == 0) plan = plan.InRegions() with { FirstMembers = 6 };
         World = new Simulation(plan, trace);
-        _faults = new DecidingFaults(World, _random, _workloads.Contains(Workload.Lease) ? Workload.SkewMax * .99 : TimeSpan.FromHours(1));
+        _faults = new DecidingFaults(World, _random, _clients.SkewMax);
     }
 
     public Simulation World { get; }
@@ -44,14 +60,14 @@ internal sealed class DecidingRun : ISeededRun
         for (var step = 0; step < Steps; step++)
         {
             _faults.Step();
-            Send(Pick(_workloads), $"{100 + step}");
+            _clients.Send(World, $"{100 + step}");
             World.Advance(World.Delay(20 + (3 * World.Plan.DelayMax)));
         }
 
         _faults.End();
         copies?.Close();
         World.Quiesce();
-        foreach (var workload in _workloads) CheckHistory(workload);
+        _clients.CheckHistory(World);
 
         Check.That(World.AdvanceUntil(IsAtRest, TimeSpan.FromSeconds(30)), "requests, open slots or retired ids remain");
         World.Converge();
@@ -63,32 +79,6 @@ internal sealed class DecidingRun : ISeededRun
     {
         var created = _random.Next(3) == 0 ? World.Delay(20) : World.Delay(World.Plan.IsScheduleFast ? 800 : 2500);
         foreach (var node in World.Nodes) World.After(created + World.Delay(Pick([10, 200])), node.LearnTypes);
-    }
-
-    private void Send(Workload workload, string value)
-    {
-        var recent = _calls.Where(call => call.Key == workload.Key && call.IsAnswered).TakeLast(2);
-        var earlier = Pick([.. recent.SelectMany(call => call.Seen.Append(call.Value)).DefaultIfEmpty("0")]);
-        var call = workload.CallOf(World, _random.Next(4) == 0 ? null : Pick(workload.Writes), value, earlier);
-        if (Pick(World.Nodes) is { KnowsTypes: true } node) _calls.Add(call.SendTo(node));
-    }
-
-    private void CheckHistory(Workload workload)
-    {
-        // A census starts again after 10 s if changes were lost with a disk.
-        var endsAt = World.Now + TimeSpan.FromSeconds(15);
-        do
-        {
-            Check.That(World.Now < endsAt, $"there are no faults, but a decision ends with {_calls[^1].Reply}");
-            _calls.Add(workload.CallOf(World, write: null).SendTo(Pick(World.Nodes)));
-            World.AdvanceUntil(() => _calls[^1].Reply is not null);
-            World.Advance(TimeSpan.FromMilliseconds(20));
-        }
-        while (!_calls[^1].IsAnswered);
-
-        var calls = _calls.FindAll(call => call.Key == workload.Key && !call.IsRefused);
-        foreach (var violation in workload.Violations(World, calls)) Check.That(false, $"{Noticed} in the {workload.Key}: {violation}");
-        World.Checks.Count(Workload.Kept, calls.Count(call => call is { Decides: true, IsAnswered: true }));
     }
 
     private bool IsAtRest() => World.Nodes.All(node => !node.HasRequests && (!node.Protocols[0].IsPrimary || IsClosed(node.ReplicaOf(0))));

@@ -17,12 +17,13 @@ public sealed class DecidingTests
     [
         .. Enum.GetValues<DecidingMutant>().Skip(1)
             .Except([.. StoryTests.All.Keys, .. SuccessionTests.Stories.Keys, .. OldListTests.Stories.Keys])
-            .Except([.. FoundingTests.Stories.Keys, .. EarlyDraftTests.Stories.Keys, LimitMajorityTests.MutantOfVoters]),
+            .Except([.. FoundingTests.Stories.Keys, .. EarlyDraftTests.Stories.Keys, LimitMajorityTests.MutantOfVoters])
+            .Except(Atomic.BucketTests.OwnMutants),
     ];
 
     [Fact]
-    public void Decisions_are_linearizable_through_all_faults() =>
-        Seeds.Run(countDefault: 150, [Workload.Kept, Promise.Converges], (seed, trace) => new DecidingRun(seed, trace: trace));
+    public void Decisions_are_linearizable_through_all_faults() => Seeds.Run(
+        countDefault: 150, [Workload.Kept, Promise.Converges], (seed, trace) => new DecidingRun(seed, KeyClients.Of, trace: trace));
 
     [Fact]
     public void Decisions_and_sales_go_on_beside_one_bad_node() =>
@@ -31,7 +32,7 @@ public sealed class DecidingTests
     [Theory]
     [MemberData(nameof(Mutants))]
     public void Clients_notice_a_broken_rule(DecidingMutant mutant) =>
-        Seeds.AssertAny(KnownSeeds[mutant], seed => Seeds.Shows(new DecidingRun(seed, mutant), DecidingRun.Noticed));
+        Seeds.AssertAny(KnownSeeds[mutant], seed => Seeds.Shows(new DecidingRun(seed, KeyClients.Of, mutant), DecidingRun.Noticed));
 
     [Fact]
     public void The_search_refuses_two_winners_a_stale_read_and_an_effect_that_is_undone()

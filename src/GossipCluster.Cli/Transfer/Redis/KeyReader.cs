@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using GossipCluster.Core.Data.Redis;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -11,7 +12,11 @@ namespace GossipCluster.Cli.Transfer.Redis;
 /// <param name="Expires">When it expires; null if it does not.</param>
 /// <param name="Count">The bytes of a string, or the items of a collection.</param>
 /// <param name="Bytes">About how large it is.</param>
-internal sealed record SourceKey(int Database, byte[] Name, string Type, DateTimeOffset? Expires, long Count, long Bytes);
+internal sealed record SourceKey(int Database, byte[] Name, string Type, DateTimeOffset? Expires, long Count, long Bytes)
+{
+    /// <summary>For a stream: the id up to which it is read.</summary>
+    public StreamId LastId { get; init; }
+}
 
 /// <summary>Reads keys of the source, large ones in pages. Calls may run at the same time, and are then pipelined.</summary>
 internal sealed class KeyReader(RedisLink link)
@@ -19,7 +24,7 @@ internal sealed class KeyReader(RedisLink link)
     public static readonly string[] Commands =
     [
         "TYPE", "PEXPIRETIME", "PTTL", "MEMORY", "STRLEN", "HLEN", "LLEN", "SCARD", "ZCARD",
-        "GET", "GETRANGE", "HSCAN", "LRANGE", "SSCAN", "ZSCAN", "HPTTL",
+        "GET", "GETRANGE", "HSCAN", "LRANGE", "SSCAN", "ZSCAN", "HPTTL", "XLEN", "XRANGE", "XINFO",
     ];
 
     // The size of an item if the server does not say it.
@@ -31,6 +36,9 @@ internal sealed class KeyReader(RedisLink link)
     private volatile bool _hasExpireTime = true;
     private volatile bool _hasFieldExpiry = true;
     private volatile bool _hasMemoryUsage = true;
+
+    /// <summary>True if the keys go to atomic databases, which have streams.</summary>
+    public bool ReadsStreams { get; set; }
 
     /// <summary>How exact expiry times are. Older servers say only the time that is left.</summary>
     public TimeSpan ExpiryTolerance => _hasExpireTime ? TimeSpan.Zero : TimeSpan.FromSeconds(2);
@@ -75,6 +83,7 @@ internal sealed class KeyReader(RedisLink link)
             "list" => "LLEN",
             "set" => "SCARD",
             "zset" => "ZCARD",
+            "stream" => ReadsStreams ? "XLEN" : throw new KeyRefusedException("A stream needs an atomic database. Import with --atomic."),
             _ => throw new KeyRefusedException($"The cluster does not have the type {type}."),
         };
         var usage = type == "string" ? null : UsageAsync(database, name, cancel);
@@ -97,6 +106,8 @@ internal sealed class KeyReader(RedisLink link)
             return Checked(new RedisEntry(key.Database, key.Name, value, key.Expires));
         }
 
+        if (key.Type == "stream") return await ReadStreamAsync(key, cancel);
+
         var (first, next) = await PageAsync(key, "0", cancel);
         if (first is null || key.Count == 0 || (first.Count == 0 && next is null)) return null;
         var rest = next is null ? null : PagesAsync(key, next, first.ByteCount, cancel);
@@ -115,6 +126,36 @@ internal sealed class KeyReader(RedisLink link)
     private static bool IsUnknown(RedisServerException error) =>
         error.Message.StartsWith("ERR unknown", StringComparison.OrdinalIgnoreCase);
 
+    private static long PageSizeOf(SourceKey key) =>
+        Math.Clamp(RedisData.PartBytesMax * key.Count / Math.Max(1, key.Bytes), 1, RedisData.PartItemsMax);
+
+    /// <summary>Reads the entries up to the last id of this moment.</summary>
+    private async Task<RedisEntry?> ReadStreamAsync(SourceKey key, CancellationToken cancel)
+    {
+        if (await AskAsync(key.Database, "XINFO", ["STREAM", (RedisKey)key.Name], cancel) is not { } info) return null;
+
+        var facts = StreamReplies.FactsOf(info);
+        if (facts.Groups > 0) throw new KeyRefusedException("The stream has consumer groups, which the cluster does not have.");
+
+        key = key with { LastId = facts.LastId };
+        var (first, next) = await PageAsync(key, "0", cancel);
+        if (first is null) return null;
+
+        var rest = next is null ? null : PagesAsync(key, next, first.ByteCount, cancel);
+        return Checked(new RedisEntry(key.Database, key.Name, first, key.Expires) { Count = facts.Length, Rest = rest });
+    }
+
+    private async Task<(RedisData? Page, string? Cursor)> StreamPageAsync(SourceKey key, string from, CancellationToken cancel)
+    {
+        var size = PageSizeOf(key);
+        if (await AskAsync(key.Database, "XRANGE", [(RedisKey)key.Name, from, $"{key.LastId}", "COUNT", size], cancel) is not { } range)
+            return default;
+
+        var entries = StreamReplies.EntriesOf(range);
+        var isLast = entries.Length < size || entries[^1].Id == key.LastId;
+        return (new RedisData.Entries(key.LastId, entries), isLast ? null : $"{new StreamId(entries[^1].Id.Number + 1)}");
+    }
+
     private async IAsyncEnumerable<RedisData> PagesAsync(
         SourceKey key, string from, long before, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -132,7 +173,9 @@ internal sealed class KeyReader(RedisLink link)
     /// <summary>The page is null if the key has another type now. The cursor is null after the last page.</summary>
     private async Task<(RedisData? Page, string? Cursor)> PageAsync(SourceKey key, string cursor, CancellationToken cancel)
     {
-        var size = Math.Clamp(RedisData.PartBytesMax * key.Count / Math.Max(1, key.Bytes), 1, RedisData.PartItemsMax);
+        if (key.Type == "stream") return await StreamPageAsync(key, cursor, cancel);
+
+        var size = PageSizeOf(key);
         if (key.Type == "list")
         {
             var from = long.Parse(cursor, CultureInfo.InvariantCulture);

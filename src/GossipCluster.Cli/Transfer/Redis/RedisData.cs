@@ -1,3 +1,5 @@
+using GossipCluster.Core.Data.Redis;
+
 namespace GossipCluster.Cli.Transfer.Redis;
 
 /// <summary>The value of a Redis key, or a part of a collection.</summary>
@@ -109,6 +111,27 @@ internal abstract record RedisData
 
         public override IEnumerable<RedisData> Split() =>
             PartsOf(Members, member => member.Name.Length).Select(part => new SortedSet(part));
+    }
+
+    /// <summary>A stream. Each part has its last id, and it exists even without entries.</summary>
+    public sealed record Entries(StreamId LastId, IReadOnlyList<StreamEntry> Items) : RedisData
+    {
+        public override int Count => Items.Count;
+
+        public override long ByteCount => Items.Sum(entry => (long)SizeOf(entry));
+
+        public override string? Problem =>
+            Items.Any(entry => entry.Words.Count == 0 || entry.Words.Count % 2 != 0) ? "An entry needs fields, each with a value."
+            : !AreIdsInOrder ? "The ids of a stream must increase from 0-1 up to its last id."
+            : TooLarge("An entry", Items.Select(entry => entry.ToBytes()), ValueBytesMax);
+
+        private bool AreIdsInOrder => Items is [] || (Items[0].Id != default && Items[^1].Id.Number <= LastId.Number
+            && Items.Zip(Items.Skip(1)).All(pair => pair.First.Id.Number < pair.Second.Id.Number));
+
+        public override IEnumerable<RedisData> Split() =>
+            PartsOf(Items, SizeOf).DefaultIfEmpty([]).Select(part => this with { Items = part });
+
+        private static int SizeOf(StreamEntry entry) => entry.Words.Sum(word => word.Length);
     }
 
     /// <param name="Registers">In the form of the cluster, as in backups.</param>

@@ -1,7 +1,7 @@
 namespace GossipCluster.Cli.Transfer.Redis;
 
 /// <summary>A Redis key with its value.</summary>
-/// <param name="Database">The number of its database.</param>
+/// <param name="Database">The number of its database among the plain or the atomic ones, from 0.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Value">The value. With <see cref="Rest"/>, only its first part.</param>
 /// <param name="Expires">When it expires; null if it does not.</param>
@@ -18,11 +18,11 @@ internal sealed record RedisEntry(int Database, byte[] Name, RedisData Value, Da
 
     /// <summary>Null, or why the cluster cannot hold this key. It does not read <see cref="Rest"/>.</summary>
     public string? Problem => ProblemOf(Database, Name) ?? Value.Problem ?? RedisData.TooLarge("The key", Value.ByteCount, BytesMax)
-        ?? (Count == 0 ? "Redis has no empty hashes, lists, sets or sorted sets." : null);
+        ?? (Count == 0 && Value is not RedisData.Entries ? "Redis has no empty hashes, lists, sets or sorted sets." : null);
 
     /// <summary>Null, or why the cluster cannot hold any key with this name.</summary>
     public static string? ProblemOf(int database, byte[] name) => database is < 0 or >= Databases
-        ? $"The cluster has only the databases 0 to {Databases - 1}."
+        ? $"The cluster has only the databases 0 to {Databases - 1}, and as many atomic ones."
         : RedisName.ProblemOf("The name", name);
 
     /// <summary>The whole value, in parts that fit into one command each.</summary>

@@ -24,6 +24,9 @@ internal static class RedisImportCommand
     private static readonly CommandArgument Delete =
         new("--delete", "Also delete the Redis keys that only the cluster has, within the chosen database and pattern.", ArgumentKind.Flag);
 
+    private static readonly CommandArgument Atomic =
+        new("--atomic", "Copy into the atomic databases, with streams: 0 becomes 16, 1 becomes 17, and so on.", ArgumentKind.Flag);
+
     private static readonly CommandArgument Authority = new("--cacert", "PEM file with the authority of the source's certificate.");
     private static readonly CommandArgument Certificate =
         new("--cert", "PEM file with a certificate, if the source wants one from its clients.");
@@ -33,7 +36,7 @@ internal static class RedisImportCommand
     {
         var import = new CommandDefinition(
             "redis", Description, (run, cancel) => RunAsync(run, RetryTimes.Default, cancel),
-            Url, Match, DryRun, Delete, Authority, Certificate, Key, RedisTarget.Address);
+            Url, Match, Atomic, DryRun, Delete, Authority, Certificate, Key, RedisTarget.Address);
         var palette = Commands.Catalog.Palettes.WithAdvice(new CommandPalette("import", Description, [import]) { IsTopLevel = true });
         return PaletteCommand.Of(palette, node).Single();
     }
@@ -64,7 +67,8 @@ internal static class RedisImportCommand
         if (source.IsReplica && scope.Deletes) throw new CommandException($"{lag} Nothing was imported. With --delete, name its primary.");
         if (source.IsReplica) run.Output.Progress($"{lag} Before you switch, import from its primary.");
         if (!scope.IsDryRun && !await LoadNotice.TrySendAsync(run.Node, cancel)) writer.UseOlderWrites();
-        using var import = new RedisImport(source, target, scope, report);
+        source.Keys.ReadsStreams = run.Has(Atomic);
+        using var import = new RedisImport(source, run.Has(Atomic) ? target.Atomic : target, scope, report);
         try
         {
             await import.RunAsync(cancel);

@@ -15,6 +15,7 @@ internal static class RedisOperations
         RedisData.Set set => new() { ["value_set"] = Elements("add_all", set.Members.Select(TextOf)) },
         RedisData.SortedSet sorted => new() { ["value_sortedset"] = Elements("add_all", sorted.Members.Select(PairOf)) },
         RedisData.HyperLogLog hll => FieldsOf(hll),
+        RedisData.Entries stream => FieldsOf(stream),
         _ => throw new UnreachableException(part.GetType().Name),
     });
 
@@ -34,6 +35,13 @@ internal static class RedisOperations
     {
         var fields = new JsonObject { ["value_hll"] = new JsonObject { ["merge"] = Convert.ToBase64String(hll.Registers) } };
         if (hll.HashFunction != RedisData.HyperLogLog.OwnHash) fields["hash_register"] = hll.HashFunction;
+        return fields;
+    }
+
+    private static JsonObject FieldsOf(RedisData.Entries stream)
+    {
+        var fields = new JsonObject { ["stream_register"] = stream.LastId.ToString() };
+        if (stream.Count > 0) fields["value_list"] = Elements("append", stream.Items.Select(entry => TextOf(entry.ToBytes())));
         return fields;
     }
 

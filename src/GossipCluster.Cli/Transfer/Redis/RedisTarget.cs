@@ -35,14 +35,27 @@ internal sealed class RedisTarget : IAsyncDisposable
     [
         "SET", "DEL", "PERSIST", "PEXPIREAT",
         "SCAN", "EXISTS", "PEXPIRETIME", "GETRANGE", "HMGET", "HLEN", "LRANGE", "LLEN", "SMISMEMBER", "SCARD", "ZMSCORE", "ZCARD",
+        "XRANGE", "XINFO",
     ];
 
     private readonly List<RedisLink> _links = [];
+    private readonly bool _isAtomic;
     private readonly KeyWriter _writer;
     private readonly bool _hasDefaultExpiry;
     private volatile bool _hasType;
 
     private RedisTarget(KeyWriter writer, bool hasDefaultExpiry) => (_writer, _hasDefaultExpiry) = (writer, hasDefaultExpiry);
+
+    /// <summary>The cluster does not say whether atomic keys expire by default.</summary>
+    private RedisTarget(RedisTarget plain)
+        : this(plain._writer, hasDefaultExpiry: true)
+    {
+        _links = plain._links;
+        _isAtomic = true;
+    }
+
+    /// <summary>The atomic databases, numbered from 0. They use the connections of this target.</summary>
+    public RedisTarget Atomic => field ??= new RedisTarget(this);
 
     public static CommandArgument Address { get; } =
         new(RedisPort.Option, "HOST:PORT at which the cluster serves Redis clients, if ports are mapped. [default: what the node says]");
@@ -87,8 +100,9 @@ internal sealed class RedisTarget : IAsyncDisposable
         {
             if (entry.Value is not RedisData.Text) return await ReplaceCollectionAsync(entry, cancel);
             var link = LinkOf(entry.Name);
+            var database = NumberOf(entry.Database);
             await link.RepeatAsync(
-                () => Task.WhenAll(CommandsOf(entry).Select(call => link.SendAsync(entry.Database, call.Command, call.Args))), cancel);
+                () => Task.WhenAll(CommandsOf(entry).Select(call => link.SendAsync(database, call.Command, call.Args))), cancel);
             return null;
         }
         catch (RedisServerException refused)
@@ -129,7 +143,8 @@ internal sealed class RedisTarget : IAsyncDisposable
     /// <summary>The names of the keys, page by page. There are none if the token may not read the database.</summary>
     public async IAsyncEnumerable<byte[][]> ScanAsync(int database, string? match, [EnumeratorCancellation] CancellationToken cancel)
     {
-        await using var pages = _links[0].ScanAsync(_links[0].Servers[0], database, match, cancel).GetAsyncEnumerator(cancel);
+        var link = _links[0];
+        await using var pages = link.ScanAsync(link.Servers[0], NumberOf(database), match, cancel).GetAsyncEnumerator(cancel);
         while (await NextAsync()) yield return pages.Current;
 
         async Task<bool> NextAsync()
@@ -188,7 +203,7 @@ internal sealed class RedisTarget : IAsyncDisposable
     }
 
     /// <summary>Looks up the items of the entry, part by part, and then counts. A node cannot scan a large key in pages.</summary>
-    private static async Task<bool> HasValueAsync(RedisLink link, RedisEntry entry, CancellationToken cancel)
+    private async Task<bool> HasValueAsync(RedisLink link, RedisEntry entry, CancellationToken cancel)
     {
         RedisKey key = entry.Name;
         try
@@ -208,6 +223,10 @@ internal sealed class RedisTarget : IAsyncDisposable
                 offset += part.Count;
             }
 
+            if (entry.Value is RedisData.Entries stream)
+                return StreamReplies.FactsOf(await AskAsync("XINFO", ["STREAM", key]))
+                    == new StreamFacts(entry.Count, stream.LastId, Groups: 0);
+
             var count = entry.Value switch { RedisData.Hash => "HLEN", RedisData.List => "LLEN", RedisData.Set => "SCARD", _ => "ZCARD" };
             return (long)await AskAsync(count, [key]) == entry.Count;
         }
@@ -217,7 +236,7 @@ internal sealed class RedisTarget : IAsyncDisposable
             return false;
         }
 
-        Task<RedisResult> AskAsync(string command, object[] args) => link.AskAsync(entry.Database, command, args, cancel);
+        Task<RedisResult> AskAsync(string command, object[] args) => link.AskAsync(NumberOf(entry.Database), command, args, cancel);
 
         async Task<bool> HasPartAsync(RedisData part, long offset) => part switch
         {
@@ -228,6 +247,9 @@ internal sealed class RedisTarget : IAsyncDisposable
             RedisData.SortedSet sorted =>
                 ((RedisResult[])(await AskAsync("ZMSCORE", [key, .. sorted.Members.Select(member => member.Name)]))!)
                 .Select(score => (double?)score).SequenceEqual(sorted.Members.Select(member => (double?)member.Score)),
+            RedisData.Entries { Items: [] } => true,
+            RedisData.Entries { Items: [var first, ..] entries } => StreamReplies.AreEqual(
+                await AskAsync("XRANGE", [key, $"{first.Id}", "+", "COUNT", entries.Count]), entries),
             _ => throw new UnreachableException(part.GetType().Name),
         };
     }
@@ -242,21 +264,24 @@ internal sealed class RedisTarget : IAsyncDisposable
     private RedisLink LinkOf(byte[] name) => _links[(int)((uint)RedisName.ByContent.GetHashCode(name) % Connections)];
 
     private async Task<long> AskAsync(int database, string command, byte[] name, CancellationToken cancel) =>
-        (long)await LinkOf(name).AskAsync(database, command, [(RedisKey)name], cancel);
+        (long)await LinkOf(name).AskAsync(NumberOf(database), command, [(RedisKey)name], cancel);
+
+    private int NumberOf(int database) => _isAtomic ? RedisEntry.Databases + database : database;
 
     private async Task<string?> ReplaceCollectionAsync(RedisEntry entry, CancellationToken cancel)
     {
         // Only a Redis command creates the bucket type.
         if (!_hasType) await ExistsAsync(entry.Database, entry.Name, cancel);
         _hasType = true;
-        var key = new DataKey("redis", $"{entry.Database}", RedisName.TextOf(entry.Name));
+        var type = _isAtomic ? StoredType.RedisAtomic : StoredType.Redis;
+        var key = new DataKey(type.Name, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
         var refusal = await _writer.TryReplaceAsync(key, expires, entry.PartsAsync().Select(RedisOperations.Of), cancel);
         if (refusal is not null) return $"The cluster refuses it: {refusal}";
 
         // Older nodes take an exact time only from Redis clients.
         if (_writer.HasOlderNodes && ExpiryOf(entry) is { } exact)
-            await LinkOf(entry.Name).AskAsync(entry.Database, "PEXPIREAT", [(RedisKey)entry.Name, exact], cancel);
+            await LinkOf(entry.Name).AskAsync(NumberOf(entry.Database), "PEXPIREAT", [(RedisKey)entry.Name, exact], cancel);
         return null;
     }
 
@@ -277,7 +302,8 @@ internal sealed class RedisTarget : IAsyncDisposable
         var results = await Task.WhenAll(entries.GroupBy(entry => LinkOf(entry.Name)).Select(async group =>
         {
             var calls = group.Select(entry => (Entry: entry, Commands: commandsOf(entry))).ToList();
-            var (replies, next) = (await group.Key.TryAllAsync(group.First().Database, calls.SelectMany(call => call.Commands)), 0);
+            var database = NumberOf(group.First().Database);
+            var (replies, next) = (await group.Key.TryAllAsync(database, calls.SelectMany(call => call.Commands)), 0);
             return calls.ConvertAll(call =>
             {
                 var own = new ArraySegment<RedisResult?>(replies, next, call.Commands.Count);

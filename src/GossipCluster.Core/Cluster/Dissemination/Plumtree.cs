@@ -13,6 +13,8 @@ namespace GossipCluster.Core.Cluster.Dissemination;
 ///   IHave, unknown ---> after GraftDelay, if the message has not arrived: Graft to the first announcer, then to the next every GraftRetry
 /// </code>
 /// Announcements are sent once. If a payload and all its announcements are lost, <see cref="DigestExchange"/> delivers the message, and it continues from here.
+/// That also creates a link, which joins separate trees after a split.
+/// All senders share one tree, because one for each, as in Riak, multiplies the state. Plumtree's optimisation of paths would disturb it.
 /// </remarks>
 internal sealed class Plumtree(RecentMessages recent, Random random, DisseminationCounters counters)
 {

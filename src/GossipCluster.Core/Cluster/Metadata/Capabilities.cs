@@ -90,6 +90,9 @@ public enum Capability : byte
 
     /// <summary>Answers the barriers of several replicas at once, and barriers that travel with a proposal or a write.</summary>
     SharedBarriers = 27,
+
+    /// <summary>Reads atomic bucket types, places their keys, and runs requests on several of them.</summary>
+    AtomicBuckets = 28,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -101,7 +104,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
-        "inventories", "probes", "shared-barriers",
+        "inventories", "probes", "shared-barriers", "atomic-buckets",
     ];
 
     /// <summary>All capabilities of this version.</summary>

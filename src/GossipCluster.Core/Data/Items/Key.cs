@@ -8,6 +8,7 @@ namespace GossipCluster.Core.Data.Items;
 /// <remarks>
 /// Flat form: varint length and bytes of the bucket type, the same for the bucket, then the key. The flat form is used on the wire, on disk, in
 /// tables, and as input of the hash that decides the partition. Keys are compared by content.
+/// <para>In an atomic bucket, the byte FF comes before the key. No text has that byte, so no other key can be mistaken for one.</para>
 /// </remarks>
 public readonly struct Key : IEquatable<Key>
 {
@@ -21,7 +22,7 @@ public readonly struct Key : IEquatable<Key>
     public const int NameBytesMax = 1024;
 
     /// <summary>The longest flat form, in bytes.</summary>
-    public const int FlatBytesMax = TypeBytesMax + BucketBytesMax + NameBytesMax + 4;
+    public const int FlatBytesMax = TypeBytesMax + BucketBytesMax + NameBytesMax + 5;
 
     /// <summary>The key as a field of a message.</summary>
     public static readonly Form<Key> Form = new(
@@ -31,6 +32,8 @@ public readonly struct Key : IEquatable<Key>
             return key;
         },
         (writer, key) => writer.WritePrefixed(key.Flat));
+
+    private const byte AtomicMark = 0xFF;
 
     private readonly byte[]? _flat;
 
@@ -46,11 +49,49 @@ public readonly struct Key : IEquatable<Key>
     public string Bucket => Part(1);
 
     /// <summary>The key within its bucket.</summary>
-    public string Name => Part(2);
+    public string Name => Encoding.UTF8.GetString(NameBytes);
 
     /// <summary>A stable 64-bit hash of the flat form, the same on every node and in every version.</summary>
     /// <remarks>It is stored beside the bytes, so that a table finds a key without reading them.</remarks>
     public ulong Hash { get; }
+
+    /// <summary>True for a key of an atomic bucket. Only decisions change it (docs/design.md#0063).</summary>
+    public bool IsAtomic => AfterBucket is [AtomicMark, ..];
+
+    /// <summary>The hash that decides the partition. All keys of an atomic bucket have the same.</summary>
+    public ulong PlacementHash => AfterBucket is [AtomicMark, ..] rest ? HashOf(Flat[..^rest.Length]) : Hash;
+
+    /// <summary>True for what the store keeps in an atomic bucket for itself. Clients never see such a key.</summary>
+    internal bool IsHidden => AfterBucket is [AtomicMark, AtomicMark, ..];
+
+    /// <summary>The key within its bucket, in UTF-8.</summary>
+    internal ReadOnlySpan<byte> NameBytes => AfterBucket.TrimStart(AtomicMark);
+
+    /// <summary>The part of the flat form that all keys of the bucket share.</summary>
+    internal ReadOnlySpan<byte> BucketPrefix => Flat[..^AfterBucket.Length];
+
+    private ReadOnlySpan<byte> AfterBucket
+    {
+        get
+        {
+            var reader = new WireReader(_flat);
+            reader.ReadPrefixed();
+            reader.ReadPrefixed();
+            return Flat[reader.Position..];
+        }
+    }
+
+    /// <summary>The key of requests that concern a whole atomic bucket. It never has a value.</summary>
+    public static Key OfAtomicBucket(string type, string bucket) => Of(type, bucket, "-").HiddenSibling([]);
+
+    /// <summary>The key with the same three names in an atomic bucket.</summary>
+    public Key ToAtomic() => AtomicSibling(NameBytes);
+
+    /// <summary>Another key of the same atomic bucket. The name is UTF-8, with 1 to <see cref="NameBytesMax"/> bytes.</summary>
+    internal Key AtomicSibling(ReadOnlySpan<byte> name) => new([.. BucketPrefix, AtomicMark, .. name]);
+
+    /// <summary>A key of the same atomic bucket that <see cref="IsHidden"/>.</summary>
+    internal Key HiddenSibling(ReadOnlySpan<byte> name) => new([.. BucketPrefix, AtomicMark, AtomicMark, .. name]);
 
     /// <summary>Creates a key from parts that are known to be valid.</summary>
     public static Key Of(string type, string bucket, string name) =>
@@ -87,7 +128,7 @@ public readonly struct Key : IEquatable<Key>
     {
         var reader = new WireReader(flat);
         return reader.ReadPrefixed(TypeBytesMax).Length > 0 && reader.ReadPrefixed(BucketBytesMax).Length > 0 && !reader.Failed
-            && reader.Remaining is > 0 and <= NameBytesMax;
+            && reader.Remaining > 0 && reader.Remaining <= NameBytesMax + (flat[reader.Position] == AtomicMark ? 1 : 0);
     }
 
     /// <inheritdoc/>
@@ -140,7 +181,6 @@ public readonly struct Key : IEquatable<Key>
         var reader = new WireReader(_flat);
         var part = reader.ReadPrefixed();
         if (index > 0) part = reader.ReadPrefixed();
-        if (index > 1) part = reader.ReadBytes(reader.Remaining);
         return Encoding.UTF8.GetString(part);
     }
 

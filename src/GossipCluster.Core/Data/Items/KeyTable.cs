@@ -125,6 +125,9 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         return bucket;
     }
 
+    /// <summary>The position at which a <see cref="Walk"/> finds a key, in any table.</summary>
+    public static ulong PositionOf(Key key) => Reverse((uint)key.Hash);
+
     /// <summary>Returns the keys whose hashes end in the given bits. Reads no other keys than those in the same tables.</summary>
     public IEnumerable<KeyValuePair<Key, ItemTree>> Of(HashRange range)
     {

@@ -22,7 +22,7 @@ public sealed class Arguments(IReadOnlyList<ReadOnlyMemory<byte>> words)
     public int Left => _words.Count - _next;
 
     /// <summary>The name and all arguments.</summary>
-    internal IReadOnlyList<ReadOnlyMemory<byte>> Words => _words;
+    public IReadOnlyList<ReadOnlyMemory<byte>> Words => _words;
 
     /// <summary>Reads any bytes.</summary>
     public ReadOnlyMemory<byte> Next() => Left > 0 ? _words[_next++] : throw RedisCommandException.Syntax;

@@ -18,6 +18,25 @@ internal static class Collections
     public static IEnumerable<ScoredMember> Between(this ImmutableSortedSet<ScoredMember> members, (int From, int To) ranks, bool fromEnd = false) =>
         Enumerable.Range(ranks.From, Math.Max(0, Math.Min(ranks.To, members.Count) - ranks.From)).Select(rank => members[fromEnd ? members.Count - 1 - rank : rank]);
 
+    /// <summary>Divides items so that each part fits into one operation. A part ends with the item that fills it.</summary>
+    public static IEnumerable<List<T>> InChunks<T>(this IEnumerable<T> items, int countMax, int bytesMax, Func<T, int> bytesOf)
+    {
+        List<T> chunk = [];
+        var bytes = 0L;
+        foreach (var item in items)
+        {
+            chunk.Add(item);
+            bytes += bytesOf(item);
+            if (chunk.Count < countMax && bytes < bytesMax) continue;
+
+            yield return chunk;
+            chunk = [];
+            bytes = 0;
+        }
+
+        if (chunk.Count > 0) yield return chunk;
+    }
+
     public static async Sliced<RedisReply> Count(KeyDraft key, DataType type) => RedisReply.Of((await key.Members(type)).Count);
 
     /// <summary>Looks up each remaining argument once. Null stands for one that is no member.</summary>

@@ -14,7 +14,7 @@ internal sealed class CommandRunner(
     ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts = null)
 {
     // Other keys of the partition wait while commands run. See KeyDraft.Work.
-    private const long PipelineWorkMax = 1 << 20;
+    public const long PipelineWorkMax = 1 << 20;
 
     private readonly OperationSequence _steps = new(table, delta, stager, limits);
     private readonly MemberIndexes _indexes = new();
@@ -25,6 +25,9 @@ internal sealed class CommandRunner(
     // Where the staged request began.
     private ItemTree _start;
     private DotSource _self;
+
+    /// <summary>The <see cref="KeyDraft.Work"/> of the commands that have ended last.</summary>
+    public long LastWork { get; private set; }
 
     /// <summary>Runs commands on the staged items of a key, and leaves their effect in the delta builder. One call at a time.</summary>
     public Sliced<CommandResult> Stage(
@@ -100,6 +103,7 @@ internal sealed class CommandRunner(
 
         var error = run.IsAtomic ? RefuseTransaction(key, replies.AsSpan(0, count), isWhole: count == replies.Length) : null;
         if (error is null && key.IsStaged) await _steps.End();
+        LastWork = key.Work;
         _idle = key.Release();
         return new CommandResult(error is not null ? null : count == replies.Length ? replies : replies[..count], error);
     }

@@ -18,7 +18,7 @@ internal static class ExpiryCommands
     public static KeyCommand[] All =>
     [
         new("EXISTS", 2, Read, (key, _) => Of(key.Exists)),
-        new("TYPE", 2, Read, (key, _) => new Status(NameOf(key.View.Type))),
+        new("TYPE", 2, Read, (key, _) => new Status(key.View.IsStream ? "stream" : NameOf(key.View.Type))),
         new("DEL", 2, Edit, async (key, _) => Of(await key.Delete())),
         new("EXPIRE", -3, Write, (key, args) => Expire(key, args, Second, key.Now)) { Grows = false },
         new("PEXPIRE", -3, Write, (key, args) => Expire(key, args, 1, key.Now)) { Grows = false },

@@ -37,8 +37,8 @@ public sealed class KeyCommand
     /// <summary>All commands by name, in any case. Names with a dot are parts of commands on several keys, and not for clients.</summary>
     public static FrozenDictionary<string, KeyCommand> All { get; } =
         new[] { StringCommands.All, ExpiryCommands.All, HashCommands.All, SetCommands.All, ListCommands.All, SortedSetCommands.All }
-            .SelectMany(group => group).Concat(HllCommands.All).Concat(ScriptCall.Commands).Append(ReplyRoom.Command)
-            .Concat(KeyVersion.Commands).Concat(SortCommands.All)
+            .SelectMany(group => group).Concat(HllCommands.All).Concat(KeyScript.Commands).Append(ReplyRoom.Command)
+            .Concat(KeyVersion.Commands).Concat(SortCommands.All).Concat(ListEditCommands.All).Concat(StreamCommands.All)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>
@@ -68,6 +68,15 @@ public sealed class KeyCommand
     /// <summary>Like <see cref="DecidesWith"/>, for <see cref="Takes"/>.</summary>
     public Func<ReadOnlyMemory<byte>[], bool>? TakesWith { get; internal init; }
 
+    /// <summary>True if concurrent calls could not be merged, so that only atomic buckets have it.</summary>
+    public bool IsOnlyAtomic { get; internal init; }
+
+    /// <summary>True if its key must be a stream. For all other commands, a stream has the wrong type.</summary>
+    internal bool IsOnStream { get; init; }
+
+    /// <summary>The name, as the first word of a call.</summary>
+    internal byte[] Word => field ??= Encoding.ASCII.GetBytes(Name);
+
     internal static RedisCommandException ReplyTooLarge => new($"ERR The reply exceeds {ReplyBytesMax} bytes. Read a part of the key.");
 
     /// <summary>The command with this name in any case; null if there is none.</summary>
@@ -86,6 +95,7 @@ public sealed class KeyCommand
     {
         args.CheckArity(Arity - Math.Sign(Arity));
         await key.Refresh();
+        key.WantsStream = IsOnStream;
         if (Name == ReplyRoom.Name) return await _run(key, args);
         if (Use == KeyUse.Edit || (Use == KeyUse.Read && !key.Exists)) key.RequireWholeKey();
         key.Guard?.Admit(this, args);

@@ -7,7 +7,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>A key while commands run on it. A command reads what it needs, and then applies one operation of the kernel, so an error leaves nothing half done.</summary>
-internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
+internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICommandScope
 {
     public const string Unreachable = "No node that has this key is reachable. Nothing was changed.";
 
@@ -17,6 +17,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     private MemberIndex? _index;
     private DateTimeOffset _time;
     private bool _isWhole;
+    private bool _isAtomic;
     private bool _hasOlderMembers;
     private bool _lacksTimedCovers;
     private ulong _random;
@@ -32,7 +33,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     /// <summary>In milliseconds since 1970 UTC.</summary>
     public long Now => _time.ToUnixTimeMilliseconds();
 
-    public KeyView View => _view ??= new KeyView(_steps!.Tree, table, Now);
+    public KeyView View => _view ??= new KeyView(_steps!.Tree, table, Now) { MayBeStream = _isAtomic };
 
     /// <summary>True for the staged state of the key, false for the durable one.</summary>
     public bool IsStaged => _steps is not null;
@@ -40,6 +41,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     public Slicer Slicer { get; private set; } = Slicer.Unlimited;
 
     public bool Exists => View.Type is not null;
+
+    /// <summary>True while a command runs that is <see cref="KeyCommand.IsOnStream"/>.</summary>
+    public bool WantsStream { get; set; }
 
     /// <summary>The bytes that commands have replied, rewritten or searched so far.</summary>
     public long Work { get; set; }
@@ -61,6 +65,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
         Key key, ItemTree tree, OperationSequence? steps, in WriteContext context, Operation.RunCommands run, Slicer slicer)
     {
         (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
+        _isAtomic = key.IsAtomic;
         _hasOlderMembers = context.HasOlderMembers;
         _lacksTimedCovers = context.LacksTimedCovers;
         Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
@@ -72,7 +77,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     public KeyDraft Restart(ItemTree tree, Operation.RunCommands run)
     {
         (Work, Room, IsIncomplete, _random) = (0, run.Room > 0 ? run.Room : long.MaxValue, false, run.Seed);
-        _view = new KeyView(tree, table, Now);
+        _view = new KeyView(tree, table, Now) { MayBeStream = _isAtomic };
         if (Guard is not null) Guard = new RemovalGuard();
         return this;
     }
@@ -88,7 +93,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes)
     }
 
     /// <summary>The key, which must have this type if it exists.</summary>
-    public KeyView As(DataType type) => (View.Type ?? type) == type ? View : throw new RedisCommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
+    public KeyView As(DataType type) => View.Type is not { } actual || (actual == type && View.IsStream == WantsStream)
+        ? View
+        : throw new RedisCommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
 
     public ScoredMember? Find(DataType type, ReadOnlyMemory<byte> name) => As(type).Find(type, name);
 

@@ -21,13 +21,18 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     /// <summary>The name of the <see cref="HllHash"/> of an imported HyperLogLog. This field alone does not make a key exist.</summary>
     public static readonly FieldName HllHashField = FieldName.Of(DataType.Register, "hash");
 
+    /// <summary>The last id of a stream, whose entries are the elements of the list. It makes a key exist even without entries.</summary>
+    public static readonly FieldName StreamField = FieldName.Of(DataType.Register, "stream");
+
     public static readonly byte Root = ItemPath.RootOf(DataType.Map, canExpire: true);
 
     private static readonly byte[][] Paths = PathsOf([Root], Fields);
 
     private static readonly byte[] HllHashPath = PathsOf([Root], [HllHashField])[0];
+    private static readonly byte[] StreamPath = PathsOf([Root], [StreamField])[0];
 
     private int? _first;
+    private bool? _isStream;
 
     public ItemTree Tree => tree;
 
@@ -39,8 +44,17 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     /// <summary>Read at once, because a compaction of ids may rename the dots in notes while a command is paused.</summary>
     public KeyNotes? Notes { get; } = KeyNotes.Of(tree, table, now);
 
-    /// <summary>The type of the key, where a register stands for a string; null if the key does not exist.</summary>
-    public DataType? Type => (_first ??= FirstUsed()) is var first && first == Fields.Length ? null
+    /// <summary>True in an atomic bucket.</summary>
+    public bool MayBeStream { get; init; }
+
+    public bool IsStream => MayBeStream && (_isStream ??= HasContent(StreamPath));
+
+    /// <summary>The text of the last id; null unless the key is a stream.</summary>
+    public ReadOnlyMemory<byte>? LastStreamId => ReadRegister(StreamPath);
+
+    /// <summary>The type of the key, where a register stands for a string and a list also for a stream; null if it is missing.</summary>
+    public DataType? Type => IsStream ? DataType.List
+        : (_first ??= FirstUsed()) is var first && first == Fields.Length ? null
         : first < StringFields.Length ? DataType.Register : Fields[first].Type;
 
     /// <summary>When an existing key expires, in milliseconds since 1970 UTC; null if it does not.</summary>
@@ -108,6 +122,7 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
             if (HasContent(Paths[i])) used = [.. used, Fields[i]];
         }
 
+        if (IsStream) used = [.. used, StreamField];
         return HasContent(HllHashPath) ? [.. used, HllHashField] : used;
     }
 

@@ -96,7 +96,7 @@ internal static class ListCommands
         };
     }
 
-    private static bool Holds(KeyDraft key, ScoredMember position, ReadOnlyMemory<byte> value) =>
+    public static bool Holds(KeyDraft key, ScoredMember position, ReadOnlyMemory<byte> value) =>
         Collections.ValueOf(key, List, position) is Bulk element && element.Bytes.Span.SequenceEqual(value.Span);
 
     private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args)

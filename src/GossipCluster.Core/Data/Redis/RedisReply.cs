@@ -20,6 +20,9 @@ public enum ReplyShape
 
     /// <summary>A message for a subscriber.</summary>
     Push = 4,
+
+    /// <summary>Arrays of a name and a value, which RESP3 sends as one map.</summary>
+    MapOfPairs = 5,
 }
 
 /// <summary>The types that RESP2 lacks and only scripts return. The numbers are their marks in RESP3, and are on the wire.</summary>
@@ -52,6 +55,7 @@ public abstract record RedisReply
 
     private const int OverheadBytes = 32;
     private const int TextBytesMax = 4096;
+    private const string ShapeOfReply = "the shape of a reply";
 
     private RedisReply()
     {
@@ -69,6 +73,10 @@ public abstract record RedisReply
     /// <summary>A string, or <see cref="Nil"/>.</summary>
     public static RedisReply Of(ReadOnlyMemory<byte>? bytes) => bytes is { } value ? new Bulk(value) : Nil;
 
+    /// <summary>A string or a score, as an argument of another command.</summary>
+    public static ReadOnlyMemory<byte> WordOf(RedisReply item) =>
+        item is Real score ? Encoding.ASCII.GetBytes(RedisText.Format(score.Value)) : ((Bulk)item).Bytes;
+
     /// <summary>A string in UTF-8.</summary>
     public static RedisReply Of(string text) => new Bulk(Encoding.UTF8.GetBytes(text));
 
@@ -84,7 +92,8 @@ public abstract record RedisReply
         (5, Forms.Bytes(int.MaxValue).As(bytes => new Bulk(bytes), reply => reply.Bytes)),
         (6, Forms.Flag.As(isArray => new Absent(isArray), reply => reply.IsArray)),
         (7, Forms.Fields(
-            Forms.ListOf(inner ?? Forms.Always(Nil), inner is null ? 0 : int.MaxValue), Forms.Number(0, (int)ReplyShape.Pairs, "the shape of a reply"),
+            Forms.ListOf(inner ?? Forms.Always(Nil), inner is null ? 0 : int.MaxValue),
+            Forms.Number(0, (int)ReplyShape.MapOfPairs, ShapeOfReply).Where(shape => shape != (int)ReplyShape.Push, ShapeOfReply),
             (items, shape) => new Aggregate(items, (ReplyShape)shape), reply => (reply.Items, (int)reply.Shape))));
 
     /// <summary>A short text.</summary>
@@ -128,6 +137,10 @@ public abstract record RedisReply
     {
         /// <inheritdoc/>
         public override long Size => field > 0 ? field : field = OverheadBytes + Items.Sum(item => item.Size);
+
+        /// <summary>What a client of RESP3 gets.</summary>
+        public Aggregate InResp3 =>
+            Shape == ReplyShape.MapOfPairs ? new([.. Items.SelectMany(pair => ((Aggregate)pair).Items)], ReplyShape.Map) : this;
     }
 }
 

@@ -29,6 +29,12 @@ public static class RedisText
         double.IsInfinity(number) ? number > 0 ? "inf" : "-inf"
         : number.ToString(double.IsInteger(number) && Math.Abs(number) < 1e17 ? "f0" : "g", CultureInfo.InvariantCulture);
 
+    /// <summary>An integer as an argument of a command.</summary>
+    public static ReadOnlyMemory<byte> WordOf(long number) => WordOf(number.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>A name or an option as an argument of a command.</summary>
+    public static ReadOnlyMemory<byte> WordOf(string text) => Encoding.ASCII.GetBytes(text);
+
     /// <summary>The stored name of a key or a field of a hash. HTTP and backups need text, so other names are stored in base64.</summary>
     public static ReadOnlyMemory<byte> ToStored(ReadOnlyMemory<byte> name) =>
         !name.IsEmpty && Utf8.IsValid(name.Span) && !name.Span.StartsWith(Escape) ? name : (byte[])[.. Escape, .. Base64Url.EncodeToUtf8(name.Span)];

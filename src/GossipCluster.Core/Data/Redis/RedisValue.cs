@@ -14,9 +14,12 @@ public abstract record RedisValue
     public string Type { get; }
 
     /// <summary>Decodes a map. Returns null if the key does not exist for Redis clients.</summary>
-    public static RedisValue? Of(DataValue.Map key)
+    /// <param name="key">The map.</param>
+    /// <param name="isAtomic">True for a key of an atomic bucket, which can be a stream.</param>
+    public static RedisValue? Of(DataValue.Map key, bool isAtomic = false)
     {
         ArgumentNullException.ThrowIfNull(key);
+        if (isAtomic && key[KeyView.StreamField] is DataValue.Register last) return StreamOf(key, last);
         if (TextOf(KeyView.StringFields.Select(field => key[field])) is { } text) return new Text(text);
         return KeyView.Fields.Skip(KeyView.StringFields.Length).Select(field => Of(key, key[field])).OfType<RedisValue>().FirstOrDefault();
     }
@@ -31,6 +34,13 @@ public abstract record RedisValue
         null or DataValue.Map or DataValue.Elements or DataValue.Scores => null,
         _ => throw new UnreachableException($"Redis has no {content.Type}."),
     };
+
+    private static StreamEntries? StreamOf(DataValue.Map key, DataValue.Register last)
+    {
+        var elements = (key[new FieldName(DataType.List, KeyView.Value)] as DataValue.Elements)?.Items ?? [];
+        StreamEntry[] entries = [.. elements.Select(StreamEntry.TryRead).OfType<StreamEntry>()];
+        return StreamId.TryParse(last.Value.Span) is { } id && entries.Length == elements.Count ? new StreamEntries(id, entries) : null;
+    }
 
     private static List<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)> FieldsOf(DataValue.Map hash) =>
     [
@@ -61,6 +71,9 @@ public abstract record RedisValue
 
     /// <summary>A list, a set or a sorted set.</summary>
     public sealed record Members(string Type, DataValue Content) : RedisValue(Type);
+
+    /// <summary>A stream. Its last id may be that of an entry that was deleted.</summary>
+    public sealed record StreamEntries(StreamId LastId, IReadOnlyList<StreamEntry> Entries) : RedisValue("stream");
 
     /// <summary>A HyperLogLog. One that came from another server names the hash function of that server.</summary>
     public sealed record HyperLogLog(DataValue.Hll Content, string? HashFunctionName) : RedisValue("hyperloglog");

@@ -35,6 +35,9 @@ public static class ReplyRoom
     /// <summary>Throws if there is no room for so many bytes.</summary>
     internal static void Require(this KeyDraft key, long bytes)
     {
-        if (bytes > key.Room) throw new RedisCommandException(string.Create(CultureInfo.InvariantCulture, $"{Code}{bytes}"));
+        if (bytes > key.Room) throw new RedisCommandException(ErrorFor(bytes));
     }
+
+    /// <summary>The error that asks for so much room.</summary>
+    internal static string ErrorFor(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{Code}{bytes}");
 }

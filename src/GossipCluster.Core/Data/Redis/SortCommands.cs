@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>Sorts the elements of one list, set or sorted set.</summary>
 internal static class SortCommands
 {
-    private const string Difference = "Without `GET`, `STORE` and patterns in `BY`. `ALPHA` compares bytes.";
+    private const string Difference = "`GET`, `STORE` and patterns in `BY` need an atomic database. `ALPHA` compares bytes.";
 
     private static readonly Comparer<ScoredMember> Order = Comparer<ScoredMember>.Create((x, y) =>
         x.Score.CompareTo(y.Score) is not 0 and var order ? order : x.Name.Span.SequenceCompareTo(y.Name.Span));
@@ -28,7 +28,8 @@ internal static class SortCommands
                 case "LIMIT": (offset, count) = (int.CreateSaturating(args.NextInteger()), int.CreateSaturating(args.NextInteger())); break;
                 case "BY" when !args.Next().Span.Contains((byte)'*'): keepsOrder = true; break;
                 case "BY" or "GET" or "STORE":
-                    throw new RedisCommandException("CROSSSLOT SORT can use only one key, so it has no GET, STORE or pattern in BY.");
+                    throw new RedisCommandException(
+                        $"CROSSSLOT SORT can use only one key, so it has no GET, STORE or pattern in BY. {ScriptRefusals.Remedy}");
                 default: throw RedisCommandException.Syntax;
             }
         }
@@ -42,6 +43,6 @@ internal static class SortCommands
         return await key.Many(elements.Skip(offset).Take(count < 0 ? int.MaxValue : count).Select(element => new Bulk(element.Name)));
     }
 
-    private static double ScoreOf(ReadOnlySpan<byte> text) =>
+    public static double ScoreOf(ReadOnlySpan<byte> text) =>
         RedisText.RealOf(text) ?? throw new RedisCommandException("ERR One or more scores can't be converted into double");
 }

@@ -5,9 +5,12 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
-/// <summary>Joins several deltas of one key into one delta with the same effect (docs/design.md#0020). Reuses its buffers, so one instance is for one
+/// <summary>Joins several deltas of one key into one delta with the same effect. Reuses its buffers, so one instance is for one
 /// thread at a time.</summary>
 /// <remarks>
+/// A node that missed a thousand increments needs only the last share. Parts from two peers can overlap, and are then logged twice.
+/// Only deltas within one part of a sync are joined. Joining across parts sends less but is slower, because the receiver's clock gets many
+/// gaps. The log is not joined, because every write would pay for it.
 /// Dots keep the names that the deltas use, even if newer names are known here. If one delta uses the old name of a dot and another the new one, the
 /// result has both, as the single deltas would. Joining takes one pass over the content of the deltas. It sorts only if they are not in the order of their dots.
 /// </remarks>

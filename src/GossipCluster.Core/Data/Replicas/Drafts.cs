@@ -5,6 +5,9 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
+/// <summary>A moment between two operations of a batch: so many deltas were drafted, and these dots were free.</summary>
+internal readonly record struct Savepoint(int DeltaCount, long NextCounter, DotSet VoidDots);
+
 /// <summary>Runs operations on top of a replica's durable state without changing the replica. The result is a proposal.</summary>
 /// <remarks>
 /// Drafts have a replica id of their own. With the replica's id, a draft and a plain increment could both replace one share of a counter.
@@ -14,17 +17,52 @@ internal sealed class Drafts
 {
     private readonly Replica _replica;
     private readonly PendingChanges _changes;
+    private readonly KeyJoin _join;
     private readonly LocalWrites _writes;
     private List<Delta> _deltas = [];
 
     public Drafts(Replica replica, ReplicaId id, DeltaBuilder delta)
     {
         (_replica, _changes) = (replica, new PendingChanges(replica.Durable, id));
-        _writes = new LocalWrites(replica.Durable, _changes, new KeyJoin(replica.Table, _changes, queues: null), delta, replica.Settled);
+        _join = new KeyJoin(replica.Table, _changes, queues: null);
+        _writes = new LocalWrites(replica.Durable, _changes, _join, delta, replica.Settled);
     }
 
     /// <summary>The durable dots at the start, and those of the operations since.</summary>
     public DotSet Clock => _changes.Clock.ToSet();
+
+    /// <summary>The deltas of the batch so far.</summary>
+    public IReadOnlyList<Delta> Deltas => _deltas;
+
+    public Savepoint Savepoint => new(_deltas.Count, _changes.Own.Next, _changes.Own.Void);
+
+    /// <inheritdoc cref="Redis.CommandRunner.LastWork"/>
+    public long LastWork => _writes.Commands.LastWork;
+
+    public Redis.IScriptEngine? Scripts => _replica.Options.Scripts;
+
+    /// <summary>The size of a key's items.</summary>
+    public int BytesOf(Key key) => _changes.TreeOf(key).ByteCount;
+
+    /// <summary>One step of <see cref="KeyTable.Walk"/>, with the keys that the drafts have added. Some may not exist.</summary>
+    public List<Key> Walk(ulong position, out ulong next)
+    {
+        var durable = _replica.Durable.Keys.Walk(position, out var range, out next).Select(entry => entry.Key);
+        return [.. durable.Union(_changes.ChangedKeys.Where(range.Contains)).Where(key => KeyTable.PositionOf(key) >= position)];
+    }
+
+    /// <summary>Discards what was drafted after a savepoint. The earlier deltas of the batch are joined again.</summary>
+    public async Sliced RollBack(Savepoint to, Slicer slicer)
+    {
+        if (to.DeltaCount == _deltas.Count) return;
+
+        var kept = _deltas[..to.DeltaCount];
+        Discard();
+        _changes.FollowDurable();
+        _changes.Own.Rewind(to.NextCounter, to.VoidDots);
+        foreach (var delta in kept) await _join.Join(delta, _changes.TreeOf(delta.Key), slicer);
+        _deltas = kept;
+    }
 
     /// <summary>Begins a batch. Each earlier proposal must be durable in the replica, or ended for good.</summary>
     public void Start()

@@ -42,10 +42,10 @@ public sealed class FeedScope : IEquatable<FeedScope>
     }
 
     /// <summary>Returns true if the feed reports changes of the key.</summary>
-    public bool Covers(Key key) => IsKey ? key.Flat.SequenceEqual(_flat) : key.Flat.StartsWith(_flat);
+    public bool Covers(Key key) => IsKey ? key.Flat.SequenceEqual(_flat) : key.Flat.StartsWith(_flat) && !key.IsHidden;
 
     /// <summary>Returns true if the name of the key starts with the prefix. The scope must cover the key.</summary>
-    public bool HasPrefix(Key key, ReadOnlySpan<byte> prefix) => IsKey || key.Flat[_flat.Length..].StartsWith(prefix);
+    public bool HasPrefix(Key key, ReadOnlySpan<byte> prefix) => IsKey || key.NameBytes.StartsWith(prefix);
 
     /// <summary>Writes a kind byte, which is 1 for a key, and the flat form.</summary>
     public void Write(WireWriter writer)
@@ -79,13 +79,4 @@ public sealed class FeedScope : IEquatable<FeedScope>
 
     /// <inheritdoc/>
     public override int GetHashCode() => (int)Hash;
-
-    /// <summary>The length of the part of a key's flat form that names its bucket, in bytes.</summary>
-    internal static int BucketBytes(ReadOnlySpan<byte> flat)
-    {
-        var reader = new WireReader(flat);
-        reader.ReadPrefixed();
-        reader.ReadPrefixed();
-        return reader.Position;
-    }
 }

@@ -13,7 +13,7 @@ namespace GossipCluster.Core.Data.Replicas;
 /// </code>
 /// The clock is that of the sender. It shows whether a missing item was removed or never seen. The basis is the clock of the receiver for which the
 /// dots were listed. If the receiver no longer has all of the basis, because it was emptied or lost its disk, it must refuse the record: the list may
-/// lack dots that it now needs.
+/// lack dots that it now needs, and removed data could return.
 /// </remarks>
 internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] Entries)
 {

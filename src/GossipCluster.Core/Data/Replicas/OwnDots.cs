@@ -30,6 +30,13 @@ internal sealed class OwnDots(DurableState durable, ReplicaId id)
     /// <summary>Makes sure that the counters up to this one are not assigned again.</summary>
     public void Use(long last) => Next = Math.Max(Next, last + 1);
 
+    /// <summary>Takes back dots of drafts that were discarded before anything else saw them.</summary>
+    public void Rewind(long next, DotSet voidDots)
+    {
+        Next = next;
+        Void = voidDots;
+    }
+
     public void Assume(ReplicaId other)
     {
         if (other == Id) return;

@@ -262,7 +262,7 @@ public sealed class Replica
             var (keys, now) = (Durable.Keys.Walk(position, out _, out position), Now());
             foreach (var (key, tree) in keys)
             {
-                if (key.Flat.StartsWith(prefix) && ValueReader.Exists(tree, Table, now)) found(key);
+                if (key.Flat.StartsWith(prefix) && !key.IsHidden && ValueReader.Exists(tree, Table, now)) found(key);
             }
 
             await slicer.Visit(keys.Count * Slicer.LookupBytes);

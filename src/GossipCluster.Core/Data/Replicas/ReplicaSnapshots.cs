@@ -28,7 +28,8 @@ internal sealed class ReplicaSnapshots(
         {
             foreach (var (key, tree) in part)
             {
-                var visible = leaves.Contains(MerkleTree.LeafOf(key.Hash)) ? await KeyScan.VisibleOf(tree, names, time, slicer) : default;
+                var isWanted = leaves.Contains(MerkleTree.LeafOf(key.Hash)) && !key.IsHidden;
+                var visible = isWanted ? await KeyScan.VisibleOf(tree, names, time, slicer) : default;
                 if (!visible.IsEmpty) selected.Load(key, visible);
                 await slicer.Visit(Slicer.LookupBytes);
             }

@@ -25,6 +25,9 @@ public abstract partial record Operation
         /// <summary>The key must not exist with any of these tags.</summary>
         public IReadOnlyList<ulong>? IfNoneMatch { get; init; }
 
+        /// <summary>Without <see cref="Inner"/>: a change of other keys whose receipt this key keeps. It has no form on the wire.</summary>
+        internal Operation? ReceiptFor { get; init; }
+
         /// <inheritdoc/>
         public override Operation? WithoutConditions() => Inner;
 
@@ -46,7 +49,7 @@ public abstract partial record Operation
         internal OperationError? Check(DataType type, int depth, ref OperationBudget budget) =>
             type == DataType.Limit
                 ? new(OperationProblem.WrongType, "A limit takes no condition and does not decide. It never goes below zero anyway.", type)
-            : depth > 0 || Inner is Conditional or RunCommands
+            : depth > 0 || Inner is Conditional or RunCommands or OnBucket
                 ? new(OperationProblem.WrongType, "A condition applies to one operation on a whole datum.", type)
             : Inner is null ? null : OperationValidator.Check(type, Inner, depth, ref budget);
 
@@ -60,11 +63,11 @@ public abstract partial record Operation
 
         internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
-            if (Inner is null) return await Refuse(stager);
+            if ((Inner ?? ReceiptFor) is null) return await Refuse(stager);
             var receipt = stager.Context.Id is { } id ? ReceiptOf(id) : null;
             if (receipt is not null && Has(stager.Cursor, receipt.AsSpan(0, WriteId.ByteCount)))
                 return Has(stager.Cursor, receipt) ? null : OperationError.IdReused(stager.Type);
-            if ((await Refuse(stager) ?? await stager.Stage(Inner)) is { } refused) return refused;
+            if (Inner is not null && (await Refuse(stager) ?? await stager.Stage(Inner)) is { } refused) return refused;
             if (receipt is not null) Add(stager, receipt);
             return null;
         }
@@ -98,7 +101,7 @@ public abstract partial record Operation
         {
             var (receipt, form) = (new byte[WriteId.ByteCount + sizeof(ulong)], new WireWriter());
             id.CopyTo(receipt);
-            OperationWire.Write(form, Inner!.After(seen: null));
+            OperationWire.Write(form, ReceiptFor ?? Inner!.After(seen: null));
             XxHash3.Hash(form.Written, receipt.AsSpan(WriteId.ByteCount));
             return receipt;
         }

@@ -26,17 +26,20 @@ public abstract partial record Operation
         /// <summary>Positions whose elements are removed.</summary>
         internal IReadOnlyList<ReadOnlyMemory<byte>> RemoveAt { get; init; } = [];
 
+        /// <summary>Elements that get a given position. It has no form on the wire: only Redis commands use it, where they run.</summary>
+        internal IReadOnlyList<(ReadOnlyMemory<byte> Position, ReadOnlyMemory<byte> Value)> Put { get; init; } = [];
+
         /// <inheritdoc/>
         public override bool Removes => Remove.Count + RemoveAt.Count > 0;
 
         /// <inheritdoc/>
         public override bool IsRepeatable => false;
 
-        internal override bool OnlyRemoves => Removes && Prepend.Count + Append.Count == 0;
+        internal override bool OnlyRemoves => Removes && Prepend.Count + Append.Count + Put.Count == 0;
 
         internal override OperationError? Check(int depth, ref OperationBudget budget)
         {
-            foreach (var value in Prepend.Concat(Append).Concat(Remove))
+            foreach (var value in Prepend.Concat(Append).Concat(Remove).Concat(Put.Select(element => element.Value)))
             {
                 budget.Spend(value.Length);
                 if (value.Length <= budget.Limits.RegisterBytesMax) continue;
@@ -61,6 +64,12 @@ public abstract partial record Operation
             }
 
             stager.EnsurePresence();
+            for (var i = 0; i < Put.Count; i++)
+            {
+                using var place = stager.Cursor.Enter(ItemPath.Element, Put[i].Position.Span);
+                stager.AddMember([1, .. Put[i].Value.Span]);
+                await stager.Visit(Put[i].Value.Length);
+            }
 
             // A write with an id must get the same positions on every node. Other writes go to the end even if this node's clock is behind.
             var time = stager.Ids.Ticks ?? stager.Context.Now.UtcTicks;

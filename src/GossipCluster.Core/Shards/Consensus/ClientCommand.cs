@@ -31,7 +31,11 @@ internal sealed class ClientCommand(ulong request, WriteCommand write, WriteCont
 /// <param name="Staged">Its changes and replies, or its error.</param>
 /// <param name="Clock">The clock of the drafts afterwards.</param>
 /// <param name="State">The key's state afterwards, if the client wants it.</param>
-internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Record? State);
+internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Record? State)
+{
+    /// <summary>The keys whose next change the request wants to wait for; null if it wants its answer now.</summary>
+    public IReadOnlyList<Key>? Awaited { get; init; }
+}
 
 /// <summary>The command is decided, and so many acceptors have its result.</summary>
 internal sealed record Chosen(ClientCommand Command, int Copies) : ShardEffect;

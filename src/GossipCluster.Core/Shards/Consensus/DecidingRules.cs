@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 
@@ -8,6 +9,9 @@ namespace GossipCluster.Core.Shards.Consensus;
 internal class DecidingRules
 {
     public static readonly DecidingRules Default = new();
+
+    /// <inheritdoc cref="BucketRules"/>
+    public virtual BucketRules Buckets => BucketRules.Standard;
 
     /// <summary>Every step needs a majority, so that it shares an acceptor with every step of another proposer.</summary>
     public virtual int VotesNeeded(VoteRequest request, int majority) => majority;

@@ -20,6 +20,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     private readonly ShardContext _shard = parts.Shard;
     private readonly Dictionary<HostedReplica, List<Seat>> _seats = [];
     private readonly HashSet<Proposer> _busy = [];
+    private readonly KeyWaits _waits = new();
 
     public override bool IsBusy => _busy.Count > 0;
 
@@ -32,7 +33,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
             foreach (var proposer in _busy) proposer.Refused(at.From, refusal);
         });
         routes.On<VotersChanged>((at, _) => Review(_seats.GetValueOrDefault(replicas[at.Replica], [])));
-        routes.On<Chosen>((_, chosen) => RequestOf(chosen.Command.Request)?.Decided(chosen.Command.Result, chosen.Copies));
+        routes.On<Chosen>((_, chosen) => Answer(chosen));
         routes.On<Returned>((_, returned) => RequestOf(returned.Command.Request)?.Continue(returned.Reason));
         routes.On<InDoubt>((_, doubt) => RequestOf(doubt.Command.Request)?.Abandon());
         routes.On<RegionAnswered>((_, answer) => RequestOf(answer.Request)?.RegionAnswered(answer.Clock));
@@ -53,7 +54,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override KeyRequest? Take(RequestParts requestParts, HostedReplica hosted, WriteCommand command)
     {
         var decides = command.Deciding == Deciding.Always || (command.Deciding == Deciding.IfPossible && _shard.CanDecide);
-        if (!decides) return null;
+        if (!decides && !IsAtomicChange(command)) return null;
         return new RunningDecision(requestParts, hosted, command, SeatOf(hosted, command.Key.Type).Acceptors, parts.RegionWaits);
     }
 
@@ -74,6 +75,8 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override void Durable(HostedReplica hosted, Batch batch)
     {
         if (!_seats.TryGetValue(hosted, out var seats)) return;
+
+        _waits.Wake(batch);
         foreach (var seat in seats)
         {
             seat.Acceptor.Continue();
@@ -85,6 +88,11 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override void Lost(HostedReplica hosted)
     {
         foreach (var seat in _seats.GetValueOrDefault(hosted, [])) seat.Proposer.EndTerm(RefusalReason.Busy);
+    }
+
+    public override void Ended(KeyRequest request)
+    {
+        if (request.MayWait) _waits.Remove(request);
     }
 
     public override void Dropped(HostedReplica standIn) => _seats.Remove(standIn);
@@ -110,10 +118,23 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         }
     }
 
+    /// <summary>A plain write would merge with half of a transaction. A write without effect only brings a key to more nodes.</summary>
+    private static bool IsAtomicChange(WriteCommand command) =>
+        command.Operation is Operation.OnBucket || (command.Key.IsAtomic && command.Operation.WithoutConditions() is not null);
+
     private static void Receive(Seat seat, NodeName from, VoteRequest request)
     {
         if (request.Call == VoteRequest.StillWorking) seat.Checks = 0;
         else seat.Acceptor.Answer(from, request);
+    }
+
+    private void Answer(Chosen chosen)
+    {
+        if (RequestOf(chosen.Command.Request) is not { } request) return;
+
+        var result = chosen.Command.Result;
+        if (result.Awaited is { } keys && request.TryWait(result)) _waits.Add(request, keys);
+        else request.Decided(result, chosen.Copies);
     }
 
     private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;

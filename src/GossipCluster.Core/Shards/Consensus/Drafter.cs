@@ -1,4 +1,6 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
@@ -39,18 +41,31 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         while (count < commands.Count && bytes < BatchBytesMax && _shard.Now < endsAt)
         {
             var command = commands[count];
+            var deltaCount = _drafts.Deltas.Count;
             command.Result = parts.IsAwaited(command) ? await Run(command, slicer) : default;
             bytes += BytesOf(command.Result);
+            for (var i = deltaCount; i < _drafts.Deltas.Count; i++) bytes += _drafts.Deltas[i].Bytes.Length;
             count++;
         }
 
         var (proposal, deltas) = _drafts.End(term, sequence, refusedUpTo);
+        EndWaitsFor(deltas, commands);
         return new DraftedBatch(commands[..count], proposal, HasChanges: deltas.Count > 0);
     }
 
     private static long BytesOf(DraftResult result) =>
-        (result.Staged.Delta?.Bytes.Length ?? 0) + (result.State?.Bytes.Length ?? 0)
-        + (result.Staged.Replies?.Sum(reply => reply.Size) ?? 0);
+        (result.State?.Bytes.Length ?? 0) + (result.Staged.Replies?.Sum(reply => reply.Size) ?? 0);
+
+    /// <summary>A command can only wait for changes of later batches. So it does not wait for a key that this batch changes.</summary>
+    private static void EndWaitsFor(List<Delta> deltas, List<ClientCommand> commands)
+    {
+        HashSet<Key>? changed = null;
+        foreach (var command in commands.Where(command => command.Result.Awaited is not null))
+        {
+            changed ??= [.. deltas.Select(delta => delta.Key)];
+            if (changed.Overlaps(command.Result.Awaited!)) command.Result = command.Result with { Awaited = null };
+        }
+    }
 
     private async Sliced<DraftResult> Run(ClientCommand command, Slicer slicer)
     {
@@ -58,10 +73,19 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         var context = _shard.Complete(command.Context);
         var now = context.Now.ToUnixTimeMilliseconds();
         if (parts.Rules.DeletesExpired) await _drafts.DeleteIfExpired(write.Key, now, slicer);
+        if (context.Id is { } writeId && hosted.Protocol.Settling.IsExpired(writeId))
+        {
+            var expired = new OperationError(OperationProblem.Expired, ReplicaProtocol.ExpiredId, write.Type);
+            return new DraftResult(new StageResult(null, expired, null), _drafts.Clock, State: null);
+        }
 
-        var staged = context.Id is { } writeId && hosted.Protocol.Settling.IsExpired(writeId)
-            ? new StageResult(null, new OperationError(OperationProblem.Expired, ReplicaProtocol.ExpiredId, write.Type), null)
-            : await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer);
+        if (write.Operation is Operation.OnBucket operation)
+        {
+            var bucket = new BucketDraft(_drafts, write.Key, context, slicer) { Rules = parts.Rules.Buckets };
+            return new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null) { Awaited = bucket.Awaited };
+        }
+
+        var staged = await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer);
         var clock = _drafts.Clock;
         var returnsState = write.ReturnValue && staged is { Error: null, Replies: null };
         return new DraftResult(staged, clock, returnsState ? await _drafts.ValueStateOf(write.Key, now, slicer) : null);

@@ -28,18 +28,25 @@ internal sealed class RunningDecision(
     private ClientCommand? _submitted;
     private DraftResult _result;
 
+    // True while the result is held back, because one of its keys may change.
+    private bool _isWaiting;
+
     // True while it waits for the own region: before it goes to the home, or before the client gets the result from there.
     private bool _awaitsRegion;
     private CoordinationMessage.Relayed? _resultOfHome;
 
     public override bool Decides => true;
 
+    public override bool MayWait => Patience > TimeSpan.Zero;
+
     public override TimeSpan NextDeadline => _awaitsRegion ? TimeSpan.MaxValue : _retryAt < EndsAt ? _retryAt : EndsAt;
 
     /// <summary>True while another node has the request, or a proposal has its changes.</summary>
     private bool MayBeApplied => _submitted is { IsProposed: true } || (_asked is { } node && node != Shard.Self && !OnlyReads);
 
-    private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
+    private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true };
+
+    private TimeSpan Patience => (Operation as Operation.RunInBucket)?.Patience ?? TimeSpan.Zero;
 
     /// <summary>A plain pop takes its element before others have a copy. If it must then fail without them, the element is lost.</summary>
     private bool MayRunPlain => Command.Deciding == Deciding.IfPossible && !NeedsOtherCopies;
@@ -50,6 +57,7 @@ internal sealed class RunningDecision(
         switch (input)
         {
             case { Kind: WriteInputKind.Start }: Start(); break;
+            case { Kind: WriteInputKind.Tick } when _isWaiting: Decided(_result, acceptors.Majority); break;
             case { Kind: WriteInputKind.Tick } when Shard.Now >= EndsAt: Abandon(); break;
             case { Kind: WriteInputKind.Tick }: Route(); break;
             case { Node: var node } when node != _asked: break;
@@ -82,6 +90,26 @@ internal sealed class RunningDecision(
         if (result.Staged.Error is { } error) Refuse(error);
         else if (wantsMore && MayBeApplied) MakePlain(new(Key, Command.Type, Unchanged, quorum) { TimeToLive = null }, this);
         else Succeed(copies, isShort: false);
+    }
+
+    /// <summary>Holds a result back until <see cref="Wake"/>, or the end of the request's patience. False if that is over.</summary>
+    public bool TryWait(DraftResult result)
+    {
+        var until = StartedAt + Patience;
+        if (!OnlyReads || Shard.Now >= until) return false;
+
+        _result = result;
+        _isWaiting = true;
+        _retryAt = until;
+        return true;
+    }
+
+    /// <summary>A key has changed for which the request waits. It only reads, so it can run again.</summary>
+    public void Wake()
+    {
+        _isWaiting = false;
+        _retryAt = TimeSpan.MaxValue;
+        Resume();
     }
 
     /// <summary>The wait for the own region has ended. <paramref name="clock"/> is what that region has seen.</summary>
@@ -152,7 +180,9 @@ internal sealed class RunningDecision(
         if (!_awaitsRegion) Succeed(result);
     }
 
-    private bool TryAwaitRegion(DotSet? result) => Origin is null && regionWaits.TryBegin(Number, Hosted, acceptors.Nodes, result, EndsAt);
+    /// <summary>An atomic bucket has no plain requests that would have to see the result in the own region.</summary>
+    private bool TryAwaitRegion(DotSet? result) =>
+        Origin is null && !Key.IsAtomic && regionWaits.TryBegin(Number, Hosted, acceptors.Nodes, result, EndsAt);
 
     /// <summary>As for a plain write. Otherwise each request would take effect and then fail.</summary>
     private WriteOutcome.Unsatisfied? OutOfReach()

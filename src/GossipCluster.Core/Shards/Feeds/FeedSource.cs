@@ -122,7 +122,7 @@ internal sealed class FeedSource
     private void Note(Key key)
     {
         if (_byKey.Count > 0 && _byKey.TryGetValue(key, out var ofKey)) Tell(ofKey, key);
-        if (_byBucket.Count > 0 && _ofBucket.TryGetValue(key.Flat[..FeedScope.BucketBytes(key.Flat)], out var ofBucket)) Tell(ofBucket, key);
+        if (_byBucket.Count > 0 && _ofBucket.TryGetValue(key.BucketPrefix, out var ofBucket) && !key.IsHidden) Tell(ofBucket, key);
     }
 
     private void Tell(List<FeedStream> streams, Key key)

@@ -25,6 +25,7 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     internal bool Refuses(Operation operation) => IsFull && operation switch
     {
         Operation.RunCommands run => run.Commands.Any(words => words is [var name, ..] && KeyCommand.Find(name.Span) is { Grows: true }),
+        Operation.OnBucket several => several.Grows,
         _ => !operation.Removes,
     };
 }

@@ -16,6 +16,9 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>The n_vals of the bucket types that hold limits.</summary>
     public ImmutableArray<int> LimitNVals { get; init; } = [];
 
+    /// <summary>The atomic bucket types, each with its n_val.</summary>
+    public ImmutableArray<(string Name, int N)> AtomicTypes { get; init; } = [];
+
     /// <summary>Repair priorities of bucket types. Higher goes first; types that are not listed have priority 0.</summary>
     public ImmutableDictionary<string, int> Priorities { get; init; } = ImmutableDictionary<string, int>.Empty;
 

@@ -24,7 +24,7 @@ internal sealed class LimitAdmission(ShardContext shard, Tenures tenures, Escrow
     public override void Plan(WriteCommand command, ref WriteQuorum quorum, ref WriteOptions options)
     {
         if (command.Type != DataType.Limit) return;
-        var list = shard.View.Ring.PreferenceList(shard.View.Ring.PartitionOf(command.Key.Hash));
+        var list = shard.View.Ring.PreferenceList(shard.View.Ring.PartitionOf(command.Key.PlacementHash));
         options = options with { NeedsState = NeedsState(command) };
         if (command.Operation is not Operation.ChangeLimit) quorum = RegionQuorums.WithMajorityOfAll(list, shard.Self, quorum);
         else if (command.Operation.Takes > 0) quorum = RegionQuorums.WithDisks(list, shard.Self, quorum, shard.Rules.CopiesOfDecrement);

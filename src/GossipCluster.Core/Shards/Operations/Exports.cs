@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Atomic;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Rounds;
 using GossipCluster.Core.Slicing;
 
@@ -16,14 +19,21 @@ namespace GossipCluster.Core.Shards.Operations;
 /// <param name="KeyCount">How many keys the export contains.</param>
 /// <param name="Chunk">Some keys, for <see cref="FrozenReplica.ValuesOf"/>; null if the export has none.</param>
 /// <param name="Next">The index of the first key of the next part; <paramref name="KeyCount"/> in the last part.</param>
-public sealed record ExportPart(ulong Export, ImmutableArray<UInt128> Leaves, ImmutableArray<int> Changed, int KeyCount, Record? Chunk, int Next);
+public sealed record ExportPart(
+    ulong Export, ImmutableArray<UInt128> Leaves, ImmutableArray<int> Changed, int KeyCount, Record? Chunk, int Next)
+{
+    /// <summary>True if no majority has confirmed that the atomic buckets of the export have only whole transactions.</summary>
+    public bool MayBeTorn { get; init; }
+}
 
 /// <summary>Copies replicas for backups: as they are at one moment, with everything that was acknowledged before the export began and that a reachable node has.</summary>
 /// <remarks>
 /// An export first asks every reachable member what it has of the partition, and begins when this replica has all of it. The state is frozen then, and
 /// sent in parts while the replica continues to change.
 /// </remarks>
-internal sealed class Exports(ShardContext shard, HostedReplicas replicas, SlicedWork work, Syncs syncs) : ShardPart
+internal sealed class Exports(
+    ShardContext shard, HostedReplicas replicas, SlicedWork work, Syncs syncs, KeyRequests requests, BucketRules rules)
+    : ShardPart
 {
     /// <summary>How many exports a shard runs at once, at most. Each keeps old items in memory.</summary>
     public const int CountMax = 4;
@@ -51,7 +61,8 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
 
         var question = new CoordinationMessage.ClockRequest(shard.NextNumber());
         var clocks = new Round(shard, hosted.Protocol.Role.OtherMembers, ClockTerms, node => shard.Effects.Send(node, address, question));
-        var export = new Export(question.Call, request, hosted, known, clocks) { EndsAt = shard.Now + CatchUpPatience };
+        var cut = new BucketCut(shard, hosted, requests, rules);
+        var export = new Export(question.Call, request, hosted, known, clocks, cut) { EndsAt = shard.Now + CatchUpPatience };
         foreach (var compaction in hosted.Replica.Compactions.All()) export.Names.TryLearn(compaction, out _);
         _exports.Add(export.Number, export);
         FreezeIfComplete(export);
@@ -64,7 +75,25 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         else request.Send(null);
     }
 
-    public override void AddRoutes(Routes routes) => routes.On<CoordinationMessage.ClockReply>(Received);
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<CoordinationMessage.ClockReply>(Received);
+        routes.On<VoteRequest>((at, request) =>
+        {
+            foreach (var export in _exports.Values)
+            {
+                if (!export.IsFreezing && export.Hosted.Address == at.Replica) export.Cut.Note(request);
+            }
+        });
+    }
+
+    public override void Durable(HostedReplica hosted, Batch batch)
+    {
+        foreach (var export in _exports.Values)
+        {
+            if (!export.IsFreezing && export.Hosted == hosted) export.Cut.Note(batch);
+        }
+    }
 
     public override void Tick()
     {
@@ -92,7 +121,8 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     {
         if (export.IsFreezing) return;
         export.Clocks.Continue();
-        if (!export.Clocks.IsWon || !export.IsCovered) return;
+        export.Cut.Continue();
+        if (!export.Clocks.IsWon || !export.IsCovered || !export.Cut.IsReached) return;
 
         export.EndsAt = shard.Now + ReaderPatience;
         work.StartWalk(
@@ -111,11 +141,12 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         if (from < frozen.KeyCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
         (export.EndsAt, export.HasReplied) = (shard.Now + ReaderPatience, true);
         if (next == frozen.KeyCount) _exports.Remove(export.Number);
-        request.Send(new ExportPart(export.Number, export.Leaves, export.Changed, frozen.KeyCount, chunk, next));
+        var part = new ExportPart(export.Number, export.Leaves, export.Changed, frozen.KeyCount, chunk, next);
+        request.Send(part with { MayBeTorn = export.MayBeTorn });
     }
 
     private sealed class Export(
-        ulong number, IReply<ExportPart?> request, HostedReplica hosted, ImmutableArray<UInt128> known, Round clocks)
+        ulong number, IReply<ExportPart?> request, HostedReplica hosted, ImmutableArray<UInt128> known, Round clocks, BucketCut cut)
     {
         public ulong Number { get; } = number;
 
@@ -126,6 +157,10 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
 
         /// <summary>Asks the other members what they have.</summary>
         public Round Clocks { get; } = clocks;
+
+        public BucketCut Cut { get; } = cut;
+
+        public bool MayBeTorn { get; private set; }
 
         /// <summary>Translates retired replica ids, with the compactions that this node and the nodes that answered know.</summary>
         public KeyReader Names { get; } = new();
@@ -150,6 +185,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         /// <summary>Captures the state now, and selects its keys in slices.</summary>
         public async Sliced Freeze(Slicer slicer)
         {
+            MayBeTorn = Cut.IsUnconfirmed;
             Leaves = [.. Hosted.Replica.HashTree.Leaves];
             Changed = [.. Enumerable.Range(0, Leaves.Length).Where(leaf => known.IsEmpty ? Leaves[leaf] != 0 : Leaves[leaf] != known[leaf])];
             Frozen = await Hosted.Replica.Snapshots.FreezeVisible(Number, Changed.ToHashSet(), slicer);

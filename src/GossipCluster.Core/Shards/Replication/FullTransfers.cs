@@ -12,7 +12,9 @@ namespace GossipCluster.Core.Shards.Replication;
 ///      |-- TransferRequest(next key) --->|
 ///      |&lt;-- TransferPart(chunk) ---------|   durable, then requested again; the last part puts all chunks into effect
 /// </code>
-/// A replica receives one transfer at a time. If sources took turns, each would start again, and none would end (docs/design.md#0008).
+/// A replica receives one transfer at a time. If sources took turns, each would start again, and none would end.
+/// Only new data continues a transfer or a sync, because each duplicated part would double the exchange. So after a lost message, the
+/// replica waits for the next regular sync.
 /// </remarks>
 internal sealed class FullTransfers(
     Replica replica, ReplicaRole role, GroupCommit commit, PairwiseSync sync, IReplicaHost host, ReplicationOptions options,

@@ -92,6 +92,9 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>True if a majority must agree.</summary>
     public virtual bool Decides => false;
 
+    /// <summary>True if the client wants it to wait for a change. Its time then says nothing about the load of the node.</summary>
+    public virtual bool MayWait => false;
+
     public Prerequisite Prerequisite { get; set; } = new(command.Observed);
 
     /// <summary>The id with which a write may be repeated; null if it has none.</summary>
@@ -268,7 +271,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     protected void Reply(WriteReply reply)
     {
-        if (Region.IsOwn) parts.Pacing.NoteAnswer(Shard.Now - StartedAt);
+        if (Region.IsOwn && !MayWait) parts.Pacing.NoteAnswer(Shard.Now - StartedAt);
         Client!.Send(reply);
     }
 

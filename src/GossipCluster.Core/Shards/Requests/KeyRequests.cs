@@ -84,7 +84,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
             Deciding = forward.Decides ? Deciding.Always : Deciding.Never,
         };
         if (parts.Running.ForwardedCount < ForwardedMax && shard.View.IsRingKnown && command.Quorum.N == address.N
-            && shard.View.Ring.PartitionOf(command.Key.Hash) == address.Partition && !HasExpired(command.Id, from)
+            && shard.View.Ring.PartitionOf(command.Key.PlacementHash) == address.Partition && !HasExpired(command.Id, from)
             && !Overloads(command, address))
         {
             var origin = new RequestOrigin(from, forward.Call, forward.BeginBy - at.ClockAhead);

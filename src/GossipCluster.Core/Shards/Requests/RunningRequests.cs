@@ -23,10 +23,11 @@ internal sealed record RequestParts(
 internal sealed class RunningRequests : ShardPart, IHasRequests
 {
     private readonly Dictionary<ulong, KeyRequest> _all = [];
+    private int _waitingCount;
 
     public override bool IsBusy => _all.Count > 0;
 
-    public int RequestCount => _all.Count;
+    public int RequestCount => _all.Count - _waitingCount;
 
     public override IEnumerable<HostedReplica> InUse => _all.Values.Select(request => request.Hosted);
 
@@ -47,10 +48,13 @@ internal sealed class RunningRequests : ShardPart, IHasRequests
     {
         _all.Add(request.Number, request);
         if (request.Origin is not null) ForwardedCount++;
+        if (request.MayWait) _waitingCount++;
     }
 
     public void Remove(KeyRequest request)
     {
-        if (_all.Remove(request.Number) && request.Origin is not null) ForwardedCount--;
+        if (!_all.Remove(request.Number)) return;
+        if (request.Origin is not null) ForwardedCount--;
+        if (request.MayWait) _waitingCount--;
     }
 }

@@ -61,6 +61,7 @@ internal static class BackupEndpoints
     /// All keys of a partition with their values, as they are at one moment, with everything that was acknowledged before and that a reachable node has. The answer has one JSON object
     /// on each line. The first one has the hashes of the partition's 1,024 leaves; with these as `known`, a later export contains only the leaves that have changed (`changed`). The
     /// last line is `{"end":true}`; without it, the export is incomplete.
+    /// `"torn":true` in the first line says that no majority has confirmed that atomic buckets have only whole transactions.
     /// </remarks>
     internal static async Task<IResult> ExportAsync(
         int n, int partition, ExportRequest body, HttpContext http, ICluster cluster, IExports exports, TrafficHistory traffic)
@@ -79,7 +80,9 @@ internal static class BackupEndpoints
                 http.Response.ContentType = Negotiation.JsonLines;
                 json.Raw("{"u8).Name("leaves"u8).String(Convert.ToBase64String(MemoryMarshal.AsBytes(part.Leaves.AsSpan()))).Name("changed"u8).Raw((byte)'[');
                 foreach (var leaf in part.Changed) json.Comma().Number(leaf);
-                json.Raw("]"u8).Name("keys"u8).Number(part.KeyCount).Raw("}\n"u8);
+                json.Raw("]"u8).Name("keys"u8).Number(part.KeyCount);
+                if (part.MayBeTorn) json.Name("torn"u8).Boolean(true);
+                json.Raw("}\n"u8);
             }
 
             foreach (var (key, value, end) in part.Chunk is { } chunk ? FrozenReplica.ValuesOf(chunk) : []) Write(json, key, value, end);

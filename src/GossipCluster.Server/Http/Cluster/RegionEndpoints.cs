@@ -71,7 +71,7 @@ internal static class RegionEndpoints
     {
         var state = cluster.State;
         if (string.IsNullOrEmpty(body.Region)) return Refusal.BadJson("it needs the property region");
-        if ((store.Schema.Find(name) ?? BucketType.Offered(name)) is null && name != BucketType.Redis.Name)
+        if ((store.Schema.Find(name) ?? BucketType.Offered(name) ?? BucketType.OfferedToRedis(name)) is null)
             return Refusal.UnknownType(name);
         if (RefuseUnknown(state.Ring, body.Region) is { } unknown) return unknown;
         var hasLists = state.Ring.Members.All(member => state.Find(member.Name)?.Facts?.Capabilities.Has(Capability.Successions) == true);

@@ -132,7 +132,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         var reply = await (entry.ReadDecides ? gateway.DecideAsync(read, type) : gateway.Store.ReadAsync(read));
         if (reply is not ReadReply.Found found) return [new Result(Refusal.Of(reply, type.DataType))];
         var context = hasContext ? gateway.Encode(read.Key, read.Quorum.N, found.Clock, found.Value) : null;
-        FullView? view = isFull ? new FullView(type.IsRedis, found.ExpiresAt, gateway.Now) : null;
+        FullView? view = isFull ? new FullView(type, found.ExpiresAt, gateway.Now) : null;
         return [new Result(null, found.Value, context) { View = view }];
     }
 

@@ -110,7 +110,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         var target = TargetOf(given.Type, given.Bucket);
         if ((given.Read ? target.NoRead : target.NoWrite) is { } missing) return new BatchEntry(AccessRequirement.Refuse(missing));
         if (target.Refusal is { } badTarget) return new BatchEntry(badTarget);
-        if (!Key.TryCreate(given.Type, given.Bucket, given.Key, out var key, out var badKey)) return new BatchEntry(Refusal.BadKey(badKey));
+        if (!target.Place.Type.TryKey(given.Bucket, given.Key, out var key, out var badKey)) return new BatchEntry(Refusal.BadKey(badKey));
 
         var ((type, properties), context) = (target.Place, given.Context);
         Operation operation = Operation.Delete.Instance;

@@ -27,7 +27,8 @@ internal readonly record struct Conditions(IReadOnlyList<ulong>? IfMatch, IReadO
         Sentence = "Nothing was changed: this resource takes no If-Match or If-None-Match. Only writes and deletes of one key do.",
     };
 
-    public static Refusal InBatch { get; } = Malformed with { Sentence = "A batch takes no conditions. Send each such write by itself." };
+    public static Refusal InBatch { get; } =
+        Malformed with { Sentence = "A batch takes no conditions. Send each such write by itself, or use an atomic batch." };
 
     public static string ETagOf(DataValue value) => string.Create(CultureInfo.InvariantCulture, $"\"{ValueTag.Of(value):x16}\"");
 
@@ -42,14 +43,17 @@ internal readonly record struct Conditions(IReadOnlyList<ulong>? IfMatch, IReadO
         return (route.RoutePattern.RawText == "/batch" ? InBatch : NotHere).ExecuteAsync(http);
     }
 
-    public static Refusal? Parse(HttpRequest request, out Conditions conditions)
+    public static Refusal? Parse(HttpRequest request, out Conditions conditions) =>
+        Parse(request.Headers.IfMatch, request.Headers.IfNoneMatch, out conditions);
+
+    public static Refusal? Parse(StringValues ifMatchTags, StringValues ifNoneMatchTags, out Conditions conditions)
     {
         conditions = default;
-        if (!TryParse(request.Headers.IfMatch, takesWeak: false, out var ifMatch)) return Malformed;
-        if (!TryParse(request.Headers.IfNoneMatch, takesWeak: true, out var ifNoneMatch)) return Malformed;
+        if (!TryParse(ifMatchTags, takesWeak: false, out var ifMatch)) return Malformed;
+        if (!TryParse(ifNoneMatchTags, takesWeak: true, out var ifNoneMatch)) return Malformed;
 
         // "The key has changed" would send the client into a loop of reads and writes.
-        if (ifMatch is []) return request.Headers.IfMatch.ToString().Contains("W/\"", StringComparison.Ordinal) ? OnlyWeak : NeverMatches;
+        if (ifMatch is []) return ifMatchTags.ToString().Contains("W/\"", StringComparison.Ordinal) ? OnlyWeak : NeverMatches;
         conditions = new Conditions(ifMatch, ifNoneMatch);
         return null;
     }

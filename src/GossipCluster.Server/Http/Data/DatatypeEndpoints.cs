@@ -64,7 +64,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return unknown;
         if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
-        if (StoreGateway.KeyOf(path, path.Key, out var key) is { } badKey) return badKey;
+        if (StoreGateway.KeyOf(place.Type, path, path.Key, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out ReadQuorum quorum) is { } badQuorum) return badQuorum;
         if (FullView.Parse(http.Request, out var isFull) is { } badView) return badView;
         var context = parameters.Context ?? StoreGateway.TokenHeader(http.Request);
@@ -85,7 +85,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (reply is ReadReply.Found { ExpiresAt: { } end })
             http.Response.Headers[Answer.TimeToLiveHeader] = FullView.SecondsLeft(end, gateway.Now).ToString(CultureInfo.InvariantCulture);
         if (reply is not ReadReply.Found { Value: var value, ExpiresAt: var expires }) return Refusal.Of(reply, place.Type.DataType)!;
-        FullView? view = isFull ? new FullView(place.Type.IsRedis, expires, gateway.Now) : null;
+        FullView? view = isFull ? new FullView(place.Type, expires, gateway.Now) : null;
         return await ShowAsync(http, value, parameters, token, StatusCodes.Status200OK, mayRefuse: true, view);
     }
 
@@ -116,7 +116,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         var path = RequestPath.Of(http);
         if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return unknown;
         if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
-        if (StoreGateway.KeyOf(path, path.Key, out var key) is { } badKey) return badKey;
+        if (StoreGateway.KeyOf(place.Type, path, path.Key, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out WriteQuorum quorum) is { } badQuorum) return badQuorum;
         var context = StoreGateway.TokenHeader(http.Request, alsoVclock: true);
         if (gateway.Decode(key, context, out var observed, out var seen) is { } badToken) return badToken;
@@ -142,7 +142,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
         var isTouch = parameters.TimeToLive is not null && http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false && location is null;
         if (!isTouch && http.Request.ContentType != Negotiation.Json && !http.Request.HasJsonContentType()) return Refusal.NotJson;
-        if (StoreGateway.KeyOf(path, name, out var key) is { } badKey) return badKey;
+        if (StoreGateway.KeyOf(place.Type, path, name, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out WriteQuorum quorum) is { } badQuorum) return badQuorum;
         if (gateway.ReadId(http.Request.Headers[Answer.IdempotencyHeader], place.Type, out var id) is { } badId) return badId;
         if (Conditions.Parse(http.Request, out var conditions) is { } badCondition) return badCondition;

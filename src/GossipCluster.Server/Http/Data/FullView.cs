@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Data.Types;
@@ -7,10 +8,10 @@ using GossipCluster.Node.Http.Messages;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>The answer to a read with <c>view=full</c>: a key as its clients see it, with all that is needed to write it again.</summary>
-/// <param name="IsRedis">True if the key belongs to Redis clients.</param>
+/// <param name="Type">The bucket type of the key.</param>
 /// <param name="Expires">When the key expires; null if it does not.</param>
 /// <param name="Now">The time of the node.</param>
-internal readonly record struct FullView(bool IsRedis, DateTimeOffset? Expires, DateTimeOffset Now)
+internal readonly record struct FullView(BucketType Type, DateTimeOffset? Expires, DateTimeOffset Now)
 {
     /// <summary>Reads the parameter <c>view</c>.</summary>
     public static Refusal? Parse(HttpRequest request, out bool isFull)
@@ -34,7 +35,7 @@ internal readonly record struct FullView(bool IsRedis, DateTimeOffset? Expires, 
     /// <summary>Writes into an open object. Type and expiry come first, for clients that read only the start of a large value.</summary>
     public void WriteMembers(JsonBuffer json, DataValue value, bool allVersions)
     {
-        var redis = IsRedis && value is DataValue.Map map ? RedisValue.Of(map) : null;
+        var redis = Type.IsRedis && value is DataValue.Map map ? RedisValue.Of(map, Type.IsAtomic) : null;
         json.Name("type"u8).String(redis is null ? TypeJson.Of(value.Type).Name : "redis");
         if (redis is not null) json.Name("redis_type"u8).String(redis.Type);
         if (Expires is { } end) json.Name("ttl"u8).Number(SecondsLeft(end, Now)).Name("expires"u8).String(Answer.Time(end));
@@ -51,6 +52,20 @@ internal readonly record struct FullView(bool IsRedis, DateTimeOffset? Expires, 
         if (value is DataValue.Limit limit) json.Name("initial"u8).Number(limit.Initial);
     }
 
+    /// <summary>Each entry is an array: its id, and then fields and values in turn.</summary>
+    private static void Write(JsonBuffer json, RedisValue.StreamEntries stream)
+    {
+        json.Raw((byte)'{').Name("last_id"u8).String(stream.LastId.ToString()).Name("entries"u8).Raw((byte)'[');
+        foreach (var entry in stream.Entries)
+        {
+            json.Comma().Raw((byte)'[').String(entry.Id.ToString());
+            foreach (var word in entry.Words) json.Comma().Bytes(word.Span);
+            json.Raw((byte)']');
+        }
+
+        json.Raw("]}"u8);
+    }
+
     private static void Write(JsonBuffer json, RedisValue value)
     {
         switch (value)
@@ -65,6 +80,9 @@ internal readonly record struct FullView(bool IsRedis, DateTimeOffset? Expires, 
                 break;
             case RedisValue.Members members:
                 Write(json, members.Content, allVersions: false);
+                break;
+            case RedisValue.StreamEntries stream:
+                Write(json, stream);
                 break;
             case RedisValue.HyperLogLog hll:
                 Write(json, hll.Content, allVersions: false);

@@ -63,8 +63,8 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     }
 
     /// <summary>Creates the key that the path names.</summary>
-    public static Refusal? KeyOf(RequestPath path, string name, out Key key) =>
-        Key.TryCreate(path.Type, path.Bucket, name, out key, out var error) ? null : Refusal.BadKey(error);
+    public static Refusal? KeyOf(BucketType type, RequestPath path, string name, out Key key) =>
+        type.TryKey(path.Bucket, name, out key, out var error) ? null : Refusal.BadKey(error);
 
     /// <summary>Decodes a context token: its clock, and what the client saw of counters and scores. Null if there is no token.</summary>
     public Refusal? Decode(in Key key, string? token, out DotSet? clock, out SeenShares? seen)
@@ -72,7 +72,7 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
         clock = null;
         seen = null;
         if (string.IsNullOrEmpty(token)) return null;
-        if (!_tokens.TryDecode(key.Hash, token, out var decoded, out var shares, out var error)) return Refusal.BadContext(error);
+        if (!_tokens.TryDecode(key.PlacementHash, token, out var decoded, out var shares, out var error)) return Refusal.BadContext(error);
         clock = decoded;
         seen = SeenShares.TryRead(shares);
         return null;
@@ -92,7 +92,7 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
         // Older members refuse a context that has more than a clock.
         var hasNumbers = value is DataValue.Counter or DataValue.Scores or DataValue.Map;
         var seen = hasNumbers && !store.HasOlderCounters ? SeenShares.Of(value, Now) : null;
-        return _tokens.Encode(new TokenPlace(key.Hash, n), clock, seen is null ? default : seen.Bytes.Span);
+        return _tokens.Encode(new TokenPlace(key.PlacementHash, n), clock, seen is null ? default : seen.Bytes.Span);
     }
 
     /// <summary>Reads the idempotency key of a write; null if it has none.</summary>

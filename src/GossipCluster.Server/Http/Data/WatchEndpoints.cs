@@ -40,7 +40,10 @@ internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOption
     internal Task<IResult> WatchKeyAsync(HttpContext http)
     {
         var path = RequestPath.Of(http);
-        return StoreGateway.KeyOf(path, path.Key, out var key) is { } badKey ? WatchAsync(http, badKey, scope: null) : WatchAsync(http, null, FeedScope.Of(key));
+        if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return WatchAsync(http, unknown, scope: null);
+
+        var badKey = StoreGateway.KeyOf(place.Type, path, path.Key, out var key);
+        return WatchAsync(http, badKey, badKey is null ? FeedScope.Of(key) : null);
     }
 
     private async Task<IResult> WatchAsync(HttpContext http, Refusal? badKey, FeedScope? scope)

@@ -25,14 +25,14 @@ internal sealed class ReplicaEndpoints(StoreGateway gateway, ICluster cluster, I
     {
         var path = RequestPath.Of(http);
         if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return unknown;
-        if (StoreGateway.KeyOf(path, path.Key, out var key) is { } badKey) return badKey;
+        if (StoreGateway.KeyOf(place.Type, path, path.Key, out var key) is { } badKey) return badKey;
         if (FullView.Parse(http.Request, out var isFull) is { } badView) return badView;
         var (state, n, asRedis) = (cluster.State, place.Type.N, isFull && place.Type.IsRedis);
         if (local) return Answer.Json(await OwnCopyAsync(state.Self, key, n, asRedis, http.RequestAborted));
 
         var target = $"/types/{Uri.EscapeDataString(path.Type)}/buckets/{Uri.EscapeDataString(path.Bucket)}/keys/{Uri.EscapeDataString(path.Key)}/replicas?local=true";
         if (asRedis) target += "&view=full";
-        var partition = state.Ring.PartitionOf(key.Hash);
+        var partition = state.Ring.PartitionOf(key.PlacementHash);
         var list = state.Ring.PreferenceList(partition);
         var copies = await Task.WhenAll(list.Regions.SelectMany(region => region.Take(2 * n)).Select(async name =>
         {
@@ -62,7 +62,8 @@ internal sealed class ReplicaEndpoints(StoreGateway gateway, ICluster cluster, I
         copy = copy with { Value = JsonElement.Parse(json.Written.Span) };
         if (!asRedis) return copy;
         json.Clear();
-        new FullView(IsRedis: true, Expires: null, gateway.Now).WriteDatum(json, value, context: null, allVersions: false);
+        new FullView(key.IsAtomic ? BucketType.RedisAtomic : BucketType.Redis, Expires: null, gateway.Now)
+            .WriteDatum(json, value, context: null, allVersions: false);
         return copy with { Redis = JsonElement.Parse(json.Written.Span) };
     }
 

@@ -23,6 +23,8 @@ internal sealed class PropertiesReader
     private DataType? _type;
     private int? _n;
     private bool _hasPrecision;
+    private bool _isAtomic;
+    private bool _hasDecide;
 
     private PropertiesReader(string name, BucketType? existing, string? bucket, BucketProperties properties) =>
         (_name, _existing, _bucket, _properties, _type, _n) = (name, existing, bucket, properties, existing?.DataType, existing?.N);
@@ -68,9 +70,12 @@ internal sealed class PropertiesReader
 
         // Every limit can expire.
         if (reader._type == DataType.Limit) reader._properties = reader._properties with { TimeToLive = reader._properties.TimeToLive ?? TimeToLive.Never };
-        type = new BucketType(name, reader._type ?? default, reader._n ?? 3, reader._properties);
+        type = reader.TypeWith(reader._properties);
         return reasons;
     }
+
+    private BucketType TypeWith(BucketProperties properties) =>
+        new(_name, _type ?? default, _n ?? 3, properties) { IsAtomic = _existing?.IsAtomic ?? _isAtomic };
 
     private SortedDictionary<string, string>? Read(ReadOnlyMemory<byte> body)
     {
@@ -94,6 +99,9 @@ internal sealed class PropertiesReader
         if (_properties.Evict && _type == DataType.Limit) reasons.TryAdd("evict", "would let the stock of a limit be sold again");
         if (_properties.Evict && _properties.TimeToLive is null) reasons.TryAdd("evict", "needs a bucket type with the property ttl");
         if (_properties.DecidesAll && _type == DataType.Limit) reasons.TryAdd("decide", "is not for limits, which need no majority");
+        if (_isAtomic && !_hasDecide) _properties = _properties with { DecidesAll = true };
+        var type = _bucket is null ? TypeWith(_properties) : _existing!;
+        foreach (var (property, reason) in type.ConflictsOf(_properties)) reasons.TryAdd(property, reason);
         if (reasons.Count > 0) return reasons;
         foreach (var error in _properties.Quorums.Validate(_n ?? 3)) reasons[error.Name] = $"must be an integer from 0 to {_n ?? 3}, or 'one', 'quorum', 'all' or 'default'";
         return reasons.Count > 0 ? reasons : null;
@@ -117,8 +125,8 @@ internal sealed class PropertiesReader
             value.ValueKind == (_properties.Evict ? JsonValueKind.True : JsonValueKind.False),
             "belongs to the bucket type. Change it there"),
         "regions" => TakeRegions(value.ValueKind == JsonValueKind.String ? RequestParameters.WaitsForRegions(value.GetString()) : null),
-        "decide" => TakeChoice(
-            value, "auto", "all", isAll => _properties with { DecidesAll = isAll, OverridesDecide = _bucket is not null }),
+        "decide" => TakeDecide(value),
+        "atomic" => TakeAtomic(value),
         "multi" when _name != BucketType.Redis.Name => "is a property of the bucket type redis",
         "multi" => TakeChoice(
             value, "any", "one-key", isOneKey => _properties with { RefusesMultiKey = isOneKey, OverridesMulti = _bucket is not null }),
@@ -153,6 +161,21 @@ internal sealed class PropertiesReader
         var word = value.ToString();
         _properties = with(word == on);
         return Unless(word == off || word == on, $"must be '{off}' or '{on}'");
+    }
+
+    private string? TakeDecide(JsonElement value)
+    {
+        _hasDecide = true;
+        return TakeChoice(value, "auto", "all", isAll => _properties with { DecidesAll = isAll, OverridesDecide = _bucket is not null });
+    }
+
+    private string? TakeAtomic(JsonElement value)
+    {
+        if (value.ValueKind is not (JsonValueKind.True or JsonValueKind.False)) return "not_boolean";
+        if (_existing is not null) return Unless(value.GetBoolean() == _existing.IsAtomic, "can be set only when a bucket type is created");
+
+        _isAtomic = value.GetBoolean();
+        return null;
     }
 
     private string? TakeRegions(bool? waits)

@@ -44,8 +44,8 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
 
     /// <summary>Create a bucket type</summary>
     /// <remarks>
-    /// `datatype` is required, and `n_val` is 3 by default. Neither can be changed later. With `ttl`, new keys expire after that many
-    /// seconds, or with 0 only if a write says so. `GossipCluster-Nodes` says on how many nodes the type is already active.
+    /// `datatype` is required, and `n_val` is 3 by default. Neither can be changed later, nor can `atomic`. With `ttl`, new keys expire
+    /// after that many seconds, or with 0 only if a write says so. `GossipCluster-Nodes` says on how many nodes the type is already active.
     /// If the type exists, its properties are changed. If another node creates a different type with the same name at the same time,
     /// one of the two requests is refused.
     /// </remarks>
@@ -76,6 +76,7 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         var props = new JsonObject();
         if (bucket.Length > 0) props["name"] = bucket;
         foreach (var (name, value) in PropertiesReader.Fixed) props[name] = value?.DeepClone();
+        if (type.IsAtomic) props["atomic"] = true;
         props["basic_quorum"] = quorums.BasicQuorum;
         props["datatype"] = TypeJson.Of(type.DataType).Name;
         if (properties.DecidesAll || properties.OverridesDecide) props["decide"] = properties.DecidesAll ? "all" : "auto";
@@ -119,9 +120,9 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         // An operator may set the properties before the first write has created the type.
         if (Find(path, out var type) is { } unknown)
         {
-            var offered = path.Type == BucketType.Redis.Name ? BucketType.Redis : BucketType.Offered(path.Type);
+            var offered = BucketType.OfferedToRedis(path.Type) ?? BucketType.Offered(path.Type);
             if (offered is null || type is not null) return unknown;
-            if (path.Bucket.Length > 0 && StoreGateway.KeyOf(path, "k", out _) is { } badBucket) return badBucket;
+            if (path.Bucket.Length > 0 && StoreGateway.KeyOf(offered, path, "k", out _) is { } badBucket) return badBucket;
             type = offered;
         }
 

@@ -28,6 +28,28 @@ public sealed class RedisImportTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
+    public async Task Database_0_arrives_in_the_atomic_database_16_with_its_streams()
+    {
+        await Source.FillAsync(
+            $"RPUSH jobs a b; SET n 7 PXAT 5000000000123; XADD events 1-1 {Binary} {Binary} a 1; XADD events 5-0 b 2; XDEL events 5-0",
+            $"XADD emptied MAXLEN 0 7-7 a 1; {string.Join("; ", Enumerable.Range(1, 2500).Select(i => $"XADD long {i} n {i}"))}");
+
+        await ImportAllAsync(5, null, "--atomic");
+
+        Assert.Equal(":0; +OK", await Ours.RunAsync("DBSIZE; SELECT 16"));
+        await AssertSameAsync("DBSIZE; LMOVE jobs done LEFT LEFT; PEXPIRETIME n; XRANGE events - +; XRANGE long - +; TYPE emptied");
+        await AssertSameAsync("XADD events 5-* c 3; XADD emptied 7-* c 3");
+    }
+
+    [Fact]
+    public async Task A_stream_with_consumer_groups_is_listed_as_not_copied()
+    {
+        await Source.FillAsync("XGROUP CREATE events workers $ MKSTREAM");
+
+        Assert.Contains("The stream has consumer groups", await ImportAsync(null, "--atomic"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Numbers_continue_to_count_and_a_second_run_does_not_add_them_again()
     {
         await Source.FillAsync("INCRBY n 41; INCRBYFLOAT f 1.5; HINCRBY h n 7; ZINCRBY z 2 m");
@@ -103,9 +125,9 @@ public sealed class RedisImportTests(ImportNode node) : RedisImportTest(node)
             "The name has 763 bytes; at most 762 are allowed.",
             "'large' in database 0. The value has 4,194,305 bytes; at most 4,194,304 are allowed.",
             "'field' in database 0. The name of a field has 1,025 bytes",
-            "'\\u001bstream' in database 0. The cluster does not have the type stream.",
+            "'\\u001bstream' in database 0. A stream needs an atomic database. Import with --atomic.",
             "'late' in database 0. A member has 65,537 bytes",
-            "'high' in database 16. The cluster has only the databases 0 to 15.",
+            "'high' in database 16. The cluster has only the databases 0 to 15, and as many atomic ones.",
         ];
         Assert.All(listed, line => Assert.All([planned, done], output => Assert.Contains(line, output, StringComparison.Ordinal)));
         Assert.EndsWith("Cannot copy 7 keys. Nothing was written.\nexit 3", planned, StringComparison.Ordinal);

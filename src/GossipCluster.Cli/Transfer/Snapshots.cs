@@ -1,0 +1,88 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using GossipCluster.Cli.Transfer.Files;
+using GossipCluster.Client;
+using GossipCluster.Commands;
+using GossipCluster.Commands.Nodes;
+
+namespace GossipCluster.Cli.Transfer;
+
+/// <summary>Reads all keys of an atomic bucket as they are at one moment, so that an export has only whole transactions.</summary>
+internal static class Snapshots
+{
+    // A node may need this long to catch up before its first line.
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+
+    /// <exception cref="GossipClusterException">No primary of the bucket has sent all keys.</exception>
+    public static async IAsyncEnumerable<FileKey> ReadAsync(
+        GossipClusterClient node, StoredType type, string bucket, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var path = $"/types/{Uri.EscapeDataString(type.Name)}/buckets/{Uri.EscapeDataString(bucket)}";
+        using var source = await OpenAsync(node, path, cancel);
+        using var lines = new StreamReader(await source.Response.Content.ReadAsStreamAsync(cancel));
+        while (await NextAsync(lines, cancel) is var line && !line.TryGetProperty("end", out _))
+            yield return Batches.KeyOf(type, bucket, line.TextOf("key"), line);
+    }
+
+    /// <summary>Asks the given node, and if that is no primary or cannot answer, each primary.</summary>
+    private static async Task<Source> OpenAsync(GossipClusterClient node, string path, CancellationToken cancel)
+    {
+        GossipClusterException? failure = null;
+        await foreach (var url in AddressesAsync(node, path, cancel))
+        {
+            var client = node.ForOther(url, Timeout);
+            try
+            {
+                var response =
+                    await client.SendAsync(HttpMethod.Get, $"{path}/snapshot", null, HttpCompletionOption.ResponseHeadersRead, cancel);
+                return new Source(client, response);
+            }
+            catch (GossipClusterException failed)
+            {
+                client.Dispose();
+                if (failed.Failure == Failure.Refused) throw;
+                failure = failed;
+            }
+        }
+
+        throw failure!;
+    }
+
+    private static async IAsyncEnumerable<Uri> AddressesAsync(
+        GossipClusterClient node, string path, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        yield return node.Nodes[0];
+
+        var replicas = (await node.GetAsync($"{path}/keys/any/replicas", cancel)).GetProperty("replicas").EnumerateArray();
+        var primaries = replicas.Select(replica => replica.TextOf("node")).ToHashSet(StringComparer.Ordinal);
+        foreach (var member in await node.MembersAsync(cancel))
+        {
+            if (primaries.Contains(member.Name) && MemberUrl.Of(member.Http, member.Remote) is { } url) yield return url;
+        }
+    }
+
+    private static async Task<JsonElement> NextAsync(StreamReader lines, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(Timeout);
+        try
+        {
+            var line = await lines.ReadLineAsync(deadline.Token) ?? throw new EndOfStreamException();
+            return JsonSerializer.Deserialize<JsonElement>(line, Backup.BackupReader.Json);
+        }
+        catch (Exception lost) when (lost is IOException or HttpRequestException or JsonException or OperationCanceledException
+            && !cancel.IsCancellationRequested)
+        {
+            throw new GossipClusterException(Failure.Unavailable, "The node stopped in the middle of an answer.", lost);
+        }
+    }
+
+    private sealed record Source(GossipClusterClient Client, HttpResponseMessage Response) : IDisposable
+    {
+        public void Dispose()
+        {
+            Response.Dispose();
+            Client.Dispose();
+        }
+    }
+}

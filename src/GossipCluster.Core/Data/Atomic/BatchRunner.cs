@@ -1,0 +1,75 @@
+using System.Globalization;
+using System.Text;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Atomic;
+
+/// <summary>Runs an <see cref="Operation.AtomicBatch"/>. Each operation replies with the state of its key, if that is wanted.</summary>
+public static class BatchRunner
+{
+    /// <summary>Reads the reply to one operation. Its value is null if the key does not exist, or was not asked for.</summary>
+    public static KeyReader Read(RedisReply reply)
+    {
+        var reader = new KeyReader();
+        if (reply is RedisReply.Bulk state) reader.TryJoin(new Record(RecordKind.KeyStates, state.Bytes), DotSet.Empty, out _);
+        return reader;
+    }
+
+    internal static async Sliced<StageResult> Run(BucketDraft bucket, Operation.AtomicBatch batch)
+    {
+        var start = bucket.Drafts.Savepoint;
+        var receipt = await KeepReceipt(bucket, batch);
+        if (receipt is { Error: not null } reused) return reused;
+
+        var isRepeated = receipt is { Delta: null };
+        var replies = new RedisReply[batch.Steps.Count];
+        for (var i = 0; i < replies.Length; i++)
+        {
+            var step = batch.Steps[i];
+            var key = bucket.Key.AtomicSibling(Encoding.UTF8.GetBytes(step.Name));
+            var operation = isRepeated ? new Operation.Conditional(Inner: null) : step.Operation;
+            if (await Apply(bucket, batch.Type!.Value, key, step with { Operation = operation }) is { } error)
+            {
+                await bucket.RollBack(start);
+                return bucket.ResultSince(start, replies: null, batch.RefusalOf(i, error));
+            }
+
+            replies[i] = step.ReturnsValue ? await StateOf(bucket, key) : RedisReply.Nil;
+        }
+
+        return bucket.ResultSince(start, replies, error: null);
+    }
+
+    /// <summary>Null without an idempotency key. If the result has no delta and no error, the batch has taken effect before.</summary>
+    private static async Sliced<StageResult?> KeepReceipt(BucketDraft bucket, Operation.AtomicBatch batch)
+    {
+        if (bucket.Context.Id is not { } id || batch.OnlyReads) return null;
+
+        // The time until a given moment differs in each attempt.
+        var changes = new Operation.AtomicBatch(batch.Type!.Value, [.. batch.Steps.Select(step => step with { TimeToLive = null })]);
+        var name = RedisText.WordOf(string.Create(CultureInfo.InvariantCulture, $"{id.MadeAt:x}-{id.Number:x}"));
+        var receipt = new Operation.Conditional(Inner: null) { ReceiptFor = changes };
+        return await bucket.Run(DataType.Flag, bucket.Key.HiddenSibling(name.Span), receipt, bucket.Context with { TimeToLive = null });
+    }
+
+    private static async Sliced<OperationError?> Apply(BucketDraft bucket, DataType type, Key key, BatchStep step)
+    {
+        var isRead = step.ReturnsValue || step.Operation.IfMatch is not null || step.Operation.IfNoneMatch is not null;
+        if (isRead) bucket.Work += bucket.Drafts.BytesOf(key);
+        if (bucket.Work > KeyCommand.ReplyBytesMax)
+            return OperationError.TooLarge($"The batch reads or writes more than {KeyCommand.ReplyBytesMax} bytes.", type);
+
+        var staged = await bucket.Run(type, key, step.Operation, bucket.Context with { Id = null, TimeToLive = step.TimeToLive });
+        bucket.Work += staged.Delta?.Bytes.Length ?? 0;
+        var isGoneAlready = step.Operation.Inner is Operation.Delete && staged.Error is { Problem: OperationProblem.NotPresent };
+        return isGoneAlready ? null : staged.Error;
+    }
+
+    private static async Sliced<RedisReply> StateOf(BucketDraft bucket, Key key) =>
+        new RedisReply.Bulk((await bucket.Drafts.ValueStateOf(key, bucket.Now, bucket.Slicer)).Bytes);
+}

@@ -1,0 +1,26 @@
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Core.Data.Atomic;
+
+/// <summary>What a blocking command waits for after it has found nothing.</summary>
+/// <remarks>Only <see cref="Question"/> waits, and it changes nothing. So a client or node that leaves loses no element.</remarks>
+/// <param name="Keys">It can continue when one of these is ready.</param>
+/// <param name="Type">The reply to TYPE for a key that is ready.</param>
+/// <param name="Timeout">Infinite for none.</param>
+public sealed record Blocking(IReadOnlyList<ReadOnlyMemory<byte>> Keys, string Type, TimeSpan Timeout)
+{
+    /// <summary>The command that replies with the last id of a stream.</summary>
+    public const string LastId = "X.LAST";
+
+    /// <summary>For streams: the ids after which the client reads, which are the last words of its command. Otherwise null.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>>? Ids { get; init; }
+
+    /// <summary>The pop, if its elements must be put back for a client that has left. Otherwise null.</summary>
+    public Pop? Pop { get; init; }
+
+    /// <summary>The words of a command that replies with 1 if a key is ready, and with 0 if none became so while it waited.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Question =>
+        [RedisText.WordOf(WaitCommands.Ready), .. Keys.SelectMany((key, i) => new[] { key, Ids?[i] ?? RedisText.WordOf(Type) })];
+
+    internal static Blocking Of(Pop pop) => new(pop.Keys, pop.Type, pop.Timeout!.Value) { Pop = pop };
+}

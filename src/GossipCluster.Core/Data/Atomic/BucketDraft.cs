@@ -1,0 +1,115 @@
+using System.IO.Hashing;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Atomic;
+
+/// <summary>An atomic bucket while one request runs on it. Each step is an ordinary operation on the draft of one key.</summary>
+/// <remarks>The deltas of all steps go into one proposal, so they are chosen together or not at all (docs/design.md#0063).</remarks>
+internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context, Slicer slicer) : ICommandScope
+{
+    /// <summary>The most <see cref="Work"/> of a request: that of one large command, after the small ones of its pipeline.</summary>
+    public const long WorkMax = KeyCommand.ReplyBytesMax + CommandRunner.PipelineWorkMax;
+
+    // The work of a step that reads and writes nothing.
+    private const int StepBytes = 128;
+
+    private readonly HashSet<Key> _unexpired = [];
+
+    public static ScriptAbortedException TooMuchWork =>
+        new($"ERR The request reads or writes more than {KeyCommand.ReplyBytesMax} bytes. Nothing was changed.");
+
+    public required BucketRules Rules { get; init; }
+
+    public Drafts Drafts => drafts;
+
+    /// <summary>The key that stands for the bucket.</summary>
+    public Key Key => bucket;
+
+    public WriteContext Context => context;
+
+    public IScriptEngine? Scripts => drafts.Scripts;
+
+    public long Now => context.Now.ToUnixTimeMilliseconds();
+
+    public Slicer Slicer => slicer;
+
+    public long Work { get; set; }
+
+    /// <summary>The state of the random numbers.</summary>
+    public ulong Seed { get; set; }
+
+    /// <summary>The keys of which a command has found none ready; null if it need not wait.</summary>
+    public IReadOnlyList<Key>? Awaited { get; set; }
+
+    public int Random(int count)
+    {
+        Seed = XxHash3.HashToUInt64([], unchecked((long)Seed));
+        return (int)(Seed % (ulong)count);
+    }
+
+    /// <summary>The key with the name that a Redis client uses.</summary>
+    public Key KeyOf(ReadOnlyMemory<byte> name)
+    {
+        var stored = RedisText.ToStored(name);
+        return stored.Length <= Key.NameBytesMax
+            ? bucket.AtomicSibling(stored.Span)
+            : throw new RedisCommandException($"ERR The key has {stored.Length} bytes; at most {Key.NameBytesMax} are allowed.");
+    }
+
+    /// <summary>Counts work. Throws if the request has done too much.</summary>
+    public void Spend(long bytes)
+    {
+        Work += bytes;
+        if (Work > WorkMax) throw TooMuchWork;
+    }
+
+    /// <summary>Runs a command on one key, and throws its error.</summary>
+    public Sliced<RedisReply> Call(string command, ReadOnlyMemory<byte> key, params ReadOnlyMemory<byte>[] args) =>
+        Call(KeyStep.Of(command, key, args));
+
+    /// <inheritdoc cref="Call(string, ReadOnlyMemory{byte}, ReadOnlyMemory{byte}[])"/>
+    public async Sliced<RedisReply> Call(KeyStep step)
+    {
+        var reply = await Try(step);
+        return reply is RedisReply.Failure failure ? throw new RedisCommandException(failure.Text) : reply;
+    }
+
+    /// <summary>Runs a command on one key. An error is its reply.</summary>
+    public async Sliced<RedisReply> Try(KeyStep step)
+    {
+        var staged = await Run(step.Command, KeyOf(step.Key), step.Args);
+        if (staged.Error is { } error) return new RedisReply.Failure($"ERR {error.Sentence}");
+
+        Spend(StepBytes + drafts.LastWork + (staged.Delta?.Bytes.Length ?? 0));
+        return staged.Replies![0];
+    }
+
+    /// <summary>Runs a command on any key of the bucket, without counting its work.</summary>
+    public Sliced<StageResult> Run(KeyCommand command, Key key, IReadOnlyList<ReadOnlyMemory<byte>> args)
+    {
+        var commands = new Operation.RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, (ulong)Random(int.MaxValue));
+        return Run(DataType.Map, key, commands, context);
+    }
+
+    /// <summary>Runs an operation on one key.</summary>
+    public async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext ofOperation)
+    {
+        if (_unexpired.Add(key)) await drafts.DeleteIfExpired(key, Now, slicer);
+        return await drafts.Run(type, key, operation, ofOperation, slicer);
+    }
+
+    /// <summary>Takes back all changes since a savepoint.</summary>
+    public Sliced RollBack(Savepoint to)
+    {
+        _unexpired.Clear();
+        return Rules.RollsBack ? drafts.RollBack(to, slicer) : default;
+    }
+
+    /// <summary>The result of a request that began at a savepoint. Its delta only shows whether it has changed anything.</summary>
+    public StageResult ResultSince(Savepoint start, IReadOnlyList<RedisReply>? replies, OperationError? error) =>
+        new(drafts.Deltas.Count > start.DeltaCount ? drafts.Deltas[^1] : null, error, Missing: null) { Replies = replies };
+}

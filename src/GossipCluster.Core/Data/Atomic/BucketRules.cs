@@ -1,0 +1,19 @@
+namespace GossipCluster.Core.Data.Atomic;
+
+/// <summary>The rules of atomic buckets that the simulator breaks, to show that its checks need them.</summary>
+internal sealed record BucketRules
+{
+    public static readonly BucketRules Standard = new();
+
+    /// <summary>A request that is stopped or refused takes back what it has changed.</summary>
+    public bool RollsBack { get; init; } = true;
+
+    /// <summary>A request that has taken effect returns its earlier replies when it is sent again.</summary>
+    public bool FindsReceipts { get; init; } = true;
+
+    /// <summary>A repeated request leaves a receipt even without a change, because its first attempt may still arrive.</summary>
+    public bool FencesEarlierAttempts { get; init; } = true;
+
+    /// <summary>An export waits until its replica has only whole transactions.</summary>
+    public bool ExportsWaitForCut { get; init; } = true;
+}

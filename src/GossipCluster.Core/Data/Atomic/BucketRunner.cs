@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Atomic;
+
+/// <summary>Runs one request on an atomic bucket.</summary>
+/// <remarks>
+/// As in Redis, an error of one command does not stop the others. A command that exceeds a limit is <em>stopped</em>: it changes nothing
+/// and ends the request. A transaction is then taken back as a whole.
+/// </remarks>
+internal static class BucketRunner
+{
+    public static Sliced<StageResult> Run(BucketDraft bucket, Operation.OnBucket operation) => operation switch
+    {
+        Operation.RunInBucket run => RunOnce(bucket, run),
+        Operation.AtomicBatch batch => BatchRunner.Run(bucket, batch),
+        _ => throw new UnreachableException(operation.GetType().Name),
+    };
+
+    private static async Sliced<StageResult> RunOnce(BucketDraft bucket, Operation.RunInBucket run)
+    {
+        var start = bucket.Drafts.Savepoint;
+        bucket.Seed = run.Seed;
+        if (run.Id is { } given && await Receipts.Find(bucket, given) is { } earlier)
+            return bucket.ResultSince(start, earlier, error: null);
+
+        var (replies, error) = await RunAll(bucket, run);
+        var hasChanged = bucket.Drafts.Deltas.Count > start.DeltaCount;
+        if (run.Id is { } id && (hasChanged || (id.IsRepeat && bucket.Rules.FencesEarlierAttempts)))
+            await Receipts.Keep(bucket, id, replies ?? []);
+        return bucket.ResultSince(start, replies, error);
+    }
+
+    private static async Sliced<CommandResult> RunAll(BucketDraft bucket, Operation.RunInBucket run)
+    {
+        var start = bucket.Drafts.Savepoint;
+        var room = run.Room > 0 ? run.Room : long.MaxValue;
+        var replies = new List<RedisReply>(run.Commands.Count);
+        while (replies.Count < run.Commands.Count && (run.IsTransaction || bucket.Work <= CommandRunner.PipelineWorkMax))
+        {
+            var before = bucket.Drafts.Savepoint;
+            try
+            {
+                var reply = await Answer(bucket, run.Commands[replies.Count], run.OnlyReads);
+                if (reply.Size > room) throw new ScriptAbortedException(ReplyRoom.ErrorFor(reply.Size));
+
+                room -= reply.Size;
+                var isWatchFailed = ReferenceEquals(reply, KeyVersion.Changed);
+                replies.AddRange(Enumerable.Repeat(reply, isWatchFailed ? run.Commands.Count - replies.Count : 1));
+            }
+            catch (ScriptAbortedException stop)
+            {
+                await bucket.RollBack(run.IsTransaction ? start : before);
+                var sentence = stop.Message.Replace("ERR ", string.Empty, StringComparison.Ordinal);
+                return run.IsTransaction
+                    ? new CommandResult(null, OperationError.TooLarge(sentence, DataType.Map))
+                    : new CommandResult([.. replies, new RedisReply.Failure(stop.Message)], null);
+            }
+        }
+
+        return new CommandResult(replies, null);
+    }
+
+    private static Sliced<RedisReply> Answer(BucketDraft bucket, IReadOnlyList<ReadOnlyMemory<byte>> words, bool onlyReads)
+    {
+        var args = new Arguments(words);
+        return BucketCommand.All.TryGetValue(args.Name, out var command) && (!onlyReads || command.Use == KeyUse.Read)
+            ? command.Answer(bucket, args)
+            : new RedisReply.Failure($"ERR The node that has this database does not know '{args.Name}'. {KeyCommand.Upgrade}");
+    }
+}

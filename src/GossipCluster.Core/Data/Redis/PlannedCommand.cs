@@ -1,0 +1,77 @@
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Redis.KeyUse;
+using static GossipCluster.Core.Data.Redis.RedisReply;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>A command on several keys that every database has. It is made of commands on each key.</summary>
+/// <param name="Name">In capitals.</param>
+/// <param name="Arity">See <see cref="KeyCommand.Arity"/>.</param>
+/// <param name="Use">The most that it does with a key.</param>
+/// <param name="Plan">Reads the arguments.</param>
+public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arguments, KeyPlan> Plan)
+{
+    private const string NotAtomic = "Atomic across keys only in an atomic database.";
+    private const string TwoHashes = "An element counts twice if it is in an imported HyperLogLog and in one that was created here.";
+
+    /// <summary>All such commands.</summary>
+    public static IReadOnlyList<PlannedCommand> All { get; } =
+    [
+        new("DEL", -2, Edit, args => KeyPlan.Count("DEL", args.Rest())),
+        new("UNLINK", -2, Edit, args => KeyPlan.Count("DEL", args.Rest())),
+        new("EXISTS", -2, Read, args => KeyPlan.Count("EXISTS", args.Rest())),
+        new("TOUCH", -2, Read, args => KeyPlan.Count("EXISTS", args.Rest())),
+        new("MGET", -2, Read, GetAll),
+        new("MSET", -3, Write, SetAll) { Keys = (1, -1, 2) },
+        .. SetAlgebra.Commands,
+        new("PFCOUNT", -2, Read, Estimate) { Difference = $"The precision is the same, but not each estimate. {TwoHashes}" },
+        new("PFMERGE", -2, Write, Merge) { Stores = true, Difference = $"{NotAtomic} {TwoHashes}" },
+    ];
+
+    /// <summary>How it differs from Redis, for the reference.</summary>
+    public string Difference { get; init; } = NotAtomic;
+
+    /// <summary>Which words are keys, for COMMAND. -1 is the last word.</summary>
+    public (int First, int Last, int Step) Keys { get; init; } = (1, -1, 1);
+
+    /// <summary>True if its plan has a <see cref="KeyPlan.Then"/>.</summary>
+    public bool Stores { get; init; }
+
+    /// <summary>A key of another type counts as missing. A key that cannot be read does not.</summary>
+    private static KeyPlan GetAll(Arguments args) =>
+        new(KeyStep.Each("GET", args.Rest()), (values, _) => Many(values.Select(value => value is Failure ? Nil : value)))
+        {
+            Tolerates = static error => error.StartsWith("WRONGTYPE", StringComparison.Ordinal),
+        };
+
+    private static KeyPlan SetAll(Arguments args) =>
+        new(args.Pairs().Select(pair => KeyStep.Of("SET", pair.Name, pair.Value)), (_, _) => Ok);
+
+    private static DataValue.Hll UnionOf(IEnumerable<RedisReply> registers) => DataValue.Hll.Union(registers.Select(WordOf));
+
+    private static KeyPlan Estimate(Arguments args) => new(KeyStep.Each("PF.GET", args.Rest()), (parts, _) => Of(UnionOf(parts).Estimate));
+
+    /// <summary>
+    /// A new key takes the hash function of the first imported source. Older nodes do not know the command that names it.
+    /// </summary>
+    private static KeyPlan Merge(Arguments args)
+    {
+        var target = args.Next();
+        var sources = args.Rest();
+        return new KeyPlan([.. KeyStep.Each("PF.GET", sources), .. KeyStep.Each("PFEXPORT", sources)], (replies, _) => Join(replies))
+        {
+            Tolerates = static error => error.EndsWith(KeyCommand.Upgrade, StringComparison.Ordinal),
+            Then = union => KeyPlan.Of(StepFor(((Aggregate)union).Items), Ok),
+        };
+
+        RedisReply Join(RedisReply[] replies)
+        {
+            var hashes = replies.OfType<Aggregate>().Select(export => export.Items[0]);
+            var imported = hashes.Where(hash => HllHash.Named(WordOf(hash).Span) != HllHash.Own).Take(1);
+            return Many([.. imported, new Bulk(UnionOf(replies[..sources.Length]).ToRegisters())]);
+        }
+
+        KeyStep StepFor(IReadOnlyList<RedisReply> words) =>
+            KeyStep.Of(words.Count > 1 ? "PFIMPORT" : "PF.MERGE", target, [.. words.Select(WordOf)]);
+    }
+}

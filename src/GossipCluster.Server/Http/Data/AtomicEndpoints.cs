@@ -1,0 +1,154 @@
+using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Store;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Node.Http.Data.Types;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Security;
+
+namespace GossipCluster.Node.Http.Data;
+
+/// <summary>Changes or reads several keys of an atomic bucket at one moment.</summary>
+internal sealed class AtomicEndpoints(StoreGateway gateway)
+{
+    private const string Bucket = "/types/{type}/buckets/{bucket}";
+
+    private const string Example = """
+        {"operations":[
+          {"key":"stock","op":{"update":{"apples_counter":{"increment":-1}}},"if_match":"*"},
+          {"key":"order-17","op":{"update":{"item_register":"apples"}},"if_none_match":"*"}]}
+        """;
+
+    public void Map(IEndpointRouteBuilder data)
+    {
+        data.MapPost($"{Bucket}/batch", (Delegate)RunAsync)
+            .WithQuery("returnbody", "timeout")
+            .Needs(Access.Read, Access.Read)
+            .WithExamples(("sell from a stock", Example));
+        data.MapRead($"{Bucket}/snapshot", SnapshotAsync);
+    }
+
+    /// <summary>Run operations on an atomic bucket as one change</summary>
+    /// <remarks>
+    /// They run in order, and all of them take effect or none. `if_match` and `if_none_match` take an `etag` or `*`. The header
+    /// `Idempotency-Key` covers the whole batch. Each result has the `value` and `etag` of a read, or with `returnbody` of a write.
+    /// </remarks>
+    internal async Task<IResult> RunAsync(HttpContext http)
+    {
+        var path = RequestPath.Of(http);
+        if (Resolve(path, out var type, out var bucket) is { } badBucket) return badBucket;
+        if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
+        if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
+        if (!http.Request.HasJsonContentType()) return Refusal.NotJson;
+        if (gateway.ReadId(http.Request.Headers[Answer.IdempotencyHeader], type, out var id) is { } badId) return badId;
+
+        using var body = await gateway.Bodies.ReadAsync(http, gateway.Options.BodyBytesMax);
+        List<BatchStep> steps = [];
+        var parser = new AtomicBatchParser(gateway, type, path.Bucket, parameters.ReturnBody);
+        if ((body.Refusal ?? parser.Parse(body.Bytes.Span, steps)) is { } bad) return bad;
+
+        var batch = new Operation.AtomicBatch(type.DataType, steps);
+        var access = batch.OnlyReads ? Access.Read : Access.Write;
+        if (AccessRequirement.MissingOf((Caller)http.User, access, type.Name, path.Bucket) is { } missing)
+            return AccessRequirement.Refuse(missing);
+
+        _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, QuorumProperties.Standard, [], out var majority);
+        var command = new WriteCommand(bucket, type.DataType, batch, majority)
+        {
+            Timeout = parameters.Timeout,
+            Id = id,
+            TimeToLive = null,
+            Deciding = Deciding.Always,
+        };
+        var reply = await gateway.Store.WriteAsync(command);
+        return reply is WriteReply.Written { Replies: { } results }
+            ? await ShowAsync(http, results, parameters)
+            : Refusal.Of(reply, command)!;
+    }
+
+    /// <summary>Read all keys of an atomic bucket at one moment</summary>
+    /// <remarks>
+    /// Each line has a `key`, and the members of a read with `view=full`. The last line is `{"end":true}`; without it, keys are missing.
+    /// Only the primaries of the bucket answer. `…/keys/KEY/replicas` names them.
+    /// </remarks>
+    internal async Task<IResult> SnapshotAsync(HttpContext http, ICluster cluster, IExports exports)
+    {
+        var path = RequestPath.Of(http);
+        if (Resolve(path, out var type, out var bucket) is { } badBucket) return badBucket;
+
+        var replica = new ReplicaAddress(type.N, cluster.State.Ring.PartitionOf(bucket.PlacementHash));
+        using var json = new JsonBuffer();
+        await foreach (var part in exports.ExportAsync(replica, known: [], http.RequestAborted))
+        {
+            if (part is null or { MayBeTorn: true }) return http.Response.HasStarted ? Results.Empty : NoSnapshot(part is null);
+
+            if (!http.Response.HasStarted) http.Response.ContentType = Negotiation.JsonLines;
+            foreach (var (key, value, end) in part.Chunk is { } chunk ? FrozenReplica.ValuesOf(chunk) : [])
+            {
+                if (!key.IsAtomic || key.Type != type.Name || key.Bucket != path.Bucket) continue;
+
+                json.Raw((byte)'{').Name("key"u8).String(key.Name);
+                new FullView(type, end, gateway.Now).WriteMembers(json, value, allVersions: false);
+                json.Raw("}\n"u8);
+            }
+
+            if (part.Next == part.KeyCount) json.Raw("{\"end\":true}\n"u8);
+            await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
+            json.Clear();
+        }
+
+        return Results.Empty;
+    }
+
+    private static Refusal NoSnapshot(bool isOfThisNode) => Refusal.Unavailable(isOfThisNode
+        ? "This node cannot copy the bucket now. Ask one of the bucket's primaries in its home region."
+        : "A snapshot needs a majority of the bucket's primaries in its home region. Run gossip doctor.");
+
+    /// <summary>The results of a change are never refused, because that would hide that it was applied.</summary>
+    private static async Task<IResult> ShowAsync(HttpContext http, IReadOnlyList<RedisReply> results, RequestParameters parameters)
+    {
+        var bytes = results.Sum(result => result.Size);
+        using var reserved =
+            bytes > ReplyMemory.SmallBytes ? await ReplyMemory.OfProcess.ReserveAsync(bytes, parameters.Timeout, http.Abort) : null;
+        var json = new JsonBuffer();
+        json.Raw("{\"results\":["u8);
+        foreach (var state in results.Select(BatchRunner.Read))
+        {
+            json.Comma().Raw((byte)'{');
+            if (state.Value is { } value) Write(json, value, state.ExpiresAt);
+            json.Raw((byte)'}');
+        }
+
+        await Answer.Json(json.Raw("]}"u8), StatusCodes.Status200OK).ExecuteAsync(http);
+        return Results.Empty;
+    }
+
+    private static void Write(JsonBuffer json, DataValue value, DateTimeOffset? expires)
+    {
+        TypeJson.WriteValue(json.Name("value"u8), value, allVersions: false);
+        json.Name("etag"u8).String(Conditions.ETagOf(value).Trim('"'));
+        if (expires is { } end) json.Name("expires"u8).String(Answer.Time(end));
+    }
+
+    private Refusal? Resolve(RequestPath path, out BucketType type, out Key bucket)
+    {
+        bucket = default;
+        var unknown = gateway.Resolve(path.Type, path.Bucket, out var place);
+        type = place.Type;
+        if ((unknown ?? StoreGateway.KeyOf(type, path, "-", out _)) is { } bad) return bad;
+        if (!type.IsAtomic)
+            return new Refusal(
+                400, "not-atomic", $"The bucket type '{type.Name}' is not atomic. Create one with the property \"atomic\":true.");
+
+        bucket = Key.OfAtomicBucket(type.Name, path.Bucket);
+        return null;
+    }
+}

@@ -1,0 +1,74 @@
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>What a connection watches: keys, and their <see cref="KeyVersion"/> at that time.</summary>
+/// <remarks>
+/// A key can return to an earlier version, such as when it is created and deleted. So each command of the connection on the key also reads
+/// the version. If EXEC succeeds, the client has seen only the state on which its transaction ran.
+/// </remarks>
+internal abstract class Watch(string bucket)
+{
+    public static RedisCommand[] Commands =>
+    [
+        new("WATCH", -2, "Decides. Outside atomic databases only one key, and the transaction can use no other.")
+            { Run = WatchAsync, AlsoRuns = ClientState.InTransaction, Keys = (1, -1, 1) },
+        RedisCommand.Local("UNWATCH", 1, (client, _) => Unwatch(client)) with { Plan = _ => CommandPlan.Of(RedisReply.Ok) },
+    ];
+
+    public string Bucket => bucket;
+
+    /// <summary>Why WATCH has failed. A client may have sent its transaction already, which must not run unguarded.</summary>
+    public string? Error { get; private set; }
+
+    public bool HasChanged { get; protected set; }
+
+    /// <summary>True if the first WATCH has failed, and the client waited for its reply.</summary>
+    protected bool MayStartAgain { get; private set; }
+
+    /// <summary>True once a WATCH has succeeded.</summary>
+    protected abstract bool HasVersions { get; }
+
+    /// <summary>The first calls of the transaction.</summary>
+    public abstract IEnumerable<KeyCall> ToChecks();
+
+    /// <summary>True if WATCH has failed, and a transaction with this first key belongs to the next user of a pooled connection.</summary>
+    public virtual bool IsUnrelatedTo(string? firstKey) => false;
+
+    /// <summary>Throws unless a transaction on these keys can be guarded.</summary>
+    public abstract void RequireOnly(string database, IEnumerable<string> keys);
+
+    /// <summary>If the plan may use watched keys, the result also reads their versions, in the same atomic step.</summary>
+    public abstract CommandPlan Observe(string database, CommandPlan plan);
+
+    /// <summary>Reads the versions of further keys.</summary>
+    protected abstract Task AddAsync(RedisConnection client, ReadOnlyMemory<byte>[] names);
+
+    private static async ValueTask<RedisReply?> WatchAsync(RedisConnection client, Arguments args)
+    {
+        if (client.Transaction is not null) throw new RedisCommandException("ERR WATCH inside MULTI is not allowed");
+        var names = args.Rest();
+
+        // A client that repeats a failed WATCH may not send UNWATCH first.
+        if (client.Watched is { MayStartAgain: true }) client.Watched = null;
+        client.Watched ??= client.IsAtomic ? new WatchedKeys(client.Bucket) : new WatchedKey(client.Bucket, names[0]);
+        var watched = client.Watched;
+        try
+        {
+            await watched.AddAsync(client, names);
+            return RedisReply.Ok;
+        }
+        catch (RedisCommandException error)
+        {
+            watched.Error = error.Message;
+            watched.MayStartAgain = !watched.HasVersions && !client.HasMoreInput;
+            throw;
+        }
+    }
+
+    private static RedisReply Unwatch(RedisConnection client)
+    {
+        client.Watched = null;
+        return RedisReply.Ok;
+    }
+}

@@ -1,0 +1,78 @@
+using System.Globalization;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Cli.Tests.Backup;
+
+/// <summary>Copies of an atomic database that are taken while a client moves amounts between its keys.</summary>
+public sealed class AtomicBucketTests : ClusterTest
+{
+    private const int Accounts = 50;
+    private const string Stream = "XRANGE events - +; XADD events 7-* next 1";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("gossip-atomic-").FullName;
+
+    [Fact]
+    public async Task A_backup_and_an_export_have_only_whole_transactions()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] });
+        var backup = Path.Combine(_folder, "backup");
+        var export = Path.Combine(_folder, "export.jsonl");
+        using var client = await ConnectAsync(cluster[0]);
+        await client.RunAsync("XADD events 1-1 f v; XADD events 7-7 g w; XDEL events 7-7; SET k0 1000");
+
+        var copying = CopyAsync();
+        for (var from = 0; !copying.IsCompleted; from = (from + 1) % Accounts)
+            Assert.Matches(
+                @"\*\[:-?\d+ :-?\d+\]$", await client.RunAsync($"MULTI; DECRBY k{from} {from}; INCRBY k{from / 2} {from}; EXEC"));
+        await copying;
+
+        await client.RunAsync("FLUSHDB");
+        await RunAsync(cluster[1], "import", export);
+        await AssertWholeAsync(cluster[2]);
+
+        foreach (var node in cluster) await node.KillAsync();
+        await cluster[0].RestartAsync(emptyDisk: true);
+        await cluster[1].RestartAsync(emptyDisk: true);
+        foreach (var node in cluster.Take(2)) await node.WaitReadyAsync(Patience, Cancel);
+        await RunAsync(cluster[0], "backup", "restore", backup);
+        await AssertWholeAsync(cluster[1]);
+
+        async Task CopyAsync()
+        {
+            await RunAsync(cluster[1], "backup", "create", backup);
+            await RunAsync(cluster[2], "export", "redis-atomic", "--file", export);
+        }
+    }
+
+    protected override ValueTask CleanUpAsync()
+    {
+        Directory.Delete(_folder, recursive: true);
+        return ValueTask.CompletedTask;
+    }
+
+    private static async Task<RedisClient> ConnectAsync(ClusterNode node)
+    {
+        var client = await RedisClient.ConnectAsync(node.RedisPort);
+        await Eventually.EqualAsync("+OK; :0", _ => client.RunAsync("SELECT 16; EXISTS none"), Patience, Cancel);
+        return client;
+    }
+
+    private static async Task AssertWholeAsync(ClusterNode node)
+    {
+        using var client = await ConnectAsync(node);
+        var amounts = await client.RunAsync(string.Join("; ", Enumerable.Range(0, Accounts).Select(key => $"INCRBY k{key} 0")));
+
+        Assert.Equal(1000, amounts.Split("; ").Sum(amount => int.Parse(amount.TrimStart(':'), CultureInfo.InvariantCulture)));
+        Assert.Equal("*[*[1-1 *[f v]]]; 7-8", await client.RunAsync(Stream));
+    }
+
+    private static async Task RunAsync(ClusterNode node, params string[] args)
+    {
+        using var gossip = new GossipProcess(args, ("GOSSIPCLUSTER_NODE", node.Url.AbsoluteUri));
+        var ended = await gossip.EndAsync(Cancel);
+        Assert.True(ended.Code == ExitCode.Done, $"{ended.Output}{ended.Errors}");
+    }
+}
