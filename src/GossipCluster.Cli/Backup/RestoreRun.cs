@@ -65,7 +65,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             var atCreation = new JsonObject();
             foreach (var (name, value) in PropertiesOf(type))
             {
-                if (name is "datatype" or "n_val" or "ttl" or "evict") atCreation[name] = value?.DeepClone();
+                if (name is "datatype" or "n_val" or "ttl" or "evict" or "atomic") atCreation[name] = value?.DeepClone();
             }
 
             await PutAsync($"/types/{Escape(type, "name")}", atCreation, cancel);

@@ -135,7 +135,8 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
             throw new InvalidDataException($"There is no bucket type {FileKey.Quote(key.Type)}. Use 'gossip types create'{option}.");
         }
 
-        _newTypes.TryAdd(key.Type, new StoredType(key.Type, key.Datatype, Ttl: key.Datatype == "limit" ? 0 : null));
+        _newTypes.TryAdd(
+            key.Type, new StoredType(key.Type, key.Datatype, Ttl: key.Datatype == "limit" ? 0 : null) { Atomic = key.IsAtomic });
         return _newTypes[key.Type];
     }
 

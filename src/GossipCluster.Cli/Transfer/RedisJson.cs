@@ -15,6 +15,8 @@ internal static class RedisJson
             throw new InvalidDataException($"The bucket of a Redis key is the number of its database, not {FileKey.Quote(key.Bucket)}.");
         if (isAtomic) database -= RedisEntry.Databases;
         if (isAtomic && database is < 0 or >= RedisEntry.Databases) throw new InvalidDataException("The atomic databases are 16 to 31.");
+        if (!isAtomic && database / RedisEntry.Databases == 1)
+            throw new InvalidDataException("The databases 16 to 31 need --type redis-atomic.");
         if (!isAtomic && key.Datatype == "stream") throw new InvalidDataException("A stream needs --type redis-atomic --bucket 16.");
         var entry = new RedisEntry((int)database, NameOf(key.Key), DataOf(key), key.Expires == FileKey.Never ? null : key.Expires);
         return entry.Problem is { } problem ? throw new InvalidDataException(problem) : entry;

@@ -21,7 +21,7 @@ internal static class Snapshots
         using var source = await OpenAsync(node, path, cancel);
         using var lines = new StreamReader(await source.Response.Content.ReadAsStreamAsync(cancel));
         while (await NextAsync(lines, cancel) is var line && !line.TryGetProperty("end", out _))
-            yield return Batches.KeyOf(type, bucket, line.TextOf("key"), line);
+            yield return Batches.KeyOf(type, bucket, line.TextOf("key"), line) with { IsAtomic = true };
     }
 
     /// <summary>Asks the given node, and if that is no primary or cannot answer, each primary.</summary>

@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.Globalization;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Transfer;
 
@@ -43,6 +45,8 @@ internal static class TransferCommands
         if (run.TextOf(Target) is "") throw new CommandException("--file must not be empty.", ExitCode.Usage);
         var type = await StoredType.FindAsync(run.Node, run.TextOf(Type)!, run.TextOf(Bucket), cancel)
             ?? throw new CommandException($"There is no bucket type '{run.TextOf(Type)}'. To list the bucket types: gossip types list");
+        if (type.IsRedis && !type.Atomic) await NoteAtomicDatabasesAsync(run, cancel);
+
         var export = new ExportRun(run.Node, type, run.TextOf(Bucket), run.TextOf(Prefix) ?? string.Empty, run.Output.Progress);
         return await Interruption.RunAsync(run.Output, () => export.State, run.Has(Target) ? ToFileAsync : ToOutputAsync, cancel);
 
@@ -59,6 +63,27 @@ internal static class TransferCommands
             await export.ToOutputAsync(Console.Out, unread);
             return ExitCode.Done;
         }, stop);
+    }
+
+    /// <summary>They have their own bucket type, so an export of all Redis keys would lack them without a word.</summary>
+    private static async Task NoteAtomicDatabasesAsync(CommandRun run, CancellationToken cancel)
+    {
+        const string Remedy = "The databases 16 to 31 have their own bucket type. To export them: gossip export redis-atomic";
+        if (int.TryParse(run.TextOf(Bucket), CultureInfo.InvariantCulture, out var database) && database / RedisEntry.Databases == 1)
+            run.Output.Progress(Remedy);
+        else if (!run.Has(Bucket) && await HasAtomicDatabasesAsync(run.Node, cancel)) run.Output.Progress(Remedy);
+    }
+
+    private static async Task<bool> HasAtomicDatabasesAsync(GossipClusterClient node, CancellationToken cancel)
+    {
+        try
+        {
+            return await StoredType.FindAsync(node, StoredType.RedisAtomic.Name, bucket: null, cancel) is not null;
+        }
+        catch (GossipClusterException failed) when (failed.Failure == Failure.Refused)
+        {
+            return false;
+        }
     }
 
     private static async Task<int> ImportAsync(CommandRun run, CancellationToken cancel)

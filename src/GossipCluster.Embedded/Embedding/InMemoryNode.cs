@@ -85,6 +85,7 @@ public sealed class InMemoryNode : IDisposable
             ("POST", "/types/-/buckets/-/datatypes/-") => await Get<DatatypeEndpoints>().WriteAsync(http),
             ("POST", "/types/-/buckets/-/datatypes") => await Get<DatatypeEndpoints>().CreateAsync(http),
             ("DELETE", "/types/-/buckets/-/keys/-") => await Get<DatatypeEndpoints>().DeleteAsync(http),
+            ("POST", "/types/-/buckets/-/batch") => await Get<AtomicEndpoints>().RunAsync(http),
             ("POST", "/batch") => await Get<BatchEndpoints>().RunAsync(http),
             ("GET", "/types/-/buckets/-/watch") => await Get<WatchEndpoints>().WatchBucketAsync(http),
             ("GET", "/types/-/buckets/-/keys/-/watch") => await Get<WatchEndpoints>().WatchKeyAsync(http),

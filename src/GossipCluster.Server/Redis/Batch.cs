@@ -75,6 +75,8 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
         {
             if (call.Use != KeyUse.Read) FewestCopies = Math.Min(call.Copies, FewestCopies ?? int.MaxValue);
             else Counts.AddRead(call.Reply);
+            if (call.Reply is RedisReply.Failure failure)
+                server.Statistics.CountIfUnsupported(new Arguments(call.Words).Name, failure.Text);
         }
 
         return _plans.Dequeue();

@@ -30,7 +30,7 @@ internal static class RefusedCommands
     /// <summary>Why the database of a client does not have a command; null if Redis does not have it either.</summary>
     public static string? ReasonFor(string name) => Reasons.GetValueOrDefault(name)
         ?? (AtomicCommands.All.ContainsKey(name) && !RedisCommand.All.ContainsKey(name)
-            ? $"It cannot be merged with concurrent writes. {ScriptRefusals.Remedy}"
+            ? $"It needs one order for all writes of its keys. {ScriptRefusals.Remedy}"
             : null);
 
     public static FrozenDictionary<string, string> Reasons { get; } =

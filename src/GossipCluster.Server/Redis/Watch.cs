@@ -3,10 +3,6 @@ using GossipCluster.Core.Data.Redis;
 namespace GossipCluster.Node.Redis;
 
 /// <summary>What a connection watches: keys, and their <see cref="KeyVersion"/> at that time.</summary>
-/// <remarks>
-/// A key can return to an earlier version, such as when it is created and deleted. So each command of the connection on the key also reads
-/// the version. If EXEC succeeds, the client has seen only the state on which its transaction ran.
-/// </remarks>
 internal abstract class Watch(string bucket)
 {
     public static RedisCommand[] Commands =>
@@ -38,8 +34,8 @@ internal abstract class Watch(string bucket)
     /// <summary>Throws unless a transaction on these keys can be guarded.</summary>
     public abstract void RequireOnly(string database, IEnumerable<string> keys);
 
-    /// <summary>If the plan may use watched keys, the result also reads their versions, in the same atomic step.</summary>
-    public abstract CommandPlan Observe(string database, CommandPlan plan);
+    /// <summary>Lets a plan that uses a watched key also read its version, if that is needed.</summary>
+    public virtual CommandPlan Observe(string database, CommandPlan plan) => plan;
 
     /// <summary>Reads the versions of further keys.</summary>
     protected abstract Task AddAsync(RedisConnection client, ReadOnlyMemory<byte>[] names);

@@ -6,9 +6,6 @@ namespace GossipCluster.Node.Redis;
 /// <summary>The keys that a connection watches in an atomic database. Its transaction can use any key there.</summary>
 internal sealed class WatchedKeys(string bucket) : Watch(bucket)
 {
-    // Commands that can read keys which they do not name.
-    private static readonly string[] FindingKeys = ["EVAL.READ", "EVAL.WRITE", "SORT", "SORT_RO", "SCAN", "KEYS", "DBSIZE"];
-
     // By the names of the keys in Latin-1, which has a character for each byte.
     private readonly Dictionary<string, string> _versions = new(StringComparer.Ordinal);
 
@@ -21,22 +18,6 @@ internal sealed class WatchedKeys(string bucket) : Watch(bucket)
     public override void RequireOnly(string database, IEnumerable<string> keys)
     {
         if (database != Bucket) throw new RedisCommandException("CROSSSLOT WATCH and its transaction must use one database.");
-    }
-
-    public override CommandPlan Observe(string database, CommandPlan plan)
-    {
-        string[] names = HasChanged || database != Bucket ? [] : [.. plan.Calls.SelectMany(WatchedIn).Distinct(StringComparer.Ordinal)];
-        if (names.Length == 0) return plan;
-
-        var reads = Array.ConvertAll(names, ReadOf);
-        return new CommandPlan([.. plan.Calls.Select(InTransaction), .. reads], Compare) { IsComposite = true };
-
-        RedisReply Compare(KeyCall[] done)
-        {
-            foreach (var (name, read) in names.Zip(reads))
-                HasChanged |= (read.Reply as RedisReply.Status)?.Text != _versions.GetValueOrDefault(name);
-            return plan.Reply();
-        }
     }
 
     protected override async Task AddAsync(RedisConnection client, ReadOnlyMemory<byte>[] names)
@@ -52,16 +33,11 @@ internal sealed class WatchedKeys(string bucket) : Watch(bucket)
 
     private static string NameOf(ReadOnlyMemory<byte> key) => Encoding.Latin1.GetString(key.Span);
 
-    private static KeyCall ReadOf(string name) => InTransaction(KeyCall.Atomic(KeyVersion.Read, Encoding.Latin1.GetBytes(name)));
+    private static KeyCall ReadOf(string name) => KeyCall.Atomic(KeyVersion.Read, Encoding.Latin1.GetBytes(name));
 
     private static KeyCall InTransaction(KeyCall call)
     {
         call.IsInTransaction = true;
         return call;
     }
-
-    /// <summary>Any argument that equals a watched key counts as that key. At worst, its version is read needlessly.</summary>
-    private IEnumerable<string> WatchedIn(KeyCall call) => FindingKeys.Contains(NameOf(call.Words[0]), StringComparer.OrdinalIgnoreCase)
-        ? _versions.Keys
-        : call.Words.Skip(1).Where(word => word.Length <= RedisLimits.NameBytesMax).Select(NameOf).Where(_versions.ContainsKey);
 }

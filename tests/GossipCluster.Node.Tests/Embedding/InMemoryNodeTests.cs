@@ -23,5 +23,19 @@ public sealed class InMemoryNodeTests : TypedApiContract, IDisposable
         Assert.Equal(isApplied, (await Store.Counters.ReadAsync("b", "k", cancel: Cancel)).Exists);
     }
 
+    [Fact]
+    public async Task An_atomic_batch_changes_all_its_keys_or_none()
+    {
+        AtomicItem[] order = [new("stock", Operation.Increment(-1)), new("order", Operation.Increment(1)) { IfAbsent = true }];
+        await Store.CreateAtomicTypeAsync("accounts", "counter", Cancel);
+        await Store.AtomicBatchAsync("accounts", "shop", order, cancel: Cancel);
+
+        var error =
+            await Assert.ThrowsAsync<GossipClusterException>(() => Store.AtomicBatchAsync("accounts", "shop", order, cancel: Cancel));
+
+        Assert.True(error.IsConditionFailed);
+        Assert.Equal(-1, (await Store.AtomicBatchAsync("accounts", "shop", [new("stock")], cancel: Cancel))[0].Value.GetInt32());
+    }
+
     public void Dispose() => _node.Dispose();
 }

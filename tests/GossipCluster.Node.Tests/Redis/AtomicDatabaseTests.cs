@@ -57,6 +57,10 @@ public sealed class AtomicDatabaseTests(RedisNode node)
 
     [Theory]
     [InlineData("while true do end")]
+    [InlineData("redis.pcall('set', ('k'):rep(2000), 1)")]
+    [InlineData("redis.pcall('sadd', 'set', ('m'):rep(70000))")]
+    [InlineData("redis.pcall('hset', 'hash', ('f'):rep(2000), 1)")]
+    [InlineData("redis.pcall('setrange', 'text', 5e6, 'x')")]
     [InlineData("for i = 1, 99 do redis.call('set', i, ('x'):rep(1e6)) end")]
     public async Task A_script_that_is_stopped_changes_none_of_its_keys(string rest)
     {
@@ -77,6 +81,26 @@ public sealed class AtomicDatabaseTests(RedisNode node)
         var writes = string.Join("; ", Enumerable.Range(0, 12).Select(key => $"SETRANGE k{key} 4000000 x"));
 
         Assert.Matches("QUEUED; -.*more than \\d+ bytes.*; :0$", await client.RunAsync($"MULTI; {writes}; EXEC; DBSIZE"));
+    }
+
+    [Fact]
+    public async Task A_transaction_whose_scripts_compute_too_much_changes_nothing()
+    {
+        using var client = await node.EmptyAtomicAsync();
+        var scripts = string.Join("; ", Enumerable.Repeat("EVAL for\vi=1,2e7\vdo\vend 0", 40));
+
+        Assert.Matches("QUEUED; -.*more than \\d+ bytes.*; :0$", await client.RunAsync($"MULTI; SET a 1; {scripts}; EXEC; DBSIZE"));
+    }
+
+    [Fact]
+    public async Task A_write_over_HTTP_aborts_a_transaction_that_watches_its_key()
+    {
+        using var client = await node.EmptyAtomicAsync();
+        await client.RunAsync("INCR n; WATCH n");
+
+        await new Client.MapType(node.Node.Client, "redis-atomic").UpdateAsync("16", "n", Client.Operation.Map().Counter("value"));
+
+        Assert.Equal("+OK; +QUEUED; *-1; 2", await client.RunAsync("MULTI; SET n 0; EXEC; GET n"));
     }
 
     [Fact]

@@ -73,5 +73,5 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
         world.Trace($"{this} is answered: {(IsAnswered ? string.Join("; ", Seen) : reply.ToString())}");
     }
 
-    public override string ToString() => $"'{commands}' of {Start.TotalMilliseconds:0.0}";
+    public override string ToString() => $"'{commands[..Math.Min(commands.Length, 200)]}' of {Start.TotalMilliseconds:0.0}";
 }

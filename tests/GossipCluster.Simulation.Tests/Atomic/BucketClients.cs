@@ -27,7 +27,7 @@ internal sealed class BucketClients(Random random) : IDecidingClients
 
     public void Send(Simulation world, string value)
     {
-        if (random.Next(5) == 0) Export(world);
+        if (random.Next(5) == 0) Export(world, PickNode(world));
         var call = random.Next(12) switch
         {
             0 or 1 => new BucketCall(world, Ledger.Read),
@@ -52,23 +52,29 @@ internal sealed class BucketClients(Random random) : IDecidingClients
         CheckExports(world);
     }
 
-    private void Export(Simulation world)
+    private void Export(Simulation world, SimNode node)
     {
-        var node = PickNode(world);
         if (!node.IsAlive || !node.KnowsTypes) return;
 
         world.Trace($"{node.Name} begins the export {_exports.Count}");
         _exports.Add(node.Ask((shard, request) => shard.Parts.Exports.Begin(request, new ReplicaAddress(world.Plan.N, 0), [])));
     }
 
-    /// <summary>One more export from each node shows that exports succeed without faults.</summary>
+    /// <summary>The last export shows that exports succeed without faults. It is refused while a node has too many earlier ones.</summary>
     private void CheckExports(Simulation world)
     {
-        var address = new ReplicaAddress(world.Plan.N, 0);
-        var final = world.Nodes.Select(node => node.Ask((shard, request) => shard.Parts.Exports.Begin(request, address, []))).ToList();
-        world.AdvanceUntil(() => final.TrueForAll(export => export.IsAnswered));
-        Check.That(final.Exists(export => export.Reply is ExportPart { MayBeTorn: false }), "there are no faults, but no export is whole");
-        foreach (var (number, export) in _exports.Concat(final).Index())
+        var endsAt = world.Now + TimeSpan.FromSeconds(5);
+        do
+        {
+            Check.That(world.Now < endsAt, "there are no faults, but no export is whole");
+            var primary = world.Rings[^1].PreferenceList(0).Primaries(world.Plan.N)[random.Next(world.Plan.N)];
+            Export(world, world.Node(primary));
+            world.AdvanceUntil(() => _exports[^1].IsAnswered);
+            world.Advance(TimeSpan.FromMilliseconds(100));
+        }
+        while (_exports[^1].Reply is not ExportPart { MayBeTorn: false });
+
+        foreach (var (number, export) in _exports.Index())
         {
             if (export.Reply is not ExportPart { MayBeTorn: false } part) continue;
 

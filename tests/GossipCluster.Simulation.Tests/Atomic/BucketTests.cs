@@ -41,6 +41,7 @@ public sealed class BucketTests
         var take = Change(s, s.C, Take);
         s.Wait(.1);
         s.A.Crash("is killed");
+        s.Wait(.1);
 
         Assert.Equal([job], take.Await().Seen);
     }
@@ -55,6 +56,7 @@ public sealed class BucketTests
         var take = Change(s, s.C, Take);
         s.Wait(.02);
         s.Cut(s.A, s.C);
+        s.Wait(.1);
         Assert.Equal([string.Empty], take.Await().Seen);
         Change(s, s.A, "RPUSH todo job").Await();
 

@@ -31,6 +31,9 @@ internal sealed record FileKey(string Type, string Bucket, string Key, string? D
     /// <summary>For a HyperLogLog that came from a Redis server: how it counts.</summary>
     public string? HashFunction { get; init; }
 
+    /// <summary>True if its bucket type is atomic. That matters only for an import that creates the type.</summary>
+    public bool IsAtomic { get; init; }
+
     /// <summary>The name in messages.</summary>
     public string Name => $"{Type}/{Bucket}/{Key}";
 

@@ -7,7 +7,7 @@ internal sealed class JsonLinesReader : KeyFileReader
 {
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
     private static readonly string[] Members =
-        ["type", "bucket", "key", "datatype", "value", "expires", "initial", "registers", "hash_function"];
+        ["type", "bucket", "key", "datatype", "value", "expires", "initial", "registers", "hash_function", "atomic"];
 
     private readonly TextSource _source;
     private readonly StreamReader _text;
@@ -73,6 +73,7 @@ internal sealed class JsonLinesReader : KeyFileReader
             Initial = json.TryGetProperty("initial", out var initial) ? JsonValues.Whole(initial, "initial") : null,
             Registers = TextOf(json, "registers"),
             HashFunction = TextOf(json, "hash_function"),
+            IsAtomic = json.TryGetProperty("atomic", out var atomic) && atomic.GetBoolean(),
         };
     }
 

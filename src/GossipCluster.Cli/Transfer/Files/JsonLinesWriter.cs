@@ -29,6 +29,7 @@ internal static class JsonLinesWriter
             if (key.Registers is { } registers) json.WriteString("registers", registers);
             if (key.HashFunction is { } function) json.WriteString("hash_function", function);
             if (key.Expires is not null) json.WriteString("expires", key.ExpiresText);
+            if (key.IsAtomic) json.WriteBoolean("atomic", true);
             json.WriteEndObject();
         }
 

@@ -12,6 +12,11 @@ namespace GossipCluster.Core.Data.Atomic;
 /// <summary>Runs an <see cref="Operation.AtomicBatch"/>. Each operation replies with the state of its key, if that is wanted.</summary>
 public static class BatchRunner
 {
+    private const string ReceiptName = "id";
+    private const string RepliesName = "replies";
+    private const string TooLargeToKeep =
+        "Nothing was changed. A batch with an idempotency key can return 4 MiB, because its results are kept for retries.";
+
     /// <summary>Reads the reply to one operation. Its value is null if the key does not exist, or was not asked for.</summary>
     public static KeyReader Read(RedisReply reply)
     {
@@ -26,24 +31,48 @@ public static class BatchRunner
         var receipt = await KeepReceipt(bucket, batch);
         if (receipt is { Error: not null } reused) return reused;
 
-        var isRepeated = receipt is { Delta: null };
+        if (receipt is { Delta: null }) return bucket.ResultSince(start, await EarlierReplies(bucket, batch), error: null);
+
         var replies = new RedisReply[batch.Steps.Count];
+        if ((await ApplyAll(bucket, batch, replies) ?? await KeepReplies(bucket, batch, replies)) is not { } error)
+            return bucket.ResultSince(start, replies, error: null);
+
+        await bucket.RollBack(start);
+        return bucket.ResultSince(start, replies: null, error);
+    }
+
+    private static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, Operation.AtomicBatch batch, RedisReply[] replies)
+    {
         for (var i = 0; i < replies.Length; i++)
         {
             var step = batch.Steps[i];
             var key = bucket.Key.AtomicSibling(Encoding.UTF8.GetBytes(step.Name));
-            var operation = isRepeated ? new Operation.Conditional(Inner: null) : step.Operation;
-            if (await Apply(bucket, batch.Type!.Value, key, step with { Operation = operation }) is { } error)
-            {
-                await bucket.RollBack(start);
-                return bucket.ResultSince(start, replies: null, batch.RefusalOf(i, error));
-            }
+            if (await Apply(bucket, batch.Type!.Value, key, step) is { } error) return batch.RefusalOf(i, error);
 
             replies[i] = step.ReturnsValue ? await StateOf(bucket, key) : RedisReply.Nil;
         }
 
-        return bucket.ResultSince(start, replies, error: null);
+        return null;
     }
+
+    /// <summary>
+    /// A retry must get what its first attempt has read. Otherwise a client would lose a job that it has read and deleted.
+    /// </summary>
+    private static async Sliced<OperationError?> KeepReplies(BucketDraft bucket, Operation.AtomicBatch batch, RedisReply[] replies)
+    {
+        if (bucket.Context.Id is not { } id || batch.OnlyReads || !batch.Steps.Any(step => step.ReturnsValue)) return null;
+
+        // The time in an id can be ahead of this node's clock.
+        var isKept = await Receipts.Store(bucket, KeyOf(bucket, id, RepliesName), number: 0, replies, 2 * bucket.RetryWindow);
+        return isKept ? null : OperationError.TooLarge(TooLargeToKeep, batch.Type!.Value);
+    }
+
+    private static async Sliced<IReadOnlyList<RedisReply>> EarlierReplies(BucketDraft bucket, Operation.AtomicBatch batch) =>
+        (await Receipts.Load(bucket, KeyOf(bucket, bucket.Context.Id!.Value, RepliesName)))?.Replies
+            ?? [.. batch.Steps.Select(_ => RedisReply.Nil)];
+
+    private static Key KeyOf(BucketDraft bucket, WriteId id, string name) =>
+        bucket.Key.HiddenSibling(RedisText.WordOf(string.Create(CultureInfo.InvariantCulture, $"{name}{id.MadeAt:x}-{id.Number:x}")).Span);
 
     /// <summary>Null without an idempotency key. If the result has no delta and no error, the batch has taken effect before.</summary>
     private static async Sliced<StageResult?> KeepReceipt(BucketDraft bucket, Operation.AtomicBatch batch)
@@ -52,9 +81,8 @@ public static class BatchRunner
 
         // The time until a given moment differs in each attempt.
         var changes = new Operation.AtomicBatch(batch.Type!.Value, [.. batch.Steps.Select(step => step with { TimeToLive = null })]);
-        var name = RedisText.WordOf(string.Create(CultureInfo.InvariantCulture, $"{id.MadeAt:x}-{id.Number:x}"));
         var receipt = new Operation.Conditional(Inner: null) { ReceiptFor = changes };
-        return await bucket.Run(DataType.Flag, bucket.Key.HiddenSibling(name.Span), receipt, bucket.Context with { TimeToLive = null });
+        return await bucket.Run(DataType.Flag, KeyOf(bucket, id, ReceiptName), receipt, bucket.Context with { TimeToLive = null });
     }
 
     private static async Sliced<OperationError?> Apply(BucketDraft bucket, DataType type, Key key, BatchStep step)

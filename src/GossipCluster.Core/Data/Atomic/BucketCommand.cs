@@ -20,8 +20,9 @@ public sealed class BucketCommand
 
     /// <summary>All commands by name, in any case. Names with a dot are not for clients.</summary>
     public static FrozenDictionary<string, BucketCommand> All { get; } =
-        new[] { MoveCommands.All, CopyCommands.All, WaitCommands.All, ScanCommands.All, SortByCommands.All, BucketScript.Commands }
+        new[] { MoveCommands.All, CopyCommands.All, WaitCommands.All, WatchCommands.All, ScanCommands.All, SortByCommands.All }
             .SelectMany(group => group)
+            .Concat(BucketScript.Commands)
             .Concat(PlannedCommand.All.Select(Of))
             .UnionBy(KeyCommand.All.Values.Select(Of), command => command.Name, StringComparer.Ordinal)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.IO.Hashing;
+using System.Text.Unicode;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
@@ -16,13 +18,18 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     // The work of a step that reads and writes nothing.
     private const int StepBytes = 128;
+    private const string Unchanged = "Nothing was changed.";
 
     private readonly HashSet<Key> _unexpired = [];
+    private readonly List<Key> _expired = [];
 
     public static ScriptAbortedException TooMuchWork =>
         new($"ERR The request reads or writes more than {KeyCommand.ReplyBytesMax} bytes. Nothing was changed.");
 
     public required BucketRules Rules { get; init; }
+
+    /// <summary>How long clients may repeat a request with an idempotency key.</summary>
+    public required TimeSpan RetryWindow { get; init; }
 
     public Drafts Drafts => drafts;
 
@@ -51,13 +58,24 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
         return (int)(Seed % (ulong)count);
     }
 
+    /// <summary>A name that no other request gets.</summary>
+    public string RandomName() => string.Create(CultureInfo.InvariantCulture, $"{Random(int.MaxValue):x}.{Random(int.MaxValue):x}");
+
+    /// <summary>The hidden key that exists while a key is watched and unchanged. See <see cref="WatchCommands"/>.</summary>
+    public Key MarkOf(Key key)
+    {
+        Span<byte> name = stackalloc byte[1 + (2 * sizeof(ulong))];
+        Utf8.TryWrite(name, CultureInfo.InvariantCulture, $"w{key.Hash:x16}", out _);
+        return bucket.HiddenSibling(name);
+    }
+
     /// <summary>The key with the name that a Redis client uses.</summary>
     public Key KeyOf(ReadOnlyMemory<byte> name)
     {
         var stored = RedisText.ToStored(name);
         return stored.Length <= Key.NameBytesMax
             ? bucket.AtomicSibling(stored.Span)
-            : throw new RedisCommandException($"ERR The key has {stored.Length} bytes; at most {Key.NameBytesMax} are allowed.");
+            : throw Stop($"The key has {stored.Length} bytes; at most {Key.NameBytesMax} are allowed.");
     }
 
     /// <summary>Counts work. Throws if the request has done too much.</summary>
@@ -82,6 +100,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public async Sliced<RedisReply> Try(KeyStep step)
     {
         var staged = await Run(step.Command, KeyOf(step.Key), step.Args);
+        if (staged.Error is { Problem: OperationProblem.TooLarge } limit) throw Stop(limit.Sentence);
         if (staged.Error is { } error) return new RedisReply.Failure($"ERR {error.Sentence}");
 
         Spend(StepBytes + drafts.LastWork + (staged.Delta?.Bytes.Length ?? 0));
@@ -91,25 +110,44 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>Runs a command on any key of the bucket, without counting its work.</summary>
     public Sliced<StageResult> Run(KeyCommand command, Key key, IReadOnlyList<ReadOnlyMemory<byte>> args)
     {
-        var commands = new Operation.RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, (ulong)Random(int.MaxValue));
+        var seed = (ulong)Random(int.MaxValue);
+        var commands = new Operation.RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, seed, IsAtomic: true);
         return Run(DataType.Map, key, commands, context);
     }
 
     /// <summary>Runs an operation on one key.</summary>
     public async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext ofOperation)
     {
+        var before = drafts.Deltas.Count;
         if (_unexpired.Add(key)) await drafts.DeleteIfExpired(key, Now, slicer);
-        return await drafts.Run(type, key, operation, ofOperation, slicer);
+        if (drafts.Deltas.Count > before) _expired.Add(key);
+
+        var staged = await drafts.Run(type, key, operation, ofOperation, slicer);
+        if (drafts.Deltas.Count > before && !key.IsHidden) await Unmark(key);
+        return staged;
     }
 
-    /// <summary>Takes back all changes since a savepoint.</summary>
-    public Sliced RollBack(Savepoint to)
+    /// <summary>Takes back all changes since a savepoint. A key that has expired stays deleted, because the reply may show that.</summary>
+    public async Sliced RollBack(Savepoint to)
     {
-        _unexpired.Clear();
-        return Rules.RollsBack ? drafts.RollBack(to, slicer) : default;
+        if (!Rules.RollsBack || to.DeltaCount == drafts.Deltas.Count) return;
+
+        await drafts.RollBack(to, slicer);
+        Work += drafts.Deltas.Sum(delta => (long)StepBytes + delta.Bytes.Length);
+        foreach (var key in _expired) await drafts.DeleteIfExpired(key, Now, slicer);
     }
 
     /// <summary>The result of a request that began at a savepoint. Its delta only shows whether it has changed anything.</summary>
     public StageResult ResultSince(Savepoint start, IReadOnlyList<RedisReply>? replies, OperationError? error) =>
         new(drafts.Deltas.Count > start.DeltaCount ? drafts.Deltas[^1] : null, error, Missing: null) { Replies = replies };
+
+    /// <summary>Redis has no such limits, so its clients expect no error that leaves half of a transaction.</summary>
+    private static ScriptAbortedException Stop(string sentence) =>
+        new(sentence.EndsWith(Unchanged, StringComparison.Ordinal) ? $"ERR {sentence}" : $"ERR {sentence} {Unchanged}");
+
+    private async Sliced Unmark(Key key)
+    {
+        var mark = MarkOf(key);
+        if (drafts.BytesOf(mark) > 0) await Run(KeyCommand.All["DEL"], mark, []);
+    }
 }

@@ -14,6 +14,9 @@ namespace GossipCluster.Core.Data.Atomic;
 /// </remarks>
 internal static class BucketRunner
 {
+    private static readonly OperationError Stopped =
+        OperationError.TooLarge("The transaction has exceeded a limit of size. Nothing was changed.", DataType.Map);
+
     public static Sliced<StageResult> Run(BucketDraft bucket, Operation.OnBucket operation) => operation switch
     {
         Operation.RunInBucket run => RunOnce(bucket, run),
@@ -26,7 +29,7 @@ internal static class BucketRunner
         var start = bucket.Drafts.Savepoint;
         bucket.Seed = run.Seed;
         if (run.Id is { } given && await Receipts.Find(bucket, given) is { } earlier)
-            return bucket.ResultSince(start, earlier, error: null);
+            return earlier.Count > 0 ? bucket.ResultSince(start, earlier, error: null) : bucket.ResultSince(start, replies: null, Stopped);
 
         var (replies, error) = await RunAll(bucket, run);
         var hasChanged = bucket.Drafts.Deltas.Count > start.DeltaCount;
@@ -45,6 +48,8 @@ internal static class BucketRunner
             var before = bucket.Drafts.Savepoint;
             try
             {
+                // Earlier scripts and rollbacks have added work without this check.
+                bucket.Spend(0);
                 var reply = await Answer(bucket, run.Commands[replies.Count], run.OnlyReads);
                 if (reply.Size > room) throw new ScriptAbortedException(ReplyRoom.ErrorFor(reply.Size));
 

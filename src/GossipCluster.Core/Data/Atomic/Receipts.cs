@@ -15,30 +15,44 @@ internal static class Receipts
 
     private static readonly RedisReply Lost = new RedisReply.Failure("UNCERTAIN The command has run, but its reply was lost.");
 
-    // An hour: far longer than a request can run, also with a wrong clock.
-    private static readonly ReadOnlyMemory<byte>[] Expiry = [RedisText.WordOf("EX"), RedisText.WordOf(3600)];
+    // Far longer than a request can run, also with a wrong clock.
+    private static readonly TimeSpan SessionTime = TimeSpan.FromHours(1);
 
     private static readonly Form<(ulong Number, IReadOnlyList<RedisReply> Replies)> Form = Forms.Versioned("a receipt", 1, Forms.Fields(
         Forms.Varint, Forms.ListOf(RedisReply.Form), (number, replies) => (Number: number, Replies: replies), receipt => receipt));
 
-    /// <summary>The replies of an earlier attempt; null if the request may run. There are none if a later request has ended it.</summary>
+    /// <summary>The replies of an earlier attempt; null if the request may run. None if it was stopped, or is outdated.</summary>
     public static async Sliced<IReadOnlyList<RedisReply>?> Find(BucketDraft bucket, RequestId id)
     {
-        var read = await bucket.Run(KeyCommand.All["GET"], KeyOf(bucket, id), []);
-        if (!bucket.Rules.FindsReceipts || read.Replies is not [RedisReply.Bulk stored]) return null;
-        if (!Form.TryRead(stored.Bytes.Span, out var receipt, out _) || receipt.Number < id.Number) return null;
+        if (!bucket.Rules.FindsReceipts || await Load(bucket, KeyOf(bucket, id)) is not { } receipt || receipt.Number < id.Number)
+            return null;
+
         return receipt.Number == id.Number ? receipt.Replies : [];
     }
 
     public static async Sliced Keep(BucketDraft bucket, RequestId id, IReadOnlyList<RedisReply> replies)
     {
-        if (replies.Sum(reply => reply.Size) > ReplyBytesMax) replies = [.. replies.Select(Shorten)];
+        var shareBytes = ReplyBytesMax / Math.Max(1, replies.Count);
+        if (replies.Sum(reply => reply.Size) > ReplyBytesMax)
+            replies = [.. replies.Select(reply => reply.Size <= shareBytes ? reply : Lost)];
 
+        await Store(bucket, KeyOf(bucket, id), id.Number, replies, SessionTime);
+    }
+
+    /// <summary>What <see cref="Store"/> has written; null if nothing.</summary>
+    public static async Sliced<(ulong Number, IReadOnlyList<RedisReply> Replies)?> Load(BucketDraft bucket, Key key)
+    {
+        var read = await bucket.Run(KeyCommand.All["GET"], key, []);
+        return read.Replies is [RedisReply.Bulk stored] && Form.TryRead(stored.Bytes.Span, out var receipt, out _) ? receipt : null;
+    }
+
+    /// <summary>Returns false if the replies are too large for one value.</summary>
+    public static async Sliced<bool> Store(BucketDraft bucket, Key key, ulong number, IReadOnlyList<RedisReply> replies, TimeSpan time)
+    {
         var receipt = new WireWriter();
-        Form.Write(receipt, (id.Number, replies));
-        await bucket.Run(KeyCommand.All["SET"], KeyOf(bucket, id), [receipt.ToArray(), .. Expiry]);
-
-        RedisReply Shorten(RedisReply reply) => reply.Size <= ReplyBytesMax / replies.Count || reply is RedisReply.Failure ? reply : Lost;
+        Form.Write(receipt, (number, replies));
+        ReadOnlyMemory<byte>[] args = [receipt.ToArray(), RedisText.WordOf("EX"), RedisText.WordOf((long)time.TotalSeconds)];
+        return (await bucket.Run(KeyCommand.All["SET"], key, args)).Error is null;
     }
 
     private static Key KeyOf(BucketDraft bucket, RequestId id) =>

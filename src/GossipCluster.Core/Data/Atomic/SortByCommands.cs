@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.RedisReply;
@@ -25,7 +26,7 @@ internal sealed class SortByCommands(BucketDraft bucket)
 
     public static BucketCommand[] All =>
     [
-        new("SORT", -2, KeyUse.Edit, (bucket, args) => new SortByCommands(bucket).Sort(args, mayStore: true)),
+        new("SORT", -2, KeyUse.Write, (bucket, args) => new SortByCommands(bucket).Sort(args, mayStore: true)),
         new("SORT_RO", -2, KeyUse.Read, (bucket, args) => new SortByCommands(bucket).Sort(args, mayStore: false)),
     ];
 
@@ -96,6 +97,8 @@ internal sealed class SortByCommands(BucketDraft bucket)
         var arrow = rest.Span.IndexOf("->"u8);
         var hasField = arrow >= 0 && arrow + 2 < rest.Length;
         byte[] key = [.. pattern.Span[..star], .. element.Span, .. (hasField ? rest[..arrow] : rest).Span];
+        if (RedisText.ToStored(key).Length > Key.NameBytesMax) return Nil;
+
         return await bucket.Try(hasField ? KeyStep.Of("HGET", key, rest[(arrow + 2)..]) : KeyStep.Of("GET", key)) as Bulk ?? Nil;
     }
 

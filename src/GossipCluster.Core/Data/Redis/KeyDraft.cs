@@ -127,6 +127,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         }
     }
 
+    /// <summary>The error for a limit of size. In an atomic bucket, it also stops the transaction or script.</summary>
+    public Exception TooLarge(string message) => _isAtomic ? new ScriptAbortedException(message) : new RedisCommandException(message);
+
     /// <summary>Applies the last operation in slices. Otherwise the next use of <see cref="View"/> does it in one step.</summary>
     public Sliced Refresh() => _steps?.ApplyStep() ?? default;
 
@@ -150,7 +153,11 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
             LacksTimedCovers = _lacksTimedCovers,
         };
         if (await _steps!.Add(operation, step, _view?.Notes) is { } error)
-            throw new RedisCommandException($"ERR {error.Sentence}");
+        {
+            var isOfSize = error.Problem is OperationProblem.TooLarge or OperationProblem.BadField;
+            throw isOfSize ? TooLarge($"ERR {error.Sentence}") : new RedisCommandException($"ERR {error.Sentence}");
+        }
+
         _view = null;
     }
 

@@ -97,10 +97,18 @@ public abstract record RedisReply
             (items, shape) => new Aggregate(items, (ReplyShape)shape), reply => (reply.Items, (int)reply.Shape))));
 
     /// <summary>A short text.</summary>
-    public sealed record Status(string Text) : RedisReply;
+    public sealed record Status(string Text) : RedisReply
+    {
+        /// <inheritdoc/>
+        public override long Size => Math.Max(OverheadBytes, Text.Length);
+    }
 
     /// <summary>An error. The first word is its code.</summary>
-    public sealed record Failure(string Text) : RedisReply;
+    public sealed record Failure(string Text) : RedisReply
+    {
+        /// <inheritdoc/>
+        public override long Size => Math.Max(OverheadBytes, Text.Length);
+    }
 
     /// <summary>An integer.</summary>
     public sealed record Whole(long Value) : RedisReply;

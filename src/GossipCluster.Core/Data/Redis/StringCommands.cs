@@ -157,7 +157,7 @@ internal static class StringCommands
     private static async Sliced<RedisReply> Overwrite(KeyDraft key, long offset, ReadOnlyMemory<byte> part)
     {
         var (before, bytesMax) = (Get(key) ?? default, OperationLimits.Default.RegisterBytesMax);
-        if (offset > bytesMax - part.Length) throw new RedisCommandException($"ERR string exceeds maximum allowed size ({bytesMax} bytes)");
+        if (offset > bytesMax - part.Length) throw key.TooLarge($"ERR string exceeds maximum allowed size ({bytesMax} bytes)");
         var length = Math.Max(before.Length, offset + part.Length);
         key.Require(CopiesOfRewrite * length);
         var after = new byte[length];

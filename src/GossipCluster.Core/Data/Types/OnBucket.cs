@@ -91,7 +91,8 @@ public abstract partial record Operation
 
         internal static readonly Form<AtomicBatch> Form = Forms.Fields(
             Forms.Number(0, byte.MaxValue, "a data type").Where(type => ItemPath.IsType((byte)type), "a data type"), Forms.ListOf(StepForm),
-            (type, steps) => new AtomicBatch((DataType)type, steps), batch => ((int)batch.Type!.Value, batch.Steps));
+            (type, steps) => new AtomicBatch((DataType)type, [.. steps.OfType<BatchStep>()]),
+            batch => ((int)batch.Type!.Value, batch.Steps));
 
         /// <summary>Creates a batch for a bucket of this data type.</summary>
         public AtomicBatch(DataType type, IReadOnlyList<BatchStep> steps)

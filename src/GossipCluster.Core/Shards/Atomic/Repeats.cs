@@ -44,7 +44,8 @@ internal sealed class Repeats(ShardContext shard, KeyRequests requests) : ShardP
     private void Ended(Attempts attempts, WriteReply reply)
     {
         attempts.Doubt ??= reply as WriteReply.Unsatisfied is { IsUnapplied: false } ? reply : null;
-        var isUnknown = attempts.Doubt is not null && reply is WriteReply.Unsatisfied or WriteReply.Unavailable;
+        var isDecided = reply is WriteReply.Written or WriteReply.Refused { Error.Problem: OperationProblem.TooLarge };
+        var isUnknown = attempts.Doubt is not null && !isDecided;
         if (isUnknown && shard.Now + AttemptTimeMin < attempts.EndsAt)
         {
             _due.Enqueue(attempts);

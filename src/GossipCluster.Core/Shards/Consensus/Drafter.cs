@@ -79,13 +79,14 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             return new DraftResult(new StageResult(null, expired, null), _drafts.Clock, State: null);
         }
 
-        if (write.Operation is Operation.OnBucket operation)
-        {
-            var bucket = new BucketDraft(_drafts, write.Key, context, slicer) { Rules = parts.Rules.Buckets };
+        var bucket = write.Key.IsAtomic
+            ? new BucketDraft(_drafts, write.Key, context, slicer) { Rules = parts.Rules.Buckets, RetryWindow = _shard.View.RetryWindow }
+            : null;
+        if (write.Operation is Operation.OnBucket operation && bucket is not null)
             return new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null) { Awaited = bucket.Awaited };
-        }
 
-        var staged = await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer);
+        var staged = await (bucket?.Run(write.Type, write.Key, write.Operation, context)
+            ?? _drafts.Run(write.Type, write.Key, write.Operation, context, slicer));
         var clock = _drafts.Clock;
         var returnsState = write.ReturnValue && staged is { Error: null, Replies: null };
         return new DraftResult(staged, clock, returnsState ? await _drafts.ValueStateOf(write.Key, now, slicer) : null);

@@ -47,14 +47,14 @@ internal sealed class RunningRequests : ShardPart, IHasRequests
     public void Add(KeyRequest request)
     {
         _all.Add(request.Number, request);
-        if (request.Origin is not null) ForwardedCount++;
         if (request.MayWait) _waitingCount++;
+        else if (request.Origin is not null) ForwardedCount++;
     }
 
     public void Remove(KeyRequest request)
     {
         if (!_all.Remove(request.Number)) return;
-        if (request.Origin is not null) ForwardedCount--;
         if (request.MayWait) _waitingCount--;
+        else if (request.Origin is not null) ForwardedCount--;
     }
 }

@@ -78,7 +78,8 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         if (Conditions.Parse(HeaderOf(entry.IfMatch), HeaderOf(entry.IfNoneMatch), out var conditions) is { } badTag) return badTag;
 
         var timeToLive = entry.Ttl is { } seconds ? RequestParameters.TimeToLiveOf(seconds) : null;
-        if (entry.Ttl is not null && timeToLive is null) return BadEntry;
+        if (entry.Ttl is not null && timeToLive is null)
+            return Refusal.BadBatchEntry($"ttl must be a number of seconds from 0 to {BucketProperties.TimeToLiveSecondsMax}.");
 
         Operation? change = entry.Delete ? Operation.Delete.Instance : null;
         if (entry.Op is { } op)

@@ -46,6 +46,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         var path = RequestPath.Of(http);
         if (Resolve(path, out var type, out var bucket) is { } badBucket) return badBucket;
         if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
+        if (RefuseQuorum(type, parameters) is { } badQuorum) return badQuorum;
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
         if (!http.Request.HasJsonContentType()) return Refusal.NotJson;
         if (gateway.ReadId(http.Request.Headers[Answer.IdempotencyHeader], type, out var id) is { } badId) return badId;
@@ -108,8 +109,18 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         return Results.Empty;
     }
 
+    private static Refusal? RefuseQuorum(BucketType type, RequestParameters parameters)
+    {
+        if (parameters.Resolve(type, type.Properties, out WriteQuorum quorum) is { } bad) return bad;
+
+        var copies = Math.Max(Math.Max(quorum.W, quorum.Dw), Math.Max(quorum.Pw, quorum.NodeConfirms));
+        return quorum.InAllRegions || copies > (type.N / 2) + 1
+            ? Refusal.BadParameter("An atomic batch waits for a majority in the home region. It cannot wait for more copies or regions.")
+            : null;
+    }
+
     private static Refusal NoSnapshot(bool isOfThisNode) => Refusal.Unavailable(isOfThisNode
-        ? "This node cannot copy the bucket now. Ask one of the bucket's primaries in its home region."
+        ? "This node is no primary of the bucket in its home region, or is sending too many snapshots and backups."
         : "A snapshot needs a majority of the bucket's primaries in its home region. Run gossip doctor.");
 
     /// <summary>The results of a change are never refused, because that would hide that it was applied.</summary>

@@ -72,7 +72,7 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
         clock = null;
         seen = null;
         if (string.IsNullOrEmpty(token)) return null;
-        if (!_tokens.TryDecode(key.PlacementHash, token, out var decoded, out var shares, out var error)) return Refusal.BadContext(error);
+        if (!_tokens.TryDecode(TokenHashOf(key), token, out var decoded, out var shares, out var error)) return Refusal.BadContext(error);
         clock = decoded;
         seen = SeenShares.TryRead(shares);
         return null;
@@ -92,8 +92,11 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
         // Older members refuse a context that has more than a clock.
         var hasNumbers = value is DataValue.Counter or DataValue.Scores or DataValue.Map;
         var seen = hasNumbers && !store.HasOlderCounters ? SeenShares.Of(value, Now) : null;
-        return _tokens.Encode(new TokenPlace(key.PlacementHash, n), clock, seen is null ? default : seen.Bytes.Span);
+        return _tokens.Encode(new TokenPlace(TokenHashOf(key), n), clock, seen is null ? default : seen.Bytes.Span);
     }
+
+    /// <summary>The upper bits name the partition, and the lower ones tell the keys of an atomic bucket apart.</summary>
+    public static ulong TokenHashOf(in Key key) => (key.PlacementHash & ~(ulong)uint.MaxValue) | (uint)key.Hash;
 
     /// <summary>Reads the idempotency key of a write; null if it has none.</summary>
     /// <remarks>A key from the future would be kept for too long, and a key that is too old is forgotten already.</remarks>

@@ -11,6 +11,8 @@ public sealed class OperationWireTests
 
     private static readonly SeenShares Seen = SeenShares.TryRead(Convert.FromHexString("010101001000000000000000010A00"))!;
 
+    private static readonly ReadOnlyMemory<byte> Long = new byte[300];
+
     private static readonly Operation[] Operations =
     [
         new Operation.Increment(long.MinValue),
@@ -39,6 +41,17 @@ public sealed class OperationWireTests
         new Operation.Conditional(Inner: null),
         new Operation.Replace(new Operation.ChangeLimit(-3, Initial: 100)),
         new Operation.Conditional(new Operation.Replace(Operation.AddToSet("a")) { ExpiresAt = DateTimeOffset.UnixEpoch.AddYears(130) }),
+        new Operation.RunInBucket([Operation.Utf8("RENAME", "a", "b"), [Long, Long]], Seed: 7, IsTransaction: true)
+        {
+            Grows = true, Room = 900, Patience = TimeSpan.FromSeconds(1), Id = new RequestId(5, 6, IsRepeat: true),
+        },
+        new Operation.AtomicBatch(
+            DataType.Counter,
+            [
+                new BatchStep(
+                    "a", new Operation.Conditional(new Operation.Increment(1)) { IfMatch = [7] }, new TimeToLive(TimeToLive.Never), true),
+                new BatchStep("b", new Operation.Conditional(Inner: null), TimeToLive: null, ReturnsValue: false),
+            ]),
     ];
 
     [Fact]
@@ -64,7 +77,9 @@ public sealed class OperationWireTests
 
     [Fact]
     public void There_is_a_form_for_every_operation() =>
-        Assert.Equal(typeof(Operation).GetNestedTypes().Length, Operations.Select(operation => operation.GetType()).Distinct().Count());
+        Assert.Equal(
+            typeof(Operation).GetNestedTypes().Count(type => !type.IsAbstract),
+            Operations.Select(operation => operation.GetType()).Distinct().Count());
 
     [Fact(DisplayName = "Truncated, changed or random bytes are refused with a reason or are a valid operation, and never throw")]
     public void Hostile_bytes_are_refused_or_taken() => Property.ForAll(

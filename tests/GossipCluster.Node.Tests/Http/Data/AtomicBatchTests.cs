@@ -68,6 +68,34 @@ public sealed class AtomicBatchTests(RedisNode node) : IHttpNode, IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_repeated_batch_returns_the_job_that_it_has_deleted()
+    {
+        const string Take = """{"key":"job","read":true},{"key":"job","delete":true}""";
+        var header = ("Idempotency-Key", $"{Guid.CreateVersion7()}");
+        await BatchAsync("""{"key":"job","op":7}""");
+        await BatchAsync(Take, header);
+
+        Assert.Contains("\"value\":7,", (await BatchAsync(Take, header)).Body, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("w=quorum", 200)]
+    [InlineData("pw=all", 400)]
+    [InlineData("regions=all", 400)]
+    public async Task A_batch_cannot_wait_for_more_than_a_majority(string query, int status) =>
+        Assert.Equal(status, (await this.PostAsync($"{Bucket}/batch?{query}", """{"operations":[{"key":"a","op":1}]}""")).Status);
+
+    [Fact]
+    public async Task The_context_of_one_key_fits_no_other()
+    {
+        await BatchAsync("""{"key":"a","op":1},{"key":"b","op":1}""");
+        var context = (await this.GetAsync($"{Bucket}/datatypes/a")).Token!;
+
+        Assert.Equal(400, (await this.SendAsync("DELETE", $"{Bucket}/keys/b", null, null, ("GossipCluster-Context", context))).Status);
+        Assert.Equal(204, (await this.SendAsync("DELETE", $"{Bucket}/keys/a", null, null, ("GossipCluster-Context", context))).Status);
+    }
+
+    [Fact]
     public async Task A_refused_batch_can_be_repeated_with_its_key()
     {
         const string Sale = """{"key":"stock","op":-1,"if_match":"*"}""";
