@@ -1,7 +1,6 @@
 using Akka.Actor;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Actors.Scripts.LuaApi;
@@ -21,6 +22,9 @@ internal sealed unsafe class LuaInterpreter : SafeHandle
 
     private readonly LuaBudget _budget;
     private readonly nint _thread;
+
+    // The sources that the state has, by their hashes. Lua would hash a long text byte by byte in each run.
+    private readonly Dictionary<long, byte[]> _sources = [];
     private GCHandle<LuaBudget> _budgetHandle;
     private Request _last;
     private int _pushed;
@@ -66,11 +70,11 @@ internal sealed unsafe class LuaInterpreter : SafeHandle
         LuaBudget.Watch(_thread);
 
         var stack = new LuaStack(_thread);
-        stack.Push(script);
+        PushSource(script);
         stack.Push(keys);
         stack.Push(arguments);
         if (seed is { } number) lua_pushinteger(_thread, number);
-        _pushed = seed is null ? 3 : 4;
+        _pushed = seed is null ? 4 : 5;
     }
 
     /// <inheritdoc cref="IScriptRun.Advance"/>
@@ -109,6 +113,21 @@ internal sealed unsafe class LuaInterpreter : SafeHandle
         long bytes = 0;
         foreach (var word in words) bytes += WordBytes + word.Length;
         return bytes;
+    }
+
+    /// <summary>Pushes the hash, and then the text, or nil if the state has it.</summary>
+    private void PushSource(ReadOnlySpan<byte> script)
+    {
+        var hash = unchecked((long)XxHash3.HashToUInt64(script));
+        lua_pushinteger(_thread, hash);
+        if (_sources.TryGetValue(hash, out var known) && script.SequenceEqual(known))
+        {
+            lua_pushnil(_thread);
+            return;
+        }
+
+        _sources[hash] = script.ToArray();
+        new LuaStack(_thread).Push(script);
     }
 
     private void Load(string module)

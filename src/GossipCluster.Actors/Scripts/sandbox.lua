@@ -38,20 +38,22 @@ local function compileWithShebang(source)
   return compile('--' .. source, NAME)
 end
 
--- LuaInterpreter limits this cache: it does not reuse a state that has grown large.
-local compiled = {}
+-- By the hash of the source. LuaInterpreter limits these caches: it does not reuse a state that has grown large.
+local sources, compiled = {}, {}
 
 local function describe(problem)
   if type(problem) == 'table' then return errorIn(problem) or 'ERR unknown error' end
   return 'ERR ' .. string.gsub(library.tostring(problem), '^library:%d+:', 'user_script:')
 end
 
-local function run(source, keys, arguments, seed)
+local function run(hash, newSource, keys, arguments, seed)
   protocol = 2
-  local script, problem = compiled[source], nil
+  if newSource then sources[hash], compiled[hash] = newSource, nil end
+  local source = sources[hash]
+  local script, problem = compiled[hash], nil
   if not script then script, problem = compileWithShebang(source) end
   if not script then return { err = 'ERR Error compiling script (new function): ' .. problem } end
-  compiled[source] = script
+  compiled[hash] = script
   if not seed then return true end
 
   library.math.randomseed(seed)

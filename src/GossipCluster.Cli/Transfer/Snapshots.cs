@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
-using GossipCluster.Commands;
 using GossipCluster.Commands.Nodes;
 
 namespace GossipCluster.Cli.Transfer;

@@ -78,7 +78,7 @@ internal static class ScriptCommands
     {
         var start = $"{ScriptRefusals.UnknownCommand}: ";
         var name = error.Text.StartsWith(start, StringComparison.Ordinal) ? error.Text[start.Length..].Split(' ')[0] : string.Empty;
-        return BucketCommand.All.GetValueOrDefault(name) is { IsForClients: true }
+        return BucketCommand.All.GetValueOrDefault(name) is { IsForScripts: true }
             ? new Failure($"{error.Text.TrimEnd('.')}. {ScriptRefusals.Remedy}")
             : error;
     }

@@ -11,6 +11,7 @@ import contextlib
 import itertools
 import os
 import shutil
+import signal
 import statistics
 import subprocess
 import sys
@@ -30,6 +31,7 @@ work = Path(os.environ.get("WORK", data))
 here = Path(__file__).parent
 victims = os.environ.get("KILL", "workers,nodes").split(",")
 processes = []
+signal.signal(signal.SIGTERM, lambda *_: sys.exit("Stopped."))
 
 
 def start(name, command):
@@ -101,11 +103,16 @@ def done():
     return [number for file in data.glob("done-*") for number in file.read_text().split()]
 
 
+async def after_each(jobs, places):
+    """Yields the places in turn, each time that so many more jobs have run."""
+    for count, place in zip(range(jobs, JOBS, jobs), itertools.cycle(range(places))):
+        while len(set(done())) < count:
+            await asyncio.sleep(0.2)
+        yield place
+
+
 async def kill_nodes(nodes, ready, kills):
-    for place in itertools.cycle(range(3)):
-        await asyncio.sleep(5)
-        if len(set(done())) > 0.98 * JOBS:
-            return
+    async for place in after_each(1500, len(nodes)):
         ready.remove(first + place)
         nodes[place].kill()
         kills.append("node")
@@ -116,10 +123,7 @@ async def kill_nodes(nodes, ready, kills):
 
 
 async def kill_workers(workers, start_worker, kills):
-    for place in itertools.cycle(range(len(workers))):
-        await asyncio.sleep(5)
-        if len(set(done())) > 0.98 * JOBS:
-            return
+    async for place in after_each(700, len(workers)):
         if workers[place].poll() is None:
             workers[place].kill()
             kills.append("worker")
@@ -174,13 +178,18 @@ async def main():
     return compare_rates(program) if library == "rate" else await run_jobs(program, nodes)
 
 
-try:
-    has_passed = asyncio.run(main())
-finally:
-    for process in processes:
-        process.kill()
-        process.wait()
+async def run_and_stop():
+    try:
+        return await main()
+    finally:
+        for process in processes:
+            process.kill()
+            process.wait()
+        # The balancer's connections end.
+        await asyncio.sleep(1)
 
+
+has_passed = asyncio.run(run_and_stop())
 if not has_passed:
     sys.exit(f"The logs are in {data}.")
 shutil.rmtree(data)

@@ -98,7 +98,8 @@ public sealed class AtomicDatabaseTests(RedisNode node)
         using var client = await node.EmptyAtomicAsync();
         await client.RunAsync("INCR n; WATCH n");
 
-        await new Client.MapType(node.Node.Client, "redis-atomic").UpdateAsync("16", "n", Client.Operation.Map().Counter("value"));
+        var maps = new Client.MapType(node.Node.Client, "redis-atomic");
+        await maps.UpdateAsync("16", "n", Client.Operation.Map().Counter("value"), cancel: Cancel);
 
         Assert.Equal("+OK; +QUEUED; *-1; 2", await client.RunAsync("MULTI; SET n 0; EXEC; GET n"));
     }
@@ -136,6 +137,15 @@ public sealed class AtomicDatabaseTests(RedisNode node)
         Assert.Equal("*[*[events *[*[1-1 *[f v]]]]]", await reader.ReadAsync());
         Assert.Equal("*[*[events *[*[1-1 *[f v]]]]]", await other.ReadAsync());
         Assert.Equal("*[2]; *[3 1]", await producer.RunAsync("LRANGE todo 0 -1; LRANGE doing 0 -1"));
+    }
+
+    [Fact]
+    public async Task Rough_trimming_removes_blocks_of_100_entries_or_all()
+    {
+        using var client = await node.EmptyAtomicAsync();
+        await client.RunAsync(string.Join("; ", Enumerable.Repeat("XADD s MAXLEN ~ 155 * f v", 400)));
+
+        Assert.Equal(":200; :100; :100", await client.RunAsync("XLEN s; XTRIM s MAXLEN ~ 1; XTRIM s MAXLEN ~ 0"));
     }
 
     [Fact]

@@ -67,8 +67,8 @@ internal sealed class BucketClients(Random random) : IDecidingClients
         do
         {
             Check.That(world.Now < endsAt, "there are no faults, but no export is whole");
-            var primary = world.Rings[^1].PreferenceList(0).Primaries(world.Plan.N)[random.Next(world.Plan.N)];
-            Export(world, world.Node(primary));
+            var primaries = world.Rings[^1].PreferenceList(0).Primaries(world.Plan.N).ToArray();
+            Export(world, world.Node(primaries[random.Next(primaries.Length)]));
             world.AdvanceUntil(() => _exports[^1].IsAnswered);
             world.Advance(TimeSpan.FromMilliseconds(100));
         }

@@ -2,6 +2,7 @@ using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;
 
@@ -81,6 +82,19 @@ public sealed class BucketTests
         Assert.Equal(["1"], waiting.Await().Seen);
         Assert.InRange(waiting.End, push.Start, push.End + TimeSpan.FromMilliseconds(50));
         Assert.Equal(["job"], Change(s, s.B, Take).Await().Seen);
+    }
+
+    [Fact]
+    public void Plain_writes_of_the_partition_do_not_wait_for_the_queue_of_a_busy_bucket()
+    {
+        var s = new Story(change: plan => plan with { HasAtomicBucket = true, Replica = new() { SliceBytes = 60 } });
+        var queued = Enumerable.Range(0, 40).Select(_ => Change(s, s.A, "RPUSH todo 1 2 3; LPOP todo 3")).ToList();
+        queued[0].Await();
+
+        var plain = s.Run(s.A, "SET plain", Deciding.Never);
+
+        Assert.True(plain.IsAnswered);
+        Assert.InRange(queued.Count(call => call.Reply is not null), 1, 10);
     }
 
     [Fact]

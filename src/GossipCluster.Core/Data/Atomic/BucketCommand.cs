@@ -51,6 +51,9 @@ public sealed class BucketCommand
     /// <summary>False for a part of other commands.</summary>
     public bool IsForClients => !Name.Contains('.', StringComparison.Ordinal);
 
+    /// <summary>As in Redis 7.0, scripts do not have the commands whose purpose is to block.</summary>
+    public bool IsForScripts => IsForClients && (BlockingOf is null || Use == KeyUse.Read);
+
     /// <summary>Runs the command without blocking. An error is its reply, and leaves nothing half done.</summary>
     internal async Sliced<RedisReply> Answer(BucketDraft bucket, Arguments args)
     {

@@ -14,7 +14,7 @@ internal sealed class BucketScript(BucketDraft bucket, bool mayWrite) : ScriptCa
 
     protected override Sliced<RedisReply> OnKeys(string name, ReadOnlyMemory<byte>[] words)
     {
-        if (!BucketCommand.All.TryGetValue(name, out var command) || !command.IsForClients) throw Unknown(name);
+        if (!BucketCommand.All.TryGetValue(name, out var command) || !command.IsForScripts) throw Unknown(name);
         if (command.Arity < 0 ? words.Length < -command.Arity : words.Length != command.Arity) throw WrongArity;
 
         Admit(command.Use, command.Grows, words);

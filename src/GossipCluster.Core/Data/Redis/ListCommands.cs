@@ -11,6 +11,9 @@ internal static class ListCommands
 {
     private const DataType List = DataType.List;
 
+    private const string RankIsZero = "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... "
+        + "or use negative to start from the end of the list";
+
     public static KeyCommand[] All =>
     [
         new("LPUSH", -3, Write, (key, args) => Push(key, args, atEnd: false)),
@@ -77,7 +80,7 @@ internal static class ListCommands
             else length = args.Take("MAXLEN") ? NextLimit("MAXLEN") : throw RedisCommandException.Syntax;
         }
 
-        if (rank == 0) throw new RedisCommandException("ERR RANK can't be zero: use 1 for the first match, or -1 for the last one");
+        if (rank == 0) throw new RedisCommandException(RankIsZero);
         var (members, found, skipped) = (await key.Search(List), new List<RedisReply>(), Int128.Abs(rank) - 1);
         for (var i = 0; i < Math.Min(length, members.Count) && found.Count < (count ?? 1); i++)
         {

@@ -13,12 +13,11 @@ internal static class StreamCommands
 {
     private const DataType List = DataType.List;
     private const int RemovedAtOnce = 50_000;
-    private const string Exact = "`~` trims as exactly as `=`, up to its `LIMIT`.";
 
     public static KeyCommand[] All =>
     [
-        Command("XADD", -5, Write, Add, Exact),
-        Command("XTRIM", -4, Edit, Trim, Exact),
+        Command("XADD", -5, Write, Add),
+        Command("XTRIM", -4, Edit, Trim),
         Command("XDEL", -3, Edit, Delete),
         Command("XSETID", 3, Edit, SetLastId, "Without `ENTRIESADDED` and `MAXDELETEDID`."),
         Command("XLEN", 2, Read, (key, _) => Collections.Count(key, List)),
@@ -111,7 +110,7 @@ internal static class StreamCommands
         await key.Refresh();
         var members = await key.Members(List);
         var excess = trim.IdMin is { } id ? RankOf(key, members, id.Number) : members.Count - trim.LengthMax!.Value;
-        var count = (int)Math.Clamp(excess, 0, trim.Limit);
+        var count = trim.CountOf(excess, members.Count);
         foreach (var some in members.Between((0, count)).Chunk(RemovedAtOnce))
         {
             await key.Refresh();

@@ -1,10 +1,11 @@
 namespace GossipCluster.Core.Data.Redis;
 
-/// <summary>The options of XADD and XTRIM that remove old entries. <c>~</c> allows a limit, and otherwise trims exactly too.</summary>
+/// <summary>The options of XADD and XTRIM that remove old entries. With <c>~</c>, they go in blocks, as in Redis.</summary>
 internal sealed class StreamTrim
 {
-    // The default of Redis.
+    // The defaults of Redis.
     private const long RoughLimit = 10_000;
+    private const int BlockCount = 100;
 
     private bool _isRough;
     private long? _limit;
@@ -15,8 +16,13 @@ internal sealed class StreamTrim
 
     public bool IsGiven => LengthMax is not null || IdMin is not null;
 
-    /// <summary>The most entries that one command removes.</summary>
-    public long Limit => !_isRough || _limit == 0 ? long.MaxValue : _limit ?? RoughLimit;
+    /// <summary>How many entries to remove from a stream that has <paramref name="excess"/> too many.</summary>
+    public int CountOf(long excess, int length)
+    {
+        var limit = !_isRough || _limit == 0 ? long.MaxValue : _limit ?? RoughLimit;
+        var count = (int)Math.Clamp(excess, 0, limit);
+        return _isRough && count < length ? count - (count % BlockCount) : count;
+    }
 
     /// <summary>Reads an option if one comes next.</summary>
     public bool Take(Arguments args)

@@ -165,7 +165,8 @@ internal sealed class Exports(
         /// <summary>Translates retired replica ids, with the compactions that this node and the nodes that answered know.</summary>
         public KeyReader Names { get; } = new();
 
-        public bool IsCovered => Names.Covers(Hosted.Replica.Clock, Clocks.Clock);
+        /// <summary>The replica can learn of a compaction after the export has begun. Then only it can translate the clocks.</summary>
+        public bool IsCovered => Names.Covers(Hosted.Replica.Clock, Clocks.Clock) || Hosted.Replica.HasAll(Clocks.Clock);
 
         public TimeSpan EndsAt { get; set; }
 

@@ -20,4 +20,17 @@ public sealed class KeyTests
         Assert.Equal(KeyHash.Of(key.Flat), key.Hash);
         Assert.True(Key.TryOfFlat(key.Flat, out var read) && read == key);
     }
+
+    [Fact]
+    public void The_keys_of_an_atomic_bucket_share_a_place_and_differ_from_plain_keys()
+    {
+        var plain = Key.Of("t", "b", "k");
+        var atomic = plain.ToAtomic();
+
+        Assert.Equal(("01740162FF6B", "k"), (Convert.ToHexString(atomic.Flat), atomic.Name));
+        Assert.Equal((plain.Hash, false), (plain.PlacementHash, plain.IsAtomic));
+        Assert.Equal(Key.Of("t", "b", "other").ToAtomic().PlacementHash, atomic.PlacementHash);
+        Assert.Equal(Key.OfAtomicBucket("t", "b").PlacementHash, atomic.PlacementHash);
+        Assert.NotEqual(Key.OfAtomicBucket("t", "c").PlacementHash, atomic.PlacementHash);
+    }
 }

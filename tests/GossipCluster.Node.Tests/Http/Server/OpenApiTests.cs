@@ -25,11 +25,12 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/cluster/tokens GET", "/cluster/tokens POST", "/cluster/tokens/{id} DELETE",
                 "/commands GET", "/commands/{palette}/{command} POST", "/health/live GET", "/health/ready GET", "/metrics GET", "/ping GET", "/search GET", "/stats GET", "/types GET",
                 "/types/{type} PUT", "/types/{type}/buckets GET",
+                "/types/{type}/buckets/{bucket}/batch POST",
                 "/types/{type}/buckets/{bucket}/datatypes POST", "/types/{type}/buckets/{bucket}/datatypes/{key} GET", "/types/{type}/buckets/{bucket}/datatypes/{key} POST",
                 "/types/{type}/buckets/{bucket}/keys GET", "/types/{type}/buckets/{bucket}/keys/{key} DELETE", "/types/{type}/buckets/{bucket}/keys/{key} GET",
                 "/types/{type}/buckets/{bucket}/keys/{key}/replicas GET", "/types/{type}/buckets/{bucket}/keys/{key}/watch GET",
                 "/types/{type}/buckets/{bucket}/props DELETE", "/types/{type}/buckets/{bucket}/props GET", "/types/{type}/buckets/{bucket}/props PUT",
-                "/types/{type}/buckets/{bucket}/watch GET",
+                "/types/{type}/buckets/{bucket}/snapshot GET", "/types/{type}/buckets/{bucket}/watch GET",
                 "/types/{type}/props GET", "/types/{type}/props PUT",
             ],
             paths.EnumerateObject().SelectMany(path => path.Value.EnumerateObject().Select(operation => $"{path.Name} {operation.Name.ToUpperInvariant()}")).Order(StringComparer.Ordinal));

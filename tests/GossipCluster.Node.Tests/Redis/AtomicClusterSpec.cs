@@ -1,0 +1,78 @@
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Node.Tests.Redis;
+
+/// <summary>Atomic databases on several processes.</summary>
+public sealed class AtomicClusterSpec : ClusterTest
+{
+    private const string Take = "MULTI; LMOVE todo doing LEFT RIGHT; INCR taken; EXEC";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "4"] };
+
+    [Fact]
+    public async Task A_worker_gets_each_job_once_and_no_error_while_each_other_node_is_killed()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(3, Plan);
+        var next = 1;
+        foreach (var (place, victim) in cluster.Index())
+        {
+            using var worker = await ConnectAsync(cluster[(place + 1) % 3]);
+            var failure = KillAndRestartAsync(victim);
+            for (; !failure.IsCompleted; next++)
+                Assert.EndsWith($"*[{next} :{next}]", await worker.RunAsync($"RPUSH todo {next}; {Take}"), StringComparison.Ordinal);
+            await failure;
+        }
+
+        async Task KillAndRestartAsync(ClusterNode node)
+        {
+            var first = next;
+            await Eventually.EqualAsync(true, _ => Task.FromResult(Volatile.Read(ref next) > first + 20), Patience, Cancel);
+            await node.KillAsync();
+            await node.RestartAsync();
+            await cluster.WaitRingCompleteAsync(Patience, Cancel);
+        }
+    }
+
+    [Fact]
+    public async Task Atomic_databases_begin_when_the_last_node_is_upgraded()
+    {
+        TakesLong();
+        Dictionary<string, string> older = new(StringComparer.Ordinal)
+        {
+            ["GOSSIPCLUSTER_TESTING"] = "1",
+            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "atomic-buckets",
+        };
+        var cluster = await StartCompleteAsync(2, Plan with { EnvironmentOf = name => name == "n2" ? older : [] });
+        using var client = await RedisClient.ConnectAsync(cluster[0].RedisPort);
+        Assert.Matches(@"^\+OK; \+OK; -\w+ .*n2", await client.RunAsync("SET plain 1; SELECT 16; SET k 1"));
+
+        older.Clear();
+        await cluster[1].StopAsync();
+        await cluster[1].RestartAsync();
+
+        await Eventually.EqualAsync("+OK", _ => client.RunAsync("SET k 1"), Patience, Cancel);
+    }
+
+    [Fact]
+    public async Task The_databases_of_the_second_port_are_the_atomic_ones()
+    {
+        TakesLong();
+        using var ports = PortRange.Take();
+        var cluster = await StartCompleteAsync(1, Plan with { Extra = [.. Plan.Extra, "--redis-atomic", $"127.0.0.1:{ports.First}"] });
+        using var first = await ConnectAsync(cluster[0]);
+        using var second = await RedisClient.ConnectAsync(ports.First);
+
+        Assert.Equal("+OK; +OK; +OK; +OK", await second.RunAsync("SET a 1; RENAME a b; SELECT 15; SET b 2"));
+        Assert.Equal("1; +OK; 2; +OK; $-1", await first.RunAsync("GET b; SELECT 31; GET b; SELECT 0; GET b"));
+        Assert.Equal("-ERR DB index is out of range", await second.RunAsync("SELECT 16"));
+    }
+
+    private static async Task<RedisClient> ConnectAsync(ClusterNode node)
+    {
+        var client = await RedisClient.ConnectAsync(node.RedisPort);
+        await Eventually.EqualAsync("+OK; :0", _ => client.RunAsync("SELECT 16; EXISTS none"), Patience, Cancel);
+        return client;
+    }
+}
