@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Transfer;
@@ -14,10 +15,10 @@ namespace GossipCluster.Cli.Transfer;
 internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NVal = 3, bool Retired = false)
 {
     /// <summary>The type of Redis clients, as their first command creates it.</summary>
-    public static readonly StoredType Redis = new("redis", "map", Ttl: 0);
+    public static readonly StoredType Redis = new(RedisEntry.PlainType, "map", Ttl: 0);
 
     /// <summary>The same for atomic databases.</summary>
-    public static readonly StoredType RedisAtomic = Redis with { Name = "redis-atomic", Atomic = true };
+    public static readonly StoredType RedisAtomic = Redis with { Name = RedisEntry.AtomicType, Atomic = true };
 
     /// <summary>True if its buckets are atomic.</summary>
     public bool Atomic { get; init; }
@@ -27,8 +28,8 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
     /// <summary>The type that its first write creates; null for other names.</summary>
     public static StoredType? Offered(string name) => name switch
     {
-        "redis" => Redis,
-        "redis-atomic" => RedisAtomic,
+        RedisEntry.PlainType => Redis,
+        RedisEntry.AtomicType => RedisAtomic,
         "lists" => new(name, "list", Ttl: null),
         "sortedsets" => new(name, "sortedset", Ttl: null),
         _ => null,

@@ -26,10 +26,11 @@ public sealed class AtomicDatabaseTests(RedisNode node)
     public async Task A_plain_database_names_the_remedy_and_tells_the_doctor(string command)
     {
         using var client = await node.EmptyAsync();
-        var before = await CountRefusalsAsync();
+        var name = command.Split(' ')[0];
+        var before = await RefusalsOfAsync(name);
 
         Assert.Matches($"^-.*{Remedy}", await client.RunAsync(command));
-        Assert.Equal(before + 1, await CountRefusalsAsync());
+        Assert.Equal((before.Count + 1, true), await RefusalsOfAsync(name));
     }
 
     [Theory]
@@ -179,12 +180,15 @@ public sealed class AtomicDatabaseTests(RedisNode node)
         return client;
     }
 
-    private async Task<long> CountRefusalsAsync()
+    private async Task<(long Count, bool NeedsAtomic)> RefusalsOfAsync(string name)
     {
         using var http = new HttpClient { BaseAddress = node.Node.Url };
         using var json = JsonDocument.Parse(await http.GetStringAsync(new Uri("/cluster/redis", UriKind.Relative), Cancel));
         return json.RootElement.GetProperty("refused").EnumerateArray()
-            .Where(command => command.TryGetProperty("needs_atomic", out var needs) && needs.GetBoolean())
-            .Sum(command => command.GetProperty("count").GetInt64());
+            .Where(command => command.GetProperty("command").GetString() == name)
+            .Select(command => (command.GetProperty("count").GetInt64(), NeedsAtomic(command)))
+            .SingleOrDefault();
+
+        static bool NeedsAtomic(JsonElement command) => command.TryGetProperty("needs_atomic", out var needs) && needs.GetBoolean();
     }
 }

@@ -273,8 +273,8 @@ internal sealed class RedisTarget : IAsyncDisposable
         // Only a Redis command creates the bucket type.
         if (!_hasType) await ExistsAsync(entry.Database, entry.Name, cancel);
         _hasType = true;
-        var type = _isAtomic ? StoredType.RedisAtomic : StoredType.Redis;
-        var key = new DataKey(type.Name, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
+        var type = _isAtomic ? RedisEntry.AtomicType : RedisEntry.PlainType;
+        var key = new DataKey(type, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
         var refusal = await _writer.TryReplaceAsync(key, expires, entry.PartsAsync().Select(RedisOperations.Of), cancel);
         if (refusal is not null) return $"The cluster refuses it: {refusal}";

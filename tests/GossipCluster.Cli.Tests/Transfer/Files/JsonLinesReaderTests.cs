@@ -53,7 +53,8 @@ public sealed class JsonLinesReaderTests : IDisposable
     [InlineData("old", "1", "retired")]
     [InlineData("none", "1", "no bucket type 'none'")]
     [InlineData("redis", "[],\"datatype\":\"list\"", "no empty")]
-    [InlineData("redis", "[],\"datatype\":\"stream\"", "A Redis key is")]
+    [InlineData("redis", "[],\"datatype\":\"stream\"", "A stream needs --type redis-atomic")]
+    [InlineData("redis", "[],\"datatype\":\"vectorset\"", "A Redis key is")]
     public Task A_value_that_a_node_would_refuse_is_named(string type, string value, string cause) => Scratch.AssertRefusedAsync(
         _scratch.Save("a.jsonl", $$"""{"type":"{{type}}","bucket":"0","key":"k","value":{{value}}}"""), 1, cause);
 
