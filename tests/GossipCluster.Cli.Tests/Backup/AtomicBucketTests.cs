@@ -8,6 +8,7 @@ public sealed class AtomicBucketTests : ClusterTest
 {
     private const int Accounts = 50;
     private const string Stream = "XRANGE events - +; XADD events 7-* next 1";
+    private const string Account = """{"type":"accounts","bucket":"shop","key":"ann","datatype":"counter","value":5,"atomic":true}""";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
@@ -47,6 +48,20 @@ public sealed class AtomicBucketTests : ClusterTest
         }
     }
 
+    [Fact]
+    public async Task An_export_keeps_a_type_atomic_and_says_that_it_leaves_out_the_atomic_databases()
+    {
+        var cluster = await StartCompleteAsync(1, new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] });
+        var export = Path.Combine(_folder, "export.jsonl");
+        using var client = await ConnectAsync(cluster[0]);
+        await client.RunAsync("SET atomic 1; SELECT 0; SET plain 1");
+        await File.WriteAllTextAsync(export, Account, Cancel);
+        await RunAsync(cluster[0], "import", export, "--create-types");
+
+        Assert.Equal(Account, (await RunAsync(cluster[0], "export", "accounts")).Output.Trim());
+        Assert.Contains("gossip export redis-atomic", (await RunAsync(cluster[0], "export", "redis")).Errors, StringComparison.Ordinal);
+    }
+
     protected override ValueTask CleanUpAsync()
     {
         Directory.Delete(_folder, recursive: true);
@@ -69,10 +84,11 @@ public sealed class AtomicBucketTests : ClusterTest
         Assert.Equal("*[*[1-1 *[f v]]]; 7-8", await client.RunAsync(Stream));
     }
 
-    private static async Task RunAsync(ClusterNode node, params string[] args)
+    private static async Task<(string Output, string Errors)> RunAsync(ClusterNode node, params string[] args)
     {
         using var gossip = new GossipProcess(args, ("GOSSIPCLUSTER_NODE", node.Url.AbsoluteUri));
         var ended = await gossip.EndAsync(Cancel);
         Assert.True(ended.Code == ExitCode.Done, $"{ended.Output}{ended.Errors}");
+        return (ended.Output, ended.Errors);
     }
 }

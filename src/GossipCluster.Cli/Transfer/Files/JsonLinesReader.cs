@@ -73,9 +73,16 @@ internal sealed class JsonLinesReader : KeyFileReader
             Initial = json.TryGetProperty("initial", out var initial) ? JsonValues.Whole(initial, "initial") : null,
             Registers = TextOf(json, "registers"),
             HashFunction = TextOf(json, "hash_function"),
-            IsAtomic = json.TryGetProperty("atomic", out var atomic) && atomic.GetBoolean(),
+            IsAtomic = json.TryGetProperty("atomic", out var atomic) && IsTrue(atomic, "atomic"),
         };
     }
+
+    private static bool IsTrue(JsonElement flag, string name) => flag.ValueKind switch
+    {
+        JsonValueKind.True => true,
+        JsonValueKind.False or JsonValueKind.Null => false,
+        _ => throw new InvalidDataException($"{name} must be true or false."),
+    };
 
     private static string? TextOf(JsonElement json, string name) =>
         json.TryGetProperty(name, out var text) && text.ValueKind != JsonValueKind.Null ? JsonValues.Text(text, name) : null;

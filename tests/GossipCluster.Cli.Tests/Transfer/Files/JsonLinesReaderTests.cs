@@ -40,6 +40,7 @@ public sealed class JsonLinesReaderTests : IDisposable
     [InlineData("counters", "\"1\"", "whole number")]
     [InlineData("counters", "null", "whole number")]
     [InlineData("counters", """1,"initial":1""", "Only a limit")]
+    [InlineData("counters", "1,\"atomic\":\"yes\"", "atomic must be true or false")]
     [InlineData("limits", "-1", "from 0")]
     [InlineData("flags", "\"true\"", "true or false")]
     [InlineData("registers", """{"name":"Ann"}""", "a string or")]
