@@ -62,6 +62,9 @@ internal static class BackupPalette
         var folder = FolderOf(run);
         var chain = ChainOf(run);
         var wrong = await folder.VerifyAsync(chain, cancel);
+        var torn = wrong.Count == 0 ? await BackupReader.CountTornAsync(folder, chain, cancel) : 0;
+        if (torn > 0) run.Output.Progress(BackupHead.WarningFor(torn));
+
         if (run.IsJson) run.JsonLine(new { backup = chain[0].Id, problems = wrong });
         else if (wrong.Count == 0) run.Output.Line($"{chain[0].Id} is complete and undamaged.");
         else foreach (var sentence in wrong) run.Output.Line(sentence);
@@ -100,8 +103,12 @@ internal static class BackupPalette
                 hasBegun = true;
                 foreach (var key in group) Show(run, key);
                 if (!run.Has(Put)) continue;
-                await Task.WhenAll(group.Select(key => writer.MergeAsync(key, stop)));
-                written.Add(group.Count);
+                foreach (var key in group.Where(IsStream))
+                    run.Output.Progress($"The stream {JsonSerializer.Serialize(key.Key)} is not written back.");
+
+                var mergeable = group.Where(key => !IsStream(key)).ToList();
+                await Task.WhenAll(mergeable.Select(key => writer.MergeAsync(key, stop)));
+                written.Add(mergeable.Count);
             }
 
             return hasBegun ? ExitCode.Done : throw new CommandException($"The backup {chain[0].Id} has no such key.", ExitCode.NotFound);
@@ -113,6 +120,10 @@ internal static class BackupPalette
             .SelectMany(partition => BackupReader.KeysOfAsync(FolderOf(run), chain, partition.N, partition.Partition, stop))
             .Where(key => key.Type == run.TextOf(Type) && key.Bucket == run.TextOf(Bucket) && key.Key == (run.TextOf(Key) ?? key.Key))
             .Where(key => key.Key.StartsWith(run.TextOf(Prefix) ?? string.Empty, StringComparison.Ordinal));
+
+    /// <summary>Its entries are a list, which cannot be merged. Its old last id alone would let new entries repeat ids.</summary>
+    private static bool IsStream(BackupKey key) =>
+        key is { Type: "redis-atomic", Value.ValueKind: JsonValueKind.Object } && key.Value.TryGetProperty("stream_register", out _);
 
     private static void Show(CommandRun run, BackupKey key)
     {

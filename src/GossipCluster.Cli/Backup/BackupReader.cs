@@ -35,6 +35,9 @@ internal sealed record BackupHead(string Leaves, int[] Changed, long Keys)
 {
     /// <summary>True if an atomic bucket of the partition may have half of a transaction.</summary>
     public bool Torn { get; init; }
+
+    public static string WarningFor(int tornCount) =>
+        $"Warning: {tornCount} partitions were copied without a majority. An atomic bucket there may have half of a transaction.";
 }
 
 /// <summary>Reads a file of a backup, line by line.</summary>
@@ -88,6 +91,21 @@ internal sealed class BackupReader(string file) : IDisposable
     /// <summary>The partitions that have keys in a chain.</summary>
     public static IReadOnlyList<(int N, int Partition)> PartitionsOf(IEnumerable<BackupManifest> chain) =>
         [.. chain.SelectMany(backup => backup.Files).Select(file => (file.NVal, file.Partition)).Distinct().Order()];
+
+    /// <summary>The number of partitions whose newest file in a chain is <see cref="BackupHead.Torn"/>.</summary>
+    public static async Task<int> CountTornAsync(BackupFolder folder, IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
+    {
+        var newest = chain.SelectMany(backup => backup.Files.Select(file => (Backup: backup, File: file)))
+            .DistinctBy(one => (one.File.NVal, one.File.Partition));
+        var count = 0;
+        foreach (var (backup, file) in newest)
+        {
+            var head = await HeadOfAsync(folder.PathOf(backup, file), cancel);
+            if (head.Torn) count++;
+        }
+
+        return count;
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _lines.Complete();

@@ -98,8 +98,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
             progress($"{done} of {partitions.Length} partitions, {KeyProgress.KeysOf(files.Sum(one => one.Keys))}");
         }
 
-        if (_tornCount > 0)
-            progress($"Warning: {_tornCount} partitions have no majority. An atomic bucket there may have half of a transaction.");
+        if (_tornCount > 0) progress(BackupHead.WarningFor(_tornCount));
         return [.. files.OrderBy(file => (file.NVal, file.Partition))];
     }
 

@@ -33,6 +33,8 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     public async Task<(long Keys, long Expired)> RunAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
     {
         await RequireUndamagedAsync(chain, cancel);
+        if (await BackupReader.CountTornAsync(folder, chain, cancel) is > 0 and var torn) progress(BackupHead.WarningFor(torn));
+
         var target = new RestoreTarget(node, chain[0], Times);
         var partitions = BackupReader.PartitionsOf(chain)
             .Select(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))

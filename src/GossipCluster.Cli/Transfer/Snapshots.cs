@@ -40,7 +40,9 @@ internal static class Snapshots
             {
                 client.Dispose();
                 if (failed.Failure == Failure.Refused) throw;
-                failure = failed;
+
+                // A node that has answered knows more about the cause than a refused connection.
+                if (failed.Status is not null || failure?.Status is null) failure = failed;
             }
         }
 

@@ -3,7 +3,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Backup;
 
-/// <summary>Copies of an atomic database that are taken while a client moves amounts between its keys.</summary>
+/// <summary>Backups and exports of atomic buckets.</summary>
 public sealed class AtomicBucketTests : ClusterTest
 {
     private const int Accounts = 50;
@@ -11,6 +11,7 @@ public sealed class AtomicBucketTests : ClusterTest
     private const string Account = """{"type":"accounts","bucket":"shop","key":"ann","datatype":"counter","value":5,"atomic":true}""";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly ClusterPlan Small = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-atomic-").FullName;
 
@@ -18,7 +19,7 @@ public sealed class AtomicBucketTests : ClusterTest
     public async Task A_backup_and_an_export_have_only_whole_transactions()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] });
+        var cluster = await StartCompleteAsync(3, Small);
         var backup = Path.Combine(_folder, "backup");
         var export = Path.Combine(_folder, "export.jsonl");
         using var client = await ConnectAsync(cluster[0]);
@@ -51,7 +52,7 @@ public sealed class AtomicBucketTests : ClusterTest
     [Fact]
     public async Task An_export_keeps_a_type_atomic_and_says_that_it_leaves_out_the_atomic_databases()
     {
-        var cluster = await StartCompleteAsync(1, new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] });
+        var cluster = await StartCompleteAsync(1, Small);
         var export = Path.Combine(_folder, "export.jsonl");
         using var client = await ConnectAsync(cluster[0]);
         await client.RunAsync("SET atomic 1; SELECT 0; SET plain 1");
@@ -60,6 +61,46 @@ public sealed class AtomicBucketTests : ClusterTest
 
         Assert.Equal(Account, (await RunAsync(cluster[0], "export", "accounts")).Output.Trim());
         Assert.Contains("gossip export redis-atomic", (await RunAsync(cluster[0], "export", "redis")).Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Keys_come_back_without_an_expiry_and_a_stream_keeps_its_last_id()
+    {
+        var cluster = await StartCompleteAsync(2, Small);
+        var backup = Path.Combine(_folder, "backup");
+        var export = Path.Combine(_folder, "export.jsonl");
+        using var client = await ConnectAsync(cluster[0]);
+        await client.RunAsync("SET lasting 1; SET brief 1 EX 9000; XADD events 1-1 f v");
+        await RunAsync(cluster[0], "backup", "create", backup);
+        await RunAsync(cluster[0], "export", "redis-atomic", "--file", export);
+        await client.RunAsync("FLUSHDB");
+
+        await RunAsync(cluster[0], "import", export);
+        Assert.Equal(":-1; :1; 7-7", await client.RunAsync("TTL lasting; PERSIST brief; XADD events 7-7 g w"));
+
+        var put = await RunAsync(cluster[0], "backup", "show", backup, "redis-atomic", "16", "--put");
+        Assert.Contains("The stream \"events\" is not written back.", put.Errors, StringComparison.Ordinal);
+        Assert.Equal("7-8", await client.RunAsync("XADD events 7-* next 1"));
+    }
+
+    [Fact]
+    public async Task Without_a_majority_an_export_names_the_cause_and_a_backup_keeps_its_warning()
+    {
+        TakesLong();
+        const string Warning = "copied without a majority";
+        var cluster = await StartCompleteAsync(3, Small);
+        var backup = Path.Combine(_folder, "backup");
+        using var client = await ConnectAsync(cluster[0]);
+        await client.RunAsync("SET k 1");
+        await RunAsync(cluster[0], "export", "redis-atomic");
+        await cluster[1].KillAsync();
+        await cluster[2].KillAsync();
+
+        using var export = new GossipProcess(["export", "redis-atomic", "16"], ("GOSSIPCLUSTER_NODE", cluster[0].Url.AbsoluteUri));
+        Assert.Contains("A snapshot needs a majority", (await export.EndAsync(Cancel)).Errors, StringComparison.Ordinal);
+
+        Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "create", backup)).Errors, StringComparison.Ordinal);
+        Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "verify", backup)).Errors, StringComparison.Ordinal);
     }
 
     protected override ValueTask CleanUpAsync()

@@ -28,7 +28,7 @@ internal sealed record RedisEntry(int Database, byte[] Name, RedisData Value, Da
 
     /// <summary>Null, or why the cluster cannot hold any key with this name.</summary>
     public static string? ProblemOf(int database, byte[] name) => database is < 0 or >= Databases
-        ? $"The cluster has only the databases 0 to {Databases - 1}, and as many atomic ones."
+        ? $"Only the databases 0 to {Databases - 1} of a source can be imported. --atomic copies them into the atomic ones."
         : RedisName.ProblemOf("The name", name);
 
     /// <summary>The whole value, in parts that fit into one command each.</summary>

@@ -97,7 +97,8 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
                 if (!key.IsAtomic || key.Type != type.Name || key.Bucket != path.Bucket) continue;
 
                 json.Raw((byte)'{').Name("key"u8).String(key.Name);
-                new FullView(type, end, gateway.Now).WriteMembers(json, value, allVersions: false);
+                var expires = end == DateTimeOffset.MaxValue ? null : end;
+                new FullView(type, expires, gateway.Now).WriteMembers(json, value, allVersions: false);
                 json.Raw("}\n"u8);
             }
 

@@ -127,7 +127,7 @@ public sealed class RedisImportTests(ImportNode node) : RedisImportTest(node)
             "'field' in database 0. The name of a field has 1,025 bytes",
             "'\\u001bstream' in database 0. A stream needs an atomic database. Import with --atomic.",
             "'late' in database 0. A member has 65,537 bytes",
-            "'high' in database 16. The cluster has only the databases 0 to 15, and as many atomic ones.",
+            "'high' in database 16. Only the databases 0 to 15 of a source can be imported. --atomic copies them into the atomic ones.",
         ];
         Assert.All(listed, line => Assert.All([planned, done], output => Assert.Contains(line, output, StringComparison.Ordinal)));
         Assert.EndsWith("Cannot copy 7 keys. Nothing was written.\nexit 3", planned, StringComparison.Ordinal);
