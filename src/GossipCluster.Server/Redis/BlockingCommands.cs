@@ -1,15 +1,16 @@
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Http.Data;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>Runs a blocking command in an atomic database: it tries, waits until a key is ready, and tries again.</summary>
+/// <summary>Runs a blocking pop or read in an atomic database: it tries, waits until a key is ready, and tries again.</summary>
 /// <remarks>Of this node's clients that want an element of one key, only the first waits at the proposer. The others queue here.</remarks>
 internal static class BlockingCommands
 {
     // After this time the question is asked again, so a proposer keeps nothing for long on behalf of a client that has left.
-    private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     public static async ValueTask<RedisReply?> RunAsync(RedisConnection client, BucketCommand command, Arguments args)
     {
@@ -18,6 +19,7 @@ internal static class BlockingCommands
 
         RedisLimits.Check(blocking.Keys.Count, RedisLimits.PopKeysMax, "keys in a pop");
         using var timeout = new CancellationTokenSource(blocking.Timeout, client.Server.Clock);
+        if (blocking.IsMove) return await client.Server.Moves.RunAsync(client, words, timeout.Token);
         if (blocking.Ids is { } given)
         {
             blocking = blocking with { Ids = await WithLastIdsAsync(client, blocking.Keys, given) };
@@ -30,6 +32,25 @@ internal static class BlockingCommands
         if (reply is Aggregate taken && blocking.Pop?.Undo(taken) is { } undo)
             await client.RunAsync(CommandPlan.Of(KeyCall.Atomic(undo.Command.Name, [undo.Key, .. undo.Args])));
         throw new OperationCanceledException(client.Closed);
+    }
+
+    /// <summary>Sends a read that may wait at the proposer. Returns null if it is cancelled, or its reply is large.</summary>
+    /// <remarks>It also returns null while there is no majority, so the client goes on waiting, as it would for an element.</remarks>
+    public static async Task<RedisReply?> AskAsync(
+        RedisConnection client, IReadOnlyList<ReadOnlyMemory<byte>> words, TimeSpan patience, CancellationToken end)
+    {
+        var question = KeyCall.Atomic(words);
+        question.Patience = patience;
+        question.Room = ReplyMemory.SmallBytes;
+        var timeout = patience + client.Server.TimeoutDefault;
+        Task asking = client.Server.Keyspace.RunAsync(client.Bucket, KeyGroup.ByKey([question]), timeout, retriesDecisions: true).AsTask();
+        await asking.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (end.IsCancellationRequested) return null;
+
+        await asking;
+        if (question.Reply is Failure failure && !failure.Text.StartsWith("TRYAGAIN", StringComparison.Ordinal))
+            throw new RedisCommandException(failure.Text);
+        return question.HasRun ? question.Reply : null;
     }
 
     /// <summary>Returns null if the command has found nothing.</summary>
@@ -66,7 +87,8 @@ internal static class BlockingCommands
             if (takesTurns) await waiter.WaitAsync(end.Token);
             while (!end.IsCancellationRequested)
             {
-                if (await IsReadyAsync(client, blocking, end.Token) && await TryAsync(client, words) is { } reply) return reply;
+                var isReady = await AskAsync(client, blocking.Question, Patience, end.Token) == Of(true);
+                if (isReady && await TryAsync(client, words) is { } reply) return reply;
             }
         }
         finally
@@ -77,21 +99,5 @@ internal static class BlockingCommands
 
         client.Server.Stopping.ThrowIfCancellationRequested();
         return null;
-    }
-
-    /// <summary>While there is no majority, the client goes on waiting, as it would for an element.</summary>
-    private static async Task<bool> IsReadyAsync(RedisConnection client, Blocking blocking, CancellationToken end)
-    {
-        var timeout = client.Server.TimeoutDefault;
-        var question = KeyCall.Atomic(blocking.Question);
-        question.Patience = timeout / 4 < PatienceMax ? timeout / 4 : PatienceMax;
-        Task asking = client.Server.Keyspace.RunAsync(client.Bucket, KeyGroup.ByKey([question]), timeout, retriesDecisions: true).AsTask();
-        await asking.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (end.IsCancellationRequested) return false;
-
-        await asking;
-        if (question.Reply is Failure failure && !failure.Text.StartsWith("TRYAGAIN", StringComparison.Ordinal))
-            throw new RedisCommandException(failure.Text);
-        return question.Reply == Of(true);
     }
 }

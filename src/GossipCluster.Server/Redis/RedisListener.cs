@@ -24,6 +24,8 @@ internal sealed class RedisListener(
 
     public PopWaiters Waiters => waiters;
 
+    public BlockingMoves Moves { get; } = new(options);
+
     public DatabaseSizes Sizes => sizes;
 
     public RedisStatistics Statistics => statistics;

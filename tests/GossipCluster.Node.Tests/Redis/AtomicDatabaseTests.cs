@@ -141,6 +141,46 @@ public sealed class AtomicDatabaseTests(RedisNode node)
     }
 
     [Fact]
+    public async Task Waiting_moves_run_with_the_push_and_before_the_next_command()
+    {
+        using var producer = await node.EmptyAtomicAsync();
+        await producer.RunAsync("SET text x");
+        using var wrong = await BlockAsync(producer, "BRPOPLPUSH one text 0", place: 1);
+        using var first = await BlockAsync(producer, "BLMOVE one two RIGHT LEFT 0", place: 2);
+        using var second = await BlockAsync(producer, "BLMOVE two three RIGHT LEFT 0", place: 3);
+
+        Assert.Equal(":1; :0; *[job]", await producer.RunAsync("RPUSH one job; EXISTS one two; LRANGE three 0 -1"));
+
+        Assert.StartsWith("-WRONGTYPE", await wrong.ReadAsync(), StringComparison.Ordinal);
+        Assert.Equal(("job", "job"), (await first.ReadAsync(), await second.ReadAsync()));
+    }
+
+    [Fact]
+    public async Task A_waiting_move_sees_no_element_that_a_transaction_takes_back_and_no_other_type()
+    {
+        using var producer = await node.EmptyAtomicAsync();
+        using var worker = await BlockAsync(producer, "BLMOVE todo doing LEFT RIGHT 0", place: 1);
+
+        await producer.RunAsync("MULTI; RPUSH todo gone; DEL todo; EXEC; SET todo text; DEL todo; RPUSH todo job");
+
+        Assert.Equal("job", await worker.ReadAsync());
+    }
+
+    [Theory]
+    [InlineData(500_000)]
+    [InlineData(4_000_000)]
+    public async Task A_waiting_move_gets_a_large_element(int length)
+    {
+        using var producer = await node.EmptyAtomicAsync();
+        using var worker = await BlockAsync(producer, "BLMOVE todo doing LEFT RIGHT 0", place: 1);
+
+        Assert.Equal(":1", await producer.RunAsync($"RPUSH todo {new string('x', length)}"));
+
+        Assert.Equal(length, (await worker.ReadAsync()).Length);
+        Assert.Equal(":0; :1", await producer.RunAsync("LLEN todo; LLEN doing"));
+    }
+
+    [Fact]
     public async Task Rough_trimming_removes_blocks_of_100_entries_or_all()
     {
         using var client = await node.EmptyAtomicAsync();

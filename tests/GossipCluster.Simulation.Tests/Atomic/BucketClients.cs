@@ -17,6 +17,7 @@ internal sealed class BucketClients(Random random) : IDecidingClients
     private static readonly string TooLong = new('x', SmallRoom);
 
     private readonly Ledger _ledger = new();
+    private readonly Workers _workers = new(random);
     private readonly List<BucketCall> _calls = [];
     private readonly List<SimRequest> _exports = [];
 
@@ -28,6 +29,7 @@ internal sealed class BucketClients(Random random) : IDecidingClients
     public void Send(Simulation world, string value)
     {
         if (random.Next(5) == 0) Export(world, PickNode(world));
+        if (PickNode(world) is { KnowsTypes: true } ofWorker) _workers.Send(world, ofWorker, value);
         var call = random.Next(12) switch
         {
             0 or 1 => new BucketCall(world, Ledger.Read),
@@ -40,7 +42,8 @@ internal sealed class BucketClients(Random random) : IDecidingClients
 
     public void CheckHistory(Simulation world)
     {
-        var last = ReadAtLast(world);
+        var last = Decide(world, Ledger.Read, name: null);
+        _calls.Add(last);
         var calls = _calls.FindAll(call => !call.IsRefused);
         foreach (var call in calls.Where(call => call.IsAnswered))
             world.Checks.That(AreWhole, call.Room == 0 && _ledger.IsWhole(call.Seen), $"{DecidingRun.Noticed}: {call} sees half a change");
@@ -49,6 +52,7 @@ internal sealed class BucketClients(Random random) : IDecidingClients
             call.Name ?? "read", call.Start, call.End, call.Seen.FirstOrDefault(string.Empty), log => $"{log} {call.Name}".Trim()));
         var isLinearizable = Linearizability.Holds(steps, log => last.Seen[0].StartsWith(log, StringComparison.Ordinal));
         world.Checks.That(Workload.Kept, isLinearizable, $"{DecidingRun.Noticed}: the history is not linearizable");
+        _workers.Check(world, commands => Decide(world, commands, name: "last"));
         CheckExports(world);
     }
 
@@ -84,18 +88,17 @@ internal sealed class BucketClients(Random random) : IDecidingClients
         }
     }
 
-    private BucketCall ReadAtLast(Simulation world)
+    private BucketCall Decide(Simulation world, string commands, string? name)
     {
         var endsAt = world.Now + DecidingRun.RecoveryMax;
-        do
+        while (true)
         {
-            Check.That(world.Now < endsAt, $"there are no faults, but a read ends with {_calls[^1].Reply}");
-            _calls.Add(new BucketCall(world, Ledger.Read).SendTo(PickNode(world)).Await());
+            var call = new BucketCall(world, commands) { Name = name }.SendTo(PickNode(world)).Await();
             world.Advance(TimeSpan.FromMilliseconds(20));
-        }
-        while (!_calls[^1].IsAnswered);
+            if (call.IsAnswered) return call;
 
-        return _calls[^1];
+            Check.That(world.Now < endsAt, $"there are no faults, but {call} ends with {call.Reply}");
+        }
     }
 
     private SimNode PickNode(Simulation world) => world.Nodes[random.Next(world.Nodes.Count)];

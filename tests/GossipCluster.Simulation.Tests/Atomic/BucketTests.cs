@@ -12,14 +12,17 @@ namespace GossipCluster.Simulation.Tests.Atomic;
 public sealed class BucketTests
 {
     internal static readonly DecidingMutant[] OwnMutants =
-        [DecidingMutant.NoRollBack, DecidingMutant.NoReceipts, DecidingMutant.LateAttemptRuns, DecidingMutant.ExportsAtOnce];
+    [
+        DecidingMutant.NoRollBack, DecidingMutant.NoReceipts, DecidingMutant.LateAttemptRuns, DecidingMutant.ExportsAtOnce,
+        DecidingMutant.MovesForDeadNodes,
+    ];
 
     private const string Take = "LMOVE todo doing LEFT RIGHT";
 
     [Fact]
     public void Transactions_are_whole_and_linearizable_through_all_faults() => Seeds.Run(
         countDefault: 150,
-        [Workload.Kept, BucketClients.AreWhole, BucketClients.ExportsAreWhole, Promise.Converges],
+        [Workload.Kept, BucketClients.AreWhole, BucketClients.ExportsAreWhole, Workers.TakeEachJobOnce, Promise.Converges],
         (seed, trace) => new DecidingRun(seed, BucketClients.Of, trace: trace));
 
     [Theory]

@@ -26,7 +26,7 @@ internal sealed class Ledger
         Check.That(export.Next == export.KeyCount, "the export has several parts");
         var values = (export.Chunk is { } chunk ? FrozenReplica.ValuesOf(chunk) : [])
             .ToDictionary(entry => entry.Key.Name, entry => RedisValue.Of((DataValue.Map)entry.Value), StringComparer.Ordinal);
-        Check.That(values.Keys.All(Keys.Contains), "an export has a hidden key");
+        Check.That(values.Keys.All(key => Keys.Contains(key) || Workers.Keys.Contains(key)), "an export has a hidden key");
         return Array.ConvertAll(Keys, key => values.GetValueOrDefault(key) switch
         {
             RedisValue.Text text => TextOf(text.Bytes),

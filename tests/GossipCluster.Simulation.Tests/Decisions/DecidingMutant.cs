@@ -127,6 +127,9 @@ public enum DecidingMutant
     /// <summary>The first attempt of a request still runs after a later attempt has changed nothing.</summary>
     LateAttemptRuns,
 
+    /// <summary>A waiting move runs although the node of its client is dead.</summary>
+    MovesForDeadNodes,
+
     /// <summary>An export copies a replica at any moment.</summary>
     ExportsAtOnce,
 }
@@ -138,6 +141,7 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
         RollsBack = mutant != DecidingMutant.NoRollBack,
         FindsReceipts = mutant != DecidingMutant.NoReceipts,
         FencesEarlierAttempts = mutant != DecidingMutant.LateAttemptRuns,
+        SkipsMovesOfAbsentNodes = mutant != DecidingMutant.MovesForDeadNodes,
         ExportsWaitForCut = mutant != DecidingMutant.ExportsAtOnce,
     };
 

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Redis;
 namespace GossipCluster.Core.Data.Atomic;
 
 /// <summary>What a blocking command waits for after it has found nothing.</summary>
-/// <remarks>Only <see cref="Question"/> waits, and it changes nothing. So a client or node that leaves loses no element.</remarks>
+/// <remarks>Only <see cref="Question"/> waits, and it changes nothing. So a pop whose client or node leaves loses no element.</remarks>
 /// <param name="Keys">It can continue when one of these is ready.</param>
 /// <param name="Type">The reply to TYPE for a key that is ready.</param>
 /// <param name="Timeout">Infinite for none.</param>
@@ -17,6 +17,9 @@ public sealed record Blocking(IReadOnlyList<ReadOnlyMemory<byte>> Keys, string T
 
     /// <summary>The pop, if its elements must be put back for a client that has left. Otherwise null.</summary>
     public Pop? Pop { get; init; }
+
+    /// <summary>True for a move, which waits as a <see cref="MoveOrder"/> instead.</summary>
+    public bool IsMove { get; init; }
 
     /// <summary>The words of a command that replies with 1 if a key is ready, and with 0 if none became so while it waited.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Question =>

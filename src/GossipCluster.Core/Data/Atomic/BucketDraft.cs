@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text.Unicode;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
@@ -22,6 +23,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     private readonly HashSet<Key> _unexpired = [];
     private readonly List<Key> _expired = [];
+    private int _takenCount = drafts.Deltas.Count;
 
     public static ScriptAbortedException TooMuchWork =>
         new($"ERR The request reads or writes more than {KeyCommand.ReplyBytesMax} bytes. Nothing was changed.");
@@ -30,6 +32,9 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     /// <summary>How long clients may repeat a request with an idempotency key.</summary>
     public required TimeSpan RetryWindow { get; init; }
+
+    /// <summary>Whether the proposer can reach a node.</summary>
+    public required Func<NodeName, bool> Reaches { get; init; }
 
     public Drafts Drafts => drafts;
 
@@ -62,11 +67,26 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public string RandomName() => string.Create(CultureInfo.InvariantCulture, $"{Random(int.MaxValue):x}.{Random(int.MaxValue):x}");
 
     /// <summary>The hidden key that exists while a key is watched and unchanged. See <see cref="WatchCommands"/>.</summary>
-    public Key MarkOf(Key key)
+    public Key MarkOf(Key key) => HiddenKey('w', key.Hash);
+
+    /// <summary>A key that no client can name. The letter says what it is for.</summary>
+    public Key HiddenKey(char letter, ulong number)
     {
         Span<byte> name = stackalloc byte[1 + (2 * sizeof(ulong))];
-        Utf8.TryWrite(name, CultureInfo.InvariantCulture, $"w{key.Hash:x16}", out _);
+        Utf8.TryWrite(name, CultureInfo.InvariantCulture, $"{letter}{number:x16}", out _);
         return bucket.HiddenSibling(name);
+    }
+
+    /// <summary>The key of the request's next change that this has not returned yet; null if there is none.</summary>
+    public Key? TakeChangedKey()
+    {
+        while (_takenCount < drafts.Deltas.Count)
+        {
+            var key = drafts.Deltas[_takenCount++].Key;
+            if (!key.IsHidden) return key;
+        }
+
+        return null;
     }
 
     /// <summary>The key with the name that a Redis client uses.</summary>

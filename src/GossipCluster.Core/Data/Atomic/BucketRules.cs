@@ -14,6 +14,9 @@ internal sealed record BucketRules
     /// <summary>A repeated request leaves a receipt even without a change, because its first attempt may still arrive.</summary>
     public bool FencesEarlierAttempts { get; init; } = true;
 
+    /// <summary>No element is moved for a waiting client whose node the proposer cannot reach.</summary>
+    public bool SkipsMovesOfAbsentNodes { get; init; } = true;
+
     /// <summary>An export waits until its replica has only whole transactions.</summary>
     public bool ExportsWaitForCut { get; init; } = true;
 }

@@ -56,6 +56,7 @@ internal static class BucketRunner
                 room -= reply.Size;
                 var isWatchFailed = ReferenceEquals(reply, KeyVersion.Changed);
                 replies.AddRange(Enumerable.Repeat(reply, isWatchFailed ? run.Commands.Count - replies.Count : 1));
+                if (!run.IsTransaction) await WaitingMoves.Serve(bucket);
             }
             catch (ScriptAbortedException stop)
             {

@@ -104,6 +104,6 @@ internal static class MoveCommands
 
     private sealed record Move(ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> To, bool FromLeft, bool ToLeft, TimeSpan Timeout = default)
     {
-        public Blocking ToBlocking() => new([From], "list", Timeout);
+        public Blocking ToBlocking() => new([From], "list", Timeout) { IsMove = true };
     }
 }

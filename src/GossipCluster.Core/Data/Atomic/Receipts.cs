@@ -11,7 +11,7 @@ namespace GossipCluster.Core.Data.Atomic;
 /// <remarks>These are the client sessions of Raft (Ongaro, 2014, section 6.3). A node has as many as it had requests at once.</remarks>
 internal static class Receipts
 {
-    private const int ReplyBytesMax = 1 << 20;
+    public const int ReplyBytesMax = 1 << 20;
 
     private static readonly RedisReply Lost = new RedisReply.Failure("UNCERTAIN The command has run, but its reply was lost.");
 

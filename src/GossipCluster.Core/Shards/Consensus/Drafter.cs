@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Consensus;
@@ -79,14 +80,24 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             return new DraftResult(new StageResult(null, expired, null), _drafts.Clock, State: null);
         }
 
-        var bucket = write.Key.IsAtomic
-            ? new BucketDraft(_drafts, write.Key, context, slicer) { Rules = parts.Rules.Buckets, RetryWindow = _shard.View.RetryWindow }
-            : null;
-        if (write.Operation is Operation.OnBucket operation && bucket is not null)
-            return new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null) { Awaited = bucket.Awaited };
+        if (!write.Key.IsAtomic)
+            return await ResultOf(write, await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer), now, slicer);
 
-        var staged = await (bucket?.Run(write.Type, write.Key, write.Operation, context)
-            ?? _drafts.Run(write.Type, write.Key, write.Operation, context, slicer));
+        var bucket = new BucketDraft(_drafts, write.Key, context, slicer)
+        {
+            Rules = parts.Rules.Buckets,
+            RetryWindow = _shard.View.RetryWindow,
+            Reaches = _shard.Reaches,
+        };
+        var result = write.Operation is Operation.OnBucket operation
+            ? new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null) { Awaited = bucket.Awaited }
+            : await ResultOf(write, await bucket.Run(write.Type, write.Key, write.Operation, context), now, slicer);
+        await WaitingMoves.Serve(bucket);
+        return result;
+    }
+
+    private async Sliced<DraftResult> ResultOf(WriteCommand write, StageResult staged, long now, Slicer slicer)
+    {
         var clock = _drafts.Clock;
         var returnsState = write.ReturnValue && staged is { Error: null, Replies: null };
         return new DraftResult(staged, clock, returnsState ? await _drafts.ValueStateOf(write.Key, now, slicer) : null);
