@@ -7,25 +7,28 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>Runs <c>BLMOVE</c> and <c>BRPOPLPUSH</c>: places a <see cref="MoveOrder"/>, renews it while it waits, withdraws it.</summary>
+/// <summary>Runs <c>BLMOVE</c> and <c>BRPOPLPUSH</c>: places a <see cref="MoveTicket"/>, renews it while it waits, withdraws it.</summary>
 internal sealed class BlockingMoves(NodeOptions options)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    // The last order of each free session. A session stays out if its order has ended with an error, because that may still wait.
-    private readonly ConcurrentStack<MoveOrder> _ended = [];
+    // The last ticket of each free session. After an error the move may still wait, so its session is not used again.
+    private readonly ConcurrentStack<MoveTicket> _ended = [];
 
     public async Task<RedisReply> RunAsync(RedisConnection client, IReadOnlyList<ReadOnlyMemory<byte>> words, CancellationToken timeout)
     {
-        var order = _ended.TryPop(out var last) ? last with { Number = last.Number + 1 } : new MoveOrder(Random.Shared.NextInt64(), 1);
-        var placement = order.Placement(NodeName.Of(options.Name), words);
-        var result = await SendAsync(client, placement) ?? await WaitAsync(client, order, placement, timeout);
-        _ended.Push(order);
+        var ticket = _ended.TryPop(out var last) ? last with { Number = last.Number + 1 } : new MoveTicket(Random.Shared.NextInt64(), 1);
+        var placement = ticket.Placement(NodeName.Of(options.Name), words);
+        var result = await PlaceAsync(client, placement, isRenewal: false);
+        result ??= await WaitAsync(client, ticket, placement, timeout);
+        _ended.Push(ticket);
+
+        if (result is Absent) client.Server.Stopping.ThrowIfCancellationRequested();
         return result is Failure failure ? throw new RedisCommandException(failure.Text) : result;
     }
 
     private static async Task<RedisReply> WaitAsync(
-        RedisConnection client, MoveOrder order, IReadOnlyList<ReadOnlyMemory<byte>> placement, CancellationToken timeout)
+        RedisConnection client, MoveTicket ticket, IReadOnlyList<ReadOnlyMemory<byte>> placement, CancellationToken timeout)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout, client.Closed, client.Server.Stopping);
         var waiter = client.Server.Waiters.Enter(client.Bucket, [], type: string.Empty, isAtomic: true);
@@ -35,14 +38,17 @@ internal sealed class BlockingMoves(NodeOptions options)
             client.Output.Flush();
             while (!end.IsCancellationRequested)
             {
-                var result = ResultIn(await BlockingCommands.AskAsync(client, order.Question, MoveOrder.RenewalInterval, end.Token));
-                if (!end.IsCancellationRequested) result ??= await RenewAsync(client, placement);
+                var result = ResultIn(await BlockingCommands.AskAsync(client, ticket.Question, MoveTicket.RenewalInterval, end.Token));
+                if (!end.IsCancellationRequested) result ??= await PlaceAsync(client, placement, isRenewal: true);
                 if (result is not null) return result;
             }
 
-            var last = await WithdrawAsync(client, order);
-            if (last is Absent) client.Server.Stopping.ThrowIfCancellationRequested();
-            return last;
+            return await WithdrawAsync(client, ticket);
+        }
+        catch (RedisCommandException)
+        {
+            WithdrawLater(client, ticket);
+            throw;
         }
         finally
         {
@@ -51,14 +57,14 @@ internal sealed class BlockingMoves(NodeOptions options)
         }
     }
 
-    /// <summary>While there is no majority, the client goes on waiting, as it would for an element.</summary>
-    private static async Task<RedisReply?> RenewAsync(RedisConnection client, IReadOnlyList<ReadOnlyMemory<byte>> placement)
+    /// <summary>Once the move may be in the bucket, its client waits for a majority as it would for an element.</summary>
+    private static async Task<RedisReply?> PlaceAsync(RedisConnection client, IReadOnlyList<ReadOnlyMemory<byte>> placement, bool isRenewal)
     {
         try
         {
             return await SendAsync(client, placement);
         }
-        catch (RedisCommandException error) when (IsUndecided(error))
+        catch (RedisCommandException error) when (IsUncertain(error) || (isRenewal && IsDeclined(error)))
         {
             client.Batch.Deadline.Reset();
             await Task.Delay(RetryPause, client.Server.Clock);
@@ -66,20 +72,28 @@ internal sealed class BlockingMoves(NodeOptions options)
         }
     }
 
-    private static async Task<RedisReply> WithdrawAsync(RedisConnection client, MoveOrder order)
+    private static async Task<RedisReply> WithdrawAsync(RedisConnection client, MoveTicket ticket)
     {
         try
         {
-            return await SendAsync(client, order.Withdrawal) ?? Pop.Nothing;
+            return await SendAsync(client, ticket.Withdrawal) ?? Pop.Nothing;
         }
-        catch (RedisCommandException error) when (IsUndecided(error))
+        catch (RedisCommandException error) when (IsUncertain(error) || IsDeclined(error))
         {
             throw new RedisCommandException("UNCERTAIN An element may have been moved: the wait has ended while no majority answers.");
         }
     }
 
-    private static bool IsUndecided(RedisCommandException error) =>
-        error.Message.StartsWith("TRYAGAIN", StringComparison.Ordinal) || error.Message.StartsWith("UNCERTAIN", StringComparison.Ordinal);
+    /// <summary>The client gets its error now. The node tries for as long as the move could still take an element.</summary>
+    private static void WithdrawLater(RedisConnection client, MoveTicket ticket)
+    {
+        var withdrawal = KeyGroup.ByKey([KeyCall.Atomic(ticket.Withdrawal)]);
+        _ = client.Server.Keyspace.RunAsync(client.Bucket, withdrawal, 2 * MoveTicket.Lease, retriesDecisions: true).AsTask();
+    }
+
+    private static bool IsUncertain(RedisCommandException error) => error.Message.StartsWith("UNCERTAIN", StringComparison.Ordinal);
+
+    private static bool IsDeclined(RedisCommandException error) => error.Message.StartsWith("TRYAGAIN", StringComparison.Ordinal);
 
     private static async Task<RedisReply?> SendAsync(RedisConnection client, IReadOnlyList<ReadOnlyMemory<byte>> command) =>
         ResultIn(await client.RunAsync(CommandPlan.Of(KeyCall.Atomic(command))));

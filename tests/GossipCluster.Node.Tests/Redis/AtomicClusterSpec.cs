@@ -36,6 +36,26 @@ public sealed class AtomicClusterSpec : ClusterTest
     }
 
     [Fact]
+    public async Task A_move_that_begins_as_the_majority_falls_silent_is_refused_for_certain_or_goes_on_waiting()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(3, Plan);
+        using var worker = await ConnectAsync(cluster[0]);
+        using var producer = await ConnectAsync(cluster[0]);
+        foreach (var node in cluster.Skip(1)) await node.PauseAsync();
+
+        var move = worker.RunAsync("BLMOVE todo doing LEFT RIGHT 0");
+        await Eventually.EqualAsync(true, _ => IsAnsweredOrBlockedAsync(), Patience, Cancel);
+        foreach (var node in cluster.Skip(1)) await node.ResumeAsync();
+        await Eventually.EqualAsync(":0", _ => producer.RunAsync("EXISTS todo"), Patience, Cancel);
+        await producer.RunAsync("RPUSH todo job");
+
+        Assert.Matches(@"^(job \*\[job\]|-TRYAGAIN .* \*\[\])$", $"{await move} {await producer.RunAsync("LRANGE doing 0 -1")}");
+
+        async Task<bool> IsAnsweredOrBlockedAsync() => move.IsCompleted || await RedisNode.InfoAsync(producer, "blocked_clients") == "1";
+    }
+
+    [Fact]
     public async Task Atomic_databases_begin_when_the_last_node_is_upgraded()
     {
         TakesLong();

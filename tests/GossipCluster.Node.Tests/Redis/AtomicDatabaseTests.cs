@@ -173,11 +173,23 @@ public sealed class AtomicDatabaseTests(RedisNode node)
     {
         using var producer = await node.EmptyAtomicAsync();
         using var worker = await BlockAsync(producer, "BLMOVE todo doing LEFT RIGHT 0", place: 1);
+        using var second = await BlockAsync(producer, "BLMOVE todo doing LEFT RIGHT 0", place: 2);
 
-        Assert.Equal(":1", await producer.RunAsync($"RPUSH todo {new string('x', length)}"));
+        Assert.Equal(":2", await producer.RunAsync($"RPUSH todo {new string('x', length)} small"));
 
-        Assert.Equal(length, (await worker.ReadAsync()).Length);
-        Assert.Equal(":0; :1", await producer.RunAsync("LLEN todo; LLEN doing"));
+        string[] jobs = [await worker.ReadAsync(), await second.ReadAsync()];
+        Assert.Equal(["small".Length, length], jobs.Select(job => job.Length).Order());
+        Assert.Equal(":0; :2", await producer.RunAsync("LLEN todo; LLEN doing"));
+    }
+
+    [Fact]
+    public async Task A_move_to_a_key_whose_name_is_too_long_does_not_wait()
+    {
+        using var client = await node.EmptyAtomicAsync();
+
+        var reply = await client.RunAsync($"BLMOVE todo {new string('x', 2000)} LEFT RIGHT 0");
+
+        Assert.Equal("-ERR The key has 2000 bytes; at most 1024 are allowed. Nothing was changed.", reply);
     }
 
     [Fact]

@@ -77,7 +77,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
         return bucket.HiddenSibling(name);
     }
 
-    /// <summary>The key of the request's next change that this has not returned yet; null if there is none.</summary>
+    /// <summary>Returns the keys that the request has changed, one for each call and change; null after the last.</summary>
     public Key? TakeChangedKey()
     {
         while (_takenCount < drafts.Deltas.Count)
@@ -163,7 +163,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     /// <summary>Redis has no such limits, so its clients expect no error that leaves half of a transaction.</summary>
     private static ScriptAbortedException Stop(string sentence) =>
-        new(sentence.EndsWith(Unchanged, StringComparison.Ordinal) ? $"ERR {sentence}" : $"ERR {sentence} {Unchanged}");
+        new(sentence.EndsWith(Unchanged, StringComparison.Ordinal) ? $"ERR {sentence}" : $"ERR {sentence.TrimEnd('.')}. {Unchanged}");
 
     private async Sliced Unmark(Key key)
     {

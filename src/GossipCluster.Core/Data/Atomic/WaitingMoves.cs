@@ -8,10 +8,12 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Core.Data.Atomic;
 
-/// <summary>A <see cref="MoveOrder"/> as its bucket keeps it: with the node of its client, and the words of its command.</summary>
+/// <summary>A blocking move as its bucket keeps it: its <see cref="MoveTicket"/>, the node of its client, and its command.</summary>
 internal sealed record WaitingMove(RequestId Id, ReadOnlyMemory<byte> Node, ReadOnlyMemory<byte>[] Words)
 {
     public ReadOnlyMemory<byte> Source => Words[1];
+
+    public ReadOnlyMemory<byte> Target => Words[2];
 
     public Sliced<RedisReply> Run(BucketDraft bucket)
     {
@@ -24,25 +26,26 @@ internal sealed record WaitingMove(RequestId Id, ReadOnlyMemory<byte> Node, Read
 /// <remarks>Both expire unless they are renewed. So a queue can name a session that waits no longer, or for another list.</remarks>
 internal static class WaitingMoves
 {
-    private static readonly TimeSpan Lease = 2.5 * MoveOrder.RenewalInterval;
-
     public static Key KeyOf(BucketDraft bucket, ulong session) => bucket.HiddenKey('o', session);
 
     public static async Sliced<bool> IsList(BucketDraft bucket, Key key) => await Run(bucket, "TYPE", key) is Status { Text: "list" };
 
-    public static async Sliced<WaitingMove?> Find(BucketDraft bucket, ulong session) =>
-        await Receipts.Load(bucket, KeyOf(bucket, session)) is (var number, [var node, ..] words)
-            ? new WaitingMove(new RequestId(session, number, IsRepeat: false), WordOf(node), [.. words.Skip(1).Select(WordOf)])
-            : null;
+    public static async Sliced<WaitingMove?> Find(BucketDraft bucket, ulong session)
+    {
+        if (await Receipts.Load(bucket, KeyOf(bucket, session)) is not { } stored) return null;
+
+        ReadOnlyMemory<byte>[] words = [.. stored.Replies.Select(WordOf)];
+        return new WaitingMove(new RequestId(session, stored.Number, IsRepeat: false), Node: words[0], Words: words[1..]);
+    }
 
     /// <summary>Begins or renews the wait of a move.</summary>
     public static async Sliced Keep(BucketDraft bucket, WaitingMove move, bool isNew)
     {
         var queue = QueueOf(bucket, bucket.KeyOf(move.Source));
         RedisReply[] words = [Of(move.Node), .. move.Words.Select(word => Of(word))];
-        await Receipts.Store(bucket, KeyOf(bucket, move.Id.Session), move.Id.Number, words, Lease);
+        await Receipts.Store(bucket, KeyOf(bucket, move.Id.Session), move.Id.Number, words, MoveTicket.Lease);
         if (isNew) await Run(bucket, "RPUSH", queue, NameOf(move.Id.Session));
-        await Run(bucket, "EXPIRE", queue, RedisText.WordOf((long)Lease.TotalSeconds));
+        await Run(bucket, "EXPIRE", queue, RedisText.WordOf((long)MoveTicket.Lease.TotalSeconds));
     }
 
     public static async Sliced Remove(BucketDraft bucket, ulong session)
@@ -59,24 +62,44 @@ internal static class WaitingMoves
         while (bucket.TakeChangedKey() is { } key)
         {
             var queue = QueueOf(bucket, key);
-            while (bucket.Drafts.BytesOf(queue) > 0 && await IsList(bucket, key) && await Run(bucket, "LPOP", queue) is Bulk first)
+            while (bucket.Drafts.BytesOf(queue) > 0 && await IsList(bucket, key))
             {
-                var session = ulong.Parse(first.Bytes.Span, CultureInfo.InvariantCulture);
-                if (await Find(bucket, session) is { } move && bucket.KeyOf(move.Source) == key) await Serve(bucket, move);
+                var first = await TakeFirst(bucket, queue, key);
+                if (first is null || !await TryFinish(bucket, first)) break;
             }
         }
     }
 
-    /// <summary>A move that cannot run here loses its place. If its client is still there, that runs it and gets any error.</summary>
-    private static async Sliced Serve(BucketDraft bucket, WaitingMove move)
+    /// <summary>Removes and returns the first move that still waits for a list and has a client; null if there is none.</summary>
+    private static async Sliced<WaitingMove?> TakeFirst(BucketDraft bucket, Key queue, Key list)
     {
-        await Run(bucket, "DEL", KeyOf(bucket, move.Id.Session));
-        var hasClient = NodeName.TryParse(move.Node.Span, out var node) && bucket.Reaches(node);
-        if (!hasClient && bucket.Rules.SkipsMovesOfAbsentNodes) return;
+        while (await Run(bucket, "LPOP", queue) is Bulk name)
+        {
+            var session = ulong.Parse(name.Bytes.Span, CultureInfo.InvariantCulture);
+            var move = await Find(bucket, session);
+            if (move is null || bucket.KeyOf(move.Source) != list) continue;
 
+            await Run(bucket, "DEL", KeyOf(bucket, session));
+            var hasClient = NodeName.TryParse(move.Node.Span, out var node) && bucket.Reaches(node);
+            if (hasClient || !bucket.Rules.SkipsMovesOfAbsentNodes) return move;
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns false if the move is too large for this request. The client's node then sends it as a request of its own.</summary>
+    private static async Sliced<bool> TryFinish(BucketDraft bucket, WaitingMove move)
+    {
         var before = bucket.Drafts.Savepoint;
-        if (await TryRun(bucket, move) is { Size: <= Receipts.ReplyBytesMax } result) await Receipts.Keep(bucket, move.Id, [result]);
-        else await bucket.RollBack(before);
+        var result = await TryRun(bucket, move);
+        if (result is null || result.Size > Receipts.ReplyBytesMax)
+        {
+            await bucket.RollBack(before);
+            return false;
+        }
+
+        await Receipts.Keep(bucket, move.Id, [result]);
+        return true;
     }
 
     /// <summary>Returns null at a limit, which must not stop the request that has brought the element.</summary>

@@ -81,7 +81,10 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         }
 
         if (!write.Key.IsAtomic)
-            return await ResultOf(write, await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer), now, slicer);
+        {
+            var staged = await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer);
+            return await ResultOf(write, staged, now, slicer);
+        }
 
         var bucket = new BucketDraft(_drafts, write.Key, context, slicer)
         {
@@ -89,11 +92,18 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             RetryWindow = _shard.View.RetryWindow,
             Reaches = _shard.Reaches,
         };
-        var result = write.Operation is Operation.OnBucket operation
-            ? new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null) { Awaited = bucket.Awaited }
-            : await ResultOf(write, await bucket.Run(write.Type, write.Key, write.Operation, context), now, slicer);
+        var result = await RunIn(bucket, write);
         await WaitingMoves.Serve(bucket);
         return result;
+    }
+
+    private async Sliced<DraftResult> RunIn(BucketDraft bucket, WriteCommand write)
+    {
+        if (write.Operation is Operation.OnBucket operation)
+            return new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null) { Awaited = bucket.Awaited };
+
+        var staged = await bucket.Run(write.Type, write.Key, write.Operation, bucket.Context);
+        return await ResultOf(write, staged, bucket.Now, bucket.Slicer);
     }
 
     private async Sliced<DraftResult> ResultOf(WriteCommand write, StageResult staged, long now, Slicer slicer)
