@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Transfer.Redis;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -123,7 +124,8 @@ internal static class BackupPalette
 
     /// <summary>Its entries are a list, which cannot be merged. Its old last id alone would let new entries repeat ids.</summary>
     private static bool IsStream(BackupKey key) =>
-        key is { Type: "redis-atomic", Value.ValueKind: JsonValueKind.Object } && key.Value.TryGetProperty("stream_register", out _);
+        key is { Type: RedisEntry.AtomicType, Value.ValueKind: JsonValueKind.Object }
+        && key.Value.TryGetProperty(RedisEntry.StreamField, out _);
 
     private static void Show(CommandRun run, BackupKey key)
     {

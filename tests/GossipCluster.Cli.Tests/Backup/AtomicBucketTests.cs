@@ -101,6 +101,11 @@ public sealed class AtomicBucketTests : ClusterTest
 
         Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "create", backup)).Errors, StringComparison.Ordinal);
         Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "verify", backup)).Errors, StringComparison.Ordinal);
+
+        await cluster[0].KillAsync();
+        foreach (var node in cluster) await node.RestartAsync(emptyDisk: true);
+        foreach (var node in cluster) await node.WaitReadyAsync(Patience, Cancel);
+        Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "restore", backup)).Errors, StringComparison.Ordinal);
     }
 
     protected override ValueTask CleanUpAsync()

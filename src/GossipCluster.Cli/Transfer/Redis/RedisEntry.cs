@@ -13,6 +13,9 @@ internal sealed record RedisEntry(int Database, byte[] Name, RedisData Value, Da
     /// <summary>The bucket type of the databases 16 to 31.</summary>
     public const string AtomicType = "redis-atomic";
 
+    /// <summary>The field with the last id of a stream, which no other key has.</summary>
+    public const string StreamField = "stream_register";
+
     public const int Databases = 16;
     public const int BytesMax = 64 << 20;
 

@@ -40,7 +40,7 @@ internal static class RedisOperations
 
     private static JsonObject FieldsOf(RedisData.Entries stream)
     {
-        var fields = new JsonObject { ["stream_register"] = stream.LastId.ToString() };
+        var fields = new JsonObject { [RedisEntry.StreamField] = stream.LastId.ToString() };
         if (stream.Count > 0) fields["value_list"] = Elements("append", stream.Items.Select(entry => TextOf(entry.ToBytes())));
         return fields;
     }
