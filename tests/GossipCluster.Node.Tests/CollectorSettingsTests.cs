@@ -8,7 +8,7 @@ namespace GossipCluster.Node.Tests;
 public sealed class CollectorSettingsTests
 {
     [Fact]
-    public void The_buffers_of_frames_and_snapshots_are_no_large_objects()
+    public void The_buffers_of_frames_and_snapshots_are_not_large_objects()
     {
         var path = Path.Combine(AppContext.BaseDirectory, "GossipCluster.Node.runtimeconfig.json");
         using var config = JsonDocument.Parse(File.ReadAllText(path));

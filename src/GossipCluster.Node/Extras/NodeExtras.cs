@@ -18,7 +18,11 @@ internal sealed class NodeExtras : INodeExtras
         services.AddNodeMetrics();
     }
 
-    public void AddExport(IServiceCollection services, string node) => services.AddNodeExport(node);
+    public void AddExport(IServiceCollection services, string node)
+    {
+        services.LimitSeries();
+        services.AddNodeExport(node);
+    }
 
     public void Map(IEndpointRouteBuilder routes, HttpOptions options)
     {

@@ -11,6 +11,12 @@ internal static class TelemetryServices
 {
     private const string ServiceName = "gossip-cluster";
 
+    // OpenTelemetry would reserve 140 kB for 2,000 series of each instrument. Most have one series, or one for each shard.
+    private const int FewSeries = 128;
+
+    private static readonly string[] InstrumentsOfProcess = ["gossipcluster.", "dotnet."];
+    private static readonly string[] InstrumentsWithManySeries = ["gossipcluster.links.", "gossipcluster.regions.", "dotnet.exceptions"];
+
     // Any of these enables the export, because each signal can have its own endpoint.
     private static readonly string[] EndpointVariables =
         ["OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", "OTEL_EXPORTER_OTLP_LOGS_ENDPOINT"];
@@ -20,6 +26,17 @@ internal static class TelemetryServices
         .AddMeter(NodeTelemetry.Meters, "System.Runtime", "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Server.Kestrel")
         .AddView("http.server.active_requests", MetricStreamConfiguration.Drop) // It costs two measurements for each request, and gossipcluster.replicas.requests has the same information.
         .AddPrometheusExporter(prometheus => prometheus.ScopeInfoEnabled = false));
+
+    /// <summary>Limits the series of instruments that have few. Not for applications, whose own views would then export twice.</summary>
+    public static void LimitSeries(this IServiceCollection services) => services.AddOpenTelemetry().WithMetrics(metrics => metrics
+        .AddView(instrument => HasFewSeries(instrument.Name) ? new MetricStreamConfiguration { CardinalityLimit = FewSeries } : null));
+
+    public static bool HasFewSeries(string instrument)
+    {
+        return Array.Exists(InstrumentsOfProcess, IsPrefix) && !Array.Exists(InstrumentsWithManySeries, IsPrefix);
+
+        bool IsPrefix(string prefix) => instrument.StartsWith(prefix, StringComparison.Ordinal);
+    }
 
     /// <summary>Exports metrics, traces and logs by OTLP if an endpoint is configured. Without one, nothing is traced.</summary>
     /// <param name="services">The services of the process.</param>
