@@ -18,7 +18,7 @@ internal sealed class PeerSync
     /// <inheritdoc cref="PeerSurvey.IsRequested"/>
     public bool IsRequested { get; set; }
 
-    /// <summary>True if the last sync has ended because another peer was sending a full transfer.</summary>
+    /// <summary>True if the last sync has ended in favor of a full transfer from another peer.</summary>
     public bool IsPostponed { get; set; }
 
     /// <summary>True while a sync is running and counts against the limit.</summary>

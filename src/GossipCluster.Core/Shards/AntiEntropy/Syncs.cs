@@ -174,7 +174,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
     private void SendClock(HostedReplica hosted, NodeName node) =>
         shard.Effects.Send(node, hosted.Address, new PeerMessage.Know(hosted.Protocol.Commit.Stamp));
 
-    /// <summary>A peer needs a full transfer, but another one is sending one.</summary>
+    /// <summary>A peer needs a full transfer, but another one sends one or was asked for one.</summary>
     private void Postpone(HostedReplica hosted, NodeName node)
     {
         Of(hosted, node).IsPostponed = true;

@@ -22,6 +22,9 @@ internal sealed class FullTransfers(
 {
     // One frozen state for each peer that receives a transfer. Replaced when the peer starts again.
     private readonly Dictionary<NodeName, FrozenReplica> _outgoing = [];
+
+    // Each peer is passed over at most once until a transfer ends, because the better source may never answer.
+    private readonly HashSet<NodeName> _passedOver = [];
     private NodeName? _source;
 
     /// <summary>The peer that is sending a transfer; null if there is none.</summary>
@@ -66,7 +69,7 @@ internal sealed class FullTransfers(
 
         // The transfer that is ending may bring everything.
         var isEnding = commit.IsPaused && replica.Pending.IsRewriting;
-        if (role.MayFetch && !isEnding) _source ??= peer;
+        if (role.MayFetch && !isEnding) ChooseSource(peer, replica.Resolve(needed.Stamp.Clock));
         if (AcceptsFrom(peer) && !isEnding) RequestNext(peer);
         else host.Report(new ReplicaEffect.SyncPostponed(peer));
     }
@@ -92,17 +95,56 @@ internal sealed class FullTransfers(
         if (replica.HasAll(part.Stamp.Clock))
         {
             // Everything has arrived from other nodes meanwhile. The source no longer keeps the state that it was sending.
-            EndFrom(from);
+            Finish(from);
             sync.SendNewNames(from, part.Stamp.Clock);
             sync.Start(from);
         }
         else if (part.Record.Kind == RecordKind.TransferEnd)
         {
-            EndFrom(from);
+            Finish(from);
             commit.TryStageAlone(() => commit.Then(replica.Stage(part.Record, commit.StartSlices()), error => Ended(from, error is null)));
         }
         else if (part.Record.Kind != RecordKind.TransferChunk) commit.RecordsRefused++;
         else commit.Then(commit.StageFromPeer([part.Record]), staged => Continue(from, staged.IsNew));
+    }
+
+    /// <summary>A transfer costs the whole partition, however little it brings. So the best source that is known sends it.</summary>
+    private void ChooseSource(NodeName peer, DotSet clock)
+    {
+        if (_source is { } source)
+        {
+            if (IsNearerAndAsFull(peer, clock, source) && _passedOver.Add(source)) _source = peer;
+        }
+        else if (FindFuller(peer, clock) is { } fuller && _passedOver.Add(peer)) sync.Start(fuller);
+        else _source = peer;
+    }
+
+    private bool IsNearerAndAsFull(NodeName peer, DotSet clock, NodeName source)
+    {
+        if (!role.IsLocal(peer) || role.IsLocal(source)) return false;
+        return role.Watermarks.OtherPrimaries.Contains(source) && clock.Dominates(role.Watermarks.KnownTo(source));
+    }
+
+    /// <summary>Finds the primary with the most new changes, if it has more than the peer and is no further away.</summary>
+    private NodeName? FindFuller(NodeName peer, DotSet clock)
+    {
+        var offered = CountNew(clock);
+        var fuller =
+            from node in role.IsLocal(peer) ? role.LocalPrimaries : role.Watermarks.OtherPrimaries
+            where node != peer && host.Reaches(node)
+            let count = CountNew(role.Watermarks.KnownTo(node))
+            where count > offered
+            orderby count descending
+            select (NodeName?)node;
+        return fuller.FirstOrDefault();
+    }
+
+    private long CountNew(DotSet clock) => clock.Except(replica.Clock).Count;
+
+    private void Finish(NodeName source)
+    {
+        EndFrom(source);
+        _passedOver.Clear();
     }
 
     private void Continue(NodeName from, bool isNew)

@@ -43,7 +43,7 @@ internal abstract record ReplicaEffect : ShardEffect
     /// <param name="Request">The value of <see cref="PairwiseSync.RequestsSoFar"/> when the last answered request was sent.</param>
     public sealed record Synced(NodeName Peer, long Request) : ReplicaEffect;
 
-    /// <summary>A sync has ended, because it needs a full transfer and another one is running.</summary>
+    /// <summary>A sync has ended, because it needs a full transfer, and another peer sends one or was asked for one.</summary>
     public sealed record SyncPostponed(NodeName Peer) : ReplicaEffect;
 
     /// <summary>A repair that an audit requested is durable, or was cancelled.</summary>
