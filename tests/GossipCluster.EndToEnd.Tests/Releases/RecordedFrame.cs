@@ -1,6 +1,9 @@
 using GossipCluster.Actors.Links;
+using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Cluster.Dissemination;
+using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
@@ -40,6 +43,10 @@ internal static class RecordedFrame
         MessageKind.Audit when AuditWire.TryRead(body[2..], out var message, out _) => message,
         MessageKind.Metadata when MetadataEnvelope.TryRead(body, out var envelope, out _) => envelope.Message,
         MessageKind.Dissemination when DisseminationWire.TryRead(body, out var envelope, out _) => envelope.Message,
+        MessageKind.Summary when SummaryMessage.Form.TryRead(body, out var message, out _) => message,
+        MessageKind.Detection when DetectorMessage.Form.TryRead(body, out var message, out _) => message,
+        MessageKind.Origin => ClusterOrigin.FromBytes(body),
+        MessageKind.Removal => RemovalReport.FromBytes(body),
         _ => null,
     };
 }

@@ -46,10 +46,12 @@ public sealed class ReleaseRecorder : ClusterTest
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         var (data, backups) = (new SampleData(cluster, hasRedis: true, hasDecisions: true), cluster[0].DataFolder + "-backups");
         await data.CreateTypesAsync();
+        await AtomicSample.CreateTypeAsync(cluster[0]);
         await cluster[0].ChangeAsync(HttpMethod.Put, "/cluster/homes/strict", """{"region":"eu"}""");
 
         // The early writes end in snapshots and in a full backup.
         await data.WriteAsync("early");
+        await AtomicSample.WriteAsync(cluster, "early");
         await recording.SaveTokensAsync(cluster[0]);
         await CauseMessagesAsync(cluster);
         await BackUpAsync(cluster, backups);
@@ -59,9 +61,11 @@ public sealed class ReleaseRecorder : ClusterTest
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
         await StartAgainAsync(cluster);
         await data.WriteAsync("late");
+        await AtomicSample.WriteAsync(cluster, "late");
         await data.DeleteAsync();
         await BackUpAsync(cluster, backups);
         await recording.SaveAnswersAsync(data, cluster[0]);
+        await recording.SaveAtomicAnswersAsync(cluster[0], ["early", "late"]);
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
         await recording.SaveTablesAsync(database.Connection, Cancel);
         recording.SaveBackups(backups);

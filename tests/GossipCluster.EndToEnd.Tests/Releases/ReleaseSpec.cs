@@ -9,16 +9,18 @@ public sealed class ReleaseSpec : ClusterTest
     /// <summary>The first format. Its data is promised to open, but not its messages and contexts.</summary>
     private const string First = "6db27b2";
 
-    /// <summary>The latest release, cab719bd, has the same formats and capabilities as this recording.</summary>
-    private const string Latest = "2d8c811";
+    /// <summary>Release 0.3, cab719bd, has the same formats and capabilities as this recording.</summary>
+    private const string WithRegions = "2d8c811";
+
+    private const string Latest = "0.4";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private PostgresDatabase? _database;
 
-    public static TheoryData<string> Releases => ["0.1", "3072a2a", Latest];
+    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, Latest];
 
-    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", Latest];
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, Latest];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -58,6 +60,23 @@ public sealed class ReleaseSpec : ClusterTest
         await recording.AssertAnswersAsync(node);
         await recording.AssertTokensAsync(node);
         await AssertWritesBuildOnTheDataAsync(node, recording.Rows("answers.txt", 2).Select(row => row[0]));
+    }
+
+    /// <summary>Two nodes run, because each read of an atomic bucket needs a majority.</summary>
+    [Theory]
+    [InlineData(Latest)]
+    public async Task Its_atomic_buckets_open_whole(string release)
+    {
+        var recording = Recording.Of(release);
+        var cluster = Start(3, PlanOf(recording, isOpen: true));
+
+        foreach (var node in cluster.Take(2)) await RestoreAsync(recording, node);
+        foreach (var node in cluster.Take(2)) await node.WaitReadyAsync(Patience, Cancel);
+
+        Assert.NotEmpty(recording.Lines(AtomicSample.FileName));
+        await recording.AssertAtomicAnswersAsync(cluster[0]);
+        await AtomicSample.AssertWritesBuildOnTheDataAsync(cluster[1], "early");
+        await AtomicSample.AssertWritesBuildOnTheDataAsync(cluster[1], "late");
     }
 
     [Fact]
@@ -121,6 +140,7 @@ public sealed class ReleaseSpec : ClusterTest
 
         Assert.True(result.ExitCode == 0, result.Error);
         await recording.AssertAnswersAsync(node, withContexts: false);
+        await recording.AssertAtomicAnswersAsync(node);
     }
 
     /// <summary>This version plays the release: it uses only the capabilities that the release had.</summary>
@@ -128,7 +148,7 @@ public sealed class ReleaseSpec : ClusterTest
     [MemberData(nameof(Releases))]
     public async Task Its_cluster_is_upgraded_node_by_node_under_load(string release)
     {
-        TakesLong(inEveryFifth: release == Latest);
+        TakesLong(inEveryFifth: release is WithRegions or Latest);
         var recording = Recording.Of(release);
         var newer = string.Join(',', Capabilities.All.ToNames().Except(recording.Lines("capabilities.txt")));
         Dictionary<string, string> asOld = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = newer };

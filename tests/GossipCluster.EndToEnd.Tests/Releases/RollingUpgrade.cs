@@ -36,6 +36,7 @@ internal static class RollingUpgrade
         {
             await load.AssertNothingLostAsync(node);
             await recording.AssertAnswersAsync(node);
+            await recording.AssertAtomicAnswersAsync(node);
         }
 
         var ofRedis = redis is null ? "Redis: not served" : await redis.CheckAsync(cluster, Patience, cancel);

@@ -5,7 +5,7 @@ namespace GossipCluster.EndToEnd.Tests.Releases;
 /// <summary>Data of every kind that a cluster can store, and the reads that show it.</summary>
 /// <param name="cluster">Three nodes.</param>
 /// <param name="hasRedis">Whether their version has Redis keys, lists and sorted sets.</param>
-/// <param name="hasDecisions">Whether it also has decisions, regions, eviction, and expiry in all types.</param>
+/// <param name="hasDecisions">Whether it also has decisions, atomic buckets, regions, eviction, and expiry in all types.</param>
 internal sealed class SampleData(ProcessCluster cluster, bool hasRedis, bool hasDecisions = false)
 {
     // Seven of at most ten years, so that a backup can be restored also on a machine whose clock is years behind.
@@ -47,6 +47,10 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis, bool has
     private static readonly (string Type, string Json)[] WritesWithRedis =
         [("lists", """{"prepend":["a"],"append":["b","c"]}"""), ("ranks", """{"add_all":[["ann",1.5],["bob","-inf"]]}""")];
 
+    // A counter that is removed and then incremented keeps a note about the reset.
+    private static readonly (string Type, string Json)[] WritesWithDecisions =
+        [("maps", """{"remove":"n_counter"}"""), ("maps", """{"update":{"n_counter":3}}""")];
+
     // The # stands for the name of the sample. The character ÿ is a byte that is not valid UTF-8.
     private static readonly (string Write, string Read)[] Commands =
     [
@@ -66,6 +70,7 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis, bool has
     [
         ("SET #:lock a NX; SET #:lock b IFEQ a", "GET #:lock"),
         ("EVAL return(redis.call('hincrby',KEYS[1],'n',2)) 1 #:script", "HGETALL #:script"),
+        ("INCRBY #:reset 5; DEL #:reset; INCRBY #:reset 2", "GET #:reset"),
     ];
 
     private readonly List<string> _names = [];
@@ -92,7 +97,7 @@ internal sealed class SampleData(ProcessCluster cluster, bool hasRedis, bool has
 
     private IEnumerable<(string Path, string Props)> AllSchema => Known(Schema, SchemaWithRedis, SchemaWithDecisions);
 
-    private IEnumerable<(string Type, string Json)> AllWrites => Known(Writes, WritesWithRedis, []);
+    private IEnumerable<(string Type, string Json)> AllWrites => Known(Writes, WritesWithRedis, WritesWithDecisions);
 
     private IEnumerable<(string Write, string Read)> AllCommands => Known([], Commands, CommandsWithDecisions);
 
