@@ -7,28 +7,28 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>Runs <c>BLMOVE</c> and <c>BRPOPLPUSH</c>: places a <see cref="MoveTicket"/>, renews it while it waits, withdraws it.</summary>
+/// <summary>Runs <c>BLMOVE</c> and <c>BRPOPLPUSH</c>: places a <see cref="PendingMove"/>, renews it, and withdraws it.</summary>
 internal sealed class BlockingMoves(NodeOptions options)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    // The last ticket of each free session. After an error the move may still wait, so its session is not used again.
-    private readonly ConcurrentStack<MoveTicket> _ended = [];
+    // The last move of each free session. After an error the move may still wait, so its session is not used again.
+    private readonly ConcurrentStack<PendingMove> _ended = [];
 
     public async Task<RedisReply> RunAsync(RedisConnection client, IReadOnlyList<ReadOnlyMemory<byte>> words, CancellationToken timeout)
     {
-        var ticket = _ended.TryPop(out var last) ? last with { Number = last.Number + 1 } : new MoveTicket(Random.Shared.NextInt64(), 1);
-        var placement = ticket.Placement(NodeName.Of(options.Name), words);
+        var pending = _ended.TryPop(out var last) ? last with { Number = last.Number + 1 } : new PendingMove(Random.Shared.NextInt64(), 1);
+        var placement = pending.Placement(NodeName.Of(options.Name), words);
         var result = await PlaceAsync(client, placement, isRenewal: false);
-        result ??= await WaitAsync(client, ticket, placement, timeout);
-        _ended.Push(ticket);
+        result ??= await WaitAsync(client, pending, placement, timeout);
+        _ended.Push(pending);
 
         if (result is Absent) client.Server.Stopping.ThrowIfCancellationRequested();
         return result is Failure failure ? throw new RedisCommandException(failure.Text) : result;
     }
 
     private static async Task<RedisReply> WaitAsync(
-        RedisConnection client, MoveTicket ticket, IReadOnlyList<ReadOnlyMemory<byte>> placement, CancellationToken timeout)
+        RedisConnection client, PendingMove pending, IReadOnlyList<ReadOnlyMemory<byte>> placement, CancellationToken timeout)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout, client.Closed, client.Server.Stopping);
         var waiter = client.Server.Waiters.Enter(client.Bucket, [], type: string.Empty, isAtomic: true);
@@ -38,16 +38,16 @@ internal sealed class BlockingMoves(NodeOptions options)
             client.Output.Flush();
             while (!end.IsCancellationRequested)
             {
-                var result = ResultIn(await BlockingCommands.AskAsync(client, ticket.Question, MoveTicket.RenewalInterval, end.Token));
+                var result = ResultIn(await BlockingCommands.AskAsync(client, pending.Question, PendingMove.RenewalInterval, end.Token));
                 if (!end.IsCancellationRequested) result ??= await PlaceAsync(client, placement, isRenewal: true);
                 if (result is not null) return result;
             }
 
-            return await WithdrawAsync(client, ticket);
+            return await WithdrawAsync(client, pending);
         }
         catch (RedisCommandException)
         {
-            WithdrawLater(client, ticket);
+            WithdrawLater(client, pending);
             throw;
         }
         finally
@@ -72,11 +72,11 @@ internal sealed class BlockingMoves(NodeOptions options)
         }
     }
 
-    private static async Task<RedisReply> WithdrawAsync(RedisConnection client, MoveTicket ticket)
+    private static async Task<RedisReply> WithdrawAsync(RedisConnection client, PendingMove pending)
     {
         try
         {
-            return await SendAsync(client, ticket.Withdrawal) ?? Pop.Nothing;
+            return await SendAsync(client, pending.Withdrawal) ?? Pop.Nothing;
         }
         catch (RedisCommandException error) when (IsUncertain(error) || IsDeclined(error))
         {
@@ -85,10 +85,10 @@ internal sealed class BlockingMoves(NodeOptions options)
     }
 
     /// <summary>The client gets its error now. The node tries for as long as the move could still take an element.</summary>
-    private static void WithdrawLater(RedisConnection client, MoveTicket ticket)
+    private static void WithdrawLater(RedisConnection client, PendingMove pending)
     {
-        var withdrawal = KeyGroup.ByKey([KeyCall.Atomic(ticket.Withdrawal)]);
-        _ = client.Server.Keyspace.RunAsync(client.Bucket, withdrawal, 2 * MoveTicket.Lease, retriesDecisions: true).AsTask();
+        var withdrawal = KeyGroup.ByKey([KeyCall.Atomic(pending.Withdrawal)]);
+        _ = client.Server.Keyspace.RunAsync(client.Bucket, withdrawal, 2 * PendingMove.Lease, retriesDecisions: true).AsTask();
     }
 
     private static bool IsUncertain(RedisCommandException error) => error.Message.StartsWith("UNCERTAIN", StringComparison.Ordinal);

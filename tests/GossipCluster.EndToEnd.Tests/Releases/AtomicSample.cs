@@ -11,7 +11,7 @@ internal static class AtomicSample
     private const string Bucket = "/types/accounts/buckets/b";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    // The # stands for the name of the sample. The move that times out leaves its ticket in the log.
+    // The # stands for the name of the sample. The move that times out leaves its record in the log.
     private static readonly string[] Writes =
     [
         "MULTI; INCRBY #:ann -5; INCRBY #:bob 5; EXEC",

@@ -1,7 +1,5 @@
 using GossipCluster.Actors.Links;
-using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Cluster.Dissemination;
-using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Audit;
@@ -44,9 +42,6 @@ internal static class RecordedFrame
         MessageKind.Metadata when MetadataEnvelope.TryRead(body, out var envelope, out _) => envelope.Message,
         MessageKind.Dissemination when DisseminationWire.TryRead(body, out var envelope, out _) => envelope.Message,
         MessageKind.Summary when SummaryMessage.Form.TryRead(body, out var message, out _) => message,
-        MessageKind.Detection when DetectorMessage.Form.TryRead(body, out var message, out _) => message,
-        MessageKind.Origin => ClusterOrigin.FromBytes(body),
-        MessageKind.Removal => RemovalReport.FromBytes(body),
         _ => null,
     };
 }

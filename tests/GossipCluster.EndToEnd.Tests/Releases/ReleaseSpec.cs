@@ -64,7 +64,7 @@ public sealed class ReleaseSpec : ClusterTest
 
     /// <summary>Two nodes run, because each read of an atomic bucket needs a majority.</summary>
     [Theory]
-    [InlineData(Latest)]
+    [InlineData("0.4")]
     public async Task Its_atomic_buckets_open_whole(string release)
     {
         var recording = Recording.Of(release);

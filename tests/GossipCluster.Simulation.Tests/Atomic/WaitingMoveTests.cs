@@ -16,7 +16,7 @@ public sealed class WaitingMoveTests
         Place(s, s.A, session: 1).Await();
         Place(s, s.B, session: 2).Await();
         Place(s, s.C, session: 3).Await();
-        var waiting = new BucketCall(s.World, "TICKET.ASK 3 1") { Patience = TimeSpan.FromSeconds(1) }.SendTo(s.C);
+        var waiting = new BucketCall(s.World, "PENDING.ASK 3 1") { Patience = TimeSpan.FromSeconds(1) }.SendTo(s.C);
         s.Wait(.3);
         Assert.Null(waiting.Reply);
 
@@ -24,7 +24,7 @@ public sealed class WaitingMoveTests
 
         Assert.Equal(["one"], waiting.Await().Seen);
         Assert.InRange(waiting.End, push.Start, push.End + TimeSpan.FromMilliseconds(50));
-        Assert.Equal(["two", string.Empty], Read(s, s.A, "TICKET.ASK 1 1; TICKET.ASK 2 1"));
+        Assert.Equal(["two", string.Empty], Read(s, s.A, "PENDING.ASK 1 1; PENDING.ASK 2 1"));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class WaitingMoveTests
 
         Change(s, s.B, "RPUSH todo job").Await();
 
-        Assert.Equal([string.Empty, "job", "job"], Read(s, s.B, $"{Lists}; TICKET.ASK 1 1"));
+        Assert.Equal([string.Empty, "job", "job"], Read(s, s.B, $"{Lists}; PENDING.ASK 1 1"));
     }
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class WaitingMoveTests
 
         Change(s, s.A, "RPUSH todo one two").Await();
 
-        Assert.Equal([string.Empty, "one", "two"], Read(s, s.A, "TICKET.ASK 1 1; TICKET.ASK 2 1; LRANGE todo 0 -1"));
+        Assert.Equal([string.Empty, "one", "two"], Read(s, s.A, "PENDING.ASK 1 1; PENDING.ASK 2 1; LRANGE todo 0 -1"));
     }
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed class WaitingMoveTests
         Place(s, s.C, session: 1).Await();
         var late = s.World.Net.Hold(message => message.Content is CoordinationMessage.Forward && message.To == s.A.Name);
         var renewal = Place(s, s.C, session: 1);
-        Assert.Equal([string.Empty], Change(s, s.A, "TICKET.WITHDRAW 1 1").Await().Seen);
+        Assert.Equal([string.Empty], Change(s, s.A, "PENDING.WITHDRAW 1 1").Await().Seen);
         Change(s, s.A, "RPUSH todo job").Await();
 
         late.Release();
@@ -91,7 +91,7 @@ public sealed class WaitingMoveTests
     private static Story StoryOf(DecidingMutant mutant) => new(mutant, plan => plan with { HasAtomicBucket = true });
 
     private static BucketCall Place(Story s, SimNode node, int session) =>
-        Change(s, node, $"TICKET.PLACE {session} 1 {node.Name} BLMOVE todo doing LEFT RIGHT 0");
+        Change(s, node, $"PENDING.PLACE {session} 1 {node.Name} BLMOVE todo doing LEFT RIGHT 0");
 
     private static BucketCall Change(Story s, SimNode node, string commands) =>
         new BucketCall(s.World, commands) { Name = "change" }.SendTo(node);

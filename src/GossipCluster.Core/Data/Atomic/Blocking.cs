@@ -18,7 +18,7 @@ public sealed record Blocking(IReadOnlyList<ReadOnlyMemory<byte>> Keys, string T
     /// <summary>The pop, if its elements must be put back for a client that has left. Otherwise null.</summary>
     public Pop? Pop { get; init; }
 
-    /// <summary>True for a move. It waits with a <see cref="MoveTicket"/>, and needs no <see cref="Question"/>.</summary>
+    /// <summary>True for a move. It waits with a <see cref="PendingMove"/>, and needs no <see cref="Question"/>.</summary>
     public bool IsMove { get; init; }
 
     /// <summary>The words of a command that replies with 1 if a key is ready, and with 0 if none became so while it waited.</summary>

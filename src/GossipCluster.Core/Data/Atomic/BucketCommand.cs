@@ -22,7 +22,7 @@ public sealed class BucketCommand
     public static FrozenDictionary<string, BucketCommand> All { get; } =
         new[] { MoveCommands.All, CopyCommands.All, WaitCommands.All, WatchCommands.All, ScanCommands.All, SortByCommands.All }
             .SelectMany(group => group)
-            .Concat(TicketCommands.All)
+            .Concat(PendingMoveCommands.All)
             .Concat(BucketScript.Commands)
             .Concat(PlannedCommand.All.Select(Of))
             .UnionBy(KeyCommand.All.Values.Select(Of), command => command.Name, StringComparer.Ordinal)

@@ -8,7 +8,7 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Core.Data.Atomic;
 
-/// <summary>A blocking move as its bucket keeps it: its <see cref="MoveTicket"/>, the node of its client, and its command.</summary>
+/// <summary>A blocking move as its bucket keeps it: its <see cref="PendingMove"/>, the node of its client, and its command.</summary>
 internal sealed record WaitingMove(RequestId Id, ReadOnlyMemory<byte> Node, ReadOnlyMemory<byte>[] Words)
 {
     public ReadOnlyMemory<byte> Source => Words[1];
@@ -43,9 +43,9 @@ internal static class WaitingMoves
     {
         var queue = QueueOf(bucket, bucket.KeyOf(move.Source));
         RedisReply[] words = [Of(move.Node), .. move.Words.Select(word => Of(word))];
-        await Receipts.Store(bucket, KeyOf(bucket, move.Id.Session), move.Id.Number, words, MoveTicket.Lease);
+        await Receipts.Store(bucket, KeyOf(bucket, move.Id.Session), move.Id.Number, words, PendingMove.Lease);
         if (isNew) await Run(bucket, "RPUSH", queue, NameOf(move.Id.Session));
-        await Run(bucket, "EXPIRE", queue, RedisText.WordOf((long)MoveTicket.Lease.TotalSeconds));
+        await Run(bucket, "EXPIRE", queue, RedisText.WordOf((long)PendingMove.Lease.TotalSeconds));
     }
 
     public static async Sliced Remove(BucketDraft bucket, ulong session)

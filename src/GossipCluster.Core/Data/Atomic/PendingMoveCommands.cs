@@ -5,16 +5,16 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Core.Data.Atomic;
 
-/// <summary>The commands of a <see cref="MoveTicket"/>. The result is a receipt, so a move that has one never runs again.</summary>
-internal static class TicketCommands
+/// <summary>The commands of a <see cref="PendingMove"/>. The result is a receipt, so a move that has one never runs again.</summary>
+internal static class PendingMoveCommands
 {
-    public const string Place = "TICKET.PLACE";
-    public const string Ask = "TICKET.ASK";
-    public const string Withdraw = "TICKET.WITHDRAW";
+    public const string Place = "PENDING.PLACE";
+    public const string Ask = "PENDING.ASK";
+    public const string Withdraw = "PENDING.WITHDRAW";
 
     private static readonly RedisReply NoResult = Many([]);
 
-    private delegate Sliced<RedisReply> WithTicket(BucketDraft bucket, RequestId id, Arguments args);
+    private delegate Sliced<RedisReply> WithId(BucketDraft bucket, RequestId id, Arguments args);
 
     public static BucketCommand[] All =>
     [
@@ -23,7 +23,7 @@ internal static class TicketCommands
         CommandOf(Withdraw, 3, KeyUse.Edit, (bucket, id, _) => End(bucket, id, Pop.Nothing)),
     ];
 
-    private static BucketCommand CommandOf(string name, int arity, KeyUse use, WithTicket run)
+    private static BucketCommand CommandOf(string name, int arity, KeyUse use, WithId run)
     {
         return new(name, arity, use, RunUnlessEnded);
 

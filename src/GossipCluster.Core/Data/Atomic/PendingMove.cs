@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Data.Atomic;
 /// <remarks>Each command can be repeated. Its reply is an array with the result of the move, and empty while there is none.</remarks>
 /// <param name="Session">A name that only one waiting client has. Once its move has a result, the next move can use it.</param>
 /// <param name="Number">Greater than that of the session's earlier moves.</param>
-public readonly record struct MoveTicket(long Session, long Number)
+public readonly record struct PendingMove(long Session, long Number)
 {
     /// <summary>How often the client's node sends <see cref="Placement"/> again.</summary>
     public static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(2);
@@ -16,16 +16,16 @@ public readonly record struct MoveTicket(long Session, long Number)
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(5);
 
     /// <summary>A command that only reads, and can wait for the result.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Question => WordsOf(TicketCommands.Ask);
+    public IReadOnlyList<ReadOnlyMemory<byte>> Question => WordsOf(PendingMoveCommands.Ask);
 
     /// <summary>A command that ends the wait. If no element was moved, the result is "nothing".</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Withdrawal => WordsOf(TicketCommands.Withdraw);
+    public IReadOnlyList<ReadOnlyMemory<byte>> Withdrawal => WordsOf(PendingMoveCommands.Withdraw);
 
     /// <summary>A command that runs the move, or else lets it wait.</summary>
     /// <param name="node">The node of the client.</param>
     /// <param name="move">The words of <c>BLMOVE</c> or <c>BRPOPLPUSH</c>.</param>
     public IReadOnlyList<ReadOnlyMemory<byte>> Placement(NodeName node, IEnumerable<ReadOnlyMemory<byte>> move) =>
-        [.. WordsOf(TicketCommands.Place), RedisText.WordOf(node.Text), .. move];
+        [.. WordsOf(PendingMoveCommands.Place), RedisText.WordOf(node.Text), .. move];
 
     private ReadOnlyMemory<byte>[] WordsOf(string command) =>
         [RedisText.WordOf(command), RedisText.WordOf(Session), RedisText.WordOf(Number)];
