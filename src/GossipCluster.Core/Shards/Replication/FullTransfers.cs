@@ -23,9 +23,13 @@ internal sealed class FullTransfers(
     // One frozen state for each peer that receives a transfer. Replaced when the peer starts again.
     private readonly Dictionary<NodeName, FrozenReplica> _outgoing = [];
 
-    // Each peer is passed over at most once until a transfer ends, because the better source may never answer.
+    // A peer is passed over only once until its changes are here, because the better source may never answer.
     private readonly HashSet<NodeName> _passedOver = [];
     private NodeName? _source;
+
+    // The peer that has last sent a part, and what the source has last reported.
+    private NodeName? _lastSender;
+    private DotSet _sourceClock = DotSet.Empty;
 
     /// <summary>The peer that is sending a transfer; null if there is none.</summary>
     public NodeName? Source => replica.Incoming is null ? null : _source;
@@ -42,6 +46,7 @@ internal sealed class FullTransfers(
     /// <summary>Releases the frozen state for a peer that has all of it.</summary>
     public void NoteClock(NodeName peer, DotSet clock)
     {
+        if (_passedOver.Contains(peer) && replica.HasAll(clock)) _passedOver.Remove(peer);
         if (_outgoing.TryGetValue(peer, out var frozen) && replica.Resolve(clock).Dominates(replica.Resolve(frozen.Clock))) EndTo(peer);
     }
 
@@ -92,16 +97,18 @@ internal sealed class FullTransfers(
     /// <summary>Stages a chunk or the end.</summary>
     public void Receive(NodeName from, PeerMessage.TransferPart part)
     {
+        _lastSender = from;
+        _sourceClock = part.Stamp.Clock;
         if (replica.HasAll(part.Stamp.Clock))
         {
             // Everything has arrived from other nodes meanwhile. The source no longer keeps the state that it was sending.
-            Finish(from);
+            EndFrom(from);
             sync.SendNewNames(from, part.Stamp.Clock);
             sync.Start(from);
         }
         else if (part.Record.Kind == RecordKind.TransferEnd)
         {
-            Finish(from);
+            EndFrom(from);
             commit.TryStageAlone(() => commit.Then(replica.Stage(part.Record, commit.StartSlices()), error => Ended(from, error is null)));
         }
         else if (part.Record.Kind != RecordKind.TransferChunk) commit.RecordsRefused++;
@@ -115,17 +122,19 @@ internal sealed class FullTransfers(
         {
             if (IsNearerAndAsFull(peer, clock, source) && _passedOver.Add(source)) _source = peer;
         }
-        else if (FindFuller(peer, clock) is { } fuller && _passedOver.Add(peer)) sync.Start(fuller);
+        else if (!MayResume(peer) && FindFuller(peer, clock) is { } fuller && _passedOver.Add(peer)) sync.Start(fuller);
         else _source = peer;
+
+        if (_source == peer) _sourceClock = clock;
     }
 
-    private bool IsNearerAndAsFull(NodeName peer, DotSet clock, NodeName source)
-    {
-        if (!role.IsLocal(peer) || role.IsLocal(source)) return false;
-        return role.Watermarks.OtherPrimaries.Contains(source) && clock.Dominates(role.Watermarks.KnownTo(source));
-    }
+    private bool IsNearerAndAsFull(NodeName peer, DotSet clock, NodeName source) =>
+        role.IsLocal(peer) && !role.IsLocal(source) && clock.Dominates(replica.Resolve(_sourceClock));
 
-    /// <summary>Finds the primary with the most new changes, if it has more than the peer and is no further away.</summary>
+    /// <summary>True if the stored chunks may be this peer's. After a restart, their sender is not known.</summary>
+    private bool MayResume(NodeName peer) => replica.Incoming is not null && (_lastSender is null || _lastSender == peer);
+
+    /// <summary>Finds the nearest primary with more new changes than the peer, and among those the fullest.</summary>
     private NodeName? FindFuller(NodeName peer, DotSet clock)
     {
         var offered = CountNew(clock);
@@ -134,18 +143,12 @@ internal sealed class FullTransfers(
             where node != peer && host.Reaches(node)
             let count = CountNew(role.Watermarks.KnownTo(node))
             where count > offered
-            orderby count descending
+            orderby role.IsLocal(node) descending, count descending
             select (NodeName?)node;
         return fuller.FirstOrDefault();
     }
 
     private long CountNew(DotSet clock) => clock.Except(replica.Clock).Count;
-
-    private void Finish(NodeName source)
-    {
-        EndFrom(source);
-        _passedOver.Clear();
-    }
 
     private void Continue(NodeName from, bool isNew)
     {

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Replication;
 
@@ -21,6 +22,7 @@ public sealed class FullTransfersTests
         _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 4)));
 
         Assert.IsType<PeerMessage.SyncRequest>(Assert.Single(_host.Sent));
+        Assert.Equal([Fuller], _host.Receivers);
         Assert.Equal([new ReplicaEffect.SyncPostponed(Lagging)], _host.Effects);
 
         _host.Protocol.Receive(Fuller, new PeerMessage.TransferNeeded(StampOf(changes: 10)));
@@ -50,7 +52,7 @@ public sealed class FullTransfersTests
     }
 
     [Fact]
-    public void A_peer_in_the_own_region_is_not_passed_over_for_one_in_another()
+    public void A_peer_in_the_same_region_is_not_passed_over_for_one_in_another()
     {
         StartWith(region: [Lagging]);
 
@@ -62,7 +64,7 @@ public sealed class FullTransfersTests
     [Theory]
     [InlineData(9, false)]
     [InlineData(10, true)]
-    public void A_peer_in_the_own_region_replaces_a_source_in_another_if_it_has_as_much(int changes, bool replaces)
+    public void A_peer_in_the_same_region_replaces_a_source_in_another_if_it_has_as_much(int changes, bool replaces)
     {
         StartWith(region: [Lagging]);
         _host.Protocol.Receive(Fuller, new PeerMessage.TransferNeeded(StampOf(changes: 10)));
@@ -87,12 +89,92 @@ public sealed class FullTransfersTests
         Assert.True(_host.Protocol.Transfers.AcceptsFrom(Fuller));
     }
 
-    private static Stamp StampOf(int changes)
+    [Fact]
+    public void A_source_that_sees_another_ring_is_not_replaced_by_a_peer_with_less()
+    {
+        _host.Protocol.ChangeRing(2, [Self, Lagging, Fuller], [Lagging, Fuller], region: [Lagging]);
+        _host.Protocol.Receive(Fuller, new PeerMessage.TransferNeeded(StampOf(changes: 10)));
+
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 1)));
+
+        Assert.True(_host.Protocol.Transfers.AcceptsFrom(Fuller));
+    }
+
+    [Fact]
+    public void A_peer_is_not_passed_over_for_an_unreachable_one()
+    {
+        StartWith(region: [Lagging, Fuller]);
+        _host.Unreachable.Add(Fuller);
+
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 4)));
+
+        Assert.True(_host.Protocol.Transfers.AcceptsFrom(Lagging));
+    }
+
+    [Fact]
+    public void Of_two_fuller_peers_the_one_in_the_same_region_is_asked()
+    {
+        var near = NodeName.Of("d");
+        _host.Protocol.ChangeRing(1, [Self, Lagging, Fuller, near], [Lagging, Fuller, near], region: [near]);
+        _host.Protocol.Receive(Fuller, new PeerMessage.Know(StampOf(changes: 10)));
+        _host.Protocol.Receive(near, new PeerMessage.Know(StampOf(changes: 9)));
+
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 4)));
+
+        Assert.Equal([near], _host.Receivers);
+    }
+
+    [Fact]
+    public void After_a_restart_stored_chunks_are_continued_although_another_peer_has_more()
+    {
+        StartWith(region: [Lagging, Fuller]);
+        TestReplicas.Feed(_host.Protocol.Replica, TestReplicas.Everything(SourceWith(changes: 4), 1)[..^1]);
+
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 4)));
+
+        Assert.Equal(4, Assert.IsType<PeerMessage.TransferRequest>(Assert.Single(_host.Sent)).From);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_break_only_the_sender_of_the_stored_chunks_is_preferred_to_a_fuller_peer(bool isSender)
+    {
+        var sender = isSender ? Lagging : Fuller;
+        var stamp = StampOf(changes: 4);
+        _host.Protocol.ChangeRing(1, [Self, Lagging, Fuller], [Lagging, Fuller]);
+        _host.Protocol.Receive(sender, new PeerMessage.TransferNeeded(stamp));
+        _host.Protocol.Receive(sender, new PeerMessage.TransferPart(TestReplicas.Everything(SourceWith(changes: 4), 1)[0], stamp));
+        _host.Settle();
+        _host.Protocol.Transfers.EndFrom(sender);
+        _host.Protocol.Receive(Fuller, new PeerMessage.Know(StampOf(changes: 10)));
+
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(stamp));
+
+        Assert.Equal(isSender, _host.Protocol.Transfers.AcceptsFrom(Lagging));
+    }
+
+    [Fact]
+    public void A_peer_can_be_passed_over_again_after_all_its_changes_have_arrived()
+    {
+        StartWith(region: [Lagging, Fuller]);
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 4)));
+        TestReplicas.Feed(_host.Protocol.Replica, TestReplicas.Everything(SourceWith(changes: 4), 1));
+        _host.Protocol.Receive(Lagging, new PeerMessage.Know(StampOf(changes: 4)));
+
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 6)));
+
+        Assert.Equal([Fuller, Fuller], _host.Receivers);
+    }
+
+    private static Replica SourceWith(int changes)
     {
         var source = TestReplicas.New(1);
         for (var i = 0; i < changes; i++) source.Write(DataType.Set, Key.Of("sets", "b", $"key{i}"), Operation.AddToSet("red"));
-        return new Stamp(source.Clock, 1, IsPrimary: true, HasSynced: true);
+        return source;
     }
+
+    private static Stamp StampOf(int changes) => new(SourceWith(changes).Clock, 1, IsPrimary: true, HasSynced: true);
 
     private void StartWith(NodeName[] region)
     {

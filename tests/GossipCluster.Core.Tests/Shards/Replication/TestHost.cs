@@ -20,6 +20,11 @@ internal sealed class TestHost : IReplicaHost
 
     public List<PeerMessage> Sent { get; } = [];
 
+    /// <summary>The receivers of <see cref="Sent"/>.</summary>
+    public List<NodeName> Receivers { get; } = [];
+
+    public HashSet<NodeName> Unreachable { get; } = [];
+
     public List<Batch> Batches { get; } = [];
 
     public List<ReplicaEffect> Effects { get; } = [];
@@ -36,7 +41,7 @@ internal sealed class TestHost : IReplicaHost
 
     public TimeSpan Now => TimeSpan.Zero;
 
-    public bool Reaches(NodeName node) => true;
+    public bool Reaches(NodeName node) => !Unreachable.Contains(node);
 
     public IEnumerable<NodeName> FindDeparted() => [];
 
@@ -48,7 +53,11 @@ internal sealed class TestHost : IReplicaHost
 
     public bool MayRequest(NodeName peer, bool isTransfer) => true;
 
-    public void Send(NodeName to, PeerMessage message) => Sent.Add(message);
+    public void Send(NodeName to, PeerMessage message)
+    {
+        Sent.Add(message);
+        Receivers.Add(to);
+    }
 
     public void Persist(Batch batch) => Batches.Add(batch);
 
