@@ -21,7 +21,14 @@ void Run(string command, string arguments, IDictionary<string, string> environme
 }
 
 // The commits of earlier releases.
-var releases = new Dictionary<string, string> { ["0.0"] = "6db27b2", ["0.1"] = "c8cb42f", ["0.2"] = "3072a2a", ["0.3"] = "cab719bd" };
+var releases = new Dictionary<string, string>
+{
+    ["0.0"] = "6db27b2",
+    ["0.1"] = "c8cb42f",
+    ["0.2"] = "3072a2a",
+    ["0.3"] = "cab719bd",
+    ["0.4"] = "49919a4b",
+};
 
 // Accepts a release, as 0.3 or 0.3.0, or any name that git has for a commit.
 string CommitOf(string name)
