@@ -23,7 +23,7 @@ internal sealed class FullTransfers(
     // One frozen state for each peer that receives a transfer. Replaced when the peer starts again.
     private readonly Dictionary<NodeName, FrozenReplica> _outgoing = [];
 
-    // A peer is passed over only once until its changes are here, because the better source may never answer.
+    // A peer is passed over only once until its changes are here or a transfer ends, because the better source may never answer.
     private readonly HashSet<NodeName> _passedOver = [];
     private NodeName? _source;
 
@@ -109,6 +109,7 @@ internal sealed class FullTransfers(
         else if (part.Record.Kind == RecordKind.TransferEnd)
         {
             EndFrom(from);
+            _passedOver.Clear();
             commit.TryStageAlone(() => commit.Then(replica.Stage(part.Record, commit.StartSlices()), error => Ended(from, error is null)));
         }
         else if (part.Record.Kind != RecordKind.TransferChunk) commit.RecordsRefused++;

@@ -167,6 +167,23 @@ public sealed class FullTransfersTests
         Assert.Equal([Fuller, Fuller], _host.Receivers);
     }
 
+    [Fact]
+    public void A_peer_can_be_passed_over_again_after_a_transfer_has_ended()
+    {
+        StartWith(region: [Lagging, Fuller]);
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 4)));
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 4)));
+        foreach (var record in TestReplicas.Everything(SourceWith(changes: 4), 1))
+        {
+            _host.Protocol.Receive(Lagging, new PeerMessage.TransferPart(record, StampOf(changes: 6)));
+            _host.Settle();
+        }
+
+        _host.Protocol.Receive(Lagging, new PeerMessage.TransferNeeded(StampOf(changes: 6)));
+
+        Assert.Equal(Fuller, _host.Receivers[^1]);
+    }
+
     private static Replica SourceWith(int changes)
     {
         var source = TestReplicas.New(1);
