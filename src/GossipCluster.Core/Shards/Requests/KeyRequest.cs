@@ -58,6 +58,9 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
+    // A decision goes to its home region. Its time then says nothing about the load of this node.
+    private bool _hasLeftRegion;
+
     public ulong Number { get; } = parts.Shard.NextNumber();
 
     public HostedReplica Hosted => hosted;
@@ -231,6 +234,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         var left = EndsAt - Shard.Now;
         left = AtLeastTimeoutMin(left - (left / 10 < AnswerTime ? left / 10 : AnswerTime));
         Phase = RequestPhase.Routing;
+        _hasLeftRegion |= !hosted.Protocol.Role.IsLocal(to);
         Trace?.Call("forward", to, Number);
         Shard.Effects.Send(to, hosted.Address, new CoordinationMessage.Forward(
             Number, Key, command.Type, Operation, command.Quorum, left, beginBy, Prerequisite.Clock, command.ReturnValue, Id,
@@ -271,7 +275,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     protected void Reply(WriteReply reply)
     {
-        if (Region.IsOwn && !MayWait) parts.Pacing.NoteAnswer(Shard.Now - StartedAt);
+        if (Region.IsOwn && !_hasLeftRegion && !MayWait) parts.Pacing.NoteAnswer(Shard.Now - StartedAt);
         Client!.Send(reply);
     }
 
