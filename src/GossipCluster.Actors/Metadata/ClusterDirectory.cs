@@ -17,12 +17,16 @@ public sealed class ClusterDirectory : ISchema
     // A disk may hang for longer. The caller then gets "undecided", and the change may still happen.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
 
+    // Less than the 10 s that clients wait, so that they get the reason and not a timeout of their own.
+    private static readonly TimeSpan SchemaChangeTimeout = TimeSpan.FromSeconds(8);
+
     private static readonly string[] PrefixesOfView =
         [MetadataName.RingPrefix, MetadataName.NodePrefix, MetadataName.TypePrefix, MetadataName.OriginPrefix, MetadataName.Cluster];
 
     private readonly int _partitionCount;
     private volatile State _state;
-    private volatile IActorRef _metadata = ActorRefs.Nobody;
+    private volatile Attachment _metadata = new(ActorRefs.Nobody);
+    private volatile bool _hasCaughtUp;
     private volatile string _waitingFor = "The node is starting.";
 
     /// <summary>A directory that knows only the built-in bucket types.</summary>
@@ -50,6 +54,13 @@ public sealed class ClusterDirectory : ISchema
 
     /// <inheritdoc/>
     public IEnumerable<(string Type, string Bucket)> Buckets => _state.Schema.Buckets.Keys;
+
+    /// <summary>True once a peer has reported the same metadata as this node has. Until then, the node may lack what it has missed.</summary>
+    public bool HasCaughtUp
+    {
+        get => _hasCaughtUp;
+        internal set => _hasCaughtUp = value;
+    }
 
     /// <summary>True once this process was the node of its name, even if another process has the name now (decision 0029).</summary>
     internal bool HadName { get; set; }
@@ -94,19 +105,52 @@ public sealed class ClusterDirectory : ISchema
     public ValueTask<SchemaReply> PutBucketAsync(string type, string bucket, BucketProperties? properties, CancellationToken cancel) =>
         ChangeSchemaAsync(new MetadataProtocol.PutBucket(type, bucket, properties), cancel);
 
-    private async ValueTask<SchemaReply> ChangeSchemaAsync(MetadataProtocol.ICommand command, CancellationToken cancel) =>
-        await ChangeAsync(command, cancel) switch
+    /// <summary>The same change twice is one change, so it is sent again if the actor is replaced before it answers.</summary>
+    private async ValueTask<SchemaReply> ChangeSchemaAsync(MetadataProtocol.ICommand command, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(SchemaChangeTimeout);
+        var wasSent = false;
+        try
         {
-            ChangeReply.Done done => new SchemaReply(null, done.Nodes),
-            ChangeReply.Refused refused => new SchemaReply(refused.Error.Sentence, 0),
-            ChangeReply.Undecided undecided => new SchemaReply(undecided.Sentence, 0),
-            var reply => throw new UnreachableException(reply.GetType().Name),
-        };
+            while (true)
+            {
+                var attached = _metadata;
+                wasSent |= !attached.Actor.IsNobody();
+                if (await AskUntilReplacedAsync(attached, command, limit.Token) is { } reply) return SchemaReplyOf(reply);
+            }
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            const string late = "This node has not stored the change in time: it restarts, or its disk is slow or full. "
+                + "The change may still happen. Send it again.";
+            return wasSent
+                ? new SchemaReply(late, 0) { IsTemporary = true, MayStillHappen = true }
+                : new SchemaReply("The node is starting: try again in a moment.", 0) { IsTemporary = true };
+        }
+    }
+
+    private static async Task<ChangeReply?> AskUntilReplacedAsync(
+        Attachment attached, MetadataProtocol.ICommand command, CancellationToken cancel)
+    {
+        var replaced = attached.Replaced.Task;
+        var reply = attached.Actor.IsNobody() ? null : attached.Actor.Ask<ChangeReply>(command, ChangeTimeout, cancel);
+        await Task.WhenAny(reply ?? replaced, replaced).WaitAsync(cancel);
+        return reply is { IsCompleted: true } ? await reply : null;
+    }
+
+    private static SchemaReply SchemaReplyOf(ChangeReply reply) => reply switch
+    {
+        ChangeReply.Done done => new SchemaReply(null, done.Nodes),
+        ChangeReply.Refused refused => new SchemaReply(refused.Error.Sentence, 0),
+        ChangeReply.Undecided undecided => new SchemaReply(undecided.Sentence, 0) { IsTemporary = true, MayStillHappen = true },
+        _ => throw new UnreachableException(reply.GetType().Name),
+    };
 
     /// <summary>Makes a change to the metadata.</summary>
     public async ValueTask<ChangeReply> ChangeAsync(MetadataProtocol.ICommand command, CancellationToken cancel)
     {
-        var metadata = _metadata;
+        var metadata = _metadata.Actor;
         if (metadata.IsNobody()) return new ChangeReply.Undecided("The node is starting: try again in a moment.");
         try
         {
@@ -118,12 +162,13 @@ public sealed class ClusterDirectory : ISchema
         }
     }
 
-    internal void Attach(IActorRef metadata) => _metadata = metadata;
+    /// <summary>An actor starts or restarts. It knows nothing of the changes that the one before it has not answered.</summary>
+    internal void Attach(IActorRef metadata) => Interlocked.Exchange(ref _metadata, new Attachment(metadata)).Replaced.TrySetResult();
 
     /// <summary>The ActorSystem has ended, and with it the metadata actor and its subscribers. The metadata stays.</summary>
     public void Detach()
     {
-        _metadata = ActorRefs.Nobody;
+        Attach(ActorRefs.Nobody);
         Subscriptions.Clear();
     }
 
@@ -185,6 +230,11 @@ public sealed class ClusterDirectory : ISchema
 
     private static PeerFacts? FactsOf(MetadataTable table, NodeName node) =>
         table.Find(MetadataName.Node(node)) is { } entry ? PeerFactsValue.Read(entry.Value.Span) : null;
+
+    private sealed record Attachment(IActorRef Actor)
+    {
+        public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
 
     private sealed record State(MetadataTable Table, Schema Schema, ClusterView View);
 }

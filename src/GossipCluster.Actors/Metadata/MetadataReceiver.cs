@@ -100,6 +100,8 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
         foreach (var reply in outcome.Answers) answer(reply);
         if (envelope.Message is MetadataMessage.Has has) changes.Confirmed(envelope.From, has);
         if (!isSecond) Learn(outcome.Learned);
+        if (!isSecond && envelope.Message is MetadataMessage.Digest digest && digest.Table == parts.Table.Durable.Digest)
+            parts.Directory.HasCaughtUp = true;
         if (contact is not null) start.SeedAnswered(contact, envelope);
     }
 

@@ -35,7 +35,14 @@ public interface ISchema
 /// <summary>The result of a change to the schema.</summary>
 /// <param name="Refusal">Why the change was refused, as a sentence; null if it was made.</param>
 /// <param name="Nodes">The number of nodes that have confirmed the change; 0 if it was refused.</param>
-public readonly record struct SchemaReply(string? Refusal, int Nodes);
+public readonly record struct SchemaReply(string? Refusal, int Nodes)
+{
+    /// <summary>True if the change is valid, but the node cannot make it now.</summary>
+    public bool IsTemporary { get; init; }
+
+    /// <summary>True if the node has begun the change, and does not know its result.</summary>
+    public bool MayStillHappen { get; init; }
+}
 
 /// <summary>A bucket type: the data type and the replication of all its buckets.</summary>
 /// <param name="Name">The name, 1 to 128 bytes.</param>
