@@ -25,11 +25,8 @@ public sealed record AtomicItem(string Key, Operation? Operation = null)
 public sealed partial class GossipClusterClient
 {
     /// <inheritdoc/>
-    public Task CreateAtomicTypeAsync(string name, string dataType, CancellationToken cancel = default)
-    {
-        var body = new JsonObject { ["props"] = new JsonObject { ["datatype"] = dataType, ["atomic"] = true } };
-        return JsonAsync(HttpMethod.Put, $"/types/{Uri.EscapeDataString(name)}", body.ToJsonString(), cancel);
-    }
+    public Task CreateAtomicTypeAsync(string name, string dataType, CancellationToken cancel = default) =>
+        PutTypeAsync(name, new JsonObject { ["datatype"] = dataType, ["atomic"] = true }, cancel);
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Datum<JsonElement>>> AtomicBatchAsync(

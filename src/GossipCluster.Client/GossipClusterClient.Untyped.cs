@@ -12,7 +12,7 @@ public sealed partial class GossipClusterClient
     {
         var properties = new JsonObject { ["datatype"] = dataType };
         if (timeToLive is { } time) properties["ttl"] = JsonNode.Parse(QueryText.SecondsOf(time));
-        return JsonAsync(HttpMethod.Put, $"/types/{Uri.EscapeDataString(name)}", new JsonObject { ["props"] = properties }.ToJsonString(), cancel);
+        return PutTypeAsync(name, properties, cancel);
     }
 
     /// <inheritdoc/>
@@ -47,6 +47,14 @@ public sealed partial class GossipClusterClient
         var response = await SendAsync(method, path, json, null, repeatable: method == HttpMethod.Get, cancel, completion);
         if (response.IsSuccessStatusCode) return response;
         using (response) throw NotDone(response, await Problem.OfAsync(response, cancel));
+    }
+
+    /// <summary>The same definition twice is one change, so the request is repeated like a read.</summary>
+    private async Task PutTypeAsync(string name, JsonObject properties, CancellationToken cancel)
+    {
+        var body = new JsonObject { ["props"] = properties }.ToJsonString();
+        using var response = await SendAsync(HttpMethod.Put, $"/types/{Uri.EscapeDataString(name)}", body, null, repeatable: true, cancel);
+        await ThrowUnlessDoneAsync(response, cancel);
     }
 
     private async IAsyncEnumerable<string> NamesAsync(string path, string member, [EnumeratorCancellation] CancellationToken cancel)

@@ -54,7 +54,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     // A Kubernetes service chooses the node for each connection, so a retry over an open one would reach the same node again.
     private readonly HttpClient _unpooled;
     private readonly NodeRotation _nodes;
-    private readonly ServerClock _clock = new(TimeProvider.System);
+    private readonly ServerClock _clock;
     private readonly TimeSpan _requestTimeout;
 
     /// <summary>Creates a client with default settings.</summary>
@@ -70,6 +70,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         ArgumentNullException.ThrowIfNull(options);
         if (options.ErrorOf() is { } error) throw new ArgumentException(error, nameof(options));
         Options = options;
+        _clock = new ServerClock(options.Clock);
         _requestTimeout = options.RequestTimeout;
         _http = CreateHttp(options, Timeout.InfiniteTimeSpan);
         _unpooled = options is { Handler: null, Nodes.Count: 1 } ? CreateHttp(options, TimeSpan.Zero) : _http;
@@ -81,6 +82,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     /// <summary>The settings with which the client was created.</summary>
     public GossipClusterClientOptions Options { get; }
+
+    /// <inheritdoc/>
+    public TimeProvider Clock => Options.Clock;
 
     /// <inheritdoc/>
     public Task<bool> DeleteAsync(DataKey key, string? context = null, CancellationToken cancel = default) =>
@@ -371,7 +375,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
                 $"The {name} is not one that a node has returned: it contains other characters.");
     }
 
-    private static GossipClusterException NotAnswered(Exception failed, bool sent, string node, bool isRead, bool mayBeDone)
+    private GossipClusterException NotAnswered(Exception failed, bool sent, string node, bool isRead, bool mayBeDone)
     {
         // The outer messages of .NET only refer to the inner one.
         var reason = failed is OperationCanceledException
@@ -381,6 +385,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         var isPlain = node.StartsWith("http:", StringComparison.Ordinal);
         var sentence = (isTls, sent) switch
         {
+            _ when Options.IsInProcess => $"The node in this process {(sent ? "did not answer" : "has not got the request")}: {reason}",
             (true, _) when failed.InnerException is AuthenticationException { InnerException: null }
                 && reason.Contains("certificate", StringComparison.Ordinal) =>
                 $"{node} has a certificate that this machine does not trust: {reason}",

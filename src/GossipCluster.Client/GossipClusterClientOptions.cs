@@ -36,6 +36,13 @@ public sealed record GossipClusterClientOptions
     /// <value>Default: direct connections without redirects. Only the default uses <see cref="CertificateCheck"/> and <see cref="ConnectTimeout"/>.</value>
     public Func<HttpMessageHandler>? Handler { get; init; }
 
+    /// <inheritdoc cref="IGossipCluster.Clock"/>
+    /// <value>Default: the system's clock.</value>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>True if <see cref="Handler"/> calls a node in this process. Errors then name no address, because none was used.</summary>
+    internal bool IsInProcess { get; init; }
+
     /// <summary>The nodes, without the token.</summary>
     public override string ToString() => string.Join(',', Nodes);
 
@@ -46,6 +53,7 @@ public sealed record GossipClusterClientOptions
         : Token is not null && !GossipClusterClient.FitsHeader(Token.Trim()) ? "The token contains a character that no token has."
         : !IsTimeLimit(RequestTimeout) ? $"{nameof(RequestTimeout)} must be above 0 and at most 24 days, or infinite."
         : !IsTimeLimit(ConnectTimeout) ? $"{nameof(ConnectTimeout)} must be above 0 and at most 24 days, or infinite."
+        : Clock is null ? $"{nameof(Clock)} must not be null."
         : SingleAddressAttempts is < 1 or > 100 ? $"{nameof(SingleAddressAttempts)} must be 1 to 100."
         : null;
 

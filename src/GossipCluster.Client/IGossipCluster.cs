@@ -39,6 +39,10 @@ public interface IGossipCluster
     /// <summary>Leases in the bucket type <c>registers</c>.</summary>
     LeaseType Leases => new(this, "registers");
 
+    /// <summary>The time for leases, idempotency keys, rate limits and cache entries. A decorator should pass it on.</summary>
+    /// <remarks>Time limits of requests and pauses between attempts use real time, so a test can move this clock at any moment.</remarks>
+    TimeProvider Clock => TimeProvider.System;
+
     /// <summary>Reads a datum of any data type.</summary>
     /// <returns>The value in the JSON form of the HTTP API; undefined if the key does not exist.</returns>
     Task<Datum<JsonElement>> ReadJsonAsync(DataKey key, ReadOptions? options = null, CancellationToken cancel = default);

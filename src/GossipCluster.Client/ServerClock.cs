@@ -14,6 +14,9 @@ internal sealed class ServerClock(TimeProvider clock)
     // The time in the newest id of a list's write that was acknowledged, in milliseconds since 1970 UTC.
     private long _orderedUpTo;
 
+    // The time of the clock at that acknowledgement. A test's clock may stand still, while the ids run ahead of it.
+    private long _orderedAtTicks;
+
     private DateTimeOffset Now => clock.GetUtcNow().AddTicks(Volatile.Read(ref _ticksAhead));
 
     /// <summary>Compares this machine's clock with the Date header of an answer. Returns true if the difference is new.</summary>
@@ -32,10 +35,11 @@ internal sealed class ServerClock(TimeProvider clock)
     public async ValueTask<Guid> NewOrderedIdAsync(CancellationToken cancel)
     {
         var (now, next) = (Now, DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _orderedUpTo) + 1));
-        if (next <= now || next - now > Tolerance) return Guid.CreateVersion7(now);
+        var isSetBack = Volatile.Read(ref _orderedAtTicks) - now.UtcTicks > Tolerance.Ticks;
+        if (next <= now || isSetBack) return Guid.CreateVersion7(now);
 
         // Without the wait, the ids of fast writes would run ahead of the clock.
-        await Task.Delay(TimeSpan.FromMilliseconds(1), clock, cancel);
+        await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, cancel);
         return Guid.CreateVersion7(next);
     }
 
@@ -47,6 +51,7 @@ internal sealed class ServerClock(TimeProvider clock)
         {
             // A much earlier id means that the clock was set back.
             if (madeAt > _orderedUpTo || _orderedUpTo - madeAt > Tolerance.TotalMilliseconds) Volatile.Write(ref _orderedUpTo, madeAt);
+            Volatile.Write(ref _orderedAtTicks, Now.UtcTicks);
         }
     }
 }

@@ -29,14 +29,14 @@ public sealed record Lease(string Bucket, string Key, long Fence)
 /// </remarks>
 /// <param name="client">The cluster.</param>
 /// <param name="bucketType">The name of the bucket type.</param>
-/// <param name="clock">Decides when leases end. Default: the system's clock.</param>
+/// <param name="clock">Decides when leases end. Default: <see cref="IGossipCluster.Clock"/>.</param>
 public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProvider? clock = null)
 {
     private static readonly WriteOptions ForEver = new() { TimeToLive = Timeout.InfiniteTimeSpan };
     private static readonly TimeSpan DurationMax = TimeSpan.FromDays(7);
 
     private readonly RegisterType _registers = new(client, bucketType);
-    private readonly TimeProvider _clock = clock ?? TimeProvider.System;
+    private readonly TimeProvider _clock = clock ?? client.Clock;
 
     /// <summary>Takes a lease for up to 7 days. Returns null if it is held, even by an owner with the same name.</summary>
     /// <exception cref="GossipClusterException">The caller does not have the lease. It may be blocked for the duration.</exception>

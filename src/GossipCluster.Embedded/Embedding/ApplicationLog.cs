@@ -20,13 +20,31 @@ internal sealed class ApplicationLog(ILoggerFactory loggers) : ILoggerProvider
         // The application owns the loggers.
     }
 
-    private ILogger LoggerOf(string name) => loggers.CreateLogger(name.Split('#')[0].Split('/') switch
+    private SpellingLogger LoggerOf(string name) => new(loggers.CreateLogger(CategoryOf(name)));
+
+    private static string CategoryOf(string name) => name.Split('#')[0].Split('/') switch
     {
         // A part shares its category with its children, because the factory never forgets a category.
         [Root, var part, ..] => Prefix + part,
         _ when name.StartsWith(Root, StringComparison.Ordinal) => Prefix + "Node",
         _ => name.StartsWith(Prefix, StringComparison.Ordinal) ? name : Prefix + name,
-    });
+    };
+
+    /// <summary>Warnings and errors name the settings that help, and an application spells these in its own way.</summary>
+    private sealed class SpellingLogger(ILogger inner) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => inner.BeginScope(state);
+
+        public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(logLevel);
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (logLevel < LogLevel.Warning) inner.Log(logLevel, eventId, state, exception, formatter);
+            else inner.Log(logLevel, eventId, state, exception, (_, _) => SettingSpelling.Of(formatter(state, exception)));
+        }
+    }
 
     /// <summary>Removes level, time, thread and address from the messages of actors. The application writes its own prefix.</summary>
     private sealed class AkkaLogger(ApplicationLog log, string category) : ILogger

@@ -1,4 +1,5 @@
 using System.Net;
+using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
@@ -10,7 +11,7 @@ using Microsoft.Extensions.Options;
 namespace GossipCluster.Node.Embedding;
 
 /// <summary>Runs the <see cref="NodeHost"/> inside an application. It starts before the application's services and stops after them (docs/design.md#0038).</summary>
-internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthCheck, IAsyncDisposable, IDisposable
+internal sealed partial class EmbeddedNode : IApplicationNode, IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly Refusal NotRunning = Refusal.Unavailable("The node in this application is not running. It starts and stops with the host.");
@@ -21,6 +22,7 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthChe
     private readonly ILogger _log;
     private readonly ExitCode _exit = new();
     private WebApplication? _host;
+    private TypeCreation? _creation;
     private volatile RequestDelegate? _api;
     private Uri _address = InProcessHandler.Address;
     private string? _authorization;
@@ -28,17 +30,22 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthChe
     public EmbeddedNode(IOptions<GossipClusterOptions> options, IHostApplicationLifetime application, ILoggerFactory loggers)
     {
         (_options, _application, _loggers, _log) = (options.Value, application, loggers, loggers.CreateLogger("GossipCluster.Node"));
-        Client = InProcessHandler.ClientOf(() => new InProcessHandler(ServeAsync));
+        Client = InProcessHandler.ClientOf(() => new InProcessHandler(ServeAsync), TimeProvider.System);
     }
 
     public GossipClusterClient Client { get; }
 
-    /// <summary>Serves a request with all permissions. The application has decided who may send it.</summary>
     public async Task ServeAsync(HttpContext http)
     {
         if (_api is not { } api || _host is not { } host)
         {
             await NotRunning.ExecuteAsync(http);
+            return;
+        }
+
+        if (_creation is { } creation && await creation.AdmitAsync(http) is { } missingType)
+        {
+            await missingType.ExecuteAsync(http);
             return;
         }
 
@@ -55,7 +62,9 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthChe
         List<string> errors = [.. _options.Errors];
         var settings = NodeSettings.Load(_options.ToSettings(), errors);
         if (settings is not null) errors.AddRange(Preflight.ErrorsOf(settings.Options));
-        if (settings is null || errors.Count > 0) throw new OptionsValidationException(Options.DefaultName, typeof(GossipClusterOptions), errors.Select(GossipClusterOptions.WithOwnNames));
+        var declared = DeclaredType.ReadAll(_options.BucketTypes, errors);
+        if (settings is null || errors.Count > 0)
+            throw new OptionsValidationException(Options.DefaultName, typeof(GossipClusterOptions), errors.Select(SettingSpelling.Of));
 
         StartHistory.Add(settings.Options.Data, DateTimeOffset.UtcNow);
         RequestDelegate? api = null;
@@ -63,28 +72,25 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthChe
         _host.Lifetime.ApplicationStopping.Register(StopApplicationOnFailure);
         await _host.StartAsync(cancellationToken);
         (_address, _authorization) = (new Uri(_host.Urls.First()), settings.NeedsTokens ? $"Bearer {AdminToken.Of(settings.Secret)[0]}" : null);
+        var directory = _host.Services.GetRequiredService<ClusterDirectory>();
+        var creation = new TypeCreation(new DeclaredTypes(declared, directory, _log), directory);
+        _creation = creation;
         _api = api;
         if (!settings.NeedsTokens) SayNoSecret(_address);
 
         var store = _host.Services.GetRequiredService<IStore>();
         var since = TimeProvider.System.GetTimestamp();
-        while (!store.Status.IsReady && TimeProvider.System.GetElapsedTime(since) < _options.StartTimeout) await Task.Delay(PollInterval, cancellationToken);
+        while (!(store.Status.IsReady && creation.HasTried) && TimeProvider.System.GetElapsedTime(since) < _options.StartTimeout)
+            await Task.Delay(PollInterval, cancellationToken);
         if (store.Status.IsReady) SayReady(settings.Options.Name, _address);
-        else SayNotReady(store.Status.RecoveryProgress);
+        else SayNotReady(SettingSpelling.Of(store.Status.RecoveryProgress));
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Has its own time limit: the node must hand off and close its storage even if the application has used up the host's.</summary>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         _api = null;
+        if (Interlocked.Exchange(ref _creation, null) is { } creation) await creation.DisposeAsync();
         await using var host = Interlocked.Exchange(ref _host, null);
         if (host is not null) await host.StopAsync(CancellationToken.None);
     }
@@ -92,7 +98,9 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IHealthChe
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var readiness = await Client.ReadinessAsync(cancellationToken);
-        return new HealthCheckResult(readiness.IsReady ? HealthStatus.Healthy : context.Registration.FailureStatus, readiness.Sentence);
+        return readiness.IsReady && _creation is { } creation
+            ? creation.Types.HealthOf(readiness.Sentence)
+            : new HealthCheckResult(context.Registration.FailureStatus, readiness.Sentence);
     }
 
     public async ValueTask DisposeAsync()

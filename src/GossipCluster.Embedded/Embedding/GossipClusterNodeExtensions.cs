@@ -5,6 +5,7 @@ using GossipCluster.Node.Embedding;
 using GossipCluster.Node.Http.Messages;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Microsoft.Extensions.Hosting;
 
@@ -25,9 +26,15 @@ public static class GossipClusterNodeExtensions
         if (!services.Any(service => service.ServiceType == typeof(EmbeddedNode)))
         {
             services.Configure<GossipClusterOptions>(options => options.Read(builder.Configuration.GetSection(GossipClusterOptions.Section)));
-            services.AddSingleton<EmbeddedNode>().AddHostedService(provider => provider.GetRequiredService<EmbeddedNode>());
+            services.AddSingleton<EmbeddedNode>().AddHostedService(NodeOf);
+            services.AddHealthChecks().Add(new HealthCheckRegistration("gossipcluster", NodeOf, failureStatus: null, tags: null));
+        }
+
+        // A test may have replaced the node already.
+        if (!services.Any(service => service.ServiceType == typeof(IApplicationNode)))
+        {
+            services.AddSingleton<IApplicationNode>(provider => provider.GetRequiredService<EmbeddedNode>());
             services.AddSingleton<IGossipCluster>(provider => provider.GetRequiredService<EmbeddedNode>().Client);
-            services.AddHealthChecks().AddCheck<EmbeddedNode>("gossipcluster");
         }
 
         if (configure is not null) services.Configure(configure);
@@ -48,15 +55,17 @@ public static class GossipClusterNodeExtensions
     /// <exception cref="InvalidOperationException"><see cref="AddGossipCluster"/> was not called.</exception>
     public static IEndpointConventionBuilder MapGossipDashboard(this IEndpointRouteBuilder routes, string prefix = "/gossip-dashboard") => Map(routes, prefix, isDashboard: true);
 
+    private static IApplicationNode NodeOf(IServiceProvider services) => services.GetRequiredService<IApplicationNode>();
+
     private static IEndpointConventionBuilder Map(IEndpointRouteBuilder routes, string prefix, bool isDashboard)
     {
         ArgumentNullException.ThrowIfNull(routes);
-        var node = routes.ServiceProvider.GetService<EmbeddedNode>() ?? throw new InvalidOperationException("Call AddGossipCluster first.");
+        var node = routes.ServiceProvider.GetService<IApplicationNode>() ?? throw new InvalidOperationException("Call AddGossipCluster first.");
         var stopping = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         return routes.MapGroup(prefix).Map("{**rest}", http => ServeAsync(node, http, isDashboard, stopping)).ExcludeFromDescription();
     }
 
-    private static async Task ServeAsync(EmbeddedNode node, HttpContext http, bool isDashboard, CancellationToken stopping)
+    private static async Task ServeAsync(IApplicationNode node, HttpContext http, bool isDashboard, CancellationToken stopping)
     {
         // The default and fallback policies are not enough: they usually admit every user. AllowAnonymous on a group would switch any policy off.
         var metadata = http.GetEndpoint()!.Metadata;

@@ -1,12 +1,11 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using GossipCluster.Actors.Configuration;
 using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
 
 /// <summary>The settings of a node inside an application. They come from the configuration section <c>GossipCluster</c>, and code can change them.</summary>
-public sealed partial class GossipClusterOptions
+public sealed class GossipClusterOptions
 {
     /// <summary>The name of the configuration section.</summary>
     public const string Section = "GossipCluster";
@@ -41,6 +40,13 @@ public sealed partial class GossipClusterOptions
     /// <summary>All other settings, by their names in docs/reference/configuration.md, such as <c>zone</c> or <c>repair.sync-interval</c>.</summary>
     public IDictionary<string, string> Settings { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>The bucket types that the application needs. The node creates those that the cluster lacks, and changes no others.</summary>
+    /// <remarks>
+    /// An invalid declaration is an error of the settings. Nothing else keeps the application from starting: the node tries until each type
+    /// exists, and reports differences in the log and in the health check.
+    /// </remarks>
+    public IList<BucketTypeDeclaration> BucketTypes { get; } = [];
+
     /// <summary>What was wrong in the configuration. The start reports it together with all other errors.</summary>
     internal List<string> Errors { get; } = [];
 
@@ -63,13 +69,6 @@ public sealed partial class GossipClusterOptions
         (string Key, string? Value)[] own = [("name", Name ?? (Seeds.Count == 0 ? "n1" : null)), ("data", Data), ("remote", Remote), ("seeds", string.Join(',', Seeds)), ("cluster-secret", ClusterSecret), ("http", Http)];
         return own.Where(setting => !string.IsNullOrEmpty(setting.Value)).Select(setting => (setting.Key, setting.Value!)).Concat(Settings.Select(setting => (setting.Key, setting.Value)));
     }
-
-    /// <summary>Replaces the options of the command line in an error by keys of the configuration.</summary>
-    internal static string WithOwnNames(string error) =>
-        CommandLineOption.Replace(error, option => $"{Section}:{string.Concat(option.Value.Split('-', StringSplitOptions.RemoveEmptyEntries).Select(word => char.ToUpperInvariant(word[0]) + word[1..]))}");
-
-    [GeneratedRegex("--[a-z][a-z-]*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex CommandLineOption { get; }
 
     private void Set(string key, string value)
     {

@@ -30,14 +30,14 @@ public sealed class InMemoryNode : IDisposable
     private readonly ServiceProvider _services;
 
     /// <summary>Starts a node without data.</summary>
-    /// <param name="clock">Decides when keys expire. Default: the system's clock.</param>
+    /// <param name="clock">Decides when keys expire, and is the <see cref="IGossipCluster.Clock"/> of its client. Default: the system's.</param>
     public InMemoryNode(TimeProvider? clock = null)
     {
         _clock = clock ?? TimeProvider.System;
         _parts = new MemoryParts(_clock);
         _services = CreateServices();
-        var pipeline = new PathMiddleware(ServeAsync);
-        _client = InProcessHandler.ClientOf(() => new Faults(this, new InProcessHandler(pipeline.InvokeAsync)));
+        Api = new PathMiddleware(ServeAsync).InvokeAsync;
+        _client = InProcessHandler.ClientOf(() => new Faults(this, new InProcessHandler(Api)), _clock);
     }
 
     /// <summary>Reads and writes the data.</summary>
@@ -48,6 +48,10 @@ public sealed class InMemoryNode : IDisposable
     /// <see cref="Failure.Refused"/> answers 401. With <see cref="Failure.NoAnswer"/>, writes are applied and their answers are lost. Other failures change no data.
     /// </value>
     public Failure? FailsWith { get; set; }
+
+    internal RequestDelegate Api { get; }
+
+    internal Actors.Store.ISchema Schema => _parts;
 
     /// <inheritdoc/>
     public void Dispose()

@@ -12,8 +12,11 @@ internal sealed class InProcessHandler(RequestDelegate api) : HttpMessageHandler
     public static readonly Uri Address = new("http://localhost");
 
     /// <summary>Creates a client that tries each request once, because no other node is behind this address.</summary>
-    public static GossipClusterClient ClientOf(Func<HttpMessageHandler> handler) =>
-        new(new GossipClusterClientOptions { Nodes = [Address], Handler = handler, SingleAddressAttempts = 1 });
+    public static GossipClusterClient ClientOf(Func<HttpMessageHandler> handler, TimeProvider clock) =>
+        new(new GossipClusterClientOptions
+        {
+            Nodes = [Address], Handler = handler, SingleAddressAttempts = 1, Clock = clock, IsInProcess = true,
+        });
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {

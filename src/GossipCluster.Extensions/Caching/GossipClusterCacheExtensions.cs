@@ -36,7 +36,7 @@ public static class GossipClusterCacheExtensions
                 provider.GetRequiredService<IGossipCluster>(),
                 bucket,
                 ActivatorUtilities.CreateInstance<CacheTags>(provider, tagLifetime),
-                provider.GetService<TimeProvider>() ?? TimeProvider.System))
+                ApplicationClock.Of(provider)))
             .AddSingleton<IDistributedCache>(provider => provider.GetRequiredService<GossipClusterCache>())
             .AddHostedService<FirstLevelInvalidation>();
     }

@@ -6,6 +6,8 @@ namespace GossipCluster.Extensions.Configuration;
 /// <summary>The last known values of a bucket, in memory and in a file. <see cref="BucketMirror"/> keeps them up to date.</summary>
 internal sealed class BucketCopy : ConfigurationProvider, IConfigurationSource
 {
+    private bool _usesFile = true;
+
     public BucketCopy(string file)
     {
         File = file;
@@ -22,7 +24,7 @@ internal sealed class BucketCopy : ConfigurationProvider, IConfigurationSource
 
     public string File { get; }
 
-    public bool WasOnDisk { get; }
+    public bool WasOnDisk { get; private set; }
 
     public ICollection<string> Keys => Data.Keys;
 
@@ -47,9 +49,18 @@ internal sealed class BucketCopy : ConfigurationProvider, IConfigurationSource
         }
     }
 
+    /// <summary>Drops the values from the file, and never writes it. Otherwise a test would see the values of other tests.</summary>
+    public void IgnoreFile()
+    {
+        _usesFile = false;
+        WasOnDisk = false;
+        _ = TryUse(WithoutCase([]));
+    }
+
     /// <summary>Replaces the file in one step. Only this user can read it, because settings may be secret.</summary>
     public void Save()
     {
+        if (!_usesFile) return;
         var next = $"{File}.{Environment.ProcessId}.next";
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -55,8 +55,11 @@ public static class GossipClusterConfigurationExtensions
         // At the front, so that the hosted services of the application start with the values.
         var copy = new BucketCopy(file);
         services.AddSingleton(new CopyOwner(file, key));
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(
-            provider => ActivatorUtilities.CreateInstance<BucketMirror>(provider, key, copy)));
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider =>
+        {
+            if (provider.GetService<TestStore>() is not null) copy.IgnoreFile();
+            return ActivatorUtilities.CreateInstance<BucketMirror>(provider, key, copy);
+        }));
         return copy;
     }
 

@@ -48,7 +48,7 @@ public sealed class GossipClusterRateLimiter : RateLimiter
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(options);
-        (_store, _name, _options, _clock, _log) = (store, name, options.Validated(), clock ?? TimeProvider.System, log ?? NullLogger.Instance);
+        (_store, _name, _options, _clock, _log) = (store, name, options.Validated(), clock ?? store.Clock, log ?? NullLogger.Instance);
         _availability = StoreAvailability.Of(store, options);
         (_prefetch, _window) = (options.Prefetch ?? options.PermitLimit / 20, new Window(EndOfWindow(Now)));
     }

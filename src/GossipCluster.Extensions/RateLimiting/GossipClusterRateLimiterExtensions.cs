@@ -24,6 +24,6 @@ public static class GossipClusterRateLimiterExtensions
         options.Validated();
         return limiter.AddPolicy(policyName, http => RateLimitPartition.Get(partitionOf?.Invoke(http) ?? string.Empty, partition => new GossipClusterRateLimiter(
             http.RequestServices.GetRequiredService<IGossipCluster>(), $"{policyName}/{partition}", options,
-            http.RequestServices.GetService<TimeProvider>(), http.RequestServices.GetService<ILogger<GossipClusterRateLimiter>>())));
+            ApplicationClock.Of(http.RequestServices), http.RequestServices.GetService<ILogger<GossipClusterRateLimiter>>())));
     }
 }

@@ -79,7 +79,10 @@ public sealed class EmbeddedNodeTests(Application application) : TypedApiContrac
     [Theory]
     [InlineData("StartTimeout=soon", "GossipCluster:StartTimeout is 'soon'")]
     [InlineData("ClusterSecretFile=nowhere", "GossipCluster:ClusterSecretFile must name a file")]
-    [InlineData("Repiar:SyncInterval=2s", "Did you mean gossip-cluster.repair.sync-interval?")]
+    [InlineData("Repiar:SyncInterval=2s", "no setting GossipCluster:Repiar:SyncInterval. Did you mean GossipCluster:Repair:SyncInterval?")]
+    [InlineData("Repair:SyncInterval=soon", "GossipCluster:Repair:SyncInterval is 'soon'")]
+    [InlineData("ClusterSecret=guess", "GossipCluster:ClusterSecret is not a secret that 'gossip secret' created")]
+    [InlineData("Zone=a --b", "GossipCluster:Zone 'a --b' is not valid")]
     public async Task A_value_that_cannot_be_read_is_one_of_the_errors(string setting, string message)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new() { Args = [$"--GossipCluster:{setting}", "--GossipCluster:Weight=0"] });
@@ -100,7 +103,7 @@ public sealed class EmbeddedNodeTests(Application application) : TypedApiContrac
 
         var error = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Cancel));
 
-        Assert.All(["GossipCluster:Name is required", "needs a secret", "no setting gossip-cluster.zoen"], part => Assert.Contains(part, error.Message, StringComparison.Ordinal));
+        Assert.All(["GossipCluster:Name is required", "needs a secret", "no setting GossipCluster:Zoen"], part => Assert.Contains(part, error.Message, StringComparison.Ordinal));
     }
 }
 

@@ -1,4 +1,5 @@
 using GossipCluster.Client;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GossipCluster.Node.Tests.Embedding;
 
@@ -20,6 +21,7 @@ public sealed class InMemoryNodeTests : TypedApiContract, IDisposable
         _node.FailsWith = null;
 
         Assert.Equal((failure, isApplied), (error.Failure, error.MayHaveBeenApplied));
+        Assert.DoesNotContain("http", error.Message, StringComparison.Ordinal);
         Assert.Equal(isApplied, (await Store.Counters.ReadAsync("b", "k", cancel: Cancel)).Exists);
     }
 
@@ -35,6 +37,22 @@ public sealed class InMemoryNodeTests : TypedApiContract, IDisposable
 
         Assert.True(error.IsConditionFailed);
         Assert.Equal(-1, (await Store.AtomicBatchAsync("accounts", "shop", [new("stock")], cancel: Cancel))[0].Value.GetInt32());
+    }
+
+    [Fact]
+    public async Task A_list_keeps_its_order_while_the_clock_stands_still_or_jumps()
+    {
+        var clock = new FakeTimeProvider();
+        using var node = new InMemoryNode(clock);
+        string[] elements = [.. "the quick brown fox".Select(letter => letter.ToString())];
+
+        foreach (var element in elements)
+        {
+            if (element == "w") clock.Advance(TimeSpan.FromDays(1));
+            await node.Client.Lists.AppendAsync("b", "k", element, cancel: Cancel);
+        }
+
+        Assert.Equal(elements, (await node.Client.Lists.ReadAsync("b", "k", cancel: Cancel)).Value);
     }
 
     public void Dispose() => _node.Dispose();

@@ -15,7 +15,7 @@ public sealed class LeaseTests : IDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private LeaseType Leases => new(_node.Client, "registers", _clock);
+    private LeaseType Leases => _node.Client.Leases;
 
     [Fact]
     public async Task A_lease_passes_on_when_it_ends_or_is_released()
@@ -41,7 +41,7 @@ public sealed class LeaseTests : IDisposable
     public async Task The_fencing_number_does_not_expire_with_the_keys_of_its_type()
     {
         await _node.Client.CreateTypeAsync("brief", "register", Minute, Cancel);
-        var leases = new LeaseType(_node.Client, "brief", _clock);
+        var leases = new LeaseType(_node.Client, "brief");
         await AcquireAsync(leases);
 
         _clock.Advance(2 * Minute);

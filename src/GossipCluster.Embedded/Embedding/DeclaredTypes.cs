@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using GossipCluster.Actors.Store;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace GossipCluster.Node.Embedding;
+
+/// <summary>Creates the bucket types that an application has declared, and reports those that differ. It changes no existing type.</summary>
+internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISchema schema, ILogger log)
+{
+    // Why the last attempt to create a type has failed.
+    private readonly ConcurrentDictionary<string, string> _causes = new(StringComparer.Ordinal);
+
+    /// <summary>True if this node knows a type of each name.</summary>
+    public bool Exist => all.All(declared => schema.Find(declared.Name) is not null);
+
+    /// <summary>Why a declared type cannot be used yet; null if it exists, or was not declared.</summary>
+    public string? WhyMissing(string name)
+    {
+        if (schema.Find(name) is not null || !all.Any(declared => declared.Name == name)) return null;
+        var cause = _causes.GetValueOrDefault(name, "The node is still starting.");
+        return $"The bucket type '{name}' is not created yet. {cause}";
+    }
+
+    /// <summary>Makes one attempt for each type that is missing.</summary>
+    public Task CreateMissingAsync(CancellationToken cancel) =>
+        Task.WhenAll(all.Where(declared => schema.Find(declared.Name) is null).Select(declared => CreateAsync(declared, cancel)));
+
+    /// <summary>Logs each type that the cluster has with another definition.</summary>
+    public void ReportDifferences()
+    {
+        foreach (var declared in all)
+        {
+            if (schema.Find(declared.Name) is not { } existing) continue;
+            var differences = declared.DifferencesFrom(schema, existing);
+            if (!declared.Fits(existing)) SayUnfit(log, declared.Name, differences);
+            else if (differences.Length > 0) SayDifferent(log, declared.Name, differences);
+        }
+    }
+
+    /// <summary>The health of an application whose node is ready.</summary>
+    public HealthCheckResult HealthOf(string readiness)
+    {
+        var problems = string.Join(' ', all.Select(ProblemOf).OfType<string>());
+        return problems.Length == 0 ? HealthCheckResult.Healthy(readiness) : HealthCheckResult.Degraded(problems);
+    }
+
+    private string? ProblemOf(DeclaredType declared) => schema.Find(declared.Name) switch
+    {
+        null => WhyMissing(declared.Name),
+        var existing when declared.Fits(existing) => null,
+        var existing => $"The cluster has another bucket type '{declared.Name}': {declared.DifferencesFrom(schema, existing)}.",
+    };
+
+    private async Task CreateAsync(DeclaredType declared, CancellationToken cancel)
+    {
+        var reply = await schema.PutTypeAsync(declared.Type, cancel);
+        if (reply.Refusal is not { } cause || schema.Find(declared.Name) is not null) return;
+        if (_causes.GetValueOrDefault(declared.Name) != cause) SayNotCreated(log, declared.Name, cause);
+        _causes[declared.Name] = cause;
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The bucket type {Name} is not created yet, and the node keeps trying: {Cause}")]
+    private static partial void SayNotCreated(ILogger log, string name, string cause);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has the bucket type {Name} with other properties than BucketTypes "
+        + "declares, and they stay in force: {Differences}")]
+    private static partial void SayDifferent(ILogger log, string name, string differences);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The cluster has another bucket type {Name} than BucketTypes declares: {Differences}. "
+        + "That cannot be changed, so declare a type with another name")]
+    private static partial void SayUnfit(ILogger log, string name, string differences);
+}
