@@ -39,6 +39,9 @@ public sealed class CommandRun(GossipClusterClient node, ICommandOutput output, 
 /// <summary>Where the output of a command goes: a terminal, a pipe, an HTTP answer or another shell.</summary>
 public interface ICommandOutput
 {
+    /// <summary>True if a person at a terminal sees the progress, and can interrupt the command.</summary>
+    bool IsWatched => false;
+
     /// <summary>Writes a line of the result.</summary>
     void Line(string text);
 

@@ -21,7 +21,7 @@ public static class ExitCode
     /// <summary>The key, field or element does not exist.</summary>
     public const int NotFound = 5;
 
-    /// <summary>The key does not meet the condition of a write, or the caller does not have the lease. Nothing was changed.</summary>
+    /// <summary>The condition of a write or of --if-fits is not met, or the caller does not have the lease. Nothing was changed.</summary>
     public const int ConditionFailed = 6;
 
     /// <summary>The command was interrupted. The bench command prints what it measured until then.</summary>

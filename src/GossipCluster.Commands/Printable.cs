@@ -39,6 +39,8 @@ public static class Printable
 /// <remarks>JSON keeps its meaning, because the escapes are those of JSON.</remarks>
 internal sealed class PrintableOutput(ICommandOutput output) : ICommandOutput
 {
+    public bool IsWatched => output.IsWatched;
+
     public void Line(string text) => output.Line(Printable.Line(text));
 
     public void Table(IReadOnlyList<string> headers, IReadOnlyList<IReadOnlyList<string>> rows) =>

@@ -57,6 +57,7 @@ internal static class NodeComposition
             Membership = HoconOptions.Read<MembershipOptions>(settings.Config, []),
             History = history,
             Loads = cluster.Loads,
+            MemoryReports = cluster.MemoryReports,
             RemoveDeadAfter = settings.RemoveDeadAfter,
             Removals = cluster.Removals,
             Clock = services.GetRequiredService<Actors.Links.ClusterClock>(),

@@ -14,8 +14,19 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
 
     private readonly List<string> _lines = [];
 
+    /// <summary>Interrupts the command.</summary>
+    public CancellationToken Cancel { get; init; } = TestContext.Current.CancellationToken;
+
     /// <summary>Is called with each line of progress.</summary>
     public Action<string>? OnProgress { get; set; }
+
+    /// <summary>The estimate in every plan; null as from an older node.</summary>
+    public MemoryPlan? Memory { get; init; }
+
+    public bool IsWatched { get; init; }
+
+    /// <summary>The paths of the requests that were not reads.</summary>
+    public List<string> Changes { get; } = [];
 
     /// <summary>The exit code, and all output with the error.</summary>
     public async Task<(int Code, string Output)> RunAsync(string name, params (string Name, string Value)[] arguments)
@@ -31,7 +42,7 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
         try
         {
             var run = new CommandRun(client, this, isJson: false, given);
-            var code = await command.Single().Handler(run, TestContext.Current.CancellationToken);
+            var code = await command.Single().Handler(run, Cancel);
             return (code, string.Join('\n', _lines));
         }
         catch (CommandException failed)
@@ -68,8 +79,15 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
         "members" => new { Node = node.Name, Members = Describe("member", node), Left = Describe("left", node) },
         "types" => new { Types = new[] { new { Name = "sets", Datatype = "set", NVal = 3, Retired = false } } },
         "entropy" => node.Entropy(),
-        "plan" => new { Places = 192, Moved = 48, MovedShare = 0.25, Moves = new[] { new { From = "n3", To = "n1", Places = 48 } } },
-        "leave" => new { Standing = "left" },
+        "plan" => new
+        {
+            Places = 192,
+            Moved = 48,
+            MovedShare = 0.25,
+            Moves = new[] { new { From = "n3", To = "n1", Places = 48 } },
+            Memory,
+        },
+        "leave" or "join" or "weight" => new { Standing = "left", Nodes = new[] { "n3" } },
         "self" => new { Node = node.Name, Now = DateTimeOffset.UtcNow, Disk = new { Folder = "/data", Trouble = node.DiskTrouble } },
         "handoff" => new
         {
@@ -88,8 +106,11 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
 
     private sealed class Handler(ScriptedCluster cluster) : HttpMessageHandler
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            Task.FromResult(cluster.Answer(request.RequestUri!));
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.Method != HttpMethod.Get) cluster.Changes.Add(request.RequestUri!.AbsolutePath);
+            return Task.FromResult(cluster.Answer(request.RequestUri!));
+        }
     }
 }
 

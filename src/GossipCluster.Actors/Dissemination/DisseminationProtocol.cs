@@ -16,6 +16,9 @@ public enum UpdateKind : byte
 
     /// <summary>Rumours of the failure detector. They go from links to links.</summary>
     Rumours = 3,
+
+    /// <summary>A <see cref="Core.Cluster.Placement.MemoryReport"/>. Older nodes pass it on without reading it.</summary>
+    Memory = 4,
 }
 
 /// <summary>Messages to and from the <see cref="DisseminationActor"/> of this node.</summary>

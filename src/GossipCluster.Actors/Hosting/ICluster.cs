@@ -39,6 +39,16 @@ public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> 
     /// <inheritdoc cref="Core.Shards.Hosting.ShardView.IsProvisional"/>
     public bool IsProvisional { get; init; }
 
+    /// <summary>The last report of each node about its memory.</summary>
+    public ImmutableDictionary<NodeName, MemoryReport> Memory { get; init; } = ImmutableDictionary<NodeName, MemoryReport>.Empty;
+
+    /// <summary>Makes estimates for changes of the <see cref="Ring"/>.</summary>
+    public MemoryEstimator NewEstimator()
+    {
+        var reachable = Nodes.Where(node => node.IsReachable).Select(node => node.Member.Name).ToHashSet();
+        return new MemoryEstimator(Ring, Memory, reachable.Contains);
+    }
+
     /// <summary>The node of that name; null if it was never in the ring.</summary>
     public NodeState? Find(NodeName name) => Nodes.FirstOrDefault(node => node.Member.Name == name);
 }

@@ -178,7 +178,10 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _metadata.Tell(new MembershipProtocol.Subscribe(Self));
         _metadata.Tell(new MembershipProtocol.Subscribe(_links));
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
-        var load = new LoadParts(_parts.Dissemination, disseminator, _links, _parts.Directory, _parts.Loads, _parts.Store.Repairs);
+        var load = new LoadParts(_parts.Dissemination, disseminator, _links, _parts.Directory, _parts.Loads, _parts.Store.Repairs)
+        {
+            Memory = _parts.Node.Capabilities.Has(Capability.MemoryReports) ? _parts.MemoryReports : null,
+        };
         StartPart(LoadActor.CreateProps(_self, load, TimeProvider.System), "load");
         StartPart(
             MembershipActor.CreateProps(_parts.Node, _parts.Membership, _metadata, _links, _parts.History, TimeProvider.System),
@@ -189,7 +192,11 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private void BeginRemovals()
     {
         var store = _parts.Store;
-        var parts = new DeadNodesParts(_parts.RemoveDeadAfter, _parts.Directory, _links, _metadata, MeasureHandoff, _parts.Removals);
+        var parts = new DeadNodesParts(_parts.RemoveDeadAfter, _parts.Directory, _links, _metadata, MeasureHandoff, _parts.Removals)
+        {
+            Memory = _parts.MemoryReports,
+            ReportsMemory = _parts.Node.Capabilities.Has(Capability.MemoryReports),
+        };
         StartPart(DeadNodesActor.CreateProps(parts), "dead-nodes");
 
         Task<HandoffState?> MeasureHandoff() => store.HandoffAsync(HandoffTimeout, CancellationToken.None).AsTask();

@@ -25,6 +25,9 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
     /// <summary>The last load report of each node. The load actor writes it.</summary>
     public ConcurrentDictionary<NodeName, ReceivedLoad> Loads { get; } = [];
 
+    /// <summary>The last memory report of each node. The load actor writes them.</summary>
+    public MemoryReports MemoryReports { get; } = new();
+
     /// <summary>The plans for unreachable members. The actor <c>dead-nodes</c> writes them.</summary>
     public RemovalPlans Removals { get; } = new();
 
@@ -66,6 +69,7 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
             return new ClusterState(view.Self, view.Ring, view.NVals, [.. nodes.OrderBy(node => node.Member.Name)])
             {
                 IsProvisional = view.IsProvisional,
+                Memory = MemoryReports.Current,
             };
         }
     }

@@ -44,6 +44,9 @@ public sealed record NodeParts(LocalNode Node, ClusterDirectory Directory, NodeS
     /// <summary>Receives the last load report of each node: <see cref="NodeCluster.Loads"/>.</summary>
     public ConcurrentDictionary<NodeName, ReceivedLoad> Loads { get; init; } = [];
 
+    /// <summary>Receives the last memory report of each node: <see cref="NodeCluster.MemoryReports"/>.</summary>
+    public MemoryReports MemoryReports { get; init; } = new();
+
     /// <summary>How long a member must be unreachable before the cluster removes it; null if it never does.</summary>
     public TimeSpan? RemoveDeadAfter { get; init; }
 

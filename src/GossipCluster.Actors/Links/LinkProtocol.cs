@@ -49,6 +49,9 @@ public enum MessageKind : byte
 
     /// <summary>The load of the sender, as a <see cref="LinkProtocol.Post"/>.</summary>
     Load = 14,
+
+    /// <summary>The <see cref="Core.Cluster.Placement.MemoryReport"/> of the sender, as a <see cref="LinkProtocol.Post"/>.</summary>
+    Memory = 15,
 }
 
 /// <summary>The priority of a message.</summary>

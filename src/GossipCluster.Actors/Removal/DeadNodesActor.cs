@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Actors.Links;
+using GossipCluster.Actors.Load;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
@@ -64,12 +65,15 @@ internal sealed class DeadNodesActor : ReceiveActor, IWithTimers
     private void Check()
     {
         var (table, cluster) = _parts.Directory.TableAndView;
+        var memory = _parts.Memory.Current;
         var view = new RemovalView(table, cluster.Ring, cluster.NVals, _reachable)
         {
             Older = cluster.Lacking(Capability.Removals),
             IsMoving = _handoff is not { Moving: 0, Unsynced: 0 } || _handoff.RingVersion != cluster.Ring.Version,
             DiskTakesWrites = _parts.Directory.DiskTakesWrites,
             IsLarge = cluster.IsLarge,
+            Memory = memory,
+            Unmeasured = [.. cluster.Ring.Members.Select(member => member.Name).Where(IsUnmeasured)],
         };
         var effects = _removal.Check(view, NodeClock.Now);
         _parts.Plans.Current = _removal.Plans;
@@ -78,6 +82,9 @@ internal sealed class DeadNodesActor : ReceiveActor, IWithTimers
         // The shards are asked only while there is something to report.
         if (effects.Any(effect => effect is RemovalEffect.Send)) AskShards();
         else _handoff = null;
+
+        bool IsUnmeasured(NodeName node) =>
+            !memory.ContainsKey(node) && (node == cluster.Self ? _parts.ReportsMemory : cluster.Can(node, Capability.MemoryReports));
     }
 
     private void AskShards()
@@ -127,4 +134,11 @@ internal sealed class DeadNodesActor : ReceiveActor, IWithTimers
 /// <param name="Plans">Written by this actor alone.</param>
 internal sealed record DeadNodesParts(
     TimeSpan? RemoveAfter, ClusterDirectory Directory, IActorRef Links, IActorRef Metadata, Func<Task<HandoffState?>> MeasureHandoff,
-    RemovalPlans Plans);
+    RemovalPlans Plans)
+{
+    /// <summary>The last report of each node about its memory.</summary>
+    public MemoryReports Memory { get; init; } = new();
+
+    /// <summary>True if this node has <see cref="Capability.MemoryReports"/>.</summary>
+    public bool ReportsMemory { get; init; }
+}

@@ -10,6 +10,8 @@ internal sealed class ConsoleOutput : ICommandOutput
 
     private bool _isDrawn;
 
+    public bool IsWatched => !Console.IsInputRedirected && !Console.IsErrorRedirected;
+
     public void Line(string text) => Console.WriteLine(text);
 
     public void Table(IReadOnlyList<string> headers, IReadOnlyList<IReadOnlyList<string>> rows)

@@ -17,16 +17,17 @@ public static class ClusterPalette
         StatusCommand.Definition,
         new(
             "leave", "Removes a member from the ring and moves its data to the other members. Use it before you stop a node for good, or for a dead node.",
-            LeaveAsync, [Leaver, LeavingRegion, .. RingChange.WaitArguments]),
+            LeaveAsync, [Leaver, LeavingRegion, .. RingChange.Arguments]),
         new(
             "join", "Adds a node that has left back to the ring, with its former weight and zone. A new node needs no command: it joins when it starts.",
-            (run, cancel) => RingChange.ApplyAsync(run, run.TextOf(Returner), HttpMethod.Post, "join", null, "is in the ring", cancel), [Returner, .. RingChange.WaitArguments]),
+            (run, cancel) => RingChange.ApplyAsync(run, run.TextOf(Returner), "join", weight: null, "is in the ring", cancel),
+            [Returner, .. RingChange.Arguments]),
         .. AkkaCommands.All,
     ]);
 
     private static Task<int> LeaveAsync(CommandRun run, CancellationToken cancel) => (run.TextOf(Leaver), run.TextOf(LeavingRegion)) switch
     {
-        (var name, null) => RingChange.ApplyAsync(run, name, HttpMethod.Post, "leave", null, "has left the ring", cancel),
+        (var name, null) => RingChange.ApplyAsync(run, name, "leave", weight: null, "has left the ring", cancel),
         (null, { Length: > 0 } region) => RingChange.RemoveRegionAsync(run, region, cancel),
         _ => throw new CommandException("Give either the name of a node, or --region with the name of a region.", ExitCode.Usage),
     };

@@ -14,30 +14,36 @@ internal static class RingChange
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The arguments of every command that changes the ring.</summary>
-    public static CommandArgument[] WaitArguments => [Wait, Timeout];
+    public static CommandArgument[] Arguments => [Wait, Timeout, MemoryPreview.IfFits];
 
     /// <summary>Sends a change of one node to <c>/cluster/members/NAME/...</c>.</summary>
     /// <param name="run">The command.</param>
     /// <param name="name">The node that changes; null for the one that receives the command.</param>
-    /// <param name="method">POST or PUT.</param>
-    /// <param name="change">The last part of the path.</param>
-    /// <param name="json">The body; null if there is none.</param>
+    /// <param name="change">The last part of the path, which is also the parameter of its plan.</param>
+    /// <param name="weight">The new weight; null for other changes.</param>
     /// <param name="sentence">What is true of the node afterwards.</param>
     /// <param name="cancel">Stops the wait.</param>
-    public static async Task<int> ApplyAsync(CommandRun run, string? name, HttpMethod method, string change, string? json, string sentence, CancellationToken cancel)
+    public static async Task<int> ApplyAsync(
+        CommandRun run, string? name, string change, long? weight, string sentence, CancellationToken cancel)
     {
         name ??= (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).Node;
+        var planned = weight is null ? name : $"{name}:{weight}";
+        var warning = await MemoryPreview.WarnAsync(run, $"{change}={Uri.EscapeDataString(planned)}", cancel);
+        var method = weight is null ? HttpMethod.Post : HttpMethod.Put;
+        var json = weight is null ? null : $$"""{"weight":{{weight}}}""";
         var accepted = await run.Node.JsonAsync(method, $"/cluster/members/{Uri.EscapeDataString(name)}/{change}", json, cancel);
-        return await FollowAsync(run, accepted, [name], $"{name} {sentence}", seconds => new { node = name, done = true, seconds }, cancel);
+        return await FollowAsync(
+            run, accepted, [name], $"{name} {sentence}", seconds => new { node = name, done = true, seconds, warning }, cancel);
     }
 
     /// <summary>Removes all members of a region.</summary>
     public static async Task<int> RemoveRegionAsync(CommandRun run, string region, CancellationToken cancel)
     {
+        var warning = await MemoryPreview.WarnAsync(run, $"leave_region={Uri.EscapeDataString(region)}", cancel);
         var accepted = await run.Node.JsonAsync(HttpMethod.Post, $"/cluster/regions/{Uri.EscapeDataString(region)}/leave", null, cancel);
         string[] names = [.. accepted.GetProperty("nodes").EnumerateArray().Select(node => node.ToString())];
         var sentence = $"The region {region} ({string.Join(", ", names)}) has left the ring";
-        return await FollowAsync(run, accepted, names, sentence, seconds => new { region, done = true, seconds }, cancel);
+        return await FollowAsync(run, accepted, names, sentence, seconds => new { region, done = true, seconds, warning }, cancel);
     }
 
     private static async Task<int> FollowAsync(

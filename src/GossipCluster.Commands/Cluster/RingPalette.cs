@@ -26,9 +26,9 @@ public static class RingPalette
     [
         new("show", "Shows the members of the ring with their weight, zone and share of the data.", ShowAsync),
         new(
-            "plan", "Shows how much data a change would move, without making the change.",
+            "plan", "Shows how much data a change would move, and how full each node would be, without making the change.",
             PlanAsync, PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin, PlanRegion, PlanDead),
-        new("weight", "Changes the weight of a member. Only the difference in data moves.", SetWeightAsync, [Name, Weight, .. RingChange.WaitArguments]),
+        new("weight", "Changes the weight of a member. Only the difference in data moves.", SetWeightAsync, [Name, Weight, .. RingChange.Arguments]),
         new("home", "Shows or moves the home of a bucket type: the region that votes on its decisions.", HomeAsync, HomeType, HomeRegion),
     ]);
 
@@ -87,7 +87,7 @@ public static class RingPalette
             if (run.IsJson) continue;
 
             run.Output.Line(sentence);
-            if (removal.HeldBy is null) ShowMoves(run, plan);
+            if (removal.HeldBy is null or "memory") ShowMoves(run, plan);
         }
 
         if (run.IsJson) run.JsonLine(new { removals });
@@ -110,10 +110,11 @@ public static class RingPalette
         }
 
         run.Output.Line($"{plan.GetProperty("moved").GetRawText()} of {plan.GetProperty("places").GetRawText()} replicas would move, {Percent(plan.GetProperty("moved_share"))} of the data.");
+        MemoryPreview.Show(run.Output, plan);
     }
 
     private static Task<int> SetWeightAsync(CommandRun run, CancellationToken cancel) =>
-        RingChange.ApplyAsync(run, run.TextOf(Name), HttpMethod.Put, "weight", $$"""{"weight":{{run.NumberOf(Weight)}}}""", $"has the weight {run.NumberOf(Weight)}", cancel);
+        RingChange.ApplyAsync(run, run.TextOf(Name), "weight", run.NumberOf(Weight), $"has the weight {run.NumberOf(Weight)}", cancel);
 
     private static async Task<int> HomeAsync(CommandRun run, CancellationToken cancel)
     {

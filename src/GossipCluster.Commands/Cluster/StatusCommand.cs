@@ -18,12 +18,13 @@ internal static class StatusCommand
         var progress = await HandoffProgress.AskAsync(run, cluster.All.Where(node => node.Reachable), cancel);
         var reachable = cluster.Members.Count(member => member.Reachable);
         var shortage = await ShortageAsync(run, cluster, cancel);
+        var warning = progress.IsDone ? null : (await RingMemory.AskAsync(run.Node, cancel)).Memory?.Warning;
         var isWhole = reachable == cluster.Members.Length && progress.IsDone && shortage is null;
         if (run.IsJson)
         {
             var handoff = progress.Replies.ToDictionary(
                 node => node.Node, node => node.Error is null ? (object)node.Answer : new { error = node.Error }, StringComparer.Ordinal);
-            run.JsonLine(new { whole = isWhole, cluster = json, handoff, shortage });
+            run.JsonLine(new { whole = isWhole, cluster = json, handoff, shortage, warning });
         }
         else
         {
@@ -33,6 +34,9 @@ internal static class StatusCommand
             var sentence = isUnknown ? "They have all their data. The state of the other members is unknown." : progress.Sentence;
             run.Output.Line($"{reachable} of {cluster.Members.Length} members are reachable. {sentence}");
             if (shortage is not null) run.Output.Line(shortage);
+            if (warning is not null) run.Output.Line(warning);
+            foreach (var removal in cluster.Members.Select(member => member.Removal).OfType<RemovalAnswer>().Take(Zones.ListedNodesMax))
+                run.Output.Line(removal.Sentence);
         }
 
         return isWhole ? ExitCode.Done : ExitCode.WithFailures;

@@ -12,7 +12,7 @@ internal sealed record Check(string Id, string Invariant, Func<ClusterSnapshot, 
     public static ImmutableArray<Check> All { get; } =
     [
         .. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. RegionChecks.All, .. MachineChecks.All,
-        .. DecisionChecks.All, .. ServiceChecks.All, .. RemovalChecks.All, PartitionCheck.Instance,
+        .. DecisionChecks.All, .. ServiceChecks.All, .. RemovalChecks.All, .. RoomChecks.All, PartitionCheck.Instance,
     ];
 
     /// <summary>The findings of all problems: each cause, and then its effects.</summary>

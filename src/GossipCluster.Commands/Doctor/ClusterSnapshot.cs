@@ -14,6 +14,9 @@ internal sealed record ClusterSnapshot(ImmutableArray<NodeSnapshot> Nodes, Immut
     /// <summary>For each partition, the primaries of all regions for the greatest n_val. Empty if they are not known.</summary>
     public ImmutableArray<string[]> Primaries { get; init; } = [];
 
+    /// <summary>The estimates of the node that received the command.</summary>
+    public RingMemory Memory { get; init; } = new();
+
     /// <summary>The median of the nodes' clocks. The operator's own clock may be wrong and is not trusted.</summary>
     public DateTimeOffset Now => Answering.Select(node => node.Clock.Offset).Order().ToArray() is { Length: > 0 } offsets ? At + offsets[(offsets.Length - 1) / 2] : At;
 

@@ -31,11 +31,14 @@ internal static class RemovalChecks
 
         var names = Names(members.Select(member => member.Name));
         var what = string.Join(' ', members.Select(member => member.Removal!.Sentence));
-        yield return new Finding(id, Gravity.Care, names, what, means, remedy)
+        ImmutableArray<string> remedies = Array.Exists(members, member => member.Removal!.HeldBy == "memory")
+            ? ["To make room, start another node, give the nodes more memory, or delete keys. The removal then goes on by itself.", remedy]
+            : [remedy];
+        yield return new Finding(id, Gravity.Care, names, what, means, remedies)
         {
             Headline = new(id, members[0].Removal!.Sentence, "gossip ring plan --dead"),
             Blames = Causes.Absence(names),
-            Workarounds = [remedy],
+            Workarounds = remedies,
         };
     }
 

@@ -49,6 +49,7 @@ internal static class SnapshotReader
         return new ClusterSnapshot([.. snapshots], [.. active])
         {
             Primaries = [.. (await IfServedAsync<RingAnswer>(run.Node, "/cluster/ring?primaries=true", cancel))?.Primaries ?? []],
+            Memory = await RingMemory.AskAsync(run.Node, cancel),
             At = DateTimeOffset.UtcNow,
         };
 

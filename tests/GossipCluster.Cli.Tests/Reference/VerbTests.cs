@@ -11,7 +11,8 @@ namespace GossipCluster.Cli.Tests.Reference;
 public sealed partial class VerbTests : ClusterTest
 {
     // Members that the output does not always have.
-    private static readonly string[] AtTimes = ["load", "oldest_age_seconds", "result", "at", "with", "keys", "differences", "repaired", "bytes", "took_ms", "outcomes"];
+    private static readonly string[] AtTimes =
+        ["load", "memory", "oldest_age_seconds", "result", "at", "with", "keys", "differences", "repaired", "bytes", "took_ms", "outcomes"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gossip-backups-");
 

@@ -2,8 +2,10 @@ namespace GossipCluster.Commands.Tests.Cluster;
 
 public sealed class RingPaletteTests
 {
+    private const string NoEstimate = "There is no estimate of memory: the node has just started, or runs an older version.";
+
     [Theory]
-    [InlineData(null, "The plan.\nn3 n1 48\n48 of 192 replicas would move, 25.0 % of the data.")]
+    [InlineData(null, "The plan.\nn3 n1 48\n48 of 192 replicas would move, 25.0 % of the data.\n" + NoEstimate)]
     [InlineData("handoff", "The plan.")]
     public async Task The_plan_for_a_dead_member_shows_what_moves_unless_a_guard_holds_it_back(string? guard, string expected)
     {

@@ -50,6 +50,8 @@ public sealed class CheckTests
         ("name-twice", snapshot => Change(Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3") { Remote = "a:1" }] }), "n3", node => node with { Member = new("n3") { Remote = "b:1" } })),
         ("removal-planned", snapshot => Plans(snapshot, "n1", new(5, null, "It goes."))),
         ("removal-held", snapshot => Plans(snapshot, "n1", new(0, "handoff", "It stays."))),
+        ("move-overfills", snapshot => snapshot with { Memory = new() { Memory = new([new("n2", 1000, 90) { Filled = true }]) } }),
+        ("no-room-for-removal", snapshot => snapshot with { Memory = new() { TightRemovals = [new("n3", "n1", 80)] } }),
         ("ring-differs", snapshot => Self(snapshot, "n2", self => self with { RingVersion = "b" })),
         ("cluster-differs", snapshot => Self(snapshot, "n2", self => self with { Cluster = self.Cluster with { Id = "2" } })),
         ("secret-differs", snapshot => Self(snapshot, "n2", self => self with { Cluster = self.Cluster with { Secret = "t" } })),

@@ -16,6 +16,7 @@ internal static class Sample
     [
         true, 3, 3L, 3UL, (Int128)3, 3.0, "a", TimeSpan.FromSeconds(3), DateTimeOffset.UnixEpoch, RingStanding.Member,
         NodeName.Of("a"), Key.Of("a", "a", "a"), DotSet.Empty, new Address("akka", "a"), new MemoryCluster(8, "b").State.Ring,
+        new MemoryCluster(8, "b").WithMemory(n: 1, partitionBytes: 100).Memory,
     ];
 
     /// <summary>A value of the type. For an interface, every method returns such a value.</summary>

@@ -13,6 +13,7 @@ internal sealed class RemovalGuards
     private readonly IReadOnlyDictionary<NodeName, RemovalReport> _reports;
     private readonly RemovalRules _rules;
     private readonly ImmutableArray<RingMember> _members;
+    private MemoryEstimator? _estimator;
 
     /// <param name="self">This node: a member of the region, or a node that was removed from it.</param>
     /// <param name="region">Its region.</param>
@@ -97,10 +98,15 @@ internal sealed class RemovalGuards
 
         foreach (var n in _view.NVals.Where(n => LacksMajority(dead, n)))
             yield return new(RemovalGuard.PartitionMajority, $"some of its keys with n_val {n} have no reachable majority of their copies");
+
+        if (ShortageWithout(dead) is { } shortage) yield return new(RemovalGuard.Memory, shortage);
     }
 
     private IEnumerable<RemovalHold> PassingHolds(NodeName dead)
     {
+        foreach (var node in _view.Unmeasured.Where(node => node == _self || Peers.Contains(node)))
+            yield return new(RemovalGuard.Memory, $"{node} has not reported its memory yet");
+
         foreach (var peer in Peers.Where(peer => _reports.GetValueOrDefault(peer)?.Missed.Contains(dead) != true))
             yield return new(RemovalGuard.Unconfirmed, $"{peer} may still reach it, or has remove-dead-after off");
 
@@ -110,6 +116,16 @@ internal sealed class RemovalGuards
         // A node keeps its vote. One that has not voted follows the others, so that their votes do not split.
         if ((RemovalVote.OpenOf(_view.Table, _self) ?? FirstOf(Candidates)) is { } other && other != dead)
             yield return new(RemovalGuard.OtherRemoval, $"the members have begun to remove {other}");
+    }
+
+    /// <summary>A removal moves no data in other regions, so their members do not count.</summary>
+    private string? ShortageWithout(NodeName dead)
+    {
+        if (!_view.Ring.TryWithout(dead, out var after, out _)) return null;
+        _estimator ??= new MemoryEstimator(_view.Ring, _view.Memory, Reaches);
+        var region = Names.ToHashSet();
+        var nodes = _estimator.After(after).Nodes.Where(node => region.Contains(node.Name));
+        return new MemoryEstimate([.. nodes]).Shortage;
     }
 
     /// <summary>The removal replaces only the dead primary, so a partition that has a reachable majority now keeps it.</summary>

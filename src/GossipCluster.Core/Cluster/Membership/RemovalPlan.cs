@@ -29,6 +29,9 @@ public enum RemovalGuard
 
     /// <summary>No vote for the removal of another member is open.</summary>
     OtherRemoval,
+
+    /// <summary>The members that get its data have enough memory for it.</summary>
+    Memory,
 }
 
 /// <summary>A guard that holds a removal back.</summary>

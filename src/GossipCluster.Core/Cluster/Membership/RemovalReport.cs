@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Cluster.Membership;
 /// <remarks>Binary form: version byte, varint ring version, a byte that is 1 while data moves, varint count, the names.</remarks>
 /// <param name="RingVersion">The ring that the sender sees.</param>
 /// <param name="IsMoving">The sender still receives or hands off data after a change of the ring.</param>
-/// <param name="Missed">The members of its region that it cannot reach. Empty if it does not remove dead members.</param>
+/// <param name="Missed">The members of its region that it cannot reach and would let the cluster remove.</param>
 public sealed record RemovalReport(long RingVersion, bool IsMoving, ImmutableArray<NodeName> Missed)
 {
     private const byte Version = 1;

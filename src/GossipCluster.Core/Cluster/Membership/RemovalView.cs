@@ -18,6 +18,12 @@ public sealed record RemovalView(MetadataTable Table, Ring Ring, ImmutableArray<
     /// <summary>True unless this node is known to have finished receiving and handing off data for this ring.</summary>
     public bool IsMoving { get; init; }
 
+    /// <summary>The last report of each node about its memory, this node included.</summary>
+    public IReadOnlyDictionary<NodeName, MemoryReport> Memory { get; init; } = ImmutableDictionary<NodeName, MemoryReport>.Empty;
+
+    /// <summary>The members that have <see cref="Capability.MemoryReports"/>, but whose first report has not arrived.</summary>
+    public ImmutableArray<NodeName> Unmeasured { get; init; } = [];
+
     /// <summary>False while this node's disk takes no writes.</summary>
     public bool DiskTakesWrites { get; init; } = true;
 

@@ -26,12 +26,14 @@ internal sealed class Divergence(
     DroppedIds droppedIds)
 {
     private readonly RegionDivergence _regions = new(shard, replicas);
+    private readonly EvictableShares _evictable = new(shard);
 
     private IEnumerable<HostedReplica> Primaries => replicas.All.Where(hosted => hosted.Protocol.IsPrimary);
 
     /// <summary>Reports every replica that holds data or should hold data.</summary>
     public ShardEntropy Measure()
     {
+        _evictable.Sample(replicas.All);
         var measured = replicas.All.Where(hosted => hosted.Protocol.IsPrimary || !hosted.Replica.Clock.IsEmpty).Select(Measure);
         var repair = new RepairProgress(
             syncs.RunningCount, syncs.DueCount, pacing.WaitingCount, pacing.BytesPerSecond, pacing.ReceivedBytes, syncs.Completed,
@@ -109,6 +111,9 @@ internal sealed class Divergence(
             IsVoter = acceptors.IsVoter(hosted),
             Keys = replica.KeyCount,
             Bytes = replica.HeldBytes,
+            KeyBytes = replica.KeyBytes,
+            EvictableBytes = _evictable.BytesOf(hosted),
+            QueuedBytes = replica.QueuedBytes,
             LogEntries = replica.Log.EntryCount,
             LogBytes = replica.Log.DeltaBytes,
             UnsettledBytes = replica.Cleanup.UnsettledBytes,

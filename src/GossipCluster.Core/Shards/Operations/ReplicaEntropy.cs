@@ -18,6 +18,15 @@ public sealed record ReplicaEntropy(int N, int Partition, bool IsPrimary, bool H
     /// <summary>The approximate memory use in bytes.</summary>
     public long Bytes { get; init; }
 
+    /// <summary>The memory of its keys alone, and the part of that which eviction could free.</summary>
+    public long KeyBytes { get; init; }
+
+    /// <inheritdoc cref="KeyBytes"/>
+    public long EvictableBytes { get; init; }
+
+    /// <summary>The memory of what waits for peers or for the disk.</summary>
+    public long QueuedBytes { get; init; }
+
     /// <summary>The number of entries in the delta log, and the size of their deltas in bytes.</summary>
     public int LogEntries { get; init; }
 

@@ -1,7 +1,7 @@
 // The ring, the preview of a change, and the progress of the data that moves.
 import { get, segment, send } from './api.js';
 import { attempt, byId, errorText, h, render } from './dom.js';
-import { byName, colourOf, count, percent, sum, swatch } from './format.js';
+import { byName, bytes, colourOf, count, percent, sum, swatch } from './format.js';
 import { badge, conditionsOf } from './health.js';
 import { listedNodesMax } from './zones.js';
 
@@ -129,18 +129,28 @@ function movement() {
   return h('label', {}, `Copies still to receive: ${count(incoming)}. To hand off: ${count(outgoing)}.`, h('progress', { max: movingMax, value: movingMax - incoming - outgoing }));
 }
 
-function describe({ kind, node, weight, moved, places, moved_share: part, members, primaries }) {
+function describe({ kind, node, weight, moved, places, moved_share: part, members, primaries, memory }) {
   const copies = primaries[0].length;
   const isFewer = copies < ring.primaries[0].length;
   const action = { leave: `Remove ${node}`, weight: `Set the weight of ${node} to ${weight}`, join: nodeOf(node) && `Add ${node} again` }[kind];
   return [
     h('p', {}, `${count(moved)} of ${count(places)} copies (${percent(part)}) would ${isFewer ? 'be dropped' : 'move'}. `, isFewer && h('b', {}, `Copies of each key afterwards: ${copies}.`)),
+    ...describeMemory(memory),
     ring.primaries.some(names => names.slice(0, ring.n_vals[0]).every(isAway))
       && h('p', { class: 'error' }, 'Some data is only on nodes that do not answer. It cannot move until they are back.'),
     !action && h('p', {}, 'A new node joins by itself. Start it with ', h('code', {}, `--name ${node} --weight ${members.find(({ name }) => name === node).weight} --seeds HOST:PORT`),
       '. To add a node that has left: ', h('code', {}, `gossip cluster join ${node}`)),
     h('div', { class: 'row' }, action && h('button', { class: 'primary', onclick: apply }, action), h('button', { onclick: cancel }, 'Cancel')),
   ];
+}
+
+/** How full the fullest members are afterwards. */
+function describeMemory(memory) {
+  if (!memory) return [h('p', { class: 'muted' }, 'The nodes have not reported their memory yet.')];
+  const fullest = memory.nodes.toSorted((a, b) => b.after_percent - a.after_percent).slice(0, listedNodesMax);
+  const texts = fullest.map(node =>
+    `${node.name} ${percent(node.after_percent / 100)} of ${node.assumed ? 'an assumed ' : ''}${bytes(node.limit_bytes)}`);
+  return [h('p', {}, `Memory afterwards: ${texts.join(', ')}.`), memory.warning && h('p', { class: 'error' }, memory.warning)];
 }
 
 function cancel() {

@@ -18,6 +18,7 @@ internal static class ClusterEndpoints
         cluster.MapRead("/ring", ShowRing);
         cluster.MapRead("/ring/partitions/{partition:int:min(0)}", Partition);
         cluster.MapRead("/ring/plan", Plan);
+        cluster.MapRead("/ring/memory", Memory);
         cluster.MapRegions();
     }
 
@@ -87,7 +88,8 @@ internal static class ClusterEndpoints
     /// <remarks>
     /// Shows how much data a change would move, without making it. Set one of the parameters: `leave=NAME`, `leave_region=REGION`,
     /// `weight=NAME:W` or `join=NAME[:W[:ZONE]]`. `join` takes several nodes with commas between them. In a cluster with regions it also
-    /// needs `region=REGION`, which may be a new one. `places` counts replicas: one for each partition, n_val and copy.
+    /// needs `region=REGION`, which may be a new one. `places` counts replicas: one for each partition, n_val and copy. `memory`
+    /// estimates how full each member is afterwards.
     /// </remarks>
     internal static IResult Plan(
         string? leave, [FromQuery(Name = "leave_region")] string? leaveRegion, string? weight, string? join, string? region,
@@ -116,6 +118,24 @@ internal static class ClusterEndpoints
             Moved = plan.MovedCount,
             MovedShare = Math.Round(plan.MovedShare, 4),
             Moves = plan.Moves.Select(move => new { From = Answer.OrNull(move.From?.Text), To = Answer.OrNull(move.To?.Text), Places = move.Count }),
+            Memory = PlannedMemory.Of(state.NewEstimator().After(after)),
+        });
+    }
+
+    /// <summary>Estimate the memory of the members</summary>
+    /// <remarks>
+    /// `memory` says how full each member is when the data that moves now has arrived. It is missing in the first seconds after a start.
+    /// `tight_removals` lists the members for whose data the others have too little memory.
+    /// </remarks>
+    internal static IResult Memory(ICluster cluster)
+    {
+        var state = cluster.State;
+        var estimator = state.NewEstimator();
+        return Answer.Json(new
+        {
+            RingVersion = VersionOf(state.Ring.Version),
+            Memory = PlannedMemory.Of(estimator.After(state.Ring)),
+            TightRemovals = PlannedMemory.TightRemovalsOf(state.Ring, estimator).ToList(),
         });
     }
 

@@ -108,14 +108,25 @@ internal static class MemberEndpoints
     private static async Task<IResult> ChangeAsync(
         string name, string change, Func<NodeName, MetadataProtocol.ICommand> command, RingStanding standing, HttpContext http, ICluster cluster, AuditLog log)
     {
-        if (Find(name, cluster.State, out var node) is { } unknown) return unknown;
+        var before = cluster.State;
+        if (Find(name, before, out var node) is { } unknown) return unknown;
         var refusal = RefusalOf(await cluster.ChangeAsync(command(node.Member.Name), http.RequestAborted));
-        log.Add(http, $"a change of the ring, {change} for {name}", refusal?.Sentence ?? "done");
+        var after = cluster.State.Ring;
+        var warning = refusal is null ? PlannedMemory.WarningOf(before, after) : null;
+        log.Add(http, $"a change of the ring, {change} for {name}", refusal?.Sentence ?? (warning is null ? "done" : $"done. {warning}"));
         if (refusal is not null) return refusal;
         var handoff = $"/cluster/members/{name}/handoff?standing={ClusterEndpoints.NameOf(standing)}";
         http.Response.Headers.Location = handoff;
         return Answer.Json(
-            new { Node = name, Standing = ClusterEndpoints.NameOf(standing), RingVersion = ClusterEndpoints.VersionOf(cluster.State.Ring.Version), Handoff = handoff }, StatusCodes.Status202Accepted);
+            new
+            {
+                Node = name,
+                Standing = ClusterEndpoints.NameOf(standing),
+                RingVersion = ClusterEndpoints.VersionOf(after.Version),
+                Handoff = handoff,
+                Warning = warning,
+            },
+            StatusCodes.Status202Accepted);
     }
 }
 

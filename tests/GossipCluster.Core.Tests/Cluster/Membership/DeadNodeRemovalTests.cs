@@ -31,6 +31,48 @@ public sealed class DeadNodeRemovalTests
     }
 
     [Fact]
+    public void A_removal_that_does_not_fit_waits_and_says_why_until_keys_are_deleted()
+    {
+        _world.PartitionBytes = 600;
+        Last.Kill();
+
+        _world.Pass(Enough);
+        Assert.Equal(0, _world.Removals);
+        Assert.Matches(@"does not remove n5 by itself, because the data would fill n\d \(\d+ %\)", Assert.Single(First.Log));
+
+        _world.PartitionBytes = 300;
+        _world.Pass(4);
+        Assert.Equal(1, _world.Removals);
+    }
+
+    [Fact]
+    public void One_node_that_knows_the_memory_holds_back_a_majority_of_older_ones()
+    {
+        _world.PartitionBytes = 600;
+        foreach (var older in _world.Nodes.Take(3)) older.IgnoresMemory = true;
+        Last.Kill();
+
+        _world.Pass(Enough);
+
+        Assert.Equal(0, _world.Removals);
+    }
+
+    [Fact]
+    public void A_removal_waits_for_the_first_memory_report_of_each_running_member()
+    {
+        _world.Nodes[1].IsUnmeasured = true;
+        Last.IsUnmeasured = true;
+        Last.Kill();
+
+        _world.Pass(Enough);
+        Assert.EndsWith("because n2 has not reported its memory yet.", First.Log[^1], StringComparison.Ordinal);
+
+        _world.Nodes[1].IsUnmeasured = false;
+        _world.Pass(4);
+        Assert.Equal(1, _world.Removals);
+    }
+
+    [Fact]
     public void A_large_ring_sends_reports_only_shortly_before_a_removal()
     {
         _world.IsLarge = true;

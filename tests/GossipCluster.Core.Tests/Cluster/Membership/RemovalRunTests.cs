@@ -41,6 +41,7 @@ public sealed class RemovalRunTests
     [InlineData(RemovalGuard.Unconfirmed)]
     [InlineData(RemovalGuard.Handoff)]
     [InlineData(RemovalGuard.OtherRemoval)]
+    [InlineData(RemovalGuard.Memory)]
     public void The_runs_detect_a_missing_guard(RemovalGuard guard) =>
         Assert.Contains(Enumerable.Range(0, MutantSeedsMax), seed => RunFaults(seed, new Without(guard)).Broken.Contains(guard));
 
@@ -51,6 +52,7 @@ public sealed class RemovalRunTests
         {
             Loss = random.Next(4) * 0.25,
             HandoffMax = random.Next(2) * 30,
+            PartitionBytes = seed % 5 == 4 ? 1_000 : 0,
         };
         if (random.Next(10) == 0) world.Nodes[0].IsOlder = true;
 

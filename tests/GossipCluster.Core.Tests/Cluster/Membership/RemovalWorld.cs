@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Tests.Cluster.Placement;
 
 namespace GossipCluster.Core.Tests.Cluster.Membership;
 
@@ -58,6 +59,9 @@ internal sealed class RemovalWorld
 
     /// <summary>The longest handoff after a change of the ring, in seconds.</summary>
     public int HandoffMax { get; set; }
+
+    /// <summary>The memory of each partition. A node has 10,000 bytes, and needs 500 of them for itself.</summary>
+    public long PartitionBytes { get; set; }
 
     /// <summary>Is called with the author of each removal, before any other node has the entry.</summary>
     public Action<Node>? OnRemoval { get; set; }
@@ -122,7 +126,19 @@ internal sealed class RemovalWorld
         var shared = Enumerable.Range(0, _partitions).Where(partition => judge.Ring.PreferenceList(partition).IsPrimary(dead.Name, Copies));
         var lists = shared.SelectMany(partition => new[] { judge.Ring.PreferenceList(partition), after.PreferenceList(partition) });
         if (lists.Any(list => reached.Count(node => list.IsPrimary(node.Name, Copies)) < 2)) yield return RemovalGuard.PartitionMajority;
+        if (region.Exists(node => node != dead && IsFilled(node, judge.Ring, after))) yield return RemovalGuard.Memory;
     }
+
+    private bool IsFilled(Node node, Ring before, Ring after)
+    {
+        var held = Enumerable.Range(0, _partitions).Where(partition => after.IsPrimary(node.Name, partition, Copies)).ToList();
+        return held.Exists(partition => !before.IsPrimary(node.Name, partition, Copies)) && 500 + (held.Count * PartitionBytes) > 7_000;
+    }
+
+    private Dictionary<NodeName, MemoryReport> MemoryFor(Node node) => PartitionBytes == 0 || node.IgnoresMemory
+        ? []
+        : MemoryEstimatorTests.ReportsOf(node.Ring, (_, _) => PartitionBytes, Copies)
+            .Where(report => !Nodes.Any(peer => peer.Name == report.Key && peer.IgnoresMemory)).ToDictionary();
 
     private List<Node> RegionOf(Node judge) =>
         [.. Nodes.Where(node => node.Member.Region == judge.Member.Region && judge.Ring.Contains(node.Name))];
@@ -177,6 +193,8 @@ internal sealed class RemovalWorld
             IsMoving = Now < node.MovesUntil,
             DiskTakesWrites = node.DiskTakesWrites,
             IsLarge = IsLarge,
+            Memory = MemoryFor(node),
+            Unmeasured = [.. Nodes.Where(peer => peer.IsUnmeasured).Select(peer => peer.Name)],
         };
         foreach (var effect in node.Removal!.Check(view, TimeSpan.FromSeconds(Now))) Run(node, effect);
     }
@@ -244,6 +262,11 @@ internal sealed class RemovalWorld
         public bool IsRunning => Removal is not null;
 
         public bool IsOlder { get; set; }
+
+        /// <summary>True for a version that removes dead members, but has no memory reports.</summary>
+        public bool IgnoresMemory { get; set; }
+
+        public bool IsUnmeasured { get; set; }
 
         public bool DiskTakesWrites { get; set; } = true;
 

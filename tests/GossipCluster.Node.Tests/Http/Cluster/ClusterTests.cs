@@ -59,6 +59,24 @@ public sealed class ClusterTests : IAsyncLifetime
         foreach (var bad in new[] { "16", "-1", "x" }) Assert.Equal(404, (await _node.GetAsync($"/cluster/ring/partitions/{bad}")).Status);
     }
 
+    [Theory]
+    [InlineData(40, true)]
+    [InlineData(45, false)]
+    public async Task Plans_and_changes_show_one_estimate_of_memory(long partitionBytes, bool fits)
+    {
+        _node.Cluster.WithMemory(n: 3, partitionBytes);
+
+        var memory = (await JsonAsync("/cluster/ring/plan?leave=d")).GetProperty("memory");
+        var tight = (await JsonAsync("/cluster/ring/memory")).GetProperty("tight_removals");
+        var change = await PostAsync("/cluster/members/d/leave");
+
+        Assert.Equal(fits, memory.GetProperty("fits").GetBoolean());
+        var nodes = memory.GetProperty("nodes").EnumerateArray();
+        Assert.Equal(Enumerable.Repeat(16 * partitionBytes, 3), nodes.Select(node => node.GetProperty("after_bytes").GetInt64()));
+        Assert.Equal(fits ? 0 : 4, tight.GetArrayLength());
+        Assert.Equal((202, !fits), (change.Status, change.Body.Contains("would fill a (72 %)", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_plan_shows_what_a_change_would_move_and_changes_nothing()
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
 using GossipCluster.Actors.Hosting;
@@ -44,6 +45,9 @@ internal sealed class MemoryCluster : ICluster
     /// <summary>The handoff states that this node reports, one after another. The last one repeats.</summary>
     public Queue<HandoffState?> Handoffs { get; } = new([new HandoffState(false, 1, 0, 0, 0)]);
 
+    /// <summary>What the nodes have reported about their memory.</summary>
+    public ImmutableDictionary<NodeName, MemoryReport> Memory { get; private set; } = ImmutableDictionary<NodeName, MemoryReport>.Empty;
+
     public ulong Id => 7;
 
     public ClusterState State
@@ -53,7 +57,10 @@ internal sealed class MemoryCluster : ICluster
             lock (_gate)
             {
                 var nodes = _table.Under(MetadataName.RingPrefix).Select(NodeOf).OfType<NodeState>();
-                return new ClusterState(Self, _table.Ring(_partitions), [3], [.. nodes.OrderBy(node => node.Member.Name)]);
+                return new ClusterState(Self, _table.Ring(_partitions), [3], [.. nodes.OrderBy(node => node.Member.Name)])
+                {
+                    Memory = Memory,
+                };
             }
         }
     }
@@ -70,6 +77,19 @@ internal sealed class MemoryCluster : ICluster
             _table = _table.Merge(entry!);
         }
 
+        return this;
+    }
+
+    /// <summary>Each member reports 1,000 bytes of memory, and partitions of one size.</summary>
+    public MemoryCluster WithMemory(int n, long partitionBytes)
+    {
+        var ring = State.Ring;
+        Memory = ring.Members.ToImmutableDictionary(member => member.Name, member =>
+        {
+            var held = Enumerable.Range(0, _partitions).Where(partition => ring.IsPrimary(member.Name, partition, n)).ToList();
+            var replicas = held.Select(partition => new ReplicaSize(n, partition, IsComplete: true, partitionBytes));
+            return new MemoryReport(LimitBytes: 1000, held.Count * partitionBytes, FixedBytes: 0, [.. replicas]);
+        });
         return this;
     }
 

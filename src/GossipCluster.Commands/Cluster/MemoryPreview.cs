@@ -1,0 +1,87 @@
+using System.Net;
+using System.Text.Json;
+using GossipCluster.Client;
+using GossipCluster.Commands.Nodes;
+
+namespace GossipCluster.Commands.Cluster;
+
+/// <summary>Shows how full the members are after a change of the ring, and warns before a change that fills one.</summary>
+internal static class MemoryPreview
+{
+    private const string NoEstimate = "There is no estimate of memory: the node has just started, or runs an older version.";
+    private const string Remedy = "Add a node or memory first, or delete keys.";
+
+    private static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(10);
+
+    public static CommandArgument IfFits { get; } = new(
+        "--if-fits", "Change nothing, and exit with 6, unless the estimate says that the data fits into memory.", ArgumentKind.Flag);
+
+    /// <summary>Prints the estimate of a plan. A large cluster gets only its fullest members.</summary>
+    public static void Show(ICommandOutput output, JsonElement plan)
+    {
+        if (EstimateOf(plan) is not { } memory)
+        {
+            output.Line(NoEstimate);
+            return;
+        }
+
+        var fullest = memory.Nodes.OrderByDescending(node => node.AfterPercent).Take(Zones.ListedNodesMax).ToHashSet();
+        output.Line(string.Empty);
+        output.Table(["node", "memory", "used now", "receives", "used afterwards"], [.. memory.Nodes.Where(fullest.Contains).Select(RowOf)]);
+        if (memory.Nodes.Length > fullest.Count) output.Line($"The other {memory.Nodes.Length - fullest.Count} members are less full.");
+        output.Line(memory.Warning is { } warning ? $"{warning} {Remedy}" : "The data fits into memory.");
+    }
+
+    /// <summary>Warns if a change would fill a member. It never asks a question, because a script could not answer it.</summary>
+    /// <param name="run">The command.</param>
+    /// <param name="query">The change, as the query of a plan.</param>
+    /// <param name="cancel">Stops the command before the change.</param>
+    /// <returns>The warning; null if there is none.</returns>
+    /// <exception cref="CommandException">The command has <see cref="IfFits"/>, and the data may not fit.</exception>
+    public static async Task<string?> WarnAsync(CommandRun run, string query, CancellationToken cancel)
+    {
+        if (await PlanAsync(run, query, cancel) is not { } plan) return null;
+
+        // A command that is repeated to wait again changes nothing.
+        var isRefusable = run.Has(IfFits) && plan.GetProperty("moved").GetInt32() > 0;
+        var memory = EstimateOf(plan);
+        if (isRefusable && memory is not { Warning: null })
+            throw new CommandException($"The ring is unchanged. {memory?.Warning ?? NoEstimate}", ExitCode.ConditionFailed);
+        if (memory?.Warning is not { } warning) return null;
+
+        run.Output.Progress($"Warning: {warning}");
+        if (!run.Output.IsWatched || plan.GetProperty("moved").GetInt32() == 0) return warning;
+
+        run.Output.Progress($"{Remedy} The ring changes in {TimeToCancel.TotalSeconds:0} s. To leave it as it is, press Ctrl-C.");
+        await Task.Delay(TimeToCancel, cancel);
+        return warning;
+    }
+
+    /// <summary>Null if there is nothing to plan. The change itself then has no effect, or is refused with a better message.</summary>
+    private static async Task<JsonElement?> PlanAsync(CommandRun run, string query, CancellationToken cancel)
+    {
+        try
+        {
+            return await run.Node.GetAsync($"/cluster/ring/plan?{query}", cancel);
+        }
+        catch (GossipClusterException refused) when (IsNoPlan(refused.Status))
+        {
+            return null;
+        }
+
+        bool IsNoPlan(HttpStatusCode? status) =>
+            status is HttpStatusCode.BadRequest or HttpStatusCode.NotFound or HttpStatusCode.Conflict
+            || (status is not null && !run.Has(IfFits));
+    }
+
+    private static MemoryPlan? EstimateOf(JsonElement plan) => plan.TryGetProperty("memory", out var json) ? json.As<MemoryPlan?>() : null;
+
+    private static IReadOnlyList<string> RowOf(MemberMemory node) =>
+    [
+        node.Name,
+        Units.Bytes(node.LimitBytes) + (node.UsedBytes is null ? " (assumed)" : string.Empty),
+        node.UsedBytes is { } used ? $"{(long)Math.Ceiling(100.0 * used / node.LimitBytes)} %" : "?",
+        Units.Bytes(node.IncomingBytes),
+        $"{node.AfterPercent} %{(node.Filled ? " (too full)" : string.Empty)}",
+    ];
+}

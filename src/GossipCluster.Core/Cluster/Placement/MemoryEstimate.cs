@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using GossipCluster.Core.Causality;
+
+namespace GossipCluster.Core.Cluster.Placement;
+
+/// <summary>How full each member of a ring is when all data has moved.</summary>
+/// <param name="Nodes">The members by name. Empty if no node has reported its memory.</param>
+public sealed record MemoryEstimate(ImmutableArray<NodeMemory> Nodes)
+{
+    /// <summary>Data fits up to this share of a node's memory. Writes are refused from 75 % on, and the rest is for the error.</summary>
+    public const int FitsPercentMax = 70;
+
+    private const int NamedMax = 5;
+
+    /// <summary>The members that the data fills, the fullest first.</summary>
+    public IEnumerable<NodeMemory> Filled => Nodes.Where(node => node.IsFilled).OrderByDescending(node => node.PercentAfter);
+
+    /// <summary>Names the <see cref="Filled"/> members, as the end of a sentence; null if the data fits.</summary>
+    public string? Shortage
+    {
+        get
+        {
+            var filled = Filled.ToList();
+            if (filled.Count == 0) return null;
+
+            var named = string.Join(", ", filled.Take(NamedMax).Select(TextOf));
+            var others = filled.Count > NamedMax ? $" and {filled.Count - NamedMax} more" : string.Empty;
+            return $"the data would fill {named}{others}, and a node should stay within {FitsPercentMax} % of its memory";
+        }
+    }
+
+    private static string TextOf(NodeMemory node)
+    {
+        var assumption = node.IsAssumed ? ", if it has as much memory as the others" : string.Empty;
+        return string.Create(CultureInfo.InvariantCulture, $"{node.Name} ({node.PercentAfter} %{assumption})");
+    }
+}
+
+/// <summary>The memory of one member, now and when all data has moved.</summary>
+/// <param name="Name">The member.</param>
+/// <param name="LimitBytes">The memory that it may use.</param>
+/// <param name="UsedBytes">What it uses now; null if it has not reported that.</param>
+/// <param name="AfterBytes">What it uses afterwards.</param>
+/// <param name="IncomingBytes">What it has to receive until then.</param>
+public sealed record NodeMemory(NodeName Name, long LimitBytes, long? UsedBytes, long AfterBytes, long IncomingBytes)
+{
+    // A node that is full for other reasons is no fuller with a two-hundredth of its memory.
+    private const int NegligiblePart = 200;
+
+    /// <summary>True for a new or an older node. It is assumed to have the memory of the member with the nearest weight.</summary>
+    public bool IsAssumed => UsedBytes is null;
+
+    /// <summary><see cref="AfterBytes"/> as a share of the limit, rounded up. It can be above 100.</summary>
+    public long PercentAfter => (long)Math.Ceiling(100.0 * AfterBytes / LimitBytes);
+
+    /// <summary>True if it receives data, and has too little memory for it.</summary>
+    public bool IsFilled => IncomingBytes > LimitBytes / NegligiblePart && PercentAfter > MemoryEstimate.FitsPercentMax;
+}

@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
+
+namespace GossipCluster.Core.Cluster.Placement;
+
+/// <summary>Estimates how full each node is after a change of the ring, from the reports of the nodes (docs/design.md#0069).</summary>
+/// <remarks>
+/// A node needs its fixed memory, and the size of each partition of which it is a primary. So weights, zones, regions and n_vals count
+/// exactly as they do for placement, and a large partition counts with its own size. Immutable and pure.
+/// </remarks>
+public sealed class MemoryEstimator
+{
+    // A node keeps evictable keys only up to this share of its memory.
+    private const double EvictsAbove = 0.6;
+
+    private readonly Ring _ring;
+    private readonly IReadOnlyDictionary<NodeName, MemoryReport> _reports;
+    private readonly Dictionary<(NodeName Node, int N, int Partition), ReplicaSize> _held = [];
+    private readonly ImmutableArray<ReplicaSize> _partitions;
+
+    /// <summary>Finds the size of each partition. O(Q) for each n_val, and O(1) for each reported replica.</summary>
+    /// <param name="ring">The present ring.</param>
+    /// <param name="reports">The last report of each node that has sent one.</param>
+    /// <param name="isReachable">False for a node whose report may be old.</param>
+    public MemoryEstimator(Ring ring, IReadOnlyDictionary<NodeName, MemoryReport> reports, Func<NodeName, bool> isReachable)
+    {
+        ArgumentNullException.ThrowIfNull(ring);
+        ArgumentNullException.ThrowIfNull(reports);
+        _ring = ring;
+        _reports = reports;
+        foreach (var (node, report) in reports)
+        {
+            foreach (var replica in report.Replicas) _held[(node, replica.N, replica.Partition)] = replica;
+        }
+
+        var copies = _held.Select(held => new Copy(held.Value, IsCurrent: ring.Contains(held.Key.Node) && isReachable(held.Key.Node)));
+        _partitions = [.. copies.GroupBy(copy => copy.Size.N).SelectMany(ofN => SizesOf(ofN, ring.PartitionCount))];
+    }
+
+    /// <summary>The estimate for a ring with the same partitions. For the present ring, it shows the end of the moves that run.</summary>
+    public MemoryEstimate After(Ring after)
+    {
+        ArgumentNullException.ThrowIfNull(after);
+        if (_reports.Count == 0) return new MemoryEstimate([]);
+
+        var loads = after.Members.ToDictionary(member => member.Name, _ => new Load());
+        var onlyRemoves = after.Members.All(member => _ring.Find(member.Name) == member);
+        foreach (var size in _partitions)
+        {
+            var had = _ring.PreferenceList(size.Partition).Primaries(size.N);
+
+            // A list costs O(m log m). Removing other members than its primaries does not change them.
+            var has = onlyRemoves && AreAllIn(had, loads) ? had : after.PreferenceList(size.Partition).Primaries(size.N);
+            foreach (var node in has) loads[node].Add(size, IncomingOf(node, size, wasPrimary: had.Contains(node)));
+        }
+
+        return new MemoryEstimate([.. after.Members.Select(member => MemoryOf(member, loads[member.Name]))]);
+    }
+
+    /// <summary>The size of each partition under one n_val. One that only older nodes hold is assumed to have the mean size.</summary>
+    private static IEnumerable<ReplicaSize> SizesOf(IGrouping<int, Copy> copies, int partitionCount)
+    {
+        var byPartition = copies.ToLookup(copy => copy.Size.Partition);
+        var known = byPartition.Where(ofOne => ofOne.Any(copy => copy.Size.IsComplete)).ToDictionary(ofOne => ofOne.Key, LargestOf);
+        var count = Math.Max(1, known.Count);
+        var meanBytes = known.Values.Sum(size => size.Bytes) / count;
+        var meanEvictable = known.Values.Sum(size => size.EvictableBytes) / count;
+        for (var partition = 0; partition < partitionCount; partition++)
+        {
+            var mean = new ReplicaSize(copies.Key, partition, IsComplete: false, meanBytes, meanEvictable);
+            yield return known.TryGetValue(partition, out var size)
+                ? size
+                : byPartition[partition].Select(copy => copy.Size).Append(mean).MaxBy(part => part.Bytes);
+        }
+    }
+
+    /// <summary>A full node may lack keys, so the largest copy counts. An old report may have keys that are deleted by now.</summary>
+    private static ReplicaSize LargestOf(IEnumerable<Copy> copies)
+    {
+        var all = copies.ToList();
+        var hasCurrent = all.Exists(copy => copy is { IsCurrent: true, Size.IsComplete: true });
+        return all.Where(copy => copy.IsCurrent || !hasCurrent).Select(copy => copy.Size).MaxBy(size => size.Bytes);
+    }
+
+    private static bool AreAllIn(ReadOnlySpan<NodeName> nodes, Dictionary<NodeName, Load> loads)
+    {
+        foreach (var node in nodes)
+        {
+            if (!loads.ContainsKey(node)) return false;
+        }
+
+        return true;
+    }
+
+    private long IncomingOf(NodeName node, ReplicaSize size, bool wasPrimary)
+    {
+        // The last report of a node that has left shows what it has handed off since.
+        if (!_ring.Contains(node)) return size.Bytes;
+        if (!_held.TryGetValue((node, size.N, size.Partition), out var own)) return wasPrimary ? 0 : size.Bytes;
+        return wasPrimary && own.IsComplete ? 0 : Math.Max(0, size.Bytes - own.Bytes);
+    }
+
+    private NodeMemory MemoryOf(RingMember member, Load load)
+    {
+        var own = _reports.GetValueOrDefault(member.Name);
+        var report = own ?? MostAlike(member);
+        var all = report.FixedBytes + load.Bytes;
+        var needed = all - load.EvictableBytes;
+        var kept = Math.Min(all, (long)(EvictsAbove * report.LimitBytes));
+        return new NodeMemory(member.Name, report.LimitBytes, own?.UsedBytes, Math.Max(needed, kept), load.IncomingBytes);
+    }
+
+    /// <summary>Operators give nodes of one size the same weight. Of several such nodes, the smallest is the safe guess.</summary>
+    private MemoryReport MostAlike(RingMember member) => _reports
+        .OrderBy(report => _ring.Find(report.Key) is { } other ? Math.Abs(other.Weight - member.Weight) : int.MaxValue)
+        .ThenBy(report => report.Value.LimitBytes)
+        .ThenBy(report => report.Key)
+        .First().Value;
+
+    private readonly record struct Copy(ReplicaSize Size, bool IsCurrent);
+
+    /// <summary>The sums over the partitions of one member.</summary>
+    private sealed class Load
+    {
+        public long Bytes { get; private set; }
+
+        public long EvictableBytes { get; private set; }
+
+        public long IncomingBytes { get; private set; }
+
+        public void Add(ReplicaSize size, long incomingBytes)
+        {
+            Bytes += size.Bytes;
+            EvictableBytes += size.EvictableBytes;
+            IncomingBytes += incomingBytes;
+        }
+    }
+}
