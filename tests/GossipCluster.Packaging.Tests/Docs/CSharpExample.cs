@@ -18,7 +18,7 @@ internal static class CSharpExample
     private static readonly MetadataReference[] References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            .Where(file => file != typeof(CSharpExample).Assembly.Location)
+            .Where(file => file != typeof(CSharpExample).Assembly.Location && Path.GetFileName(file) != "gossip.dll")
             .Select(file => MetadataReference.CreateFromFile(file)),
     ];
 
