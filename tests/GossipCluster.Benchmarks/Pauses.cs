@@ -97,7 +97,7 @@ internal static class Pauses
     private static async Sliced Transfer(Replica from, Replica to, Slicer slicer)
     {
         var frozen = from.Freeze(1);
-        for (var next = 0; next < frozen.KeyCount;)
+        for (var next = 0; next < frozen.PlaceCount;)
         {
             (var chunk, next) = await frozen.Chunk(next, PartBytes, slicer);
             await Apply(to, chunk, slicer);

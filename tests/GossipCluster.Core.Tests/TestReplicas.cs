@@ -122,7 +122,7 @@ internal static class TestReplicas
     {
         var frozen = from.Freeze(transfer);
         var records = new List<Record>();
-        for (var next = 0; next < frozen.KeyCount;) records.Add(frozen.Chunk(next, bytesMax, out next));
+        for (var next = 0; next < frozen.PlaceCount;) records.Add(frozen.Chunk(next, bytesMax, out next));
         records.Add(frozen.End());
         return records;
     }

@@ -210,7 +210,7 @@ internal sealed class World
     {
         Commit(to);
         var frozen = from.Kernel.Freeze(++_transfers);
-        for (var next = 0; next < frozen.KeyCount;)
+        for (var next = 0; next < frozen.PlaceCount;)
         {
             Receive(frozen.Chunk(next, bytesMax, out next));
             Assert.Equal((frozen.Transfer, next), to.Kernel.Incoming);

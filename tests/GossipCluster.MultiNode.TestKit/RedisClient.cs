@@ -46,6 +46,13 @@ public sealed class RedisClient(Stream stream) : IDisposable
         return string.Join("; ", all);
     }
 
+    /// <summary>Sends one command, whose words may contain spaces, and returns its reply.</summary>
+    public async Task<string> CallAsync(params string[] words)
+    {
+        await SendAsync($"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}");
+        return await ReadAsync();
+    }
+
     /// <summary>Sends any bytes.</summary>
     public async Task SendAsync(string bytes) => await stream.WriteAsync(Encoding.Latin1.GetBytes(bytes));
 

@@ -105,7 +105,7 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
     // The transfer keeps its number, but its content is the current state of the replica.
     public override FrozenReplica StateToSend(Replica replica, FrozenReplica frozen) => world.Mutant is Mutant.StreamEnd or Mutant.StreamStart
         ? new FrozenReplica(frozen.Transfer, world.Mutant == Mutant.StreamStart ? frozen.Clock : replica.Clock, replica.Table,
-        [replica.Durable.Keys.ToList()], [])
+        replica.Durable.Keys.Freeze(), KeyPieces.None, [])
         : base.StateToSend(replica, frozen);
 
     private static DotSet WithNextDots(DotSet dots)

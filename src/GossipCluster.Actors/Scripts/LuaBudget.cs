@@ -21,6 +21,10 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
     // One instruction can copy a whole string, so strings are limited to the largest value.
     private const int StringBytesMax = (4 << 20) + 64;
 
+    // What a script may compute in addition, for each command and for each element of a reply. The caller limits the commands.
+    private const int StepsPerCommand = 1000;
+    private const int StepsPerElement = 200;
+
     // Memory is taken from that of all scripts in such portions.
     private const int PortionBytes = 64 << 10;
 
@@ -31,6 +35,7 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
     private static readonly TimeSpan UnmeasuredTime = TimeSpan.FromMilliseconds(10);
 
     private long _takenBytes;
+    private long _earnedSteps;
     private long _pauseAtSteps;
     private long _pauseAtMilliseconds;
     private TimeSpan _elapsed;
@@ -79,16 +84,21 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
     public void Renew()
     {
         Steps = 0;
+        _earnedSteps = 0;
         _elapsed = TimeSpan.Zero;
         _processorTime = TimeSpan.Zero;
     }
+
+    /// <summary>A script that goes through much data computes much. Only one that computes for itself is ended.</summary>
+    public void Reward(RedisReply reply) =>
+        _earnedSteps += StepsPerCommand + ((long)StepsPerElement * ((reply as RedisReply.Aggregate)?.Items.Count ?? 0));
 
     /// <summary>Counts work. Returns true if the script must yield.</summary>
     public bool Spend(long steps)
     {
         Steps += steps;
         _end ??= _refusal?.Reason;
-        if (Steps > stepsMax) _end ??= ScriptAbortedException.Exceeded($"its limit of {stepsMax} steps of computing");
+        if (Steps > stepsMax + _earnedSteps) _end ??= ScriptAbortedException.Exceeded($"its limit of {stepsMax} steps of computing");
         return MustPause;
     }
 
@@ -130,7 +140,7 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
         Settle();
         Spend(0);
         ThrowIfEnded();
-        if (_processorTime > ProcessorTimeMax)
+        if (_processorTime > ProcessorTimeMax * (1 + ((double)_earnedSteps / stepsMax)))
             throw ScriptAbortedException.Exceeded($"its limit of {ProcessorTimeMax.TotalSeconds} s of processor time");
         return status == LuaStatus.Yield ? results : throw ScriptAbortedException.Exceeded("the limits of the interpreter");
     }

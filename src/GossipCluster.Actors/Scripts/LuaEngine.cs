@@ -13,6 +13,9 @@ public sealed class LuaEngine(long heapBytesMax) : IScriptEngine
     /// <summary>The engine of this process.</summary>
     public static LuaEngine Shared { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
+    /// <inheritdoc/>
+    public long ScriptBytesMax => Memory.ScriptBytesMax;
+
     internal ScriptMemory Memory { get; } = new(heapBytesMax);
 
     /// <summary>How much one script may compute. It takes about a second to reach the default.</summary>

@@ -83,6 +83,7 @@ internal sealed unsafe class LuaInterpreter : SafeHandle
         if (reply is not null)
         {
             _budget.Require(reply.Size);
+            _budget.Reward(reply);
             new LuaStack(_thread).Push(reply, isResp3: _last == Request.Resp3Command);
         }
 

@@ -9,9 +9,9 @@ internal sealed class ScriptMemory(long heapBytesMax)
 
     private long _takenBytes;
 
-    public long BytesMax { get; } = Math.Clamp(heapBytesMax / 8, 4 << 20, 256 << 20);
+    public long BytesMax { get; } = Math.Clamp(heapBytesMax / 8, 4 << 20, 1 << 30);
 
-    public long ScriptBytesMax => Math.Min(BytesMax / 2, 64 << 20);
+    public long ScriptBytesMax => BytesMax / 2;
 
     public long TakenBytes => Volatile.Read(ref _takenBytes);
 

@@ -14,8 +14,8 @@ internal sealed class StoreExports(RunningShards shards) : IExports
         var state = shards.Current;
         var part = state.TakesRequests ? await AskAsync((shard, reply) => shard.Exports.Begin(reply, replica, known)) : null;
         yield return part;
-        while (part is { } before && before.Next < before.KeyCount)
-            yield return part = await AskAsync((shard, reply) => shard.Exports.Continue(reply, before.Export, before.Next));
+        while (part is { Next: { } next } before)
+            yield return part = await AskAsync((shard, reply) => shard.Exports.Continue(reply, before.Export, next));
 
         Task<ExportPart?> AskAsync(Action<ShardParts, IReply<ExportPart?>> start) =>
             shards.AskAsync(state, replica.Partition, start).WaitAsync(cancel);

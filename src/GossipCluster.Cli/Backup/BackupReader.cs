@@ -25,6 +25,14 @@ internal sealed record BackupKey(
 {
     [JsonIgnore]
     public DataKey Name => new(Type, Bucket, Key);
+
+    /// <summary>In a file, each line of a very large key has a part of its map here, and no value.</summary>
+    public JsonElement Part { get; init; }
+
+    /// <summary>For such a key: reads all its parts from the file, each as a <see cref="Value"/>. Null for any other key.</summary>
+    /// <remarks>Its own <see cref="Value"/> is only the first part.</remarks>
+    [JsonIgnore]
+    public IAsyncEnumerable<BackupKey>? Parts { get; init; }
 }
 
 /// <summary>The first line of a file.</summary>
@@ -79,7 +87,7 @@ internal sealed class BackupReader(string file) : IDisposable
             if (backup.Files.FirstOrDefault(file => file.NVal == n && file.Partition == partition) is not { } file) continue;
             using var reader = new BackupReader(folder.PathOf(backup, file));
             var head = await reader.NextHeadAsync(cancel);
-            while (await reader.NextKeyAsync(cancel) is { } key)
+            await foreach (var key in reader.KeysAsync(cancel))
             {
                 if (!isCovered.Contains(key.Leaf)) yield return key;
             }
@@ -110,19 +118,48 @@ internal sealed class BackupReader(string file) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _lines.Complete();
 
+    /// <summary>Reads a file again from the first part of a key, so that no more than one part is in memory.</summary>
+    private static async IAsyncEnumerable<BackupKey> PartsAsync(
+        string file, long linesBefore, DataKey name, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        using var reader = new BackupReader(file);
+        for (var line = 0L; line < linesBefore; line++) await reader.NextAsync(_ => true, LineBytesMax, cancel);
+        while (await reader.NextKeyAsync(cancel) is { } part && part.Name == name) yield return part;
+    }
+
+    /// <summary>The keys after the first line, each once.</summary>
+    private async IAsyncEnumerable<BackupKey> KeysAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        DataKey? divided = null;
+        for (var linesBefore = 1L; await NextKeyAsync(cancel) is { } key; linesBefore++)
+        {
+            if (key.Part.ValueKind == JsonValueKind.Undefined)
+            {
+                yield return key;
+            }
+            else if (key.Name != divided)
+            {
+                divided = key.Name;
+                yield return key with { Parts = PartsAsync(file, linesBefore, key.Name, cancel) };
+            }
+        }
+    }
+
     private async Task<BackupHead> NextHeadAsync(CancellationToken cancel) =>
-        await NextAsync<BackupHead>(HeadBytesMax, cancel) is { Leaves: not null, Changed: not null } head ? head : throw Damaged();
+        await NextAsync(Parse<BackupHead>, HeadBytesMax, cancel) is { Leaves: not null, Changed: not null } head ? head : throw Damaged();
 
     /// <summary>Returns null at the last line.</summary>
-    private async Task<BackupKey?> NextKeyAsync(CancellationToken cancel) => await NextAsync<BackupKey>(LineBytesMax, cancel) switch
+    private async Task<BackupKey?> NextKeyAsync(CancellationToken cancel) => await NextAsync(Parse<BackupKey>, LineBytesMax, cancel) switch
     {
         { End: true } => null,
         { Type: not null, Bucket: not null, Key: not null, Datatype: not null, Value.ValueKind: not JsonValueKind.Undefined } key => key,
+        { Type: not null, Bucket: not null, Key: not null, Datatype: "map", Part.ValueKind: JsonValueKind.Object } key =>
+            key with { Value = key.Part },
         _ => throw Damaged(),
     };
 
     /// <summary>A few kilobytes of a compressed file can hold a line of any length, so the length is checked while it is read.</summary>
-    private async Task<T?> NextAsync<T>(long bytesMax, CancellationToken cancel)
+    private async Task<T> NextAsync<T>(Func<ReadOnlySequence<byte>, T> parse, long bytesMax, CancellationToken cancel)
     {
         try
         {
@@ -135,7 +172,7 @@ internal sealed class BackupReader(string file) : IDisposable
                 if (line.Length > bytesMax) throw TooLong(bytesMax);
                 if (end is not null)
                 {
-                    var parsed = Parse<T>(line);
+                    var parsed = parse(line);
                     _lines.AdvanceTo(read.Buffer.GetPosition(1, end.Value));
                     return parsed;
                 }

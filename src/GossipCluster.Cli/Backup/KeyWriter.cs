@@ -31,7 +31,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
 
     /// <summary>True if an ordinary write can hold the value, so that the key never has a part of it.</summary>
     public static bool FitsOneWrite(BackupKey key) =>
-        Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation(OperationLimits.Default).TryAdd);
+        key.Parts is null && Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation(OperationLimits.Default).TryAdd);
 
     public static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
 
@@ -51,7 +51,10 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task ReplaceAsync(BackupKey key, CancellationToken cancel)
     {
-        ThrowIfRefused(key.Name, await TryReplaceAsync(key.Name, key.Expires, Steps().ToAsyncEnumerable(), cancel));
+        var refusal = key.Parts is null
+            ? await TryReplaceAsync(key.Name, key.Expires, Steps().ToAsyncEnumerable(), cancel)
+            : await TryReplaceInPartsAsync(key, key.Parts, cancel);
+        ThrowIfRefused(key.Name, refusal);
 
         IEnumerable<JsonNode> Steps()
         {
@@ -70,11 +73,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         if (_older is { } older) return await older.TryReplaceAsync(key, expires, steps, cancel);
 
         var whole = await WriteWholeAsync(key, expires, steps, cancel);
-        if (whole.Obstacle is { } obstacle)
-        {
-            _hasParts = true;
-            progress($"{NameOf(key)} is too large for one write: {obstacle}. Until its last part is written, readers see the first ones.");
-        }
+        if (whole.Obstacle is { } obstacle) AnnounceParts(key, obstacle);
 
         var result = whole.Result ?? await WritePartsAsync(key, expires, steps, cancel);
         if (result.TextOf("title") != OlderWrites.Refusal) return BatchSender.RefusalOf(result);
@@ -120,6 +119,19 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     }
 
     private static bool IsWritten(JsonElement result) => result.GetProperty("status").GetInt32() < 400;
+
+    private void AnnounceParts(DataKey key, string obstacle)
+    {
+        _hasParts = true;
+        progress($"{NameOf(key)} is too large for one write: {obstacle}. Until its last part is written, readers see the first ones.");
+    }
+
+    private async Task<string?> TryReplaceInPartsAsync(BackupKey key, IAsyncEnumerable<BackupKey> parts, CancellationToken cancel)
+    {
+        AnnounceParts(key.Name, $"it has more than {OperationLimits.Default.WholeKeyBytesMax >> 20} MiB");
+        var steps = parts.SelectMany(part => Rebuild.OperationsOf(part, withCounters: true));
+        return BatchSender.RefusalOf(await WritePartsAsync(key.Name, key.Expires, steps, cancel));
+    }
 
     private async Task<WholeWrite> WriteWholeAsync(
         DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)

@@ -52,7 +52,10 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
 
         progress("Continuing an interrupted restore. First the keys of the cluster are compared with the backup.");
         var unknown = await KeysAsync(cancel).Select(HashOf).ToHashSetAsync(cancellationToken: cancel);
-        await foreach (var group in keys.Where(key => unknown.Remove(HashOf(key.Name))).InGroupsAsync()) await CompareAsync(group, cancel);
+
+        // A key that has parts cannot be read whole, so it is written again.
+        var comparable = keys.Where(key => unknown.Remove(HashOf(key.Name)) && key.Parts is null);
+        await foreach (var group in comparable.InGroupsAsync()) await CompareAsync(group, cancel);
         if (unknown.Count == 0) return;
         await foreach (var key in KeysAsync(cancel))
         {

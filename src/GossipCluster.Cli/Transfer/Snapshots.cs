@@ -3,6 +3,7 @@ using System.Text.Json;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
+using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Cli.Transfer;
 
@@ -20,8 +21,16 @@ internal static class Snapshots
         using var source = await OpenAsync(node, path, cancel);
         using var lines = new StreamReader(await source.Response.Content.ReadAsStreamAsync(cancel));
         while (await NextAsync(lines, cancel) is var line && !line.TryGetProperty("end", out _))
-            yield return Batches.KeyOf(type, bucket, line.TextOf("key"), line) with { IsAtomic = true };
+        {
+            var key = line.TextOf("key");
+            if (IsTooLarge(line))
+                throw new CommandException($"{type.Name}/{bucket}/{key} is too large for a line of an export. Copy it with gossip backup.");
+            yield return Batches.KeyOf(type, bucket, key, line) with { IsAtomic = true };
+        }
     }
+
+    private static bool IsTooLarge(JsonElement line) =>
+        line.GetProperty("value") is { ValueKind: JsonValueKind.Object } map && map.TryGetProperty($"{Placeholder.FlagName}_flag", out _);
 
     /// <summary>Asks the given node, and if that is no primary or cannot answer, each primary.</summary>
     private static async Task<Source> OpenAsync(GossipClusterClient node, string path, CancellationToken cancel)

@@ -53,6 +53,7 @@ internal sealed class ShardParts
         Add(new EarlyCopies(shard, Replicas, Running));
         var requestParts =
             new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds, Replicas);
+        Add(new LongWork(requestParts));
         Requests = Add(new KeyRequests(shard, Replicas, requestParts));
         DirectReads = Add(new DirectReads(shard, Replicas, barriers, Requests, pacing));
         Repeats = Add(new Repeats(shard, Requests));

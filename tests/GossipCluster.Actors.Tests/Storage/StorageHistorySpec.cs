@@ -178,7 +178,7 @@ public sealed class StorageHistorySpec
         private async Task Transfer(Replica replica, Replica peer)
         {
             var frozen = peer.Freeze(++_transfer);
-            for (var next = 0; next < frozen.KeyCount;) await Stage(replica, frozen.Chunk(next, 200, out next));
+            for (var next = 0; next < frozen.PlaceCount;) await Stage(replica, frozen.Chunk(next, 200, out next));
             if (random.Next(4) > 0) await Stage(replica, frozen.End());
         }
 

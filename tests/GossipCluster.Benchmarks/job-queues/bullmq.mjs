@@ -1,4 +1,6 @@
-// bullmq.mjs produce|work|rate PORT DATABASE ARGUMENT: see run.py. "rate" prints jobs a second for ARGUMENT jobs and 50 workers.
+// bullmq.mjs produce|work|rate|backlog PORT DATABASE ARGUMENT: see run.py and backlog.py.
+// "rate" prints jobs a second for ARGUMENT jobs and 50 workers.
+import assert from 'node:assert';
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';
@@ -35,5 +37,26 @@ async function rate(count) {
   console.log(Math.round(count * 1000 / (performance.now() - start)));
 }
 
-await (mode === 'work' ? work(argument) : { produce, rate }[mode](Number(argument)));
+async function timed(what, action) {
+  const start = performance.now();
+  await action();
+  console.log(`${what}: ${((performance.now() - start) / 1000).toFixed(1)} s`);
+}
+
+async function backlog(count) {
+  const queue = new Queue('backlog', { connection });
+  const jobs = Array.from({ length: 1000 }, () => ({ name: 'note', data: 'x'.repeat(500) }));
+  const expect = async left => assert.equal(await queue.count(), left);
+  await timed(`add ${count} jobs`, async () => {
+    for (let added = 0; added < count; added += jobs.length) await queue.addBulk(jobs);
+  });
+  await timed('pause and resume', () => queue.pause().then(() => queue.resume()));
+  await expect(count);
+  await timed('clean 10,000 jobs', () => queue.clean(0, 10_000, 'wait'));
+  await expect(count - 10_000);
+  await timed('drain', () => queue.drain());
+  await expect(0);
+}
+
+await (mode === 'work' ? work(argument) : { produce, rate, backlog }[mode](Number(argument)));
 process.exit(0);

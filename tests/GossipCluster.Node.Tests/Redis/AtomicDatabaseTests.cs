@@ -120,7 +120,8 @@ public sealed class AtomicDatabaseTests(RedisNode node)
         using var client = await node.EmptyAtomicAsync();
         for (var field = 0; field < 4; field++) await client.RunAsync($"HSET large f{field} {new string('x', 4_000_000)}");
 
-        Assert.Matches("^-ERR The key has \\d+ bytes.*; \\*\\[large\\]$", await client.RunAsync("RENAME large other; KEYS *"));
+        Assert.Matches("^-ERR The key has \\d+ bytes.*; \\*\\[large\\]$", await client.RunAsync("COPY large other; KEYS *"));
+        Assert.Equal("+OK; *[other]; :4", await client.RunAsync("RENAME large other; KEYS *; HLEN other"));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class BucketTests
     internal static readonly DecidingMutant[] OwnMutants =
     [
         DecidingMutant.NoRollBack, DecidingMutant.NoReceipts, DecidingMutant.LateAttemptRuns, DecidingMutant.ExportsAtOnce,
-        DecidingMutant.MovesForDeadNodes,
+        DecidingMutant.MovesForDeadNodes, DecidingMutant.OneAlias,
     ];
 
     private const string Take = "LMOVE todo doing LEFT RIGHT";
@@ -28,6 +28,7 @@ public sealed class BucketTests
     [Theory]
     [InlineData(DecidingMutant.NoRollBack, 0)]
     [InlineData(DecidingMutant.NoReceipts, 0)]
+    [InlineData(DecidingMutant.OneAlias, 0)]
     [InlineData(DecidingMutant.NoRecovery, 0)]
     [InlineData(DecidingMutant.NoCatchUp, 0)]
     public void Clients_notice_a_broken_rule(DecidingMutant mutant, int known) =>

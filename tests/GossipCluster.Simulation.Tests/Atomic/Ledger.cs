@@ -23,8 +23,8 @@ internal sealed class Ledger
     /// <summary>The values of an export, in the order of <see cref="Read"/>.</summary>
     public static string[] ValuesIn(ExportPart export)
     {
-        Check.That(export.Next == export.KeyCount, "the export has several parts");
-        var values = (export.Chunk is { } chunk ? FrozenReplica.ValuesOf(chunk) : [])
+        Check.That(export.Next is null, "the export has several parts");
+        var values = (export.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [])
             .ToDictionary(entry => entry.Key.Name, entry => RedisValue.Of((DataValue.Map)entry.Value), StringComparer.Ordinal);
         Check.That(values.Keys.All(key => Keys.Contains(key) || Workers.Keys.Contains(key)), "an export has a hidden key");
         return Array.ConvertAll(Keys, key => values.GetValueOrDefault(key) switch

@@ -132,6 +132,9 @@ public enum DecidingMutant
 
     /// <summary>An export copies a replica at any moment.</summary>
     ExportsAtOnce,
+
+    /// <summary>A rename gives only the renamed key an alias.</summary>
+    OneAlias,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
@@ -142,6 +145,7 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
         FindsReceipts = mutant != DecidingMutant.NoReceipts,
         FencesEarlierAttempts = mutant != DecidingMutant.LateAttemptRuns,
         SkipsMovesOfAbsentNodes = mutant != DecidingMutant.MovesForDeadNodes,
+        SwapsNames = mutant != DecidingMutant.OneAlias,
         ExportsWaitForCut = mutant != DecidingMutant.ExportsAtOnce,
     };
 

@@ -44,6 +44,7 @@ internal sealed class DecidingRun : ISeededRun
             SliceInterval = TimeSpan.FromMilliseconds(.1), HasOlderVoters = seed % 8 == 7 || SimDecidingRules.IsOfCensus(mutant),
             HasFounders = n != Founding.FoundersN, HasAtomicBucket = _clients is BucketClients,
         };
+        if (seed % 3 == 0) plan = plan with { Replica = plan.Replica with { AliasBytesMin = 1 } };
         if (_random.Next(8) == 0) plan = plan.InRegions() with { FirstMembers = 6 };
         World = new Simulation(plan, trace);
         _faults = new DecidingFaults(World, _random, _clients.SkewMax);

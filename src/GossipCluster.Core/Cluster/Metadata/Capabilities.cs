@@ -96,6 +96,9 @@ public enum Capability : byte
 
     /// <summary>Reports its memory and the sizes of its replicas, and holds back a removal that does not fit.</summary>
     MemoryReports = 29,
+
+    /// <summary>Reads keys in pieces, aliases and packed proposals, and waits for commands that take long.</summary>
+    LargeKeys = 30,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -107,7 +110,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
-        "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports",
+        "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -88,7 +88,7 @@ public static class BatchRunner
     private static async Sliced<OperationError?> Apply(BucketDraft bucket, DataType type, Key key, BatchStep step)
     {
         var isRead = step.ReturnsValue || step.Operation.IfMatch is not null || step.Operation.IfNoneMatch is not null;
-        if (isRead) bucket.Work += bucket.Drafts.BytesOf(key);
+        if (isRead) bucket.Work += bucket.BytesOf(key);
         if (bucket.Work > KeyCommand.ReplyBytesMax)
             return OperationError.TooLarge($"The batch reads or writes more than {KeyCommand.ReplyBytesMax} bytes.", type);
 

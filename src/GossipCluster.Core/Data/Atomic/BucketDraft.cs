@@ -12,21 +12,16 @@ namespace GossipCluster.Core.Data.Atomic;
 
 /// <summary>An atomic bucket while one request runs on it. Each step is an ordinary operation on the draft of one key.</summary>
 /// <remarks>The deltas of all steps go into one proposal, so they are chosen together or not at all (docs/design.md#0063).</remarks>
-internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context, Slicer slicer) : ICommandScope
+internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context, long freeBytes, Slicer slicer) : ICommandScope
 {
-    /// <summary>The most <see cref="Work"/> of a request: that of one large command, after the small ones of its pipeline.</summary>
-    public const long WorkMax = KeyCommand.ReplyBytesMax + CommandRunner.PipelineWorkMax;
-
     // The work of a step that reads and writes nothing.
     private const int StepBytes = 128;
     private const string Unchanged = "Nothing was changed.";
 
-    private readonly HashSet<Key> _unexpired = [];
+    private readonly BucketBudget _budget = new(drafts, freeBytes);
+    private readonly HashSet<Key> _used = [];
     private readonly List<Key> _expired = [];
     private int _takenCount = drafts.Deltas.Count;
-
-    public static ScriptAbortedException TooMuchWork =>
-        new($"ERR The request reads or writes more than {KeyCommand.ReplyBytesMax} bytes. Nothing was changed.");
 
     public required BucketRules Rules { get; init; }
 
@@ -49,7 +44,16 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     public Slicer Slicer => slicer;
 
-    public long Work { get; set; }
+    public long Work
+    {
+        get => _budget.Work;
+        set => _budget.Work = value;
+    }
+
+    public long Credit => _budget.Credit;
+
+    /// <summary>The size of a reply to one step. Replies to a script stay on this node, so they can be larger.</summary>
+    public long ReplyBytesMax { get; set; } = KeyCommand.ReplyBytesMax;
 
     /// <summary>The state of the random numbers.</summary>
     public ulong Seed { get; set; }
@@ -83,7 +87,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
         while (_takenCount < drafts.Deltas.Count)
         {
             var key = drafts.Deltas[_takenCount++].Key;
-            if (!key.IsHidden) return key;
+            if (!key.IsHidden) return drafts.NameOf(key);
         }
 
         return null;
@@ -98,11 +102,25 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
             : throw Stop($"The key has {stored.Length} bytes; at most {Key.NameBytesMax} are allowed.");
     }
 
-    /// <summary>Counts work. Throws if the request has done too much.</summary>
-    public void Spend(long bytes)
+    /// <inheritdoc cref="BucketBudget.Spend"/>
+    public void Spend(long bytes) => _budget.Spend(bytes);
+
+    /// <summary>Lets the rest of the request go through all data of the bucket: see <see cref="BucketBudget"/>.</summary>
+    public void EarnWork() => _budget.Earns = !context.LacksLargeKeys;
+
+    /// <summary>The size of the items of a name.</summary>
+    public int BytesOf(Key name) => drafts.BytesOf(drafts.HomeOf(name));
+
+    /// <summary>Lets two names exchange their values, without a copy.</summary>
+    public async Sliced Swap(Key one, Key other)
     {
-        Work += bytes;
-        if (Work > WorkMax) throw TooMuchWork;
+        var homeOfOne = drafts.HomeOf(one);
+        var homeOfOther = drafts.HomeOf(other);
+        await drafts.SetName(homeOfOne, other, slicer);
+        if (Rules.SwapsNames) await drafts.SetName(homeOfOther, one, slicer);
+        await Unmark(one);
+        await Unmark(other);
+        await DropAliasesAround(homeOfOne);
     }
 
     /// <summary>Runs a command on one key, and throws its error.</summary>
@@ -131,7 +149,10 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public Sliced<StageResult> Run(KeyCommand command, Key key, IReadOnlyList<ReadOnlyMemory<byte>> args)
     {
         var seed = (ulong)Random(int.MaxValue);
-        var commands = new Operation.RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, seed, IsAtomic: true);
+        var commands = new Operation.RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, seed, IsAtomic: true)
+        {
+            ReplyBytesMax = ReplyBytesMax,
+        };
         return Run(DataType.Map, key, commands, context);
     }
 
@@ -139,11 +160,20 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext ofOperation)
     {
         var before = drafts.Deltas.Count;
-        if (_unexpired.Add(key)) await drafts.DeleteIfExpired(key, Now, slicer);
-        if (drafts.Deltas.Count > before) _expired.Add(key);
+        var tree = drafts.TreeOf(key);
+        var home = Aliases.NameOf(key, tree) == key ? key : drafts.HomeOf(key);
+        if (!tree.IsEmpty && _used.Add(home))
+        {
+            _budget.NoteFirstUse(home);
+            await drafts.DeleteIfExpired(home, Now, slicer);
+            if (drafts.Deltas.Count > before) _expired.Add(home);
+        }
 
-        var staged = await drafts.Run(type, key, operation, ofOperation, slicer);
-        if (drafts.Deltas.Count > before && !key.IsHidden) await Unmark(key);
+        var staged = await drafts.Run(type, home, operation, ofOperation, slicer);
+        if (drafts.Deltas.Count == before || key.IsHidden) return staged;
+
+        await Unmark(key);
+        if (home != key) await DropAliasesAround(home);
         return staged;
     }
 
@@ -164,6 +194,19 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>Redis has no such limits, so its clients expect no error that leaves half of a transaction.</summary>
     private static ScriptAbortedException Stop(string sentence) =>
         new(sentence.EndsWith(Unchanged, StringComparison.Ordinal) ? $"ERR {sentence}" : $"ERR {sentence.TrimEnd('.')}. {Unchanged}");
+
+    /// <summary>Two keys without a value that follow each other in a cycle need only one alias. So cycles stay short.</summary>
+    private async Sliced DropAliasesAround(Key start)
+    {
+        foreach (var key in Aliases.CycleOf(start, drafts.TreeOf).ToList())
+        {
+            var before = drafts.HomeOf(key);
+            if (before == key || drafts.HasValue(key) || drafts.HasValue(before)) continue;
+
+            await drafts.SetName(before, drafts.NameOf(key), slicer);
+            await drafts.SetName(key, key, slicer);
+        }
+    }
 
     private async Sliced Unmark(Key key)
     {

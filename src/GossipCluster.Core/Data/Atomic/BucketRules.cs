@@ -17,6 +17,9 @@ internal sealed record BucketRules
     /// <summary>No element is moved for a waiting client whose node the proposer cannot reach.</summary>
     public bool SkipsMovesOfAbsentNodes { get; init; } = true;
 
+    /// <summary>The key whose name is taken by an alias gets the name that has become free.</summary>
+    public bool SwapsNames { get; init; } = true;
+
     /// <summary>An export waits until its replica has only whole transactions.</summary>
     public bool ExportsWaitForCut { get; init; } = true;
 }

@@ -42,6 +42,7 @@ internal static class BucketRunner
     {
         var start = bucket.Drafts.Savepoint;
         var room = run.Room > 0 ? run.Room : long.MaxValue;
+        var replyBytes = 0L;
         var replies = new List<RedisReply>(run.Commands.Count);
         while (replies.Count < run.Commands.Count && (run.IsTransaction || bucket.Work <= CommandRunner.PipelineWorkMax))
         {
@@ -51,6 +52,8 @@ internal static class BucketRunner
                 // Earlier scripts and rollbacks have added work without this check.
                 bucket.Spend(0);
                 var reply = await Answer(bucket, run.Commands[replies.Count], run.OnlyReads);
+                replyBytes += reply.Size;
+                if (replyBytes > BucketBudget.WorkMax) throw BucketBudget.TooMuchWork;
                 if (reply.Size > room) throw new ScriptAbortedException(ReplyRoom.ErrorFor(reply.Size));
 
                 room -= reply.Size;

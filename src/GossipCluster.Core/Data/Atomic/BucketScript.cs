@@ -8,8 +8,8 @@ internal sealed class BucketScript(BucketDraft bucket, bool mayWrite) : ScriptCa
 {
     public static BucketCommand[] Commands =>
     [
-        new("EVAL.WRITE", -4, KeyUse.Edit, (bucket, args) => new BucketScript(bucket, mayWrite: true).Run(args)),
-        new("EVAL.READ", -4, KeyUse.Read, (bucket, args) => new BucketScript(bucket, mayWrite: false).Run(args)),
+        new("EVAL.WRITE", -4, KeyUse.Edit, (bucket, args) => Run(bucket, args, mayWrite: true)),
+        new("EVAL.READ", -4, KeyUse.Read, (bucket, args) => Run(bucket, args, mayWrite: false)),
     ];
 
     protected override Sliced<RedisReply> OnKeys(string name, ReadOnlyMemory<byte>[] words)
@@ -19,5 +19,20 @@ internal sealed class BucketScript(BucketDraft bucket, bool mayWrite) : ScriptCa
 
         Admit(command.Use, command.Grows, words);
         return command.Answer(bucket, new Arguments(words));
+    }
+
+    private static async Sliced<RedisReply> Run(BucketDraft bucket, Arguments args, bool mayWrite)
+    {
+        var replyBytesMax = bucket.ReplyBytesMax;
+        bucket.ReplyBytesMax = Math.Max(replyBytesMax, bucket.Scripts?.ScriptBytesMax ?? 0);
+        bucket.EarnWork();
+        try
+        {
+            return await new BucketScript(bucket, mayWrite).Run(args);
+        }
+        finally
+        {
+            bucket.ReplyBytesMax = replyBytesMax;
+        }
     }
 }

@@ -1,28 +1,25 @@
 using System.Diagnostics;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Core.Data.Atomic;
 
-/// <summary>Commands that give a whole value another name. Items belong to their key, so the value is read and written again.</summary>
+/// <summary>Commands that give a whole value another name.</summary>
+/// <remarks>Items belong to their key, so the value is read and written again. A large value is renamed by <see cref="Aliases"/>.</remarks>
 internal static class CopyCommands
 {
     // A copy reads and writes each byte, and each element counts with some more.
     private const int KeyBytesMax = 12 << 20;
     private const int ItemsAtOnce = 10_000;
     private const int BytesAtOnce = 2 << 20;
-    private const string Rewrites = "Writes the whole value again, which can have 12 MiB.";
 
     public static BucketCommand[] All =>
     [
-        new("RENAME", 3, KeyUse.Edit, (bucket, args) => Rename(bucket, args, replaces: true)) { Keys = (1, 2, 1), Difference = Rewrites },
-        new("RENAMENX", 3, KeyUse.Edit, (bucket, args) => Rename(bucket, args, replaces: false))
-        {
-            Keys = (1, 2, 1),
-            Difference = Rewrites,
-        },
-        new("COPY", -3, KeyUse.Write, Copy) { Keys = (1, 2, 1), Difference = $"{Rewrites} Only within one database." },
+        new("RENAME", 3, KeyUse.Edit, (bucket, args) => Rename(bucket, args, replaces: true)) { Keys = (1, 2, 1) },
+        new("RENAMENX", 3, KeyUse.Edit, (bucket, args) => Rename(bucket, args, replaces: false)) { Keys = (1, 2, 1) },
+        new("COPY", -3, KeyUse.Write, Copy) { Keys = (1, 2, 1), Difference = "Only within one database, and for a value of up to 12 MiB." },
     ];
 
     private static async Sliced<bool> Exists(BucketDraft bucket, ReadOnlyMemory<byte> key) => await bucket.Call("EXISTS", key) == Of(true);
@@ -34,13 +31,22 @@ internal static class CopyCommands
         if (!await Exists(bucket, from)) throw new RedisCommandException("ERR no such key");
         if (!replaces && await Exists(bucket, to)) return Of(false);
 
-        if (!from.Span.SequenceEqual(to.Span))
+        if (!from.Span.SequenceEqual(to.Span)) await Move(bucket, from, to);
+        return replaces ? Ok : Of(true);
+    }
+
+    private static async Sliced Move(BucketDraft bucket, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to)
+    {
+        var source = bucket.KeyOf(from);
+        if (bucket.Context.LacksLargeKeys || bucket.BytesOf(source) < bucket.Drafts.Options.AliasBytesMin)
         {
             await Replace(bucket, from, to);
             await bucket.Call("DEL", from);
+            return;
         }
 
-        return replaces ? Ok : Of(true);
+        await bucket.Call("DEL", to);
+        await bucket.Swap(source, bucket.KeyOf(to));
     }
 
     private static async Sliced<RedisReply> Copy(BucketDraft bucket, Arguments args)
@@ -64,7 +70,7 @@ internal static class CopyCommands
 
     private static async Sliced Replace(BucketDraft bucket, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to)
     {
-        var bytes = bucket.Drafts.BytesOf(bucket.KeyOf(from));
+        var bytes = bucket.BytesOf(bucket.KeyOf(from));
         if (bytes > KeyBytesMax)
             throw new ScriptAbortedException($"ERR The key has {bytes} bytes; at most {KeyBytesMax} can be copied. Nothing was changed.");
 

@@ -42,8 +42,11 @@ internal static class ScanCommands
         return Ok;
     }
 
-    private static async Sliced<List<ReadOnlyMemory<byte>>> FindAll(BucketDraft bucket, Glob? match) =>
-        (await Find(bucket, new ScanOptions(0, match, long.MaxValue), long.MaxValue)).Names;
+    private static async Sliced<List<ReadOnlyMemory<byte>>> FindAll(BucketDraft bucket, Glob? match)
+    {
+        bucket.EarnWork();
+        return (await Find(bucket, new ScanOptions(0, match, long.MaxValue), long.MaxValue)).Names;
+    }
 
     private static async Sliced<Page> Find(BucketDraft bucket, ScanOptions scan, long visitedMax)
     {
@@ -58,7 +61,7 @@ internal static class ScanCommands
             foreach (var key in keys.Where(key => key.BucketPrefix.SequenceEqual(bucket.Key.BucketPrefix) && !key.IsHidden))
             {
                 seen++;
-                var name = RedisText.FromStored(key.NameBytes.ToArray());
+                var name = RedisText.FromStored(bucket.Drafts.NameOf(key).NameBytes.ToArray());
                 if (scan.Match?.Matches(name.Span) == false) continue;
 
                 var type = ((Status)await bucket.Call("TYPE", name)).Text;

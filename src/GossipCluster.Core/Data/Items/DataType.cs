@@ -48,6 +48,7 @@ internal static class DataTypeItems
     public static bool CanHave(this DataType type, byte node, ReadOnlySpan<byte> payload) => node switch
     {
         ItemPath.Life => payload.Length <= 1,
+        ItemPath.Alias => payload.Length is > 0 and <= Key.NameBytesMax && payload[0] != byte.MaxValue,
         ItemPath.Cover => DotSet.TryRead(payload, out _, out _),
         ItemPath.Removed when ResetNote.IsValid(payload) => true,
         ItemPath.Removed => payload.Length > 1 && payload.Length % WriteId.ByteCount == 1 && payload[0] <= 1,

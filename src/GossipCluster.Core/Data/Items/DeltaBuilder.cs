@@ -9,6 +9,8 @@ namespace GossipCluster.Core.Data.Items;
 internal sealed class DeltaBuilder(ReplicaTable table)
 {
     private const int KeptDotsMax = 1024;
+    private const int BulkItemsMin = 64;
+    private const int SearchedPerPathByte = 256;
 
     private readonly WireWriter _items = new(256);
     private readonly WireWriter _groups = new(256);
@@ -28,7 +30,14 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     public int ItemCount => _itemCount;
 
     /// <summary>True if the delta has exceeded its limit. It then takes no more items, and must not be built.</summary>
-    public bool IsTooLarge => _items.Length + _groups.Length > _bytesMax;
+    public bool IsTooLarge => ByteCount > _bytesMax;
+
+    /// <summary>The size of the items and groups so far.</summary>
+    public int ByteCount => _items.Length + _groups.Length;
+
+    /// <summary>True if many superseded items should share one group, although each replica must then search the key for them.</summary>
+    /// <remarks>A group for each item repeats its path, which can be as large as the item. Sharing keeps a delta far below its key.</remarks>
+    public static bool IsBulk(int count, long pathBytes, long keyBytes) => count >= BulkItemsMin && pathBytes * SearchedPerPathByte >= keyBytes;
 
     public void Start(int writerSlot, int bytesMax = int.MaxValue)
     {

@@ -39,6 +39,14 @@ internal static class ItemCodec
         return editor.Apply();
     }
 
+    public static void WriteItem(WireWriter writer, in ItemView item, LocalIds ids)
+    {
+        writer.WritePrefixed(item.Path);
+        writer.WriteCount(ids.IndexOf(item.Slot));
+        writer.WriteVarint((ulong)item.Counter);
+        writer.WritePrefixed(item.StoredPayload.Span);
+    }
+
     private static async Sliced WriteInSlices(WireWriter writer, ItemTree tree, LocalIds ids, Slicer slicer)
     {
         var count = 0;
@@ -65,13 +73,7 @@ internal static class ItemCodec
 
     private static void WriteItems(WireWriter writer, ItemTree items, LocalIds ids)
     {
-        foreach (ref readonly var item in items)
-        {
-            writer.WritePrefixed(item.Path);
-            writer.WriteCount(ids.IndexOf(item.Slot));
-            writer.WriteVarint((ulong)item.Counter);
-            writer.WritePrefixed(item.StoredPayload.Span);
-        }
+        foreach (ref readonly var item in items) WriteItem(writer, item, ids);
     }
 
     /// <summary>Reads the item after the one with the path <paramref name="before"/>.</summary>

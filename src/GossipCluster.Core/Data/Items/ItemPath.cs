@@ -16,6 +16,7 @@ namespace GossipCluster.Core.Data.Items;
 ///           | 06 place                        only below the type of the key: dots of items that were removed at this place before they arrived
 ///           | 07                              only below the type of the key: when the key exists
 ///           | 08                              only below a type without 80: which items expire with the key
+///           | 09                              only below the type of the key: the name under which clients see the key
 /// </code>
 /// The path of a field, up to and including its name, is a prefix of the paths of everything below the field, and of no other path.
 /// </remarks>
@@ -30,6 +31,7 @@ internal static class ItemPath
     public const byte Unseen = 6;
     public const byte Life = 7;
     public const byte Cover = 8;
+    public const byte Alias = 9;
 
     /// <summary>The size of a position in a list.</summary>
     public const int PositionBytes = 20;
@@ -106,6 +108,9 @@ internal static class ItemPath
     /// <summary>True for a note about something that was removed at a place.</summary>
     public static bool IsAboutRemoves(ReadOnlySpan<byte> path) => path[1] is Removed or Unseen;
 
+    /// <summary>True for the item that gives its key another name: see <see cref="Aliases"/>.</summary>
+    public static bool IsAlias(ReadOnlySpan<byte> path) => path is [_, Alias];
+
     /// <summary>False for an item that is no part of a value. All of these come last.</summary>
     public static bool IsOfValue(ReadOnlySpan<byte> path) => path[1] < Removed;
 
@@ -124,7 +129,7 @@ internal static class ItemPath
         Element => type != DataType.List || remaining == PositionBytes,
         Write => remaining == WriteId.ByteCount,
         Removed or Unseen => depth == 0,
-        Life or Cover => depth == 0 && remaining == 0,
+        Life or Cover or Alias => depth == 0 && remaining == 0,
         _ => remaining == 0,
     };
 

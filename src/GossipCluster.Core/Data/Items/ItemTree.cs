@@ -71,6 +71,20 @@ internal readonly struct ItemTree
         return new SliceEnumerator(default, slices);
     }
 
+    /// <summary>Enumerates the branches whose children are leaves, or the only leaf. Unlike <see cref="Slices"/>, it is lazy.</summary>
+    /// <param name="prefix">Trees that cannot have a path with this prefix are left out.</param>
+    /// <param name="fromEnd">True for the reverse order.</param>
+    public IEnumerable<ItemTree> LowestBranches(byte[] prefix, bool fromEnd)
+    {
+        if (_root is not Branch { Children: [Branch, ..] } branch) return [this];
+
+        var first = branch.FirstFor(prefix);
+        var count = 1;
+        while (first + count < branch.Children.Length && branch.Separators[first + count].AsSpan().StartsWith(prefix)) count++;
+        var children = branch.Children.Skip(first).Take(count);
+        return (fromEnd ? children.Reverse() : children).SelectMany(child => new ItemTree(child).LowestBranches(prefix, fromEnd));
+    }
+
     /// <summary>Enumerates the items that have exactly this path.</summary>
     public Enumerator At(ReadOnlySpan<byte> path) => new(_root, path, Match.Exact);
 

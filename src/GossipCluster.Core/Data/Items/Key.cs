@@ -64,6 +64,9 @@ public readonly struct Key : IEquatable<Key>
     /// <summary>True for what the store keeps in an atomic bucket for itself. Clients never see such a key.</summary>
     internal bool IsHidden => AfterBucket is [AtomicMark, AtomicMark, ..];
 
+    /// <summary>True in the two bucket types that hold the databases of Redis clients.</summary>
+    internal bool IsOfRedis => TypeBytes.SequenceEqual("redis"u8) || TypeBytes.SequenceEqual("redis-atomic"u8);
+
     /// <summary>The key within its bucket, in UTF-8.</summary>
     internal ReadOnlySpan<byte> NameBytes => AfterBucket.TrimStart(AtomicMark);
 

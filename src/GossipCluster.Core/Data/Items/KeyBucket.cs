@@ -63,6 +63,9 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     public ItemTree this[Key key] =>
         _loose.TryGetValue(key, out var tree) ? tree : PlaceOf(key) is >= 0 and var place ? _page.TreeAt(place) : default;
 
+    /// <summary>The items of the loose keys. Every key with more than one leaf is among them.</summary>
+    public Dictionary<Key, ItemTree>.ValueCollection LooseTrees => _loose.Values;
+
     /// <summary>Returns the bucket's own key with these flat bytes; null if it has no such loose key.</summary>
     public Key? FindLoose(ReadOnlySpan<byte> flat) =>
         _loose.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(flat, out var key, out _) ? key : null;

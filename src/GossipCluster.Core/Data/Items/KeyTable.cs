@@ -104,7 +104,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     public Key Intern(ReadOnlySpan<byte> flat) => BucketOf((uint)Key.HashOf(flat)).FindLoose(flat) ?? Key.OfFlat(flat);
 
     /// <summary>Returns the keys as they are now, table by table. Copies nothing: a table is copied before it changes.</summary>
-    public IReadOnlyCollection<KeyValuePair<Key, ItemTree>>[] Freeze()
+    public KeyBucket[] Freeze()
     {
         KeyBucket[] buckets = [.. Buckets.Where(bucket => bucket.Count > 0)];
         foreach (var bucket in buckets) bucket.IsFrozen = true;

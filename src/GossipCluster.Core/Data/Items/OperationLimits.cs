@@ -34,8 +34,15 @@ public sealed record OperationLimits
     public int OperationBytesMax { get; init; } = 8 << 20;
 
     /// <summary>The most bytes that the live items of a key may take in packed form. An operation that adds to a larger key is refused; removes are allowed.</summary>
-    /// <value>Bytes. Default: 64 MiB. The repair of a key sends its whole state in one piece.</value>
+    /// <value>Bytes. Default: 64 MiB. A read returns the whole value.</value>
     public int KeyBytesMax { get; init; } = 64 << 20;
+
+    /// <summary>The same for keys of Redis clients, whose commands read and write parts of a key.</summary>
+    /// <value>Bytes. Default: 1 GiB, a million jobs of 1,000 bytes. It must stay below 2 GiB, because sizes have 32 bits.</value>
+    public int RedisKeyBytesMax { get; init; } = 1 << 30;
+
+    /// <summary>The largest key that is sent or read in one piece: a full key and one more operation.</summary>
+    public long WholeKeyBytesMax => (long)KeyBytesMax + OperationBytesMax;
 
     /// <summary>The most unsettled ids of increments that one counter keeps. Further increments count, but without their ids.</summary>
     /// <value>Default: 250,000, about 6 MB: seven hours of ten increments a second.</value>
@@ -45,4 +52,10 @@ public sealed record OperationLimits
     /// <remarks>Only bytes are limited. Its delta has the same limit, because it must fit into one message between nodes.</remarks>
     public OperationLimits ForReplacement() =>
         this with { OperationItemsMax = int.MaxValue, OperationBytesMax = KeyBytesMax + OperationBytesMax };
+
+    /// <summary>True if a key is beyond <see cref="WholeKeyBytesMax"/>. Only keys of Redis clients grow so far.</summary>
+    internal bool IsHuge(ItemTree tree) => tree.ByteCount > WholeKeyBytesMax && tree.Type == DataType.Map;
+
+    /// <summary>The size beyond which a Redis key takes only removes.</summary>
+    internal int RedisKeyBytesMaxIf(bool lacksLargeKeys) => lacksLargeKeys ? KeyBytesMax : RedisKeyBytesMax;
 }

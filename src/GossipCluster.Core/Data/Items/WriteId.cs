@@ -64,7 +64,7 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
     {
         var node = ItemPath.LastNodeOf(path, out var type);
         if (path[node] == ItemPath.Write) return path[(node + 1)..];
-        if (path[node] is ItemPath.Removed or ItemPath.Unseen or ItemPath.Life or ItemPath.Cover) return default;
+        if (path[node] is ItemPath.Removed or ItemPath.Unseen or ItemPath.Life or ItemPath.Cover or ItemPath.Alias) return default;
         return type switch
         {
             DataType.Set or DataType.GSet or DataType.Flag or DataType.Map => payload,

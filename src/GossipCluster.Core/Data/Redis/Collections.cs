@@ -10,9 +10,13 @@ namespace GossipCluster.Core.Data.Redis;
 internal static class Collections
 {
     public const string TakenTwice = "Decides if a majority is reachable. Otherwise two clients can get the same value.";
-    public const string WholeScan = "Returns all matches in one reply.";
+    public const string WholeScan = "Returns all matches in one reply, unless they have more than 32 MiB.";
 
     private const int RepeatsMax = 100_000;
+
+    // Well within the limits of one operation.
+    private const int RemovedAtOnce = 20_000;
+    private const int RemovedBytesAtOnce = 2 << 20;
 
     /// <summary>The members with these ranks, without <c>To</c>.</summary>
     public static IEnumerable<ScoredMember> Between(this ImmutableSortedSet<ScoredMember> members, (int From, int To) ranks, bool fromEnd = false) =>
@@ -46,14 +50,18 @@ internal static class Collections
     public static async Sliced<RedisReply> Remove(KeyDraft key, DataType type, IEnumerable<ScoredMember?> members)
     {
         var names = (await key.Slicer.ToList(members)).ConvertAll(member => member.Name);
-        if (names.Count == 0) return RedisReply.Of(0);
-        await key.Update(type switch
+        foreach (var some in names.InChunks(RemovedAtOnce, RemovedBytesAtOnce, name => name.Length))
         {
-            DataType.Set => new Operation.UpdateSet([], names),
-            DataType.List => new Operation.UpdateList([], []) { RemoveAt = names },
-            DataType.SortedSet => new Operation.UpdateSortedSet([], names),
-            _ => throw new UnreachableException($"No remove for {type}."),
-        });
+            await key.Refresh();
+            await key.Update(type switch
+            {
+                DataType.Set => new Operation.UpdateSet([], some),
+                DataType.List => new Operation.UpdateList([], []) { RemoveAt = some },
+                DataType.SortedSet => new Operation.UpdateSortedSet([], some),
+                _ => throw new UnreachableException($"No remove for {type}."),
+            });
+        }
+
         return RedisReply.Of(names.Count);
     }
 
@@ -93,21 +101,6 @@ internal static class Collections
         return await (hasValues ? Pairs(key, type, members, ReplyShape.Pairs) : Names(key, type, members));
     }
 
-    public static async Sliced<RedisReply> Scan(KeyDraft key, DataType type, Arguments args)
-    {
-        var match = ScanOptions.Read(args).Match;
-        var members = await key.Slicer.ToList((await key.Search(type)).Select(member => match?.Matches(NameOf(type, member).Bytes.Span) == false ? null : member));
-        var found = await (type switch
-        {
-            DataType.Set => Names(key, type, members),
-            DataType.Map => Pairs(key, type, members, ReplyShape.List),
-            DataType.SortedSet => key.Many(
-                members.SelectMany(member => new[] { NameOf(type, member), RedisReply.Of(RedisText.Format(member.Score)) })),
-            _ => throw new UnreachableException($"No scan for {type}."),
-        });
-        return RedisReply.Many([RedisReply.Of("0"), found]);
-    }
-
     public static Sliced<RedisReply> Names(KeyDraft key, DataType type, IEnumerable<ScoredMember> members, ReplyShape shape = ReplyShape.List) =>
         key.Many(members.Select(member => NameOf(type, member)), shape);
 
@@ -125,5 +118,6 @@ internal static class Collections
         _ => throw new UnreachableException($"The members of a {type} have no values."),
     };
 
-    private static RedisReply.Bulk NameOf(DataType type, ScoredMember member) => new(type == DataType.Map ? RedisText.FromStored(member.Name) : member.Name);
+    public static RedisReply.Bulk NameOf(DataType type, ScoredMember member) =>
+        new(type == DataType.Map ? RedisText.FromStored(member.Name) : member.Name);
 }

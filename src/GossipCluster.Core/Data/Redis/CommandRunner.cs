@@ -52,8 +52,8 @@ internal sealed class CommandRunner(
     /// <summary>Frees the index of a key that was deleted.</summary>
     public void Forget(Key key) => _indexes.Drop(key);
 
-    /// <summary>Frees the indexes that were not used for a long time.</summary>
-    public void ForgetIdle(long now) => _indexes.DropIdle(now);
+    /// <inheritdoc cref="MemberIndexes.DropIdle"/>
+    public void ForgetIdle(long now, Func<Key, ItemTree> treeOf) => _indexes.DropIdle(now, treeOf);
 
     private KeyDraft TakeDraft()
     {

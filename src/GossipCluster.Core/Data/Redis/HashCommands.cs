@@ -29,7 +29,7 @@ internal static class HashCommands
         new("HVALS", 2, Read, async (key, _) => await Collections.Values(key, Hash, await key.Members(Hash)), ByName),
         new("HGETALL", 2, Read, async (key, _) => await Collections.Pairs(key, Hash, await key.Members(Hash), ReplyShape.Map), ByName),
         new("HRANDFIELD", -2, Read, (key, args) => Collections.Random(key, Hash, args, "WITHVALUES")),
-        new("HSCAN", -3, Read, (key, args) => Collections.Scan(key, Hash, args), Collections.WholeScan),
+        new("HSCAN", -3, Read, (key, args) => CollectionScan.Run(key, Hash, args), Collections.WholeScan),
     ];
 
     private static StringPlace PlaceOf(ReadOnlyMemory<byte> name) => StringPlace.InHash(RedisText.ToStored(name));

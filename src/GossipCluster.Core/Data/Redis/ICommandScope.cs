@@ -16,6 +16,9 @@ internal interface ICommandScope
     /// <summary>The bytes that commands have replied, rewritten or searched so far.</summary>
     long Work { get; set; }
 
+    /// <summary>By how much the <see cref="Work"/> may exceed its usual limit.</summary>
+    long Credit { get; }
+
     /// <summary>A random number from 0 to <paramref name="count"/> - 1.</summary>
     int Random(int count);
 }

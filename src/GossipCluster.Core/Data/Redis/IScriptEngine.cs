@@ -3,6 +3,9 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>An interpreter for the scripts of Redis clients. Any thread may use it.</summary>
 public interface IScriptEngine
 {
+    /// <summary>The most memory that one script can have.</summary>
+    long ScriptBytesMax { get; }
+
     /// <summary>Prepares a run that shares no state with any other.</summary>
     /// <param name="script">The source text.</param>
     /// <param name="keys">The script's KEYS.</param>

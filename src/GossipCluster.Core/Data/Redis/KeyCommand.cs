@@ -77,8 +77,6 @@ public sealed class KeyCommand
     /// <summary>The name, as the first word of a call.</summary>
     internal byte[] Word => field ??= Encoding.ASCII.GetBytes(Name);
 
-    internal static RedisCommandException ReplyTooLarge => new($"ERR The reply exceeds {ReplyBytesMax} bytes. Read a part of the key.");
-
     /// <summary>The command with this name in any case; null if there is none.</summary>
     internal static KeyCommand? Find(ReadOnlySpan<byte> name)
     {
@@ -102,7 +100,7 @@ public sealed class KeyCommand
         var reply = await _run(key, args);
         key.Guard?.Note(this, reply);
         key.Work += reply.Size;
-        if (Use == KeyUse.Read) key.Require(reply.Size <= ReplyBytesMax ? reply : throw ReplyTooLarge);
+        if (Use == KeyUse.Read) key.Require(reply.Size <= key.ReplyBytesMax ? reply : throw key.ReplyTooLarge);
         key.Room -= reply.Size;
         return reply;
     }

@@ -20,6 +20,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     private bool _isAtomic;
     private bool _hasOlderMembers;
     private bool _lacksTimedCovers;
+    private bool _lacksLargeKeys;
     private ulong _random;
 
     public Key Key => _key;
@@ -48,6 +49,13 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     /// <summary>The bytes that commands have replied, rewritten or searched so far.</summary>
     public long Work { get; set; }
 
+    public long Credit => 0;
+
+    /// <summary>The size of one reply.</summary>
+    public long ReplyBytesMax { get; private set; }
+
+    public RedisCommandException ReplyTooLarge => new($"ERR The reply exceeds {ReplyBytesMax} bytes. Read a part of the key.");
+
     /// <summary>The bytes that further replies may have. See <see cref="ReplyRoom"/>.</summary>
     public long Room { get; set; }
 
@@ -68,6 +76,8 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         _isAtomic = key.IsAtomic;
         _hasOlderMembers = context.HasOlderMembers;
         _lacksTimedCovers = context.LacksTimedCovers;
+        _lacksLargeKeys = context.LacksLargeKeys;
+        ReplyBytesMax = run.ReplyBytesMax;
         Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
         return Restart(tree, run);
@@ -121,9 +131,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
 
         RedisReply Count(RedisReply item)
         {
-            if ((bytes += item.Size) <= KeyCommand.ReplyBytesMax) return item;
+            if ((bytes += item.Size) <= ReplyBytesMax) return item;
             Work += bytes;
-            throw KeyCommand.ReplyTooLarge;
+            throw ReplyTooLarge;
         }
     }
 
@@ -151,6 +161,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
             OmitsPresence = true,
             HasOlderMembers = _hasOlderMembers,
             LacksTimedCovers = _lacksTimedCovers,
+            LacksLargeKeys = _lacksLargeKeys,
         };
         if (await _steps!.Add(operation, step, _view?.Notes) is { } error)
         {

@@ -58,16 +58,9 @@ internal static class ListCommands
 
     private static async Sliced<RedisReply> Remove(KeyDraft key, Arguments args)
     {
-        var (count, value, members) = (args.NextInteger(), args.Next(), await key.Search(List));
-        var left = count == 0 ? Int128.MaxValue : Int128.Abs(count);
-        return await Collections.Remove(key, List, (count < 0 ? members.Reverse() : members).TakeWhile(_ => left > 0).Select(TakeIfEqual));
-
-        ScoredMember? TakeIfEqual(ScoredMember member)
-        {
-            if (!Holds(key, member, value)) return null;
-            left--;
-            return member;
-        }
+        var count = args.NextInteger();
+        var countMax = count == 0 ? long.MaxValue : long.CreateSaturating(Int128.Abs(count));
+        return await Collections.Remove(key, List, await ListSearch.Find(key, args.Next(), fromEnd: count < 0, countMax));
     }
 
     private static async Sliced<RedisReply> Find(KeyDraft key, Arguments args)
@@ -81,14 +74,11 @@ internal static class ListCommands
         }
 
         if (rank == 0) throw new RedisCommandException(RankIsZero);
-        var (members, found, skipped) = (await key.Search(List), new List<RedisReply>(), Int128.Abs(rank) - 1);
-        for (var i = 0; i < Math.Min(length, members.Count) && found.Count < (count ?? 1); i++)
-        {
-            var index = rank < 0 ? members.Count - 1 - i : i;
-            if (Holds(key, members[index], value) && skipped-- <= 0) found.Add(Of(index));
-            await key.Slicer.Visit(Slicer.LookupBytes);
-        }
-
+        var members = await key.Members(List);
+        var skipped = int.CreateSaturating(Int128.Abs(rank) - 1);
+        var last = length >= members.Count ? null : members[rank < 0 ? members.Count - length : length - 1];
+        var matches = await ListSearch.Find(key, value, fromEnd: rank < 0, (long)skipped + (count ?? 1), last);
+        var found = await key.Slicer.ToList(matches.Skip(skipped).Select(member => Of(members.IndexOf(member))));
         return count is null ? found.FirstOrDefault(Nil) : Many(found);
 
         int NextLimit(string option) => args.NextInteger() switch
@@ -98,9 +88,6 @@ internal static class ListCommands
             var limit => int.CreateSaturating(limit),
         };
     }
-
-    public static bool Holds(KeyDraft key, ScoredMember position, ReadOnlyMemory<byte> value) =>
-        Collections.ValueOf(key, List, position) is Bulk element && element.Bytes.Span.SequenceEqual(value.Span);
 
     private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args)
     {

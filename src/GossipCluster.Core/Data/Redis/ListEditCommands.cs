@@ -42,14 +42,11 @@ internal static class ListEditCommands
 
         var pivot = args.Next();
         var value = args.Next();
-        var members = await key.Search(List);
+        var members = await key.Members(List);
         if (members.IsEmpty) return RedisReply.Of(0);
+        if (await ListSearch.Find(key, pivot, fromEnd: false, countMax: 1) is not [var found]) return RedisReply.Of(-1);
 
-        var index = 0;
-        for (; index < members.Count && !ListCommands.Holds(key, members[index], pivot); index++)
-            await key.Slicer.Visit(Slicer.LookupBytes);
-        if (index == members.Count) return RedisReply.Of(-1);
-
+        var index = members.IndexOf(found);
         if (isAfter) index++;
         if (index == 0) await key.Update(new Operation.UpdateList([value], []));
         else await InsertAt(key, members, index, value);
@@ -69,7 +66,7 @@ internal static class ListEditCommands
         var moved = await key.Slicer.ToList(members.Between((index, index + movedCount)));
         var values = await key.Slicer.ToList(moved.Select(member => Collections.ValueOf(key, List, member)));
         key.Work += values.Sum(element => element.Size);
-        foreach (var some in moved.Chunk(MovedAtOnce)) await Collections.Remove(key, List, some);
+        await Collections.Remove(key, List, moved);
 
         var elements = values.Select(RedisReply.WordOf).Prepend(value);
         await Put(key, elements.Select((element, i) => (PositionOf(lower + (step * (i + 1))), element)));

@@ -12,6 +12,8 @@ namespace GossipCluster.Core.Data.Redis;
 /// </remarks>
 internal sealed class MemberIndex(DataType type, KeyView view)
 {
+    private const int GoneBytesMin = 1 << 20;
+
     private long _lastWrittenAt;
 
     // When the first member expires that does not end together with the key.
@@ -31,6 +33,9 @@ internal sealed class MemberIndex(DataType type, KeyView view)
         return index;
     }
 
+    /// <summary>True if a large key has lost most of its bytes. This index keeps them in memory, and a new one is cheaper.</summary>
+    public bool IsMostlyGoneIn(ItemTree tree) => view.Tree.ByteCount > (2L * tree.ByteCount) + GoneBytesMin;
+
     /// <summary>Returns false if items that have not changed may have expired, or may count again.</summary>
     private async Sliced<bool> TryFollow(MemberIndex other, Slicer slicer)
     {
@@ -38,9 +43,11 @@ internal sealed class MemberIndex(DataType type, KeyView view)
         var (was, life) = (before.Notes?.Life, view.Notes?.Life);
         if (view.Now < before.Now || view.Now >= _validUntil || was?.From != life?.From || (was != life && _lastWrittenAt >= life?.Until)) return false;
         if (before.Tree.IsSameAs(view.Tree)) return true;
+        if (other.IsMostlyGoneIn(view.Tree)) return false;
         foreach (var item in TreeDifference.Of(before.Tree, view.Tree))
         {
             await slicer.Visit(4 * Slicer.LookupBytes);
+            if (ItemPath.IsAlias(item.Path)) continue;
             var isReset = ResetNote.Is(item.Path, item.Payload);
             var isSameLife = item.Path[1] == ItemPath.Life && item.Lifespan.From == life?.From;
             if (!ItemPath.IsOfValue(item.Path) && !isSameLife && !isReset) return false;
@@ -122,11 +129,12 @@ internal sealed class MemberIndexes
         _kept.Remove((key, false));
     }
 
-    public void DropIdle(long now)
+    /// <summary>Frees the indexes that were not used for a long time, and those of keys that have shrunk.</summary>
+    public void DropIdle(long now, Func<Key, ItemTree> treeOf)
     {
         foreach (var (state, index) in _kept)
         {
-            if (now - index.View.Now > IdleMillisecondsMax) _kept.Remove(state);
+            if (now - index.View.Now > IdleMillisecondsMax || index.IsMostlyGoneIn(treeOf(state.Key))) _kept.Remove(state);
         }
     }
 }

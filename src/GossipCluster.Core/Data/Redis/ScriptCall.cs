@@ -89,7 +89,8 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
             throw new ScriptAbortedException("OOM This node is short of memory, and the script adds data. Nothing was changed.");
 
         _writtenBytes += words.Sum(word => word.Length);
-        if (_writtenBytes > WrittenBytesMax) throw ScriptAbortedException.Exceeded($"{WrittenBytesMax} bytes in commands that write");
+        if (_writtenBytes > WrittenBytesMax + scope.Credit)
+            throw ScriptAbortedException.Exceeded($"{WrittenBytesMax} bytes in commands that write");
     }
 
     private async Sliced<RedisReply> Finish(IScriptRun run)
@@ -101,7 +102,8 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
             var before = scope.Work;
             scope.Work += step.Command?.Sum(word => Slicer.LookupBytes + word.Length) + CommandBytes ?? 0;
             var reply = step.Command is null ? null : await Answer(step.Command);
-            if (scope.Work > workMax) throw ScriptAbortedException.Exceeded($"{KeyCommand.ReplyBytesMax} bytes of commands and replies");
+            if (scope.Work > workMax + scope.Credit)
+                throw ScriptAbortedException.Exceeded($"{KeyCommand.ReplyBytesMax} bytes of commands and replies");
             await scope.Slicer.Visit(step.Command is null ? PauseBytes : scope.Work - before);
             step = run.Advance(reply);
         }

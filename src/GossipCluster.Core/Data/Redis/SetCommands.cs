@@ -21,7 +21,7 @@ internal static class SetCommands
         new("SCARD", 2, Read, (key, _) => Collections.Count(key, Set)),
         new("SMEMBERS", 2, Read, async (key, _) => await Collections.Names(key, Set, await key.Members(Set), ReplyShape.Set)),
         new("SRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Set, args, null)),
-        new("SSCAN", -3, Read, (key, args) => Collections.Scan(key, Set, args), Collections.WholeScan),
+        new("SSCAN", -3, Read, (key, args) => CollectionScan.Run(key, Set, args), Collections.WholeScan),
         new("S.STORE", -2, Edit, (key, args) => Store(key, args.Rest())) { Grows = true },
     ];
 

@@ -45,7 +45,7 @@ internal static class SortedSetCommands
         new("ZRANGEBYLEX", -4, Read, (key, args) => Range(key, args, By.Name, fromEnd: false)),
         new("ZREVRANGEBYLEX", -4, Read, (key, args) => Range(key, args, By.Name, fromEnd: true)),
         new("ZRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Sorted, args, "WITHSCORES")),
-        new("ZSCAN", -3, Read, (key, args) => Collections.Scan(key, Sorted, args), Collections.WholeScan),
+        new("ZSCAN", -3, Read, (key, args) => CollectionScan.Run(key, Sorted, args), Collections.WholeScan),
         new("Z.GET", 2, Read, (key, _) => Scores(key)),
         new("Z.STORE", -2, Edit, Store) { Grows = true },
     ];

@@ -12,7 +12,6 @@ namespace GossipCluster.Core.Data.Redis;
 internal static class StreamCommands
 {
     private const DataType List = DataType.List;
-    private const int RemovedAtOnce = 50_000;
 
     public static KeyCommand[] All =>
     [
@@ -111,13 +110,7 @@ internal static class StreamCommands
         var members = await key.Members(List);
         var excess = trim.IdMin is { } id ? RankOf(key, members, id.Number) : members.Count - trim.LengthMax!.Value;
         var count = trim.CountOf(excess, members.Count);
-        foreach (var some in members.Between((0, count)).Chunk(RemovedAtOnce))
-        {
-            await key.Refresh();
-            await Collections.Remove(key, List, some);
-        }
-
-        return Of(count);
+        return await Collections.Remove(key, List, members.Between((0, count)));
     }
 
     private static async Sliced<RedisReply> Delete(KeyDraft key, Arguments args)

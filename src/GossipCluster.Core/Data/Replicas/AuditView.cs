@@ -120,6 +120,9 @@ public sealed class AuditView
     /// <summary>The state of a key, to repair other replicas with.</summary>
     internal Sliced<Record> StateOf(Key key, Slicer slicer) => KeyStates.ForReader(key, TreeOf(key), Clock, _state.Table, slicer);
 
+    /// <summary>True if no message can hold the state of a key. An audit then reports a difference, and cannot repair it.</summary>
+    internal bool IsHuge(Key key) => _state.Options.Limits.IsHuge(TreeOf(key));
+
     /// <summary>Keeps the items of a key that is about to change.</summary>
     internal void Keep(Key key, ItemTree tree)
     {

@@ -28,7 +28,7 @@ internal readonly record struct Term(long Number, ReplicaId Proposer)
 internal sealed record Proposal(Term Term, long Sequence, IReadOnlyList<Record> Records, DotSet Dots, long RefusedUpTo)
 {
     public static readonly Form<Proposal?> Form = Optional(Fields(
-        Term.Form, Long, ListOf(Record.Form), DotSet.Form, Long,
+        Term.Form, Long, PackedRecords.Form, DotSet.Form, Long,
         (term, sequence, records, dots, refusedUpTo) => new Proposal(term, sequence, records, dots, refusedUpTo),
         p => (p.Term, p.Sequence, p.Records, p.Dots, p.RefusedUpTo)));
 

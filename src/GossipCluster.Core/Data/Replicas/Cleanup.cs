@@ -50,11 +50,11 @@ internal sealed class Cleanup(
         queues.NoteSettled(settled.UpTo);
         if (AreQueuesAhead) return 0;
         var (now, count) = (time(), 0);
-        writes.Commands.ForgetIdle(now);
+        writes.Commands.ForgetIdle(now, pending.TreeOf);
         for (; count < keysMax && Expiring.TryTake(now, out var key); count++)
         {
             var tree = pending.TreeOf(key);
-            if (tree.IsEmpty) continue;
+            if (tree.IsEmpty || Aliases.IsAllOf(tree)) continue;
             queues.Ended.Set(key, now);
             if (NextEndOf(tree, now) is > 0 and var end) durable.Keys.LookAgainAt(key, end);
             else if (tree.IsSameAs(durable.TreeOf(key))) feed.NoteExpired(key);
@@ -142,7 +142,7 @@ internal sealed class Cleanup(
     private async Sliced<(Delta? Delta, bool IsOpen)> StageSettled(Key key, bool deletes, Slicer slicer)
     {
         var tree = writes.Start(key);
-        if (tree.IsEmpty) return default;
+        if (tree.IsEmpty || Aliases.IsAllOf(tree)) return default;
         var isOpen = await settled.Delete(tree, time(), slicer) || (!deletes && !writes.IsDeltaEmpty);
         if (isOpen) queues.AddWithNotes(key);
         else if (writes.IsDeltaEmpty && tree.CanExpire) durable.Keys.LookAgainAt(key, NextEndOf(tree, time()));

@@ -19,13 +19,18 @@ internal sealed class Drafts
     private readonly PendingChanges _changes;
     private readonly KeyJoin _join;
     private readonly LocalWrites _writes;
+    private readonly DeltaBuilder _delta;
+    private readonly Func<Key, ItemTree> _treeOf;
     private List<Delta> _deltas = [];
+    private RecordPacker _packer = new();
 
     public Drafts(Replica replica, ReplicaId id, DeltaBuilder delta)
     {
         (_replica, _changes) = (replica, new PendingChanges(replica.Durable, id));
         _join = new KeyJoin(replica.Table, _changes, queues: null);
         _writes = new LocalWrites(replica.Durable, _changes, _join, delta, replica.Settled);
+        _delta = delta;
+        _treeOf = _changes.TreeOf;
     }
 
     /// <summary>The durable dots at the start, and those of the operations since.</summary>
@@ -41,8 +46,39 @@ internal sealed class Drafts
 
     public Redis.IScriptEngine? Scripts => _replica.Options.Scripts;
 
+    public ReplicaOptions Options => _replica.Options;
+
     /// <summary>The size of a key's items.</summary>
     public int BytesOf(Key key) => _changes.TreeOf(key).ByteCount;
+
+    /// <summary>The size that they had before the batch.</summary>
+    public int DurableBytesOf(Key key) => _replica.Durable.TreeOf(key).ByteCount;
+
+    public ItemTree TreeOf(Key key) => _changes.TreeOf(key);
+
+    /// <summary>True if a key has a value, even one that has expired.</summary>
+    public bool HasValue(Key key) => ValueReader.Exists(_changes.TreeOf(key), _replica.Table, now: 0);
+
+    /// <inheritdoc cref="Aliases.NameOf"/>
+    public Key NameOf(Key key) => Aliases.NameOf(key, _changes.TreeOf(key));
+
+    /// <inheritdoc cref="Aliases.HomeOf"/>
+    public Key HomeOf(Key name) => name.IsAtomic ? Aliases.HomeOf(name, _treeOf) : name;
+
+    /// <summary>Makes a key the home of a name. The caller must keep the cycles of <see cref="Aliases"/> closed.</summary>
+    public async Sliced SetName(Key key, Key name, Slicer slicer)
+    {
+        var tree = _writes.Start(key);
+        Aliases.Stage(_delta, key, tree, name);
+        if (await _writes.End(key, tree, slicer) is { } delta) _deltas.Add(delta);
+    }
+
+    /// <summary>The size of the batch's deltas. Once this was asked, a large proposal is packed.</summary>
+    public RecordPacker Measure()
+    {
+        while (_packer.Count < _deltas.Count) _packer.Add(_deltas[_packer.Count].ToRecord());
+        return _packer;
+    }
 
     /// <summary>One step of <see cref="KeyTable.Walk"/>, with the keys that the drafts have added. Some may not exist.</summary>
     public List<Key> Walk(ulong position, out ulong next)
@@ -94,30 +130,35 @@ internal sealed class Drafts
     }
 
     /// <inheritdoc cref="ReplicaFeed.ValueStateOf"/>
-    public async Sliced<Record> ValueStateOf(Key key, long now, Slicer slicer) => await KeyStates.ForReader(
-        key, await CondensedKey.VisibleOf(_changes.TreeOf(key), _replica.Table, now, slicer), Clock, _replica.Table, slicer);
+    public async Sliced<Record> ValueStateOf(Key name, long now, Slicer slicer)
+    {
+        var items = Placeholder.OrItems(_changes.TreeOf(HomeOf(name)), _replica.Durable, now);
+        var visible = await CondensedKey.VisibleOf(items, _replica.Table, now, slicer);
+        return await KeyStates.ForReader(name, visible, Clock, _replica.Table, slicer);
+    }
 
     /// <summary>Ends a batch. Returns its deltas, and the proposal that has them.</summary>
     public (Proposal Proposal, List<Delta> Deltas) End(Term term, long sequence, long refusedUpTo)
     {
-        var (records, deltas) = (new List<Record>(), _deltas);
-        foreach (var delta in deltas)
-        {
-            _replica.Compactions.AddUsedBy([], delta, records);
-            records.Add(delta.ToRecord());
-        }
+        var deltas = _deltas;
+        List<Record> plain = [];
+        _replica.Compactions.AddUsedBy(deltas, plain);
+        var compactionCount = plain.Count;
+        foreach (var delta in deltas) plain.Add(delta.ToRecord());
 
+        IReadOnlyList<Record> records = _packer.HasPacked ? new PackedRecords(plain, [.. plain[..compactionCount], .. Measure().End()]) : plain;
         Discard();
         var dots = deltas.Count > 0 ? DotSet.Of(term.Proposer, deltas[0].First, deltas[^1].Last) : DotSet.Empty;
         return (new Proposal(term, sequence, records, dots, refusedUpTo), deltas);
     }
 
     /// <summary>Frees the indexes of keys that were not used for a long time.</summary>
-    public void ForgetIdle() => _writes.Commands.ForgetIdle(_replica.Now());
+    public void ForgetIdle() => _writes.Commands.ForgetIdle(_replica.Now(), _treeOf);
 
     private void Discard()
     {
         _deltas = [];
+        if (_packer.Count > 0) _packer = new RecordPacker();
         if (_changes.Seal() is { IsEmpty: false } batch) _changes.Remove(batch);
         _writes.Release();
     }

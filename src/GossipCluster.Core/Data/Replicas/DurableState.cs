@@ -32,6 +32,9 @@ internal sealed class DurableState
 
     public ItemTree TreeOf(Key key) => Keys[key];
 
+    /// <inheritdoc cref="Aliases.HomeOf"/>
+    public Key HomeOf(Key name) => name.IsAtomic ? Aliases.HomeOf(name, TreeOf) : name;
+
     /// <summary>The dots that the log attributes to a key. They are all of its dots only if the log has the whole clock.</summary>
     public DotSet LoggedDotsOf(Key key) => Log.DotsOf(key).Intersect(Clock.ToSet());
 

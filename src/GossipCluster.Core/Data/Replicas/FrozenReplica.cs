@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
@@ -8,13 +7,16 @@ namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>The durable state of a replica at one moment, to be sent or saved in chunks while the replica continues to change.</summary>
 /// <remarks>
-/// Freezing copies no keys (<see cref="KeyTable.Freeze"/>) and no items, because the trees of items are immutable. A chunk is identified by
-/// the index of its first key, so an interrupted transfer can continue where it stopped while this object exists.
+/// Freezing copies no keys (<see cref="KeyTable.Freeze"/>) and no items, because the trees of items are immutable. Each key has one
+/// <i>place</i>, or one for each of its <see cref="KeyPieces"/>. A chunk is identified by its first place, so an interrupted transfer can
+/// continue where it stopped while this object exists.
 /// </remarks>
 public sealed class FrozenReplica
 {
     private const byte Version = 1;
-    private readonly IReadOnlyList<IReadOnlyCollection<KeyValuePair<Key, ItemTree>>> _parts;
+    private readonly KeyBucket[] _buckets;
+    private readonly int[] _placesOfBucket;
+    private readonly KeyPieces _pieces;
     private readonly ReplicaTable _table;
 
     // The buffer of the thread's last chunk, for its next one. Null while a chunk is being built, which may pause.
@@ -22,11 +24,17 @@ public sealed class FrozenReplica
     private static WireWriter? _spareBody;
 
     internal FrozenReplica(
-        ulong transfer, DotSet clock, ReplicaTable table, IReadOnlyList<IReadOnlyCollection<KeyValuePair<Key, ItemTree>>> parts,
-        IReadOnlyList<Record> idCompactions)
+        ulong transfer, DotSet clock, ReplicaTable table, KeyBucket[] buckets, KeyPieces pieces, IReadOnlyList<Record> idCompactions)
     {
-        (Transfer, Clock, IdCompactions, _table, _parts) = (transfer, clock, idCompactions, table, parts);
-        KeyCount = parts.Sum(part => part.Count);
+        Transfer = transfer;
+        Clock = clock;
+        IdCompactions = idCompactions;
+        _table = table;
+        _buckets = buckets;
+        _pieces = pieces;
+        _placesOfBucket = Array.ConvertAll(buckets, PlacesOf);
+        KeyCount = buckets.Sum(bucket => bucket.Count);
+        PlaceCount = _placesOfBucket.Sum();
     }
 
     /// <summary>The random number that identifies the transfer.</summary>
@@ -38,37 +46,53 @@ public sealed class FrozenReplica
     /// <summary>The number of keys to send.</summary>
     public int KeyCount { get; }
 
+    /// <summary>The number of places: that of the keys, unless some are divided.</summary>
+    public int PlaceCount { get; }
+
     /// <summary>The id compactions that are needed to understand the names of the dots.</summary>
     internal IReadOnlyList<Record> IdCompactions { get; }
 
-    /// <summary>Builds a chunk of whole keys, starting at an index.</summary>
-    /// <param name="from">0 to <see cref="KeyCount"/> - 1: where the previous chunk ended.</param>
-    /// <param name="bytesMax">The size at which the chunk ends, in bytes. The last key may go beyond it.</param>
-    /// <param name="slicer">Pauses inside keys that are larger than a slice.</param>
-    /// <returns>The chunk, and the index where the next one starts: <see cref="KeyCount"/> after the last chunk.</returns>
+    /// <summary>Builds a chunk that has whole keys, or one piece of a key.</summary>
+    /// <param name="from">0 to <see cref="PlaceCount"/> - 1: where the previous chunk ended.</param>
+    /// <param name="bytesMax">The size at which the chunk ends, in bytes. The last key or the piece may go beyond it.</param>
+    /// <param name="slicer">Pauses inside whole keys that are larger than a slice.</param>
+    /// <returns>The chunk, and the place where the next one starts: <see cref="PlaceCount"/> after the last chunk.</returns>
     internal async Sliced<(Record Chunk, int Next)> Chunk(int from, int bytesMax, Slicer slicer)
     {
         (var body, _spareBody) = (_spareBody ?? new WireWriter(4 << 10), null);
-        var (ids, next) = (new LocalIds(_table), from);
-        foreach (var (key, tree) in EntriesFrom(from))
+        var ids = new LocalIds(_table);
+        var next = from;
+        var count = 0;
+        foreach (var (key, tree, piece) in PlacesFrom(from))
         {
+            if (piece is { } index)
+            {
+                if (count > 0) break;
+                next++;
+                if (_pieces.TryWrite(body, key, tree, index, ids)) count++;
+                await slicer.Visit(body.Length);
+                if (count > 0 || index == _pieces.CountOf(tree) - 1) break;
+                continue;
+            }
+
             body.WritePrefixed(key.Flat);
             await ItemCodec.Write(body, tree, ids, slicer);
             next++;
+            count++;
             if (body.Length >= bytesMax) break;
         }
 
-        var head = new WireWriter(64);
-        head.WriteByte(Version);
-        head.WriteUInt64(Transfer);
-        head.WriteCount(from);
-        ids.Write(head);
-        head.WriteCount(next - from);
-        byte[] bytes = [.. head.Written, .. body.Written];
+        var chunk = TransferChunk.Write(Transfer, from, next, ids, count, body.Written);
         body.Clear();
-        if (bytes.Length <= 2L * bytesMax) _spareBody = body;
-        return (new Record(RecordKind.TransferChunk, bytes), next);
+        if (chunk.Bytes.Length <= 2L * bytesMax) _spareBody = body;
+        return (chunk, next);
     }
+
+    /// <summary>True if the chunk that starts at this place has a piece of a key.</summary>
+    internal bool IsPieceAt(int place) => PlaceCount > KeyCount && PlacesFrom(place).FirstOrDefault().Piece is not null;
+
+    /// <summary>Builds a chunk without keys. It follows the last one, and makes the receiver expect another place next.</summary>
+    internal Record ContinueAt(int place) => TransferChunk.Write(Transfer, PlaceCount, place, new LocalIds(_table), count: 0, []);
 
     /// <summary>Builds the last record of the transfer, which puts all chunks into effect at once.</summary>
     public Record End()
@@ -76,47 +100,14 @@ public sealed class FrozenReplica
         var writer = new WireWriter(128);
         writer.WriteByte(Version);
         writer.WriteUInt64(Transfer);
-        writer.WriteCount(KeyCount);
+        writer.WriteCount(PlaceCount);
         Clock.Write(writer);
         writer.WriteCount(IdCompactions.Count);
         foreach (var idCompaction in IdCompactions) writer.WritePrefixed(idCompaction.Bytes.Span);
         return new Record(RecordKind.TransferEnd, writer.ToArray());
     }
 
-    /// <summary>The keys of a chunk with their values and ends, for readers that have no replica. Empty if it is malformed.</summary>
-    /// <remarks>Without an end: <see cref="DateTimeOffset.MaxValue"/> if the bucket type has a time to live, otherwise null.</remarks>
-    public static IEnumerable<(Key Key, DataValue Value, DateTimeOffset? ExpiresAt)> ValuesOf(Record chunk)
-    {
-        var table = new ReplicaTable();
-        if (ReadChunk(new WireCursor(chunk.Bytes), table, Slicer.Unlimited).GetResult() is not { } read) yield break;
-        foreach (var (key, tree) in read.Entries)
-        {
-            if (ValueReader.Read(tree, table, now: 0) is not { } value) continue;
-            var never = ItemPath.IsTimed(tree.RootByte) ? DateTimeOffset.MaxValue : (DateTimeOffset?)null;
-            yield return (key, value, ValueReader.TimeOfEnd(tree, table, now: 0) ?? never);
-        }
-    }
-
-    /// <summary>Returns null if the input is malformed. The cursor then has the error.</summary>
-    internal static async Sliced<TransferChunk?> ReadChunk(WireCursor input, ReplicaTable table, Slicer slicer)
-    {
-        var head = input.Open();
-        if (head.ReadByte() != Version) head.Fail("a transfer chunk of version 1");
-        var (transfer, from, slots) = (head.ReadUInt64(), head.ReadInt(int.MaxValue, "the index of a key"), LocalIds.Read(ref head, table));
-        var (entries, editor) = (new (Key, ItemTree)[head.ReadCount(2)], new KeyEditor());
-        input.Save(ref head);
-        for (var i = 0; i < entries.Length && input.Error is null; i++)
-        {
-            var reader = input.Open();
-            var key = ItemCodec.ReadKey(ref reader);
-            input.Save(ref reader);
-            entries[i] = (key, await ItemCodec.Read(input, slots, table, editor, slicer));
-        }
-
-        return input.End("the end of a transfer chunk") ? new TransferChunk(transfer, from, entries) : null;
-    }
-
-    internal static (ulong Transfer, int Keys, DotSet Clock, List<IdCompaction> IdCompactions) ReadEnd(ref WireReader reader)
+    internal static (ulong Transfer, int Places, DotSet Clock, List<IdCompaction> IdCompactions) ReadEnd(ref WireReader reader)
     {
         if (reader.ReadByte() != Version) reader.Fail("the end of a transfer, version 1");
         var end = (reader.ReadUInt64(), reader.ReadInt(int.MaxValue, "a count of keys"), DotSet.Read(ref reader), IdCompactions: new List<IdCompaction>());
@@ -131,26 +122,34 @@ public sealed class FrozenReplica
         return end;
     }
 
-    /// <summary>The keys of each part are in the order of their hashes.</summary>
-    /// <remarks>A part is unpacked again for each chunk. A node that keeps one for each of its transfers can run out of memory.</remarks>
-    private IEnumerable<KeyValuePair<Key, ItemTree>> EntriesFrom(int index)
+    private int PlacesOf(KeyBucket bucket)
     {
-        foreach (var part in _parts)
+        var places = bucket.Count;
+        if (bucket.Bytes <= _pieces.KeyBytesMax) return places;
+        foreach (var tree in bucket.LooseTrees) places += _pieces.CountOf(tree) - 1;
+        return places;
+    }
+
+    /// <summary>The keys of each bucket are in the order of their hashes. The piece is null for a whole key.</summary>
+    /// <remarks>A bucket is unpacked again for each chunk. A node that keeps one for each of its transfers can run out of memory.</remarks>
+    private IEnumerable<(Key Key, ItemTree Tree, int? Piece)> PlacesFrom(int place)
+    {
+        for (var i = 0; i < _buckets.Length; i++)
         {
-            if (index < part.Count)
+            if (place >= _placesOfBucket[i])
             {
-                KeyValuePair<Key, ItemTree>[] sorted = [.. part];
-                Array.Sort(Array.ConvertAll(sorted, entry => entry.Key.Hash), sorted);
-                for (var place = index; place < sorted.Length; place++) yield return sorted[place];
+                place -= _placesOfBucket[i];
+                continue;
             }
 
-            index = Math.Max(0, index - part.Count);
+            KeyValuePair<Key, ItemTree>[] sorted = [.. _buckets[i]];
+            Array.Sort(Array.ConvertAll(sorted, entry => entry.Key.Hash), sorted);
+            foreach (var (key, tree) in sorted)
+            {
+                var count = _pieces.CountOf(tree);
+                for (var piece = place; piece < count; piece++) yield return (key, tree, _pieces.Divides(tree) ? piece : null);
+                place = Math.Max(0, place - count);
+            }
         }
     }
 }
-
-/// <summary>Some keys of a full transfer.</summary>
-/// <param name="Transfer">The number of the transfer.</param>
-/// <param name="From">The index of the first key.</param>
-/// <param name="Entries">The keys with their live items.</param>
-internal sealed record TransferChunk(ulong Transfer, int From, (Key Key, ItemTree Items)[] Entries);

@@ -11,28 +11,35 @@ internal sealed class IncomingTransfer
     private KeyTable _keys = new();
     private (ulong Transfer, int NextKey) _staged;
 
+    // Only a faulty sender repeats a key or an item. The end of its transfer is refused.
+    private bool _hasRepeats;
+
     /// <inheritdoc cref="Replica.Incoming"/>
     public (ulong Transfer, int NextKey)? Progress { get; private set; }
 
     /// <summary>The approximate memory that the durable chunks take.</summary>
     public long Bytes => _keys.Bytes;
 
-    /// <summary>The keys that have arrived of a transfer.</summary>
-    public KeyTable KeysOf(ulong transfer) => Progress?.Transfer == transfer ? _keys : new KeyTable();
+    /// <summary>The keys of a transfer with so many places; null if they have not all arrived, each once.</summary>
+    /// <remarks>An empty partition has no chunks, even if those of another transfer are stored here.</remarks>
+    public KeyTable? KeysOf(ulong transfer, int places) =>
+        Progress?.Transfer != transfer ? places == 0 ? new KeyTable() : null
+        : Progress.Value.NextKey == places && !_hasRepeats ? _keys
+        : null;
 
     /// <summary>The keys that have arrived, to be saved as chunks of the same transfer; null if none is running.</summary>
-    public FrozenReplica? Freeze(ReplicaTable table) =>
-        Progress is var (transfer, _) ? new FrozenReplica(transfer, DotSet.Empty, table, _keys.Freeze(), []) : null;
+    public FrozenReplica? Freeze(ReplicaTable table, KeyPieces pieces) =>
+        Progress is var (transfer, _) && !_hasRepeats ? new FrozenReplica(transfer, DotSet.Empty, table, _keys.Freeze(), pieces, []) : null;
 
     /// <summary>Stages a chunk. Returns null, or why it is refused.</summary>
     public async Sliced<WireError?> Stage(Record record, ReplicaTable table, PendingChanges pending, Slicer slicer)
     {
         var input = new WireCursor(record.Bytes);
-        if (await FrozenReplica.ReadChunk(input, table, slicer) is not { } chunk) return input.Error;
+        if (await TransferChunk.Read(input, table, slicer) is not { } chunk) return input.Error;
 
         // A repeated or early chunk is ignored. It will be sent again in order.
         if (chunk.From != (_staged.Transfer == chunk.Transfer ? _staged.NextKey : 0)) return null;
-        _staged = (chunk.Transfer, chunk.From + chunk.Entries.Length);
+        _staged = (chunk.Transfer, chunk.Next);
         (pending.Gathering.Chunks ??= []).Add(chunk);
         pending.Gathering.Add(record);
         return null;
@@ -44,8 +51,9 @@ internal sealed class IncomingTransfer
         foreach (var chunk in chunks)
         {
             if (Progress?.Transfer != chunk.Transfer) Discard();
-            foreach (var (key, items) in chunk.Entries) _keys.Load(key, items);
-            Progress = (chunk.Transfer, (Progress?.NextKey ?? 0) + chunk.Entries.Length);
+            if (chunk.Entries is [var (key, piece)] && _keys[key] is { IsEmpty: false } before) Append(key, before, piece);
+            else Load(chunk.Entries);
+            Progress = (chunk.Transfer, chunk.Next);
         }
     }
 
@@ -58,5 +66,28 @@ internal sealed class IncomingTransfer
         Abort();
     }
 
-    private void Discard() => (_keys, Progress) = (new KeyTable(), null);
+    private void Load((Key Key, ItemTree Items)[] entries)
+    {
+        var countAfter = _keys.Count + entries.Length;
+        foreach (var (key, items) in entries) _keys.Load(key, items);
+        _hasRepeats |= _keys.Count != countAfter;
+    }
+
+    private void Append(Key key, ItemTree before, ItemTree piece)
+    {
+        var first = piece.GetEnumerator();
+        _hasRepeats |= !first.MoveNext() || before.From(first.Current.Path).MoveNext();
+        if (_hasRepeats) return;
+
+        var editor = new KeyEditor().Start(before, Slicer.Unlimited);
+        foreach (ref readonly var item in piece) editor.Add(ItemEdit.Add(item));
+        _keys.Load(key, editor.Apply());
+    }
+
+    private void Discard()
+    {
+        _keys = new KeyTable();
+        _hasRepeats = false;
+        Progress = null;
+    }
 }

@@ -87,7 +87,11 @@ public sealed class KeyReader
         Error = input.Error ?? (states!.Entries.Length == 1 ? null : new WireError("the state of one key", 0));
         if (Error is not null) return;
         var ((key, _, items), clock) = (states!.Entries[0], states.Clock.Union(_table.Resolve(seen)));
-        if (!_clock.IsEmpty || !_tree.IsEmpty)
+        if (Placeholder.Is(_tree))
+        {
+            items = _tree;
+        }
+        else if (!Placeholder.Is(items) && (!_clock.IsEmpty || !_tree.IsEmpty))
         {
             await KeyStates.Join(_editor.Start(_tree, slicer), _clock, items, clock, _table);
             items = _editor.Apply();

@@ -33,7 +33,7 @@ public readonly struct KeySnapshot
 
     /// <summary>The value; null if the key did not exist.</summary>
     public DataValue? Value =>
-        CompletedScan is { } scan && scan.IsValidAt(_replica.Now()) ? scan.Value : ValueReader.Read(_tree, _replica.Table, _replica.Now());
+        CompletedScan is { } scan && scan.IsValidAt(_replica.Now()) ? scan.Value : ValueReader.Read(Shown, _replica.Table, _replica.Now());
 
     /// <summary>When the key expires; null if it does not, or if it does not exist.</summary>
     public DateTimeOffset? ExpiresAt => ValueReader.TimeOfEnd(_tree, _replica.Table, _replica.Now());
@@ -41,16 +41,19 @@ public readonly struct KeySnapshot
     /// <summary>See <see cref="KeyReader.IsInDoubt"/>.</summary>
     internal bool IsInDoubt => KeyNotes.Of(_tree, _replica.Table, _replica.Now())?.MayHideMore(Clock) == true;
 
-    /// <summary>The size of the state in bytes.</summary>
-    internal int ByteCount => _tree.ByteCount;
+    /// <summary>The size of the state in bytes. Of a huge key, readers keep no more than of the largest other one.</summary>
+    internal int ByteCount => (int)Math.Min(_tree.ByteCount, _replica.Options.Limits.WholeKeyBytesMax);
 
     private KeyScan? CompletedScan { get; init; }
+
+    private ItemTree Shown => _replica.Options.Limits.IsHuge(_tree) ? Placeholder.OrItems(_tree, _replica.Durable, _replica.Now()) : _tree;
 
     /// <summary>Returns work that computes the digest, and the value if wanted. Its result is this state with both.</summary>
     /// <remarks>Call this at the moment of the snapshot, because it reads the present names of dots. The work may run later.</remarks>
     internal Func<Slicer, Sliced<KeySnapshot>> PrepareScan(bool withValue)
     {
         var scanned = this with { CompletedScan = new KeyScan(Key, _tree, _replica.Table, _replica.Now()) };
+        withValue &= !_replica.Options.Limits.IsHuge(_tree);
         return async slicer =>
         {
             await scanned.CompletedScan!.Run(slicer, withValue);
@@ -60,10 +63,10 @@ public readonly struct KeySnapshot
 
     /// <summary>Encodes the state as a <see cref="CondensedKey"/>; null if that would be no shorter.</summary>
     internal async Sliced<Record?> TryCondense(Slicer slicer) =>
-        await CondensedKey.TryVisibleOf(_tree, _replica.Table, _replica.Now(), slicer) is { } tree
+        await CondensedKey.TryVisibleOf(Shown, _replica.Table, _replica.Now(), slicer) is { } tree
             ? await KeyStates.ForReader(Key, tree, Clock, _replica.Table, slicer)
             : null;
 
     /// <summary>Encodes the <see cref="State"/> in slices.</summary>
-    internal Sliced<Record> Encode(Slicer slicer) => KeyStates.ForReader(Key, _tree, Clock, _replica.Table, slicer);
+    internal Sliced<Record> Encode(Slicer slicer) => KeyStates.ForReader(Key, Shown, Clock, _replica.Table, slicer);
 }

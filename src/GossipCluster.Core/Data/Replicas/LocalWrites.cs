@@ -39,7 +39,7 @@ internal sealed class LocalWrites
         var tree = Start(key, operation.WithoutConditions() is Operation.Replace ? ReplacementBytesMax : int.MaxValue);
         var own = _pending.Own;
         var invalid = context.IsValidated ? null : OperationValidator.Check(type, operation, _durable.Options.Limits);
-        if ((invalid ?? Contradiction(tree, type, operation)) is { } error) return new StageResult(null, error, null);
+        if ((invalid ?? Contradiction(key, tree, type, operation, context)) is { } error) return new StageResult(null, error, null);
 
         // The context matters only for removes and commands. Adds, increments and assignments ignore it.
         var isObserving = context.Observed is not null && (operation.Removes || operation is Operation.RunCommands);
@@ -68,9 +68,9 @@ internal sealed class LocalWrites
     public async Sliced<StageResult> RunReads(Key key, Operation.RunCommands commands, WriteContext context, Slicer slicer)
     {
         var tree = _durable.TreeOf(key);
-        if (Contradiction(tree, DataType.Map, commands) is { } contradiction) return new StageResult(null, contradiction, null);
-        var (replies, error) = await Commands.Read(key, tree, commands, context, slicer);
-        return new StageResult(null, error, null) { Replies = replies };
+        if (Contradiction(key, tree, DataType.Map, commands, context) is { } error) return new StageResult(null, error, null);
+        var result = await Commands.Read(key, tree, commands, context, slicer);
+        return new StageResult(null, result.Error, null) { Replies = result.Replies };
     }
 
     /// <summary>Starts a delta, and returns the staged items of its key.</summary>
@@ -107,6 +107,7 @@ internal sealed class LocalWrites
     private async Sliced<StageResult> StageWhenBuilt(Sliced<CommandResult> building, DataType type, Key key, ItemTree tree, Slicer slicer)
     {
         var (replies, error) = await building;
+        if (_durable.Options.Limits.IsHuge(tree) && _delta.ByteCount > ReplacementBytesMax) error ??= OperationError.TooManyNotes();
         if (_delta.IsTooLarge) error ??= OperationError.TooLarge($"The value takes more than {ReplacementBytesMax} bytes in a key.", type);
         if (error is not null || _delta.IsEmpty) return new StageResult(null, error, null) { Replies = replies };
         _delta.SupersedeVoid(_pending.Own.Void);
@@ -115,7 +116,7 @@ internal sealed class LocalWrites
         return new StageResult(await End(key, tree, slicer), null, null) { Replies = replies, IsIdDropped = isIdDropped };
     }
 
-    private OperationError? Contradiction(ItemTree tree, DataType type, Operation operation)
+    private OperationError? Contradiction(Key key, ItemTree tree, DataType type, Operation operation, in WriteContext context)
     {
         if (tree.IsEmpty || operation is Operation.Delete) return null;
         if (tree.Type is var actual && actual != type)
@@ -124,11 +125,16 @@ internal sealed class LocalWrites
             return new OperationError(OperationProblem.WrongType, sentence, actual);
         }
 
-        // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
         var limits = _durable.Options.Limits;
-        var isAllowed = tree.ByteCount <= limits.KeyBytesMax || operation.WithoutConditions() is Operation.Replace
+        if (tree.ByteCount <= limits.KeyBytesMax) return null;
+        if (limits.IsHuge(tree) && operation is Operation.Conditional { ComparesValue: true })
+            return OperationError.TooLarge($"The key has {tree.ByteCount} bytes, which is too much to have an ETag.", type);
+
+        // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
+        var bytesMax = key.IsOfRedis && type == DataType.Map ? limits.RedisKeyBytesMaxIf(context.LacksLargeKeys) : limits.KeyBytesMax;
+        var isAllowed = tree.ByteCount <= bytesMax || operation.WithoutConditions() is Operation.Replace
             || operation is Operation.UpdateSet { Add.Count: 0 } or Operation.UpdateMap { Update.Count: 0 } or Operation.ChangeRights
                 or Operation.ChangeLimit { By: <= 0 } or Operation.RunCommands or { OnlyRemoves: true };
-        return isAllowed ? null : OperationError.KeyTooLarge(tree.ByteCount, limits, type);
+        return isAllowed ? null : OperationError.KeyTooLarge(tree.ByteCount, bytesMax, type);
     }
 }

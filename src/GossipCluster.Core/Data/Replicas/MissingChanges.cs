@@ -59,7 +59,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     }
 
     /// <summary>Chooses the first missing dots of each priority, so that the peer's clock does not get more gaps than it had.</summary>
-    /// <returns>True if these are all missing dots, and null if the log lacks one.</returns>
+    /// <returns>True if these are all missing dots, and null if only a full transfer can send one of them.</returns>
     private bool? Collect(Part part)
     {
         foreach (var priority in Log.Priorities().DefaultIfEmpty())
@@ -77,6 +77,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
                 if (entry.Mark == part.Mark || entry.Priority != priority) continue;
                 entry.Mark = part.Mark;
                 if (entry.CanBeSent(part.Joins)) _runs.Add(entry);
+                else if (durable.Options.Limits.IsHuge(durable.TreeOf(entry.Key))) return null;
                 else AddState(part, entry.Key);
             }
         }

@@ -102,7 +102,7 @@ public sealed class Replica
     /// <summary>The number of records in the batch being gathered. It does not change if a staged record contained nothing new.</summary>
     public int GatheredCount => Pending.Gathering.RecordCount;
 
-    /// <summary>The transfer that is being received, and the number of its keys that are durable here; null if there is none.</summary>
+    /// <summary>The transfer that is being received, and the first of its places that is not durable here; null if there is none.</summary>
     public (ulong Transfer, int NextKey)? Incoming => _incoming.Progress;
 
     internal DurableState Durable { get; }
@@ -231,7 +231,11 @@ public sealed class Replica
     public bool Has(Key key) => ValueReader.Exists(Durable.TreeOf(key), Table, Now());
 
     /// <summary>Returns the durable value of a key; null if the key does not exist.</summary>
-    public DataValue? Read(Key key) => ValueReader.Read(Durable.TreeOf(key), Table, Now());
+    public DataValue? Read(Key key)
+    {
+        var items = Placeholder.OrItems(Durable.TreeOf(Durable.HomeOf(key)), Durable, Now());
+        return ValueReader.Read(items, Table, Now());
+    }
 
     /// <inheritdoc cref="LocalWrites.RunReads"/>
     internal Sliced<StageResult> RunReads(Key key, Operation.RunCommands commands, in WriteContext context, Slicer slicer) =>
@@ -244,7 +248,7 @@ public sealed class Replica
     public Record StateOf(Key key) => SnapshotOf(key).State;
 
     /// <summary>True if a key is so large that it is read in slices.</summary>
-    internal bool IsLarge(Key key) => Durable.TreeOf(key).ByteCount >= Options.LargeKeyBytes;
+    internal bool IsLarge(Key key) => Durable.TreeOf(Durable.HomeOf(key)).ByteCount >= Options.LargeKeyBytes;
 
     /// <summary>Adds up a limit, including what is staged. For the parameters see <see cref="LimitLedger.Of"/>.</summary>
     internal LimitLedger LedgerOf(Key key, Tenure? tenure, bool withReceipts)
@@ -262,7 +266,8 @@ public sealed class Replica
             var (keys, now) = (Durable.Keys.Walk(position, out _, out position), Now());
             foreach (var (key, tree) in keys)
             {
-                if (key.Flat.StartsWith(prefix) && !key.IsHidden && ValueReader.Exists(tree, Table, now)) found(key);
+                var isListed = key.Flat.StartsWith(prefix) && !key.IsHidden && ValueReader.Exists(tree, Table, now);
+                if (isListed) found(Aliases.NameOf(key, tree));
             }
 
             await slicer.Visit(keys.Count * Slicer.LookupBytes);
@@ -305,5 +310,5 @@ public sealed class Replica
     public void Trim(DotSet knownToAll) => Log.Trim(Clock.Intersect(knownToAll));
 
     /// <inheritdoc cref="ReplicaSnapshots.Freeze"/>
-    public FrozenReplica Freeze(ulong transfer) => Snapshots.Freeze(transfer);
+    public FrozenReplica Freeze(ulong transfer, bool dividesKeys = true) => Snapshots.Freeze(transfer, dividesKeys);
 }

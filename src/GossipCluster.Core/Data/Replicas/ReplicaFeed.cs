@@ -6,10 +6,14 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Reports the durable changes of a replica to a change feed. Without a watcher, a change costs a comparison with null.</summary>
+/// <remarks>It reports keys by the names that clients see: see <see cref="Aliases"/>.</remarks>
 internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
 {
     // Keys that were reported as expired, and still have items here.
     private readonly HashSet<Key> _expired = [];
+
+    // The aliases with which keys were last reported.
+    private readonly Dictionary<Key, Key> _aliases = [];
     private Action<Key>? _changed;
 
     public bool IsWatched => _changed is not null;
@@ -26,6 +30,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     {
         (_changed, Journal) = (null, null);
         _expired.Clear();
+        _aliases.Clear();
     }
 
     /// <summary>The keys that have changed since a clock, including keys that no longer exist. Renamed dots are not a change.</summary>
@@ -44,6 +49,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
             if (entry.IdCompaction is null) keys.Add(entry.Key);
         }
 
+        keys.UnionWith([.. keys.Where(key => key.IsAtomic).SelectMany(key => Aliases.CycleOf(key, durable.TreeOf))]);
         return keys;
     }
 
@@ -54,14 +60,16 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     {
         var step = durable.Keys.Walk(position, out _, out var after);
         next = after >= KeyTable.WalkEnd ? null : after;
-        return step.Select(entry => entry.Key);
+        return step.Select(entry => Aliases.NameOf(entry.Key, entry.Value));
     }
 
     /// <summary>The state of a key for readers of the feed. Without a value, it has items only if the key has expired.</summary>
-    public async Sliced<ItemTree> ReportedTreeOf(Key key, Slicer slicer)
+    public async Sliced<ItemTree> ReportedTreeOf(Key name, Slicer slicer)
     {
-        var hasExpired = _expired.Contains(key);
-        var tree = await CondensedKey.VisibleOf(durable.TreeOf(key), durable.Table, now(), slicer);
+        var home = durable.HomeOf(name);
+        var hasExpired = _expired.Contains(home);
+        var items = Placeholder.OrItems(durable.TreeOf(home), durable, now());
+        var tree = await CondensedKey.VisibleOf(items, durable.Table, now(), slicer);
         return hasExpired || ValueReader.Exists(tree, durable.Table, now: 0) ? tree : ItemTree.Empty;
     }
 
@@ -74,7 +82,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
 
     public void NoteExpired(Key key)
     {
-        if (_changed is not null && _expired.Add(key)) _changed(key);
+        if (_changed is not null && _expired.Add(key)) Report(key, durable.TreeOf(key));
     }
 
     /// <summary>Reports a change, unless it only deletes a key that was reported as expired.</summary>
@@ -83,7 +91,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         if (_changed is null) return;
         var isKnown = _expired.Contains(key) && !ValueReader.Exists(tree, durable.Table, now());
         if (!isKnown || tree.IsEmpty) _expired.Remove(key);
-        if (!isKnown) _changed(key);
+        if (!isKnown || IsRenamed(key, tree)) Report(key, tree);
     }
 
     public void NoteDots(LogEntry entry, Batch batch)
@@ -91,7 +99,21 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         if (_changed is null) return;
 
         // An element that was added and removed elsewhere changes nothing here. But a reader may have received it from another replica.
-        if (!batch.Changes.ContainsKey(entry.Key)) _changed(entry.Key);
+        if (!batch.Changes.ContainsKey(entry.Key)) Report(entry.Key, durable.TreeOf(entry.Key));
         foreach (var range in entry.Ranges) Journal!.Add(entry.Key, durable.Table[range.Slot], range.First, range.Last);
+    }
+
+    private bool IsRenamed(Key key, ItemTree tree) => Aliases.NameOf(key, tree) != _aliases.GetValueOrDefault(key, key);
+
+    /// <summary>A replica that catches up gets the aliases of a cycle one by one. Each can change the home of all its names.</summary>
+    private void Report(Key key, ItemTree tree)
+    {
+        var name = Aliases.NameOf(key, tree);
+        _changed!(name);
+        if (!IsRenamed(key, tree)) return;
+
+        if (_aliases.Remove(key, out var before)) _changed(before);
+        if (name != key) _aliases.Add(key, name);
+        foreach (var other in Aliases.CycleOf(key, durable.TreeOf)) _changed(other);
     }
 }

@@ -10,10 +10,13 @@ internal sealed class ReplicaSnapshots(
     // A record of a snapshot ends here, so that it and its buffer stay off the large object heap.
     private const int RecordBytesMax = 56 << 10;
 
+    private KeyPieces Pieces => new(durable.Options.LargeKeyBytes, durable.Options.LargeKeyBytes);
+
     /// <summary>Freezes the durable state for a peer that needs a full transfer. Copies neither keys nor items.</summary>
     /// <param name="transfer">A random number that identifies the transfer.</param>
-    public FrozenReplica Freeze(ulong transfer) =>
-        new(transfer, durable.Clock.ToSet(), durable.Table, durable.Keys.Freeze(), compactions.All());
+    /// <param name="dividesKeys">False for a peer that cannot put the pieces of a key together.</param>
+    public FrozenReplica Freeze(ulong transfer, bool dividesKeys) =>
+        new(transfer, durable.Clock.ToSet(), durable.Table, durable.Keys.Freeze(), dividesKeys ? Pieces : KeyPieces.None, compactions.All());
 
     /// <summary>For a backup: freezes the items that are visible now in some leaves of the hash tree.</summary>
     public async Sliced<FrozenReplica> FreezeVisible(ulong transfer, IReadOnlySet<int> leaves, Slicer slicer)
@@ -36,17 +39,24 @@ internal sealed class ReplicaSnapshots(
         }
 
         selected.EndLoad();
-        return new FrozenReplica(transfer, clock, durable.Table, selected.Freeze(), []);
+        var pieces = Pieces with { KeyBytesMax = durable.Options.Limits.WholeKeyBytesMax, AreReadable = true };
+        return new FrozenReplica(transfer, clock, durable.Table, selected.Freeze(), pieces, []);
     }
 
     /// <summary>The records from which a new replica gets the same state, each in its own batch. Null is a pause in a large key.</summary>
     public IEnumerable<Record?> InSlices(int bytesMax)
     {
         bytesMax = Math.Min(bytesMax, RecordBytesMax);
-        var (frozen, log, slicer) = (Freeze(transfer: 1), LogState.Of(durable, bytesMax), new Slicer(durable.Options.SliceBytes));
+        var frozen = Freeze(transfer: 1, dividesKeys: true);
+        var log = LogState.Of(durable, bytesMax);
+        var slicer = new Slicer(durable.Options.SliceBytes);
 
         // Include a transfer that is being received. The log may contain its end after this snapshot, and the end needs the chunks.
-        var received = incoming.Freeze(durable.Table);
+        var received = incoming.Freeze(durable.Table, Pieces);
+
+        // The sender has divided its keys at other paths, and the log continues at its place.
+        var sendersPlace = incoming.Progress?.NextKey ?? 0;
+        Record[] resumption = received is null || received.PlaceCount == sendersPlace ? [] : [received.ContinueAt(sendersPlace)];
         Record[] ballots = [.. durable.Ballots.Values.Select(ballot => ballot.ToRecord())];
         Record[] voters = ReferenceEquals(durable.Voters, VoterState.None) ? [] : [durable.Voters.ToRecord()];
         Record[] unconfirmed = durable.Log.Unconfirmed.IsEmpty ? [] : [OwnRecords.UnconfirmedOf(durable.Log.Unconfirmed.ToSet())];
@@ -62,12 +72,12 @@ internal sealed class ReplicaSnapshots(
         foreach (var chunk in ChunksOf(frozen, bytesMax, slicer)) yield return chunk;
         yield return frozen.End();
         foreach (var chunk in received is null ? [] : ChunksOf(received, bytesMax, slicer)) yield return chunk;
-        foreach (var record in log.Concat(unconfirmed).Concat(ballots).Concat(voters)) yield return record;
+        foreach (var record in resumption.Concat(log).Concat(unconfirmed).Concat(ballots).Concat(voters)) yield return record;
     }
 
     private static IEnumerable<Record?> ChunksOf(FrozenReplica frozen, int bytesMax, Slicer slicer)
     {
-        for (var next = 0; next < frozen.KeyCount;)
+        for (var next = 0; next < frozen.PlaceCount;)
         {
             var work = frozen.Chunk(next, bytesMax, slicer.Reset());
             for (; slicer.IsPaused; slicer.RunSlice()) yield return null;

@@ -31,14 +31,13 @@ internal sealed class Rewrites(
         var (transfer, count, sent, idCompactions) =
             isTransfer ? FrozenReplica.ReadEnd(ref reader) : (0, 0, DotSet.Empty, [IdCompaction.Read(ref reader)]);
 
-        // An empty partition has no chunks, even if those of another transfer are stored here. Otherwise, all keys must have arrived.
-        var keys = isTransfer ? incoming.KeysOf(transfer) : new KeyTable();
-        if (count != keys.Count) reader.Fail("the end of a transfer whose chunks have all arrived");
+        var keys = isTransfer ? incoming.KeysOf(transfer, count) : new KeyTable();
+        if (keys is null) reader.Fail("the end of a transfer whose chunks have all arrived");
         if (!reader.Failed && reader.Remaining > 0) reader.Fail($"the end of a record of kind {kind}");
         if (reader.Failed) return null;
         var names = new NewNames(durable.Table, durable.Clock.ToSet());
         idCompactions.ForEach(names.Learn);
-        return new Rewrite(names, queues) { Transfer = isTransfer ? (keys, names.Table.Resolve(sent)) : null };
+        return new Rewrite(names, queues) { Transfer = isTransfer ? (keys!, names.Table.Resolve(sent)) : null };
     }
 
     private void Apply(Record record, Rewrite rewrite)

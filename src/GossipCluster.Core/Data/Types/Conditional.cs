@@ -37,6 +37,9 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool IsRepeatable => Inner is null;
 
+        /// <summary>True if a condition needs the whole value.</summary>
+        internal bool ComparesValue => IfMatch?.Contains(ValueTag.Any) == false || IfNoneMatch?.Contains(ValueTag.Any) == false;
+
         internal override bool OnlyRemoves => Inner is null or Delete or { OnlyRemoves: true };
 
         internal static Conditional Read(ref WireReader reader) =>

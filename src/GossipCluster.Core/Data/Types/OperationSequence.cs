@@ -8,6 +8,8 @@ namespace GossipCluster.Core.Data.Types;
 /// <remarks>The steps are applied to a copy of the key, with provisional dots. The delta has only the difference between the first and the last state.</remarks>
 internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits)
 {
+    private const int KeptDropsMax = 4096;
+
     private readonly SortedDictionary<long, ItemEdit> _added = [];
     private readonly List<ItemEdit> _dropped = [];
     private readonly KeyEditor _editor = new();
@@ -16,6 +18,8 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
     private DotSource _self;
     private Slicer _slicer = Slicer.Unlimited;
     private long _next;
+    private long _droppedPathBytes;
+    private int _startBytes;
     private bool _hasSteps;
 
     /// <summary>The items after all operations so far. If the last one may be large, await <see cref="ApplyStep()"/> first.</summary>
@@ -33,6 +37,7 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
     {
         Release();
         (_key, _tree, _self, _next, _slicer) = (key, tree, self, self.Next, slicer);
+        _startBytes = tree.ByteCount;
         delta.Start(self.Slot);
     }
 
@@ -44,6 +49,8 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
         _editor.Start(default, Slicer.Unlimited);
         _added.Clear();
         _dropped.Clear();
+        if (_dropped.Capacity > KeptDropsMax) _dropped.Capacity = 0;
+        _droppedPathBytes = 0;
         _hasSteps = false;
     }
 
@@ -51,9 +58,10 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
     public async Sliced<OperationError?> Add(Operation operation, WriteContext context, KeyNotes? notes)
     {
         await ApplyStep();
-        var isTooLarge = _tree.ByteCount > limits.KeyBytesMax && !operation.OnlyRemoves && operation is not Operation.Delete;
+        var bytesMax = limits.RedisKeyBytesMaxIf(context.LacksLargeKeys);
+        var isTooLarge = _tree.ByteCount > bytesMax && !operation.OnlyRemoves && operation is not Operation.Delete;
         var error = OperationValidator.Check(DataType.Map, operation, limits)
-            ?? (isTooLarge ? OperationError.KeyTooLarge(_tree.ByteCount, limits, DataType.Map) : null)
+            ?? (isTooLarge ? OperationError.KeyTooLarge(_tree.ByteCount, bytesMax, DataType.Map) : null)
             ?? await stager.Stage(_tree, DataType.Map, operation, context, _self, DotSet.Empty, _slicer, notes);
         if (error is not null) delta.Start(_self.Slot);
         return error;
@@ -68,13 +76,17 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
         // The effect of a single operation is there already.
         if (!_hasSteps) return;
         await ApplyStep();
+        var isInBulk = DeltaBuilder.IsBulk(_dropped.Count, _droppedPathBytes, _startBytes);
+        var prefix = isInBulk ? _dropped[0].Path : default;
         foreach (var item in _dropped)
         {
             delta.Supersede(item.Slot, item.Counter);
-            delta.EndGroup(item.Path.Span, isBelow: false);
+            if (isInBulk) prefix = prefix[..prefix.Span.CommonPrefixLength(item.Path.Span)];
+            else delta.EndGroup(item.Path.Span, isBelow: false);
             await _slicer.Visit(item.Path.Length);
         }
 
+        if (isInBulk) await delta.EndGroup(prefix, isBelow: true, _slicer);
         foreach (var item in _added.Values)
         {
             delta.Add(item.Path.Span, item.Payload.Span);
@@ -121,7 +133,9 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
                     bytes += item.ByteCount;
                     if (!dots.Contains(table[item.Slot], item.Counter)) continue;
                     _editor.Add(ItemEdit.Drop(item));
-                    if (item.Slot != _self.Slot || !_added.Remove(item.Counter)) _dropped.Add(ItemEdit.Drop(item));
+                    if (item.Slot == _self.Slot && _added.Remove(item.Counter)) continue;
+                    _dropped.Add(ItemEdit.Drop(item));
+                    _droppedPathBytes += item.Path.Length;
                 }
 
                 await _editor.Visit(bytes);

@@ -29,6 +29,9 @@ public abstract partial record Operation
         /// <summary>The bytes that the replies may have; 0 for no limit. With a limit, one more reply comes before the others.</summary>
         public long Room { get; init; }
 
+        /// <summary>The size of one reply. It has no form on the wire: only replies that stay on their node can be larger.</summary>
+        internal long ReplyBytesMax { get; init; } = Redis.KeyCommand.ReplyBytesMax;
+
         /// <inheritdoc/>
         public override bool IsRepeatable => OnlyReads;
 

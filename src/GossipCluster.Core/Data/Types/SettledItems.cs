@@ -118,7 +118,8 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         {
             foreach (ref readonly var item in slice)
             {
-                if (ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload)) isWhole = false;
+                var stays = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload) || ItemPath.IsAlias(item.Path);
+                if (stays) isWhole = false;
                 else dots.Add(item.Slot, item.Counter);
             }
 
@@ -159,16 +160,19 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         delta.Add([root, ItemPath.Removed], payload.Written);
     }
 
-    /// <summary>If nothing remains of the key, one group is enough.</summary>
+    /// <summary>If nothing remains of the key, one group is enough. So it is once the paths of many items have been listed.</summary>
     private async Sliced Supersede(ItemTree tree, DotBitmap dots, bool isWhole, Slicer slicer)
     {
+        var listedCount = 0;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
             {
                 if (!dots.Contains(item.Slot, item.Counter)) continue;
                 delta.Supersede(item.Slot, item.Counter);
-                if (!isWhole) delta.EndGroup(item.Path, isBelow: false);
+                if (isWhole || DeltaBuilder.IsBulk(listedCount, delta.ByteCount, tree.ByteCount)) continue;
+                delta.EndGroup(item.Path, isBelow: false);
+                listedCount++;
             }
 
             await slicer.Visit(slice.ByteCount);

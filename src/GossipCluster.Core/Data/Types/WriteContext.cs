@@ -21,6 +21,9 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>True while a member cannot read covers in bucket types with a time to live.</summary>
     internal bool LacksTimedCovers { get; init; }
 
+    /// <summary>True while a member cannot receive a key in pieces, an alias or a packed proposal.</summary>
+    internal bool LacksLargeKeys { get; init; }
+
     /// <summary>This node refuses writes with ids up to this time, so other nodes may have settled them.</summary>
     internal long RefusedUpTo { get; init; }
 

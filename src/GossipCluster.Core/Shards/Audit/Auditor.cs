@@ -153,6 +153,7 @@ internal sealed class Auditor(ReplicaProtocol protocol, Func<ulong> random, int 
     private AuditProtocol.Answer StateOf(NodeName from, Key key)
     {
         var given = _given[from];
+        if (given.View.IsHuge(key)) return new AuditProtocol.Refused();
         var state = given.Requested is { } requested && requested.Key == key ? requested.State : Begin(slicer => given.View.StateOf(key, slicer));
         _given[from] = given with { Requested = (key, state) };
         return state.IsCompleted ? new AuditProtocol.State(state.GetResult().Bytes) : new AuditProtocol.NotYet();

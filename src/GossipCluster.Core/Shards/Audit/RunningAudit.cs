@@ -165,6 +165,13 @@ internal sealed class RunningAudit
             (NodeName Node, UInt128 Hash)[] votes = [(self, here), .. _comparisons.Keys.Order().Select(peer => (peer, there.GetValueOrDefault(peer, here)))];
             var majority = votes.GroupBy(vote => vote.Hash).Where(same => 2 * same.Count() > votes.Length).Select(same => (UInt128?)same.Key).SingleOrDefault();
 
+            if (view.IsHuge(key))
+            {
+                NodeName[] damaged = [.. votes.Where(vote => vote.Hash != majority).Select(vote => vote.Node).Order()];
+                _effects.Add(new AuditorEffect.Found(new AuditFinding(key, majority is not null, [.. damaged], [.. damaged])));
+                continue;
+            }
+
             // One copy of each state that is needed.
             var sources = votes.Where(vote => majority is null || vote.Hash == majority).DistinctBy(vote => vote.Hash).Select(vote => vote.Node).ToArray();
             yield return Ask(sources.Where(node => node != self), _ => new AuditProtocol.GetState(key));

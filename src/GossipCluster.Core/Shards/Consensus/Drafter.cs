@@ -27,6 +27,9 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
 
     public ReplicaId Id => id;
 
+    /// <summary>A large change may take memory that is kept free for others, because it is brief and usually deletes.</summary>
+    private long FreeBytes => _shard.Memory.LimitBytes - (_shard.Memory.LimitBytes / 16) - _shard.Memory.UsedBytes;
+
     public void ForgetIdle() => _drafts.ForgetIdle();
 
     /// <summary>Runs the first commands, as many as fit into one batch.</summary>
@@ -86,7 +89,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             return await ResultOf(write, staged, now, slicer);
         }
 
-        var bucket = new BucketDraft(_drafts, write.Key, context, slicer)
+        var bucket = new BucketDraft(_drafts, write.Key, context, FreeBytes, slicer)
         {
             Rules = parts.Rules.Buckets,
             RetryWindow = _shard.View.RetryWindow,
@@ -100,7 +103,10 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
     private async Sliced<DraftResult> RunIn(BucketDraft bucket, WriteCommand write)
     {
         if (write.Operation is Operation.OnBucket operation)
-            return new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null) { Awaited = bucket.Awaited };
+        {
+            var result = new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null);
+            return result with { Awaited = bucket.Awaited?.Select(_drafts.HomeOf).ToArray() };
+        }
 
         var staged = await bucket.Run(write.Type, write.Key, write.Operation, bucket.Context);
         return await ResultOf(write, staged, bucket.Now, bucket.Slicer);

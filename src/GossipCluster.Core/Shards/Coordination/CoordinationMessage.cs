@@ -81,6 +81,11 @@ public abstract record CoordinationMessage(ulong Call)
     /// </summary>
     public sealed record NotTaken(ulong Call, RefusalReason Reason) : CoordinationMessage(Call);
 
+    /// <summary>To the node that forwarded Redis commands: their replica is busy with long work, so wait longer. No answer.</summary>
+    /// <param name="Call">From the request.</param>
+    /// <param name="Left">The time that the commands now have left.</param>
+    public sealed record Extended(ulong Call, TimeSpan Left) : CoordinationMessage(Call);
+
     /// <summary>From a primary that wants rights to a limit, after it has sent its account. Answered by <see cref="RightsReply"/>.</summary>
     /// <param name="Call">The caller's number.</param>
     /// <param name="Key">The limit.</param>

@@ -139,7 +139,8 @@ public static class CoordinationWire
         (31, InventoryRequest.Form),
         (32, InventoryReply.Form),
         (33, BarriersRequest.Form),
-        (34, BarriersReply.Form)));
+        (34, BarriersReply.Form),
+        (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left)))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);

@@ -46,6 +46,9 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
         return next ?? (now >= _hedgeAt && now < Deadline ? Hedge(now) : null);
     }
 
+    /// <summary>Moves the <see cref="Deadline"/> of a request that has started.</summary>
+    public void Extend(TimeSpan by) => Deadline += by;
+
     /// <summary>True if the write was forwarded to this node, which has not answered yet.</summary>
     private bool WaitsFor(ulong node) => (node & _forwarded) != 0;
 

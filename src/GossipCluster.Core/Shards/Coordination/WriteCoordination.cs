@@ -71,6 +71,9 @@ internal sealed class WriteCoordination
     /// <summary>True if the node was to get a copy, so that its answer counts.</summary>
     public bool HasAsked(NodeName node) => _copies.HasAsked(_candidates.BitOf(node)) || _remote.HasAsked(node);
 
+    /// <inheritdoc cref="CoordinatorChoice.Extend"/>
+    public void Extend(TimeSpan by) => _coordinator.Extend(by);
+
     /// <summary>Processes one input and appends the effects, in order.</summary>
     /// <param name="input">The input. Duplicates, late inputs and inputs of nodes that were not asked have no effect.</param>
     /// <param name="now">Monotonic time, never less than before.</param>

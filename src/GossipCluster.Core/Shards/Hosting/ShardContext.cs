@@ -95,6 +95,7 @@ internal sealed class ShardContext(
             LacksSuccessions = value.HasMemberWithout(Capability.Successions);
             HasOlderCounters = value.HasOlderCounters();
             LacksTimedCovers = value.HasMemberWithout(Capability.TimedCovers);
+            LacksLargeKeys = value.HasMemberWithout(Capability.LargeKeys);
         }
     } = new UnknownCluster(self);
 
@@ -109,6 +110,9 @@ internal sealed class ShardContext(
 
     /// <summary>True while a member lacks <see cref="Capability.TimedCovers"/>.</summary>
     public bool LacksTimedCovers { get; private set; }
+
+    /// <summary>True while a member lacks <see cref="Capability.LargeKeys"/>.</summary>
+    public bool LacksLargeKeys { get; private set; }
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
     public ReplicaId? Identity { get; set; }
@@ -151,6 +155,7 @@ internal sealed class ShardContext(
             Now = now,
             HasOlderMembers = HasOlderCounters,
             LacksTimedCovers = LacksTimedCovers,
+            LacksLargeKeys = LacksLargeKeys,
             RefusedUpTo = RefusedUpToAt(now),
         };
     }

@@ -17,11 +17,14 @@ namespace GossipCluster.Core.Shards.Operations;
 /// <param name="Leaves">The hashes of all leaves of the replica's hash tree at that moment. Equal hashes mean equal keys and values.</param>
 /// <param name="Changed">The leaves whose keys the export contains.</param>
 /// <param name="KeyCount">How many keys the export contains.</param>
-/// <param name="Chunk">Some keys, for <see cref="FrozenReplica.ValuesOf"/>; null if the export has none.</param>
-/// <param name="Next">The index of the first key of the next part; <paramref name="KeyCount"/> in the last part.</param>
+/// <param name="Chunk">Some keys, for <see cref="ExportedValue.AllIn"/>; null if the export has none.</param>
+/// <param name="Next">Where the next part starts; null in the last part.</param>
 public sealed record ExportPart(
-    ulong Export, ImmutableArray<UInt128> Leaves, ImmutableArray<int> Changed, int KeyCount, Record? Chunk, int Next)
+    ulong Export, ImmutableArray<UInt128> Leaves, ImmutableArray<int> Changed, int KeyCount, Record? Chunk, int? Next)
 {
+    /// <summary>True if the chunk has only a piece of one key. The pieces of a key follow each other.</summary>
+    public bool HasPiece { get; init; }
+
     /// <summary>True if no majority has confirmed that the atomic buckets of the export have only whole transactions.</summary>
     public bool MayBeTorn { get; init; }
 }
@@ -71,7 +74,7 @@ internal sealed class Exports(
     /// <summary>Replies with the next part of an export; null if it has ended.</summary>
     public void Continue(IReply<ExportPart?> request, ulong number, int from)
     {
-        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.KeyCount) work.StartWalk(slicer => Reply(export, request, from, slicer), TimeSpan.MaxValue);
+        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.PlaceCount) work.StartWalk(slicer => Reply(export, request, from, slicer), TimeSpan.MaxValue);
         else request.Send(null);
     }
 
@@ -138,11 +141,12 @@ internal sealed class Exports(
     private async Sliced Reply(Export export, IReply<ExportPart?> request, int from, Slicer slicer)
     {
         var (frozen, chunk, next) = (export.Frozen!, default(Record?), from);
-        if (from < frozen.KeyCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
+        if (from < frozen.PlaceCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
         (export.EndsAt, export.HasReplied) = (shard.Now + ReaderPatience, true);
-        if (next == frozen.KeyCount) _exports.Remove(export.Number);
-        var part = new ExportPart(export.Number, export.Leaves, export.Changed, frozen.KeyCount, chunk, next);
-        request.Send(part with { MayBeTorn = export.MayBeTorn });
+        var isLast = next == frozen.PlaceCount;
+        if (isLast) _exports.Remove(export.Number);
+        var part = new ExportPart(export.Number, export.Leaves, export.Changed, frozen.KeyCount, chunk, isLast ? null : next);
+        request.Send(part with { MayBeTorn = export.MayBeTorn, HasPiece = frozen.IsPieceAt(from) });
     }
 
     private sealed class Export(

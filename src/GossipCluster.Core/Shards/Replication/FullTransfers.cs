@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 
@@ -55,10 +56,15 @@ internal sealed class FullTransfers(
     {
         // Freeze a new state only if a transfer starts and the replica has changed since. Requests that cross each other must lead to one
         // transfer, not to several.
-        if (!_outgoing.TryGetValue(from, out var frozen) || (request.Transfer == 0 && !frozen.Clock.Equals(replica.Clock))) _outgoing[from] = frozen = replica.Freeze(random());
+        if (!_outgoing.TryGetValue(from, out var frozen) || (request.Transfer == 0 && !frozen.Clock.Equals(replica.Clock)))
+        {
+            frozen = replica.Freeze(random(), dividesKeys: host.Can(from, Capability.LargeKeys));
+            _outgoing[from] = frozen;
+        }
+
         frozen = rules.StateToSend(replica, frozen);
         var next = frozen.Transfer == request.Transfer ? Math.Max(0, request.From) : 0;
-        var record = next < frozen.KeyCount ? frozen.Chunk(next, options.PartBytesMax, commit.StartSlices()) : (frozen.End(), next);
+        var record = next < frozen.PlaceCount ? frozen.Chunk(next, options.PartBytesMax, commit.StartSlices()) : (frozen.End(), next);
         commit.Then(record, built => host.Send(from, new PeerMessage.TransferPart(built.Chunk, commit.Stamp)));
     }
 

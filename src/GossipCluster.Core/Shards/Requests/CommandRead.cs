@@ -59,6 +59,8 @@ internal sealed class CommandRead : KeyRequest
         Run();
     }
 
+    protected override void Extended(TimeSpan by) => _coordinator.Extend(by);
+
     protected override void Coordinate()
     {
         if (!Admit(refusal: null)) return;

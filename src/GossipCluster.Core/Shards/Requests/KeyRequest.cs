@@ -60,6 +60,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     // A decision goes to its home region. Its time then says nothing about the load of this node.
     private bool _hasLeftRegion;
+    private TimeSpan _extension;
 
     public ulong Number { get; } = parts.Shard.NextNumber();
 
@@ -80,7 +81,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     public TimeSpan StartedAt { get; } = parts.Shard.Now;
 
-    public TimeSpan EndsAt => StartedAt + command.Timeout;
+    public TimeSpan EndsAt => StartedAt + command.Timeout + _extension;
 
     /// <summary>The version of the ring from which its nodes were chosen.</summary>
     public long RingVersion { get; } = parts.Shard.View.Ring.Version;
@@ -128,6 +129,18 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     /// <summary>What the request has waited for is durable in the own replica.</summary>
     public abstract void Committed(ReplicaEffect.Committed committed);
+
+    /// <summary>Gives the request more time, also on the node that has forwarded it: see <see cref="LongWork"/>.</summary>
+    public void ExtendTo(TimeSpan end)
+    {
+        var by = end - EndsAt;
+        if (by <= TimeSpan.Zero || _extension + by > LongWork.ExtensionMax) return;
+
+        _extension += by;
+        Extended(by);
+        if (Origin is not null && Shard.View.Can(Origin.Node, Capability.LargeKeys))
+            Reply(new CoordinationMessage.Extended(Origin.Call, EndsAt - Shard.Now + AnswerTime));
+    }
 
     /// <summary>Lets the request go on after the current step. With a reason, another node must coordinate it.</summary>
     public void Resume(RefusalReason? refusal = null) => Shard.Enqueue(hosted.Address, new Resumed(this, refusal));
@@ -191,6 +204,11 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     /// <summary>This node is the coordinator. Called again after each wait for an admission.</summary>
     protected abstract void Coordinate();
+
+    /// <summary><see cref="EndsAt"/> has moved.</summary>
+    protected virtual void Extended(TimeSpan by)
+    {
+    }
 
     /// <summary>True if the request may run now. Otherwise it waits, or looks for another coordinator.</summary>
     protected bool Admit(RefusalReason? refusal)
@@ -275,7 +293,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     protected void Reply(WriteReply reply)
     {
-        if (Region.IsOwn && !_hasLeftRegion && !MayWait) parts.Pacing.NoteAnswer(Shard.Now - StartedAt);
+        if (Region.IsOwn && !_hasLeftRegion && !MayWait && _extension == TimeSpan.Zero) parts.Pacing.NoteAnswer(Shard.Now - StartedAt);
         Client!.Send(reply);
     }
 

@@ -79,6 +79,8 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         Parts.Steps.Clear();
     }
 
+    protected override void Extended(TimeSpan by) => coordination.Extend(by);
+
     /// <summary>Admits and stages the write. The replica reports when it is durable, or why it is refused.</summary>
     protected override void Coordinate()
     {

@@ -5,9 +5,7 @@ using System.Runtime.InteropServices;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Data.Types;
@@ -62,6 +60,7 @@ internal static class BackupEndpoints
     /// on each line. The first one has the hashes of the partition's 1,024 leaves; with these as `known`, a later export contains only the leaves that have changed (`changed`). The
     /// last line is `{"end":true}`; without it, the export is incomplete.
     /// `"torn":true` in the first line says that no majority has confirmed that atomic buckets have only whole transactions.
+    /// A Redis key of more than 72 MiB has several lines in a row. Each has a `part` of the map in place of `value`.
     /// </remarks>
     internal static async Task<IResult> ExportAsync(
         int n, int partition, ExportRequest body, HttpContext http, ICluster cluster, IExports exports, TrafficHistory traffic)
@@ -85,22 +84,24 @@ internal static class BackupEndpoints
                 json.Raw("}\n"u8);
             }
 
-            foreach (var (key, value, end) in part.Chunk is { } chunk ? FrozenReplica.ValuesOf(chunk) : []) Write(json, key, value, end);
-            if (part.Next == part.KeyCount) json.Raw("{\"end\":true}\n"u8);
+            foreach (var exported in part.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : []) Write(json, exported, part.HasPiece);
+            if (part.Next is null) json.Raw("{\"end\":true}\n"u8);
             var work = Stopwatch.GetElapsedTime(since);
             await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
             json.Clear();
-            if (part.Next < part.KeyCount) await pace.PauseAsync(work, traffic.HasClients, http.RequestAborted);
+            if (part.Next is not null) await pace.PauseAsync(work, traffic.HasClients, http.RequestAborted);
             since = Stopwatch.GetTimestamp();
         }
 
         return Results.Empty;
     }
 
-    private static void Write(JsonBuffer json, Key key, DataValue value, DateTimeOffset? expiresAt)
+    private static void Write(JsonBuffer json, ExportedValue exported, bool isPart)
     {
-        json.Raw("{\"leaf\":"u8).Number(MerkleTree.LeafOf(key.Hash)).Name("type"u8).String(key.Type).Name("bucket"u8).String(key.Bucket).Name("key"u8).String(key.Name);
-        json.Name("datatype"u8).String(TypeJson.Of(value.Type).Name).Name("value"u8);
+        var (key, value, expiresAt) = exported;
+        json.Raw("{\"leaf\":"u8).Number(exported.Leaf);
+        json.Name("type"u8).String(key.Type).Name("bucket"u8).String(key.Bucket).Name("key"u8).String(key.Name);
+        json.Name("datatype"u8).String(TypeJson.Of(value.Type).Name).Name(isPart ? "part"u8 : "value"u8);
         FullView.Write(json, value, allVersions: false);
         if (expiresAt is { } end) json.Name("expires"u8).String(Answer.Time(end));
         json.Raw("}\n"u8);

@@ -86,23 +86,25 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         if (Resolve(path, out var type, out var bucket) is { } badBucket) return badBucket;
 
         var replica = new ReplicaAddress(type.N, cluster.State.Ring.PartitionOf(bucket.PlacementHash));
+        Key? tooLarge = null;
         using var json = new JsonBuffer();
         await foreach (var part in exports.ExportAsync(replica, known: [], http.RequestAborted))
         {
             if (part is null or { MayBeTorn: true }) return http.Response.HasStarted ? Results.Empty : NoSnapshot(part is null);
 
             if (!http.Response.HasStarted) http.Response.ContentType = Negotiation.JsonLines;
-            foreach (var (key, value, end) in part.Chunk is { } chunk ? FrozenReplica.ValuesOf(chunk) : [])
+            foreach (var (key, value, end) in part.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [])
             {
-                if (!key.IsAtomic || key.Type != type.Name || key.Bucket != path.Bucket) continue;
+                if (!key.IsAtomic || key.Type != type.Name || key.Bucket != path.Bucket || key == tooLarge) continue;
 
+                if (part.HasPiece) tooLarge = key;
                 json.Raw((byte)'{').Name("key"u8).String(key.Name);
                 var expires = end == DateTimeOffset.MaxValue ? null : end;
-                new FullView(type, expires, gateway.Now).WriteMembers(json, value, allVersions: false);
+                new FullView(type, expires, gateway.Now).WriteMembers(json, part.HasPiece ? Placeholder.Value : value, allVersions: false);
                 json.Raw("}\n"u8);
             }
 
-            if (part.Next == part.KeyCount) json.Raw("{\"end\":true}\n"u8);
+            if (part.Next is null) json.Raw("{\"end\":true}\n"u8);
             await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
             json.Clear();
         }

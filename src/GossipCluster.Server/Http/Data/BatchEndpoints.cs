@@ -130,7 +130,8 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     {
         if (entry is not { Read: { } read, Type: { } type }) return [new Result(entry.Refusal)];
         var reply = await (entry.ReadDecides ? gateway.DecideAsync(read, type) : gateway.Store.ReadAsync(read));
-        if (reply is not ReadReply.Found found) return [new Result(Refusal.Of(reply, type.DataType))];
+        if (Refusal.Of(reply, type.DataType) is { } refusal) return [new Result(refusal)];
+        var found = (ReadReply.Found)reply;
         var context = hasContext ? gateway.Encode(read.Key, read.Quorum.N, found.Clock, found.Value) : null;
         FullView? view = isFull ? new FullView(type, found.ExpiresAt, gateway.Now) : null;
         return [new Result(null, found.Value, context) { View = view }];

@@ -84,9 +84,10 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (token is not null) http.Response.Headers[Answer.ContextHeader] = token;
         if (reply is ReadReply.Found { ExpiresAt: { } end })
             http.Response.Headers[Answer.TimeToLiveHeader] = FullView.SecondsLeft(end, gateway.Now).ToString(CultureInfo.InvariantCulture);
-        if (reply is not ReadReply.Found { Value: var value, ExpiresAt: var expires }) return Refusal.Of(reply, place.Type.DataType)!;
-        FullView? view = isFull ? new FullView(place.Type, expires, gateway.Now) : null;
-        return await ShowAsync(http, value, parameters, token, StatusCodes.Status200OK, mayRefuse: true, view);
+        if (Refusal.Of(reply, place.Type.DataType) is { } refusal) return refusal;
+        var datum = (ReadReply.Found)reply;
+        FullView? view = isFull ? new FullView(place.Type, datum.ExpiresAt, gateway.Now) : null;
+        return await ShowAsync(http, datum.Value, parameters, token, StatusCodes.Status200OK, mayRefuse: true, view);
     }
 
     /// <summary>Change a datum</summary>

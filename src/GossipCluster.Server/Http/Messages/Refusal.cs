@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Logging;
@@ -46,6 +47,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     public static Refusal NotAcceptable { get; } = new(406, "not-acceptable", "The answer would be application/json, but the Accept header does not allow that.");
 
     public static Refusal TooDeep { get; } = new(400, "too-deep", $"Maps can be nested at most {OperationLimits.DepthMax} levels deep.");
+
+    public static Refusal ValueTooLarge { get; } = new(
+        422, "value-too-large", "The key is too large to be read whole. Read parts of it with Redis commands, or copy it with gossip backup.");
 
     public static Refusal BadJson(string why) => new(400, "bad-json", $"Couldn't decode JSON: {why}");
 
@@ -105,7 +109,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     /// <summary>The error for a read without a value; null if there is a value.</summary>
     public static Refusal? Of(ReadReply reply, DataType type) => reply switch
     {
-        ReadReply.Found => null,
+        ReadReply.Found found => Placeholder.Is(found.Value) ? ValueTooLarge : null,
         ReadReply.NotFound => NotFound(type),
         ReadReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true },
         ReadReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter) with { IsCounted = true },

@@ -129,7 +129,7 @@ public sealed class BatchTests
         target.Abort();
 
         Assert.Equal(incoming, target.Incoming);
-        while (next < frozen.KeyCount) log.Add(frozen.Chunk(next, 70, out next));
+        while (next < frozen.PlaceCount) log.Add(frozen.Chunk(next, 70, out next));
         log.Add(frozen.End());
         TestReplicas.Feed(target, log[1..]);
         TestReplicas.Feed(replayed, log);

@@ -71,7 +71,7 @@ public sealed class LargeChangeTests
         foreach (var replica in (Replica[])[_sliced, _atOnce]) TestReplicas.Sync(replica, peer);
         peer.Write(DataType.Set, Large, new Operation.UpdateSet(Names(2_900, 500), Names(0, 1_000)));
         Write(DataType.Set, new Operation.UpdateSet(Names(900, 200), Names(2_000, 1_000)), Now);
-        var frozen = peer.Freeze(1);
+        var frozen = peer.Freeze(1, dividesKeys: false);
 
         IReadOnlyList<Record> records = isTransfer ? [Run(peer, slicer => frozen.Chunk(0, 1, slicer)).Chunk, frozen.End()] : Run(peer, slicer => peer.Missing(_sliced.Clock, 1, true, slicer)).Records;
         foreach (var record in records) Assert.Null(Run(_sliced, slicer => _sliced.Stage(record, slicer)));

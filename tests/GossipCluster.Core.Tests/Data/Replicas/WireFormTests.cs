@@ -130,7 +130,7 @@ public sealed class WireFormTests
         foreach (var kind in (RecordKind[])[RecordKind.Delta, RecordKind.JoinedDelta, RecordKind.KeyStates, RecordKind.TransferChunk, RecordKind.TransferEnd, RecordKind.LogState])
         {
             var record = Records().First(record => record.Kind == kind);
-            byte[] other = [2, .. record.Bytes.Span[1..]];
+            byte[] other = [3, .. record.Bytes.Span[1..]];
 
             Assert.False(TestReplicas.New(1).Stage(new Record(kind, other), out var error));
 

@@ -180,7 +180,7 @@ public abstract partial class ExpiryTests
         {
             var frozen = replica.Snapshots.FreezeVisible(1, new HashSet<int> { MerkleTree.LeafOf(Datum.Hash) }, Slicer.Unlimited)
                 .GetResult();
-            var (_, value, end) = FrozenReplica.ValuesOf(frozen.Chunk(0, int.MaxValue, out _)).Single();
+            var (_, value, end) = ExportedValue.AllIn(frozen.Chunk(0, int.MaxValue, out _)).Single();
             return (WriteIdTests.Text(value), end);
         }
 

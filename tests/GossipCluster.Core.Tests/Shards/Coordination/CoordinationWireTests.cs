@@ -51,6 +51,7 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.BarrierRequest(3, 17),
         new CoordinationMessage.BarrierReply(3, Behind: true, Clock),
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
+        new CoordinationMessage.Extended(4, TimeSpan.FromSeconds(7)),
         new CoordinationMessage.ReadState(5, Key, 17),
         new CoordinationMessage.ReadDigest(6, Key, long.MaxValue),
         new CoordinationMessage.StateRead(7, UInt128.MaxValue, true, false, State, Clock, [State]),

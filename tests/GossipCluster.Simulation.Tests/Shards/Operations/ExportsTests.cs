@@ -88,7 +88,8 @@ public sealed class ExportsTests
 
         world.Pass(70);
 
-        Assert.Null(world.Ask<ExportPart?>(world[0], (shard, request) => shard.Parts.Exports.Continue(request, first.Export, first.Next)));
+        var next = first.Next!.Value;
+        Assert.Null(world.Ask<ExportPart?>(world[0], (shard, request) => shard.Parts.Exports.Continue(request, first.Export, next)));
     }
 
     private static Key SetOf(int number) => Key.Of("sets", "b", $"k{number}");
@@ -110,11 +111,11 @@ public sealed class ExportsTests
         {
             if (part.Chunk is { } chunk)
             {
-                foreach (var (key, value, _) in FrozenReplica.ValuesOf(chunk)) all.Add(key, value);
+                foreach (var (key, value, _) in ExportedValue.AllIn(chunk)) all.Add(key, value);
             }
 
-            if (part.Next == part.KeyCount) return all;
-            part = world.Ask<ExportPart>(node, (shard, request) => shard.Parts.Exports.Continue(request, part.Export, part.Next));
+            if (part.Next is not { } next) return all;
+            part = world.Ask<ExportPart>(node, (shard, request) => shard.Parts.Exports.Continue(request, part.Export, next));
         }
     }
 }

@@ -1,0 +1,58 @@
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Simulation.Tests.Atomic;
+using GossipCluster.Simulation.Tests.Decisions;
+
+namespace GossipCluster.Simulation.Tests.Shards.Requests;
+
+/// <summary>Slices are tiny and slow here, so that a few hundred elements take more than twice the timeout of 2 s.</summary>
+public sealed class LongWorkTests
+{
+    private static readonly string Elements = string.Join(' ', Enumerable.Range(0, 400));
+
+    private readonly Story _story = new(change: plan => plan with
+    {
+        HasAtomicBucket = true, Replica = new() { SliceBytes = 100 }, SliceInterval = TimeSpan.FromMilliseconds(10),
+    });
+
+    [Fact]
+    public void A_long_command_gets_its_result_through_another_node_and_so_does_the_one_behind_it()
+    {
+        var push = new BucketCall(_story.World, $"RPUSH jobs {Elements}") { Name = "push" }.SendTo(_story.C);
+        _story.Wait(.1);
+        var count = new BucketCall(_story.World, "LLEN jobs").SendTo(_story.B);
+
+        AwaitLong(() => push.Reply is not null && count.Reply is not null);
+
+        Assert.Equal(["400", "400"], [.. push.Seen, .. count.Seen]);
+        Assert.InRange(push.End - push.Start, TimeSpan.FromSeconds(4), TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
+    public void A_long_plain_write_gets_its_result()
+    {
+        var push = new Call(_story.World, "key", $"RPUSH {Elements}", Deciding.Never).SendTo(_story.B);
+
+        AwaitLong(() => push.Reply is not null);
+
+        Assert.True(push.IsAnswered, push.Reply?.ToString());
+        Assert.InRange(push.End - push.Start, TimeSpan.FromSeconds(4), TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
+    public void The_client_is_answered_at_once_if_the_node_dies_during_the_work()
+    {
+        var push = new BucketCall(_story.World, $"RPUSH jobs {Elements}") { Name = "push" }.SendTo(_story.C);
+        _story.Wait(4);
+        Assert.Null(push.Reply);
+
+        _story.A.Crash("is killed");
+        _story.Wait(.5);
+
+        Assert.IsType<WriteReply.Unsatisfied>(push.Reply);
+    }
+
+    private void AwaitLong(Func<bool> isOver)
+    {
+        for (var seconds = 0; seconds < 60 && !isOver(); seconds++) _story.Wait(1);
+    }
+}
