@@ -27,7 +27,7 @@ var releases = new Dictionary<string, string>
     ["0.1"] = "c8cb42f",
     ["0.2"] = "3072a2a",
     ["0.3"] = "cab719bd",
-    ["0.4"] = "ffbecc28",
+    ["0.4"] = "09c25cd7",
 };
 
 // Accepts a release, as 0.3 or 0.3.0, or any name that git has for a commit.

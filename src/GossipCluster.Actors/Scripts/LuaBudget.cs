@@ -21,7 +21,11 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
     // One instruction can copy a whole string, so strings are limited to the largest value.
     private const int StringBytesMax = (4 << 20) + 64;
 
-    // What a script may compute in addition, for each command and for each element of a reply. The caller limits the commands.
+    // The memory of a script that has read nothing.
+    private const long OwnBytesMax = 64 << 20;
+
+    // What a script earns for each command, for each element of a reply, and for each of its bytes. The caller limits the commands.
+    private const int BytesPerRepliedByte = 4;
     private const int StepsPerCommand = 1000;
     private const int StepsPerElement = 200;
 
@@ -36,6 +40,7 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
 
     private long _takenBytes;
     private long _earnedSteps;
+    private long _earnedBytes;
     private long _pauseAtSteps;
     private long _pauseAtMilliseconds;
     private TimeSpan _elapsed;
@@ -85,13 +90,18 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
     {
         Steps = 0;
         _earnedSteps = 0;
+        _earnedBytes = 0;
         _elapsed = TimeSpan.Zero;
         _processorTime = TimeSpan.Zero;
     }
 
-    /// <summary>A script that goes through much data computes much. Only one that computes for itself is ended.</summary>
-    public void Reward(RedisReply reply) =>
-        _earnedSteps += StepsPerCommand + ((long)StepsPerElement * ((reply as RedisReply.Aggregate)?.Items.Count ?? 0));
+    /// <summary>A script that goes through much data may compute and keep more than one that works for itself.</summary>
+    public void Reward(RedisReply reply)
+    {
+        var elementCount = (reply as RedisReply.Aggregate)?.Items.Count ?? 0;
+        _earnedSteps += StepsPerCommand + ((long)StepsPerElement * elementCount);
+        _earnedBytes += BytesPerRepliedByte * reply.Size;
+    }
 
     /// <summary>Counts work. Returns true if the script must yield.</summary>
     public bool Spend(long steps)
@@ -178,6 +188,7 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
     {
         if (bytes <= _takenBytes) return null;
         if (bytes > memory.ScriptBytesMax) return OutOfMemory($"its limit of {memory.ScriptBytesMax >> 20} MiB of memory");
+        if (bytes > OwnBytesMax + _earnedBytes) return ScriptAbortedException.Exceeded($"its limit of {OwnBytesMax >> 20} MiB of memory");
 
         var needed = InPortions(bytes);
         if (!memory.TryTake(needed - _takenBytes, isLarge: needed > ScriptMemory.SmallBytes))

@@ -82,8 +82,8 @@ internal sealed unsafe class LuaInterpreter : SafeHandle
     {
         if (reply is not null)
         {
-            _budget.Require(reply.Size);
             _budget.Reward(reply);
+            _budget.Require(reply.Size);
             new LuaStack(_thread).Push(reply, isResp3: _last == Request.Resp3Command);
         }
 

@@ -16,7 +16,8 @@ public sealed class UpgradeSpec : MultiNodeSpec
         TakesLong();
         var older = "joined-deltas,change-feed,type-priorities,retired-types,retry-windows,expiry,limits,direct-links,joined-acks,redis"
             + ",eviction,reused-ids,expiry-in-all-types,sold-out,joined-copies,regions,decisions,exact-counts,broadcasts,origins"
-            + ",timed-covers,replacing,summaries,successions,removals,inventories,probes,shared-barriers,atomic-buckets,memory-reports,large-keys";
+            + ",timed-covers,replacing,summaries,successions,removals,inventories,probes,shared-barriers,atomic-buckets"
+            + ",memory-reports,large-keys";
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
             Redis = true,
