@@ -15,7 +15,7 @@ public static class ExitCode
     /// <summary>The command finished but found problems: failed operations (bench), data that is not where it belongs (status).</summary>
     public const int WithFailures = 3;
 
-    /// <summary>The data had not moved within the time limit (leave, join and weight with --wait), or hints were not delivered (hints wait).</summary>
+    /// <summary>The work had not ended in time: moving data (leave, join, weight), delivering hints, or checking (audit, doctor).</summary>
     public const int NotYet = 4;
 
     /// <summary>The key, field or element does not exist.</summary>

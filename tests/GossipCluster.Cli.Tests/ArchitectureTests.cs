@@ -9,6 +9,7 @@ public sealed class ArchitectureTests
         Assert.Empty(FolderOrder.ViolationsIn(
             "GossipCluster.Cli",
             typeof(GossipCommand).Assembly,
+            "Paths",
             "Processes",
             "Palettes",
             "Backup",

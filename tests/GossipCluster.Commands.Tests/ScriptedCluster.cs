@@ -23,6 +23,9 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
     /// <summary>The estimate in every plan; null as from an older node.</summary>
     public MemoryPlan? Memory { get; init; }
 
+    /// <summary>What every node answers at these paths.</summary>
+    public Dictionary<string, Func<HttpResponseMessage>> Answers { get; } = new(StringComparer.Ordinal);
+
     public bool IsWatched { get; init; }
 
     /// <summary>The paths of the requests that were not reads.</summary>
@@ -67,6 +70,7 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
         var node = nodes.Single(one => new Uri(one.Http).Port == address.Port);
         if (!node.Reachable) throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused");
         if (node.RefusesToken) return new HttpResponseMessage(HttpStatusCode.Unauthorized) { Content = new StringContent("Bad token.") };
+        if (Answers.TryGetValue(address.AbsolutePath, out var answer)) return answer();
         var body = BodyOf(node, address.Segments[^1]);
         return new HttpResponseMessage(body is null ? HttpStatusCode.NotFound : HttpStatusCode.OK)
         {
@@ -87,7 +91,7 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
             Moves = new[] { new { From = "n3", To = "n1", Places = 48 } },
             Memory,
         },
-        "leave" or "join" or "weight" => new { Standing = "left", Nodes = new[] { "n3" } },
+        "leave" or "join" or "weight" => new { Standing = resource == "leave" ? "left" : "member", Nodes = new[] { "n3" } },
         "self" => new { Node = node.Name, Now = DateTimeOffset.UtcNow, Disk = new { Folder = "/data", Trouble = node.DiskTrouble } },
         "handoff" => new
         {

@@ -20,8 +20,8 @@ public sealed class MemoryReports
         // Queues grow while a member is away. A node that needs their memory shortens them.
         var spare = Math.Max(0, replicas.Sum(replica => replica.QueuedBytes) - heap.QueueBytesMin);
         var fixedBytes = heap.UsedBytes - spare - replicas.Sum(replica => replica.KeyBytes);
-        var sizes = replicas.Select(replica =>
-            new ReplicaSize(replica.N, replica.Partition, replica.IsPrimary && replica.HasSynced, replica.KeyBytes, replica.EvictableBytes));
+        var sizes = replicas.Select(replica => new ReplicaSize(
+            replica.N, replica.Partition, replica.IsPrimary && replica.HasSynced, replica.KeyBytes, replica.EvictableBytes));
         return new MemoryReport(heap.LimitBytes, heap.UsedBytes, Math.Max(0, fixedBytes), [.. sizes]);
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using GossipCluster.Cli.Paths;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -38,6 +39,7 @@ internal sealed class BackupFolder(string path)
     /// <exception cref="CommandException">The backup, or one that it builds on, does not exist or has a damaged manifest.</exception>
     public IReadOnlyList<BackupManifest> ChainOf(string? id)
     {
+        RequireBackupFolder();
         var folders = Folders.ToDictionary(folder => Path.GetFileName(folder), StringComparer.Ordinal);
         var next = id ?? folders.Keys.Max(StringComparer.Ordinal)
             ?? throw new CommandException($"There is no backup in {path}. To make one: gossip backup create {path}");
@@ -53,6 +55,16 @@ internal sealed class BackupFolder(string path)
         }
 
         return chain;
+    }
+
+    /// <summary>An empty list would look like the truth about a folder whose name is mistyped, or that is not mounted.</summary>
+    /// <exception cref="CommandException">The path does not exist, or is something else than a folder of backups.</exception>
+    public void RequireBackupFolder()
+    {
+        if (!Path.Exists(path)) throw new CommandException($"There is no backup in {path}, because that folder does not exist.");
+        if (!IsEmpty) return;
+        var kind = File.Exists(path) ? FileKinds.OfAny(path) : FileKinds.OfForeign(path);
+        if (kind is not null) throw new CommandException($"This command needs the folder that contains the backups. {kind}");
     }
 
     /// <summary>The path of a file in a complete backup.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GossipCluster.Cli.Palettes;
-using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Cli.Paths;
+using GossipCluster.Commands.Data;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -14,7 +15,14 @@ internal static class BackupPalette
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket.") { IsRequired = true };
     private static readonly CommandArgument Key = new("KEY", "Key. [default: all keys of the bucket]");
     private static readonly CommandArgument Prefix = new("--prefix", "Only keys that start with this text.");
-    private static readonly CommandArgument Put = new("--put", "Write the values back: adds missing elements and fields, and sets registers and flags. Later additions stay, and counters do not change.") { Kind = ArgumentKind.Flag };
+    private static readonly CommandArgument Put = new(
+        "--put",
+        "Write the values back: adds missing keys, elements and fields, and sets registers and flags. Later additions stay. "
+            + "Exit code 3: a counter, limit, list or stream has changed since and keeps its value, or all keys have expired.",
+        ArgumentKind.Flag);
+
+    private static readonly CommandArgument Replace = new(
+        "--replace", "With --put: give each key exactly its old value, also its counts. Later changes are lost.", ArgumentKind.Flag);
 
     /// <summary>Creates the palette.</summary>
     public static CommandPalette Create() => Commands.Catalog.Palettes.WithAdvice(new CommandPalette("backup", "Backs up a cluster into a folder on this machine, and restores it.",
@@ -23,10 +31,13 @@ internal static class BackupPalette
         new("list", "Lists the backups.", ListAsync, Folder),
         new("verify", "Checks that a backup, and those that it builds on, are complete and undamaged.", VerifyAsync, Folder, Id),
         new("restore", "Writes a backup into an empty cluster of any size, or continues an interrupted restore.", RestoreAsync, Folder, Id),
-        new("show", "Shows keys as they were, one on each line, and can write them back.", ShowAsync, Folder, Type, Bucket, Key, Prefix, Id, Put),
+        new(
+            "show", "Shows keys as they were, one on each line, and can write them back.",
+            ShowAsync, Folder, Type, Bucket, Key, Prefix, Id, Put, Replace),
     ]));
 
-    private static BackupFolder FolderOf(CommandRun run) => new(run.TextOf(Folder)!);
+    private static BackupFolder FolderOf(CommandRun run) => new(LocalPath.Of(
+        Folder.Name, run.TextOf(Folder)!, "Use a local or mounted folder, and copy it with a tool such as rclone or rsync."));
 
     /// <summary>Returns the backup that the user has chosen, and names all others that cannot be used.</summary>
     private static IReadOnlyList<BackupManifest> ChainOf(CommandRun run)
@@ -52,6 +63,7 @@ internal static class BackupPalette
     private static Task<int> ListAsync(CommandRun run, CancellationToken cancel)
     {
         var (folder, all) = (FolderOf(run), FolderOf(run).All);
+        folder.RequireBackupFolder();
         foreach (var unusable in folder.Unusable) run.Output.Progress(unusable);
         if (run.IsJson) run.JsonLine(new { backups = all.Select(Describe) });
         else run.Output.Table(["backup", "builds on", "keys", "bytes"], [.. all.Select(backup => (IReadOnlyList<string>)[backup.Id, backup.Parent ?? string.Empty, $"{backup.KeyCount}", $"{backup.ByteCount}"])]);
@@ -85,35 +97,44 @@ internal static class BackupPalette
         }, cancel);
     }
 
-    private static Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
+    private static async Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
     {
-        var written = new KeyProgress("written back", run.Output.Progress);
-        var hasBegun = false;
-        return run.Has(Put) ? Interruption.RunAsync(run.Output, State, RunAsync, cancel) : RunAsync(cancel);
+        if (run.Has(Replace) && !run.Has(Put)) throw new CommandException($"{Replace.Name} needs {Put.Name}.", ExitCode.Usage);
+        if (!run.Has(Put)) return await ShowKeysAsync(run, put: null, cancel);
 
-        string? State() => !hasBegun ? null
-            : $"At least {KeyProgress.KeysAre(written.Count)} written back. For the others, run the same command again.";
+        using var put = new PutRun(run.Node, run.Has(Replace), run.Output.Progress);
+        return await Interruption.RunAsync(run.Output, () => put.State, stop => ShowKeysAsync(run, put, stop), cancel);
+    }
 
-        async Task<int> RunAsync(CancellationToken stop)
+    private static async Task<int> ShowKeysAsync(CommandRun run, PutRun? put, CancellationToken cancel)
+    {
+        var chain = ChainOf(run);
+        if (await FolderOf(run).VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
+
+        var hasKeys = false;
+        await foreach (var group in ChosenAsync(run, chain, cancel).InGroupsAsync())
         {
-            var chain = ChainOf(run);
-            if (await FolderOf(run).VerifyAsync(chain, stop) is [var wrong, ..]) throw new CommandException(wrong);
-            using var writer = new KeyWriter(run.Node, RetryTimes.Default, run.Output.Progress);
-            await foreach (var group in ChosenAsync(run, chain, stop).InGroupsAsync())
-            {
-                hasBegun = true;
-                foreach (var key in group) Show(run, key);
-                if (!run.Has(Put)) continue;
-                foreach (var key in group.Where(IsStream))
-                    run.Output.Progress($"The stream {JsonSerializer.Serialize(key.Key)} is not written back.");
-
-                var mergeable = group.Where(key => !IsStream(key)).ToList();
-                await Task.WhenAll(mergeable.Select(key => writer.MergeAsync(key, stop)));
-                written.Add(mergeable.Count);
-            }
-
-            return hasBegun ? ExitCode.Done : throw new CommandException($"The backup {chain[0].Id} has no such key.", ExitCode.NotFound);
+            hasKeys = true;
+            foreach (var key in group) await ShowAllAsync(run, key);
+            if (put is not null) await put.PutAsync(group, cancel);
         }
+
+        if (hasKeys) return put is null ? ExitCode.Done : Conclude(run, put);
+        var advice = RedisDatabases.WhyWrong(run.TextOf(Type)!, run.TextOf(Bucket)!);
+        throw new CommandException($"The backup {chain[0].Id} has no such key. {advice}", ExitCode.NotFound);
+    }
+
+    /// <summary>Among many keys, some have usually expired, as they should. That is a failure only if there are no others.</summary>
+    private static int Conclude(CommandRun run, PutRun put)
+    {
+        if (put.Expired > 0) run.Output.Progress($"Expired since the backup, and not written back: {KeyProgress.KeysOf(put.Expired)}.");
+        if (put.Incomplete > 0)
+        {
+            run.Output.Progress($"{KeyProgress.KeysAre(put.Incomplete)} not as in the backup, because {Put.Name} changes no counter, "
+                + $"limit, list or stream that exists, nor the kind of a Redis value. To replace the whole keys, add {Replace.Name}.");
+        }
+
+        return put.Incomplete > 0 || put.Written == 0 ? ExitCode.WithFailures : ExitCode.Done;
     }
 
     private static IAsyncEnumerable<BackupKey> ChosenAsync(CommandRun run, IReadOnlyList<BackupManifest> chain, CancellationToken stop) =>
@@ -122,14 +143,16 @@ internal static class BackupPalette
             .Where(key => key.Type == run.TextOf(Type) && key.Bucket == run.TextOf(Bucket) && key.Key == (run.TextOf(Key) ?? key.Key))
             .Where(key => key.Key.StartsWith(run.TextOf(Prefix) ?? string.Empty, StringComparison.Ordinal));
 
-    /// <summary>Its entries are a list, which cannot be merged. Its old last id alone would let new entries repeat ids.</summary>
-    private static bool IsStream(BackupKey key) =>
-        key is { Type: RedisEntry.AtomicType, Value.ValueKind: JsonValueKind.Object }
-        && key.Value.TryGetProperty(RedisEntry.StreamField, out _);
-
-    private static void Show(CommandRun run, BackupKey key)
+    /// <summary>A very large key gets one line for each of its parts.</summary>
+    private static async Task ShowAllAsync(CommandRun run, BackupKey key)
     {
-        if (run.IsJson) run.JsonLine(new { key = key.Key, type = key.Datatype, value = key.Value });
+        if (key.Parts is null) Show(run, key, isPart: null);
+        else await foreach (var part in key.Parts) Show(run, part, isPart: true);
+    }
+
+    private static void Show(CommandRun run, BackupKey key, bool? isPart)
+    {
+        if (run.IsJson) run.JsonLine(new { key = key.Key, type = key.Datatype, value = key.Value, part = isPart });
         else run.Output.Line($"{(key.Key.Any(char.IsControl) ? JsonSerializer.Serialize(key.Key) : key.Key)}  {key.Value.GetRawText()}");
     }
 

@@ -31,7 +31,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
 
     /// <summary>True if an ordinary write can hold the value, so that the key never has a part of it.</summary>
     public static bool FitsOneWrite(BackupKey key) =>
-        key.Parts is null && Rebuild.OperationsOf(key, withCounters: true).All(new JoinedOperation(OperationLimits.Default).TryAdd);
+        key.Parts is null && Rebuild.OperationsOf(key).All(new JoinedOperation(OperationLimits.Default).TryAdd);
 
     public static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
 
@@ -58,7 +58,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
 
         IEnumerable<JsonNode> Steps()
         {
-            foreach (var step in Rebuild.OperationsOf(key, withCounters: true)) yield return step;
+            foreach (var step in Rebuild.OperationsOf(key)) yield return step;
         }
     }
 
@@ -82,17 +82,18 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         return await TryReplaceAsync(key, expires, steps, cancel);
     }
 
-    /// <summary>Adds what a key lacks, except for counts and lists, and keeps what it has. An expired key is left out.</summary>
+    /// <summary>Adds a value to what the key has. Counts and lists are added, too. An expired key is left out.</summary>
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task MergeAsync(BackupKey key, CancellationToken cancel)
     {
         var longest = DateTimeOffset.UtcNow.AddSeconds(BatchEntry.TimeToLiveSecondsMax);
-        foreach (var operation in Rebuild.OperationsOf(key, withCounters: false))
+        var needsId = MergePlan.Adds(key.Datatype, key.Value);
+        foreach (var operation in Rebuild.OperationsOf(key))
         {
             var entry = BatchEntry.Of(key.Name, "op", operation);
             if (key.Expires > longest && !BatchEntry.IsNever(key.Expires)) entry["expires"] = key.Expires;
             else if (!BatchEntry.TrySetTimeToLive(entry, key.Expires)) return;
-            ThrowIfRefused(key.Name, await _writes.SendAsync(entry, cancel));
+            ThrowIfRefused(key.Name, await _writes.SendAsync(needsId ? BatchEntry.WithNewId(entry) : entry, cancel));
         }
     }
 
@@ -129,7 +130,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     private async Task<string?> TryReplaceInPartsAsync(BackupKey key, IAsyncEnumerable<BackupKey> parts, CancellationToken cancel)
     {
         AnnounceParts(key.Name, $"it has more than {OperationLimits.Default.WholeKeyBytesMax >> 20} MiB");
-        var steps = parts.SelectMany(part => Rebuild.OperationsOf(part, withCounters: true));
+        var steps = parts.SelectMany(part => Rebuild.OperationsOf(part));
         return BatchSender.RefusalOf(await WritePartsAsync(key.Name, key.Expires, steps, cancel));
     }
 

@@ -12,15 +12,13 @@ internal static class Rebuild
     private const int ItemsMax = 1_000;
     private const int LengthMax = 1 << 18;
 
-    /// <summary>The operations that make the value of a key, as for <c>op</c> of a batch. Together they add what is missing, and keep what is there.</summary>
-    /// <param name="key">The key in a backup.</param>
-    /// <param name="withCounters">False to leave out counters, limits and lists, where adding would repeat what exists.</param>
+    /// <summary>The operations that make the value of a key, as for <c>op</c> of a batch. They keep what is there.</summary>
     /// <exception cref="CommandException">The data type is unknown, or the value does not fit it.</exception>
-    public static IReadOnlyList<JsonNode> OperationsOf(BackupKey key, bool withCounters)
+    public static IReadOnlyList<JsonNode> OperationsOf(BackupKey key)
     {
         try
         {
-            return [.. OperationsOfKey(key, withCounters)];
+            return [.. OperationsOfKey(key)];
         }
         catch (Exception wrong) when (wrong is InvalidOperationException or FormatException or OverflowException or KeyNotFoundException)
         {
@@ -28,27 +26,23 @@ internal static class Rebuild
         }
     }
 
-    private static IEnumerable<JsonNode> OperationsOfKey(BackupKey key, bool withCounters) =>
+    private static IEnumerable<JsonNode> OperationsOfKey(BackupKey key) =>
         key.Registers is { } registers ? [new JsonObject { ["merge"] = registers }]
-        : key.Initial is { } initial ? withCounters ? [new JsonObject { ["initial"] = initial, ["increment"] = key.Value.GetInt64() - initial }] : []
-        : OperationsOf(key.Datatype, key.Value, withCounters);
+        : key.Initial is { } initial ? [new JsonObject { ["initial"] = initial, ["increment"] = key.Value.GetInt64() - initial }]
+        : OperationsOf(key.Datatype, key.Value);
 
-    private static IEnumerable<JsonNode> OperationsOf(string datatype, JsonElement value, bool withCounters)
+    private static IEnumerable<JsonNode> OperationsOf(string datatype, JsonElement value)
     {
         switch (datatype)
         {
             case "counter":
-                if (withCounters)
-                {
-                    foreach (var step in StepsOf(Int128.Parse(value.GetRawText(), CultureInfo.InvariantCulture))) yield return step;
-                }
-
+                foreach (var step in StepsOf(Int128.Parse(value.GetRawText(), CultureInfo.InvariantCulture))) yield return step;
                 break;
             case "set" or "gset" or "sortedset":
                 foreach (var part in PartsOf(value)) yield return new JsonObject { ["add_all"] = part };
                 break;
             case "list":
-                foreach (var part in withCounters ? PartsOf(value) : []) yield return new JsonObject { ["append"] = part };
+                foreach (var part in PartsOf(value)) yield return new JsonObject { ["append"] = part };
                 break;
             case "hll":
                 yield return new JsonObject { ["merge"] = value.GetProperty("registers").GetString() };
@@ -60,7 +54,7 @@ internal static class Rebuild
                 yield return value.GetBoolean() ? "enable" : "disable";
                 break;
             case "map":
-                foreach (var update in UpdatesOf(value, withCounters)) yield return new JsonObject { ["update"] = update };
+                foreach (var update in UpdatesOf(value)) yield return new JsonObject { ["update"] = update };
                 break;
             default:
                 throw new CommandException($"This version of gossip does not know the data type '{datatype}'. Use a newer one.");
@@ -68,13 +62,13 @@ internal static class Rebuild
     }
 
     /// <summary>Small fields share an update. A field that needs several operations is in several updates.</summary>
-    private static IEnumerable<JsonObject> UpdatesOf(JsonElement map, bool withCounters)
+    private static IEnumerable<JsonObject> UpdatesOf(JsonElement map)
     {
         var update = new JsonObject();
         var (isFirst, length) = (true, 0);
         foreach (var field in map.EnumerateObject())
         {
-            foreach (var operation in OperationsOf(field.Name[(field.Name.LastIndexOf('_') + 1)..], field.Value, withCounters))
+            foreach (var operation in OperationsOf(field.Name[(field.Name.LastIndexOf('_') + 1)..], field.Value))
             {
                 var added = field.Name.Length + operation.ToJsonString().Length;
                 if (update.ContainsKey(field.Name) || update.Count >= ItemsMax || (update.Count > 0 && length + added > LengthMax))

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Paths;
 using GossipCluster.Cli.Processes;
 
 namespace GossipCluster.Cli.Dev;
@@ -73,7 +74,7 @@ internal static class DevCommand
 
     private static string FolderOf(string? path) => string.IsNullOrWhiteSpace(path) || path.Contains('\0', StringComparison.Ordinal)
         ? throw new CommandException("--data must name a directory.", ExitCode.Usage)
-        : Path.GetFullPath(path);
+        : Path.GetFullPath(LocalPath.Of("--data", path, "Nodes need a local disk."));
 
     private static async Task<int> RunAsync(DevSettings settings)
     {

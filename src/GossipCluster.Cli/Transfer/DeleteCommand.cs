@@ -1,5 +1,6 @@
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Commands.Data;
 
 namespace GossipCluster.Cli.Transfer;
 
@@ -62,10 +63,13 @@ internal static class DeleteCommand
 
         async Task<int> RunAsync(CancellationToken stop)
         {
+            await RedisDatabases.RequireRightTypeAsync(run.Node, typeName, bucket, stop);
             var type = await StoredType.FindAsync(run.Node, typeName, bucket, stop)
                 ?? throw new CommandException($"There is no bucket type '{typeName}'. To list the bucket types: gossip types list");
             var delete = new DeleteRun(run.Node, type, bucket, prefix ?? string.Empty, deleted);
             var count = await delete.CountAsync(stop);
+            if (count == 0 && await RedisDatabases.FindAtomicTwinAsync(run.Node, typeName, bucket, stop) is { } twin)
+                run.Output.Progress(twin);
             if (count > 0 && !run.Has(DryRun))
             {
                 run.Output.Progress($"Found {KeyProgress.KeysOf(count)} {scope}.");

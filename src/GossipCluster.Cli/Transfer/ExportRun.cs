@@ -23,6 +23,7 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
     /// <summary>Writes CSV if the name ends with .csv, otherwise JSON Lines. Returns the number of keys.</summary>
     public async Task<long> ToFileAsync(string path, CancellationToken cancel)
     {
+        RequireTextName(path);
         var (isCsv, datatype) = (path.EndsWith(".csv", StringComparison.OrdinalIgnoreCase), type.IsRedis ? "string" : type.Datatype);
         if (isCsv && !CsvValue.IsFlat(datatype))
             throw new CommandException($"A {datatype} does not fit into a cell. Use JSON Lines: --file NAME.jsonl", ExitCode.Usage);
@@ -59,6 +60,21 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
         }
 
         await lines.WriteAsync(endOfLast);
+    }
+
+    /// <summary>Other programs go by the name of a file, and could not open JSON Lines under these.</summary>
+    private static void RequireTextName(string path)
+    {
+        var extension = Path.GetExtension(path);
+        var advice = extension.ToUpperInvariant() switch
+        {
+            ".GZ" or ".TGZ" or ".ZIP" or ".ZST" or ".XZ" or ".BZ2" or ".LZ4" or ".7Z" or ".TAR" => "Compress the file afterwards.",
+            ".XLSX" or ".XLS" or ".ODS" or ".TSV" => "Spreadsheets open a file whose name ends with .csv.",
+            ".RDB" or ".AOF" or ".SQLITE" or ".SQL" or ".PARQUET" or ".XML" => "End the name with .jsonl or .csv.",
+            _ => null,
+        };
+        if (advice is not null)
+            throw new CommandException($"An export is JSON Lines or CSV, and cannot be a {extension} file. {advice}", ExitCode.Usage);
     }
 
     private async Task<long> WriteAsync(Action<FileKey> write, CancellationToken cancel)

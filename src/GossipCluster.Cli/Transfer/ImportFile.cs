@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using GossipCluster.Cli.Paths;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Core.Data.Items;
@@ -50,8 +51,10 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     public async Task CheckAsync(Action<ImportKey> accepted, CancellationToken cancel)
     {
         using var duplicates = new DuplicateKeys();
+        var hasKeys = false;
         await foreach (var key in ReadAsync(cancel))
         {
+            hasKeys = true;
             duplicates.Add(key.Key, key.Line);
             HasRedisKeys |= key.Redis is not null;
             HasRedisMaps |= key.Redis is null && key.Type.IsRedis;
@@ -61,6 +64,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         foreach (var (line, first) in duplicates.Find().Take(ProblemsMax - _problems.Count))
             _problems.Add((line, $"The same key is on line {first}. Keep one of the two."));
         if (_problems.Count == 0 && !source.HasChanged) return;
+        if (!hasKeys && FileKinds.OfText(source.Path) is { } kind) throw new CommandException($"Nothing was imported. {kind}");
         var lines = _problems.OrderBy(problem => problem.Line).Select(problem => $"line {problem.Line}: {Printable.Line(problem.Cause)}");
         throw new CommandException(_problems.Count == 0 ? $"Nothing was imported, because another program is writing {source.Path}."
             : $"Nothing was imported from {source.Path}:\n{string.Join('\n', lines)}"

@@ -1,10 +1,11 @@
 using System.CommandLine;
-using System.Globalization;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Paths;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Client;
+using GossipCluster.Commands.Data;
 
 namespace GossipCluster.Cli.Transfer;
 
@@ -43,18 +44,22 @@ internal static class TransferCommands
     private static async Task<int> ExportAsync(CommandRun run, CancellationToken cancel)
     {
         if (run.TextOf(Target) is "") throw new CommandException("--file must not be empty.", ExitCode.Usage);
+        var path = run.TextOf(Target) is { } given and not "-"
+            ? LocalPath.Of(Target.Name, given, "Export to a local file and upload it, or leave out --file and pipe the output.")
+            : null;
+        await RedisDatabases.RequireRightTypeAsync(run.Node, run.TextOf(Type)!, run.TextOf(Bucket), cancel);
         var type = await StoredType.FindAsync(run.Node, run.TextOf(Type)!, run.TextOf(Bucket), cancel)
             ?? throw new CommandException($"There is no bucket type '{run.TextOf(Type)}'. To list the bucket types: gossip types list");
-        if (type.IsRedis && !type.Atomic) await NoteAtomicDatabasesAsync(run, cancel);
+        if (type.IsRedis && !type.Atomic && !run.Has(Bucket)) await NoteAtomicDatabasesAsync(run, cancel);
 
         var export = new ExportRun(run.Node, type, run.TextOf(Bucket), run.TextOf(Prefix) ?? string.Empty, run.Output.Progress);
-        return await Interruption.RunAsync(run.Output, () => export.State, run.Has(Target) ? ToFileAsync : ToOutputAsync, cancel);
+        return await Interruption.RunAsync(run.Output, () => export.State, path is null ? ToOutputAsync : ToFileAsync, cancel);
 
         async Task<int> ToFileAsync(CancellationToken stop)
         {
-            var keys = await export.ToFileAsync(run.TextOf(Target)!, stop);
+            var keys = await export.ToFileAsync(path, stop);
             if (run.IsJson) run.JsonLine(new { keys });
-            else run.Output.Line($"Exported {KeyProgress.KeysOf(keys)} to {run.TextOf(Target)}.");
+            else run.Output.Line($"Exported {KeyProgress.KeysOf(keys)} to {path}.");
             return ExitCode.Done;
         }
 
@@ -69,9 +74,7 @@ internal static class TransferCommands
     private static async Task NoteAtomicDatabasesAsync(CommandRun run, CancellationToken cancel)
     {
         const string Remedy = "The databases 16 to 31 have their own bucket type. To export them: gossip export redis-atomic";
-        if (int.TryParse(run.TextOf(Bucket), CultureInfo.InvariantCulture, out var database) && database / RedisEntry.Databases == 1)
-            run.Output.Progress(Remedy);
-        else if (!run.Has(Bucket) && await HasAtomicDatabasesAsync(run.Node, cancel)) run.Output.Progress(Remedy);
+        if (await HasAtomicDatabasesAsync(run.Node, cancel)) run.Output.Progress(Remedy);
     }
 
     private static async Task<bool> HasAtomicDatabasesAsync(GossipClusterClient node, CancellationToken cancel)
@@ -91,7 +94,8 @@ internal static class TransferCommands
         // The address is not repeated, because it may have a password.
         if (run.TextOf(Source)!.Split("://") is ["redis" or "rediss", _, ..])
             throw new CommandException("To import from a Redis server, write: gossip import redis URL", ExitCode.Usage);
-        using var source = new TextSource(run.TextOf(Source)!, run.TextOf(Encoding) is { } name ? TextSource.EncodingNamed(name) : null);
+        var path = LocalPath.Of(Source.Name, run.TextOf(Source)!, "Download the file first.");
+        using var source = new TextSource(path, run.TextOf(Encoding) is { } name ? TextSource.EncodingNamed(name) : null);
         var file = new ImportFile(source, (key, stop) => StoredType.FindAsync(run.Node, key.Type, key.Bucket, stop))
         {
             Type = run.TextOf(IntoType),

@@ -15,6 +15,9 @@ internal sealed class HandoffWait(CommandRun run, string[] names, string standin
     private readonly SortedSet<string> _unfinished = new(StringComparer.Ordinal);
     private Member[] _reachable = [];
 
+    /// <summary>In a small ring, a member can lack its data although no other node has anything to hand off.</summary>
+    private bool MustAnswer => standing == "member";
+
     /// <summary>
     /// A node that leaves is empty only when its successors have all of its data, so asking that node is enough. If it is down, and for
     /// every other change, all members are asked.
@@ -25,7 +28,10 @@ internal sealed class HandoffWait(CommandRun run, string[] names, string standin
         {
             var cluster = await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel);
             _reachable = [.. cluster.All.Where(node => node.Reachable)];
-            var leavers = cluster.Left.Where(node => names.Contains(node.Name, StringComparer.Ordinal) && node.Reachable).ToArray();
+            if (MustAnswer && cluster.Members.FirstOrDefault(node => IsChanged(node) && !node.Reachable) is { } away)
+                return (false, $"{away.Name} is unreachable, so it does not get its data. Start it.");
+
+            var leavers = cluster.Left.Where(node => IsChanged(node) && node.Reachable).ToArray();
             var asked = leavers.Length == names.Length ? leavers : leavers.Concat(cluster.Members.Where(node => node.Reachable));
             return Judge(await HandoffProgress.AskAsync(run, asked, cancel), leavers);
         }
@@ -46,6 +52,8 @@ internal sealed class HandoffWait(CommandRun run, string[] names, string standin
             where trouble.Length > 0
             select $" {reply.Node} cannot write to its disk. {trouble}");
     }
+
+    private bool IsChanged(Member node) => names.Contains(node.Name, StringComparer.Ordinal);
 
     private (bool IsDone, string Progress) Judge(HandoffProgress progress, Member[] leavers)
     {

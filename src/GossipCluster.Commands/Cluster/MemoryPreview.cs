@@ -27,7 +27,8 @@ internal static class MemoryPreview
 
         var fullest = memory.Nodes.OrderByDescending(node => node.AfterPercent).Take(Zones.ListedNodesMax).ToHashSet();
         output.Line(string.Empty);
-        output.Table(["node", "memory", "used now", "receives", "used afterwards"], [.. memory.Nodes.Where(fullest.Contains).Select(RowOf)]);
+        var rows = memory.Nodes.Where(fullest.Contains).Select(RowOf);
+        output.Table(["node", "memory", "used now", "receives", "used afterwards"], [.. rows]);
         if (memory.Nodes.Length > fullest.Count) output.Line($"The other {memory.Nodes.Length - fullest.Count} members are less full.");
         output.Line(memory.Warning is { } warning ? $"{warning} {Remedy}" : "The data fits into memory.");
     }

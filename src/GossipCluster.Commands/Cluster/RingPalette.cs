@@ -28,7 +28,9 @@ public static class RingPalette
         new(
             "plan", "Shows how much data a change would move, and how full each node would be, without making the change.",
             PlanAsync, PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin, PlanRegion, PlanDead),
-        new("weight", "Changes the weight of a member. Only the difference in data moves.", SetWeightAsync, [Name, Weight, .. RingChange.Arguments]),
+        new(
+            "weight", "Changes the weight of a member. Only the difference in data moves.",
+            SetWeightAsync, [Name, Weight, .. RingChange.Arguments]),
         new("home", "Shows or moves the home of a bucket type: the region that votes on its decisions.", HomeAsync, HomeType, HomeRegion),
     ]);
 

@@ -18,7 +18,7 @@ internal static class TokenPalette
     [
         new("create", "Creates an access token and shows it. It cannot be shown again.", CreateAsync, Name, Permissions, Days),
         new("list", "Lists the tokens with their permissions. It does not show the tokens themselves.", ListAsync),
-        new("revoke", "Revokes a token on all nodes.", RevokeAsync, Id),
+        new("revoke", "Revokes a token on all nodes. Exit code 3: some nodes are away, and may still accept it.", RevokeAsync, Id),
     ]);
 
     private static async Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
@@ -60,7 +60,7 @@ internal static class TokenPalette
             if (nodes < members) run.Output.Line("The other nodes accept it until they are reachable again, or until it expires.");
         }
 
-        return ExitCode.Done;
+        return nodes < members ? ExitCode.WithFailures : ExitCode.Done;
     }
 
     /// <summary>While a token is replaced, two have the same name. To revoke both would lock the application out.</summary>

@@ -37,7 +37,10 @@ public static class DataPalette
         "--if-absent", "Only if the key does not exist. Otherwise exit code 6.", ArgumentKind.Flag);
 
     /// <summary>Creates the palette.</summary>
-    public static CommandPalette Create() => new("data", "Reads and changes data.",
+    public static CommandPalette Create() =>
+        new("data", "Reads and changes data.", [.. Definitions().Select(RedisDatabases.Checked)]) { IsTopLevel = true };
+
+    private static CommandDefinition[] Definitions() =>
     [
         new("get", "Reads a key, or a field of a map. Exit code 5: it does not exist.", GetAsync,
             Type, Bucket, Key, Field, R, PR, AtLeast, Timeout, Decide, Regions),
@@ -52,10 +55,7 @@ public static class DataPalette
             DeleteAsync, Type, Bucket, Key, Context, IfMatch, Decide, Regions),
         WatchVerb.Definition(Type, Bucket),
         KeysVerb.Definition(Type),
-    ])
-    {
-        IsTopLevel = true,
-    };
+    ];
 
     private static async Task<int> GetAsync(CommandRun run, CancellationToken cancel)
     {
@@ -117,10 +117,14 @@ public static class DataPalette
     private static WriteOptions OptionsOf(CommandRun run, Datum<JsonElement>? seen) => new()
     {
         W = QuorumOf(run, W), DW = QuorumOf(run, DW), PW = QuorumOf(run, PW), Timeout = run.DurationOf(Timeout),
-        Context = run.TextOf(Context) ?? (Decides(run) ? null : seen?.Context), TimeToLive = TimeToLiveOf(run, TimeToLive),
+        Context = ContextOf(run) ?? (Decides(run) ? null : seen?.Context), TimeToLive = TimeToLiveOf(run, TimeToLive),
         AllRegions = run.TextOf(Regions) is { } regions ? regions == "all" : null,
         Decides = Decides(run), IfMatch = run.Has(IfMatch) ? run.TextOf(IfMatch) ?? string.Empty : null, IfAbsent = run.Has(IfAbsent),
     };
+
+    /// <summary>An empty context, as from a variable without a value, would remove everything.</summary>
+    private static string? ContextOf(CommandRun run) =>
+        run.TextOf(Context) is "" ? throw new CommandException("--context must not be empty.", ExitCode.Usage) : run.TextOf(Context);
 
     private static bool Decides(CommandRun run) => run.Has(Decide) || run.Has(IfMatch);
 
@@ -156,6 +160,10 @@ public static class DataPalette
                 throw new CommandException($"{verb.Name} takes fields without values, not '{field.Key}={values[0]}'.{advice}",
                     ExitCode.Usage);
             }
+
+            // One operation changes a counter or a register only once.
+            if (verb.Types[0] is "counter" or "register" && field.Skip(1).Any())
+                throw new CommandException($"The field '{field.Key}' is named twice.", ExitCode.Usage);
 
             // Only a removal reads the current value. It removes the whole field if no element is given.
             var isWhole = verb.Values.IsRequired && values.Length == 0;

@@ -229,7 +229,11 @@ internal sealed record DiskStatus(string Folder, string Trouble, long? FreeBytes
 /// <summary>The answer of <c>/cluster/invariants</c>.</summary>
 /// <param name="Items">The number of live items checked.</param>
 /// <param name="Breaches">The violations found, up to a limit.</param>
-internal sealed record InvariantsAnswer(long Items, BrokenRule[] Breaches);
+internal sealed record InvariantsAnswer(long Items, BrokenRule[] Breaches)
+{
+    /// <summary>True if nothing was checked, because the token may only observe.</summary>
+    public bool IsForbidden { get; init; }
+}
 
 /// <summary>One violated invariant.</summary>
 /// <param name="Rule">The name of the invariant in the HTTP API.</param>

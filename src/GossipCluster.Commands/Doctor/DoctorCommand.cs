@@ -15,16 +15,31 @@ internal static class DoctorCommand
     private static readonly CommandArgument Quick = new("--quick", "Skip the checks that read all data.", ArgumentKind.Flag);
 
     public static CommandDefinition Definition { get; } = new(
-        "doctor", "Checks the whole cluster and reports what is wrong, what it means for the data, and what to do. Exit code 3: problems were found.", CheckInvariantsAsync, Audit, Quick);
+        "doctor",
+        "Checks the whole cluster and reports what is wrong, what it means for the data, and what to do. Exit code 3: problems were found. "
+            + "Exit code 4: none were found, but some data was not checked.",
+        CheckInvariantsAsync, Audit, Quick);
 
     private static async Task<int> CheckInvariantsAsync(CommandRun run, CancellationToken cancel)
     {
-        if (run.Has(Audit)) await AuditCommand.AuditAsync(run, isAll: true, isWait: true, cancel);
+        var audits = run.Has(Audit) ? await AuditCommand.AuditAsync(run, isAll: true, isWait: true, cancel) : [];
         var snapshot = await SnapshotReader.ReadAsync(run, run.Has(Quick), cancel);
         var problems = Problem.AllOf(snapshot);
         if (run.IsJson) run.JsonLine(JsonOf(snapshot, problems));
         else Say(run.Output, snapshot, problems, run.Has(Quick));
-        return problems.IsEmpty ? ExitCode.Done : ExitCode.WithFailures;
+        if (!problems.IsEmpty) return ExitCode.WithFailures;
+        if (WhyIncomplete(snapshot, audits, run.Has(Quick)) is { } gap) throw new CommandException(gap, ExitCode.NotYet);
+        return ExitCode.Done;
+    }
+
+    /// <summary>Null if everything that the user has asked for was checked.</summary>
+    private static string? WhyIncomplete(ClusterSnapshot snapshot, NodeReply[] audits, bool isQuick)
+    {
+        if (Array.Find(audits, node => node.Error is not null) is { } refused) return $"{refused.Node} made no audit: {refused.Error}";
+        if (AuditCommand.WhyUnfinished(audits) is { } running) return running;
+        var skipped = snapshot.Members.Where(node => node.Rules is null).Select(node => node.Name).ToList();
+        return isQuick || skipped.Count == 0 ? null
+            : $"The data of {Phrases.List(skipped)} was not checked. To check only the rest: gossip doctor --quick";
     }
 
     private static void Say(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Problem> problems, bool isQuick)
@@ -44,6 +59,8 @@ internal static class DoctorCommand
             output.Line($"The same problem ({kind[0].Cause.Id}) is on {Phrases.List(kind.SelectMany(problem => problem.Cause.Nodes))}.");
         if (isLarge) SumUp(output, snapshot, problems);
         if (!isQuick) SayUnchecked(output, [.. snapshot.Answering.Where(node => node.Rules is null).Select(node => node.Name)]);
+        if (snapshot.Nodes.Any(node => node.Rules is { IsForbidden: true }))
+            output.Line("The data itself was not checked, because that needs a token with the permission admin.");
 
         var asked = snapshot.Members.Count();
         var answering = snapshot.Answering.Count(node => node.IsMember);
@@ -80,7 +97,14 @@ internal static class DoctorCommand
     private static object JsonOf(ClusterSnapshot snapshot, ImmutableArray<Problem> problems) => new
     {
         clean = problems.IsEmpty,
-        nodes = snapshot.Nodes.Select(node => new { node = node.Name, member = node.IsMember, answers = node.Self is not null, error = node.Error, items_checked = node.Rules?.Items }),
+        nodes = snapshot.Nodes.Select(node => new
+        {
+            node = node.Name,
+            member = node.IsMember,
+            answers = node.Self is not null,
+            error = node.Error,
+            items_checked = node.Rules is { IsForbidden: false } rules ? rules.Items : (long?)null,
+        }),
         findings = problems.SelectMany(problem => problem.Findings).Select(finding => new
         {
             id = finding.Id,

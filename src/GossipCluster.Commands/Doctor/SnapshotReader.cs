@@ -170,8 +170,15 @@ internal static class SnapshotReader
         // This request has a short time limit, so that a node that hangs is skipped early.
         if (node.Client is not { } client || await node.AskAsync(one => one.GetAsync("/cluster/self", cancel)) is not { Error: null }) return null;
         using var patient = client.ForOther(client.Nodes[0], InvariantCheckPatience);
-        var reply = await (node with { Client = patient }).AskAsync(one => one.PostAsync($"/cluster/invariants?wait={(int)InvariantCheckPatience.TotalSeconds - 5}s", cancel));
-        return reply.Error is null ? reply.Answer.As<InvariantsAnswer>() : null;
+        try
+        {
+            var wait = (int)InvariantCheckPatience.TotalSeconds - 5;
+            return (await patient.PostAsync($"/cluster/invariants?wait={wait}s", cancel)).As<InvariantsAnswer>();
+        }
+        catch (GossipClusterException failed)
+        {
+            return failed.Status == HttpStatusCode.Forbidden ? new InvariantsAnswer(Items: 0, []) { IsForbidden = true } : null;
+        }
     }
 
     private sealed record TypesAnswer(TypeAnswer[] Types);

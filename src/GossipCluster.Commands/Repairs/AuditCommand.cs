@@ -11,7 +11,10 @@ internal static class AuditCommand
     private static readonly CommandArgument Wait = new("--wait", "Wait until the audits have finished, up to 10 minutes for each node.", ArgumentKind.Flag);
 
     public static CommandDefinition Definition { get; } = new(
-        "audit", "Compares replicas item by item and repairs differences. Exit code 3: replicas differed or could not be compared.", RunAsync, All, Status, Wait);
+        "audit",
+        "Compares replicas item by item and repairs differences. Exit code 3: replicas differed or could not be compared. "
+            + "Exit code 4: an audit was still running at the end of the wait.",
+        RunAsync, All, Status, Wait);
 
     /// <summary>Audits one node after another, because each audit also involves all other primaries.</summary>
     public static async Task<NodeReply[]> AuditAsync(CommandRun run, bool isAll, bool isWait, CancellationToken cancel)
@@ -27,8 +30,20 @@ internal static class AuditCommand
         return [.. replies];
     }
 
+    /// <summary>Names the nodes that have answered before the end of their audit; null if there are none.</summary>
+    public static string? WhyUnfinished(NodeReply[] replies)
+    {
+        var late = replies.Where(node => node.Error is null)
+            .Where(node => node.Answer.As<AuditAnswer>().Partitions.Any(partition => partition.State is "running" or "never"))
+            .Select(node => node.Node).ToList();
+        return late.Count == 0 ? null
+            : $"The audit has not finished on {string.Join(", ", late)}. To see its result later: gossip audit --all --status";
+    }
+
     private static async Task<int> RunAsync(CommandRun run, CancellationToken cancel)
     {
+        if (run.Has(Status) && run.Has(Wait))
+            throw new CommandException("--status does not wait. Leave out one of the two.", ExitCode.Usage);
         using var nodes = await NodeSet.FindAsync(run, run.Has(All), Patience, cancel);
         var replies = run.Has(Status) ? await nodes.GetAsync("/cluster/audit", cancel) : await AuditAsync(run, run.Has(All), run.Has(Wait), cancel);
         var code = run.Report<AuditAnswer>(replies, ["partitions", "keys", "differences", "repaired"], answer =>
@@ -36,9 +51,13 @@ internal static class AuditCommand
             string.Join(", ", answer.Partitions.GroupBy(partition => partition.State, StringComparer.Ordinal).Select(state => $"{state.Count()} {state.Key}")),
             $"{answer.Partitions.Sum(partition => partition.Keys)}", $"{answer.Partitions.Sum(partition => partition.Differences)}", $"{answer.Partitions.Sum(partition => partition.Repaired)}",
         ]);
-        return code == ExitCode.Done && replies.SelectMany(node => node.Answer.As<AuditAnswer>().Partitions).All(partition => partition.State is "equal" or "running" or "never")
-            ? ExitCode.Done
-            : ExitCode.WithFailures;
+        if (code != ExitCode.Done) return code;
+
+        var partitions = replies.SelectMany(node => node.Answer.As<AuditAnswer>().Partitions);
+        if (partitions.Any(partition => partition.State is not ("equal" or "running" or "never"))) return ExitCode.WithFailures;
+        return run.Has(Wait) && WhyUnfinished(replies) is { } sentence
+            ? throw new CommandException(sentence, ExitCode.NotYet)
+            : ExitCode.Done;
     }
 }
 

@@ -60,14 +60,17 @@ public static class TypesPalette
     private static Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
     {
         var props = PropertiesOf(run.TextsOf(Properties));
+        if (props["datatype"] is { } other && other.ToString() != run.TextOf(DataType))
+            throw new CommandException($"datatype={other} contradicts the data type {run.TextOf(DataType)}.", ExitCode.Usage);
         props["datatype"] = run.TextOf(DataType);
         return PutAsync(run, PathOf(run), props, "exists", cancel);
     }
 
-    private static Task<int> SetAsync(CommandRun run, CancellationToken cancel)
+    private static async Task<int> SetAsync(CommandRun run, CancellationToken cancel)
     {
+        await RedisDatabases.RequireRightTypeAsync(run.Node, run.TextOf(Name)!, run.TextOf(Bucket), cancel);
         var path = run.TextOf(Bucket) is { } bucket ? $"{PathOf(run)}/buckets/{Uri.EscapeDataString(bucket)}/props" : $"{PathOf(run)}/props";
-        return PutAsync(run, path, PropertiesOf(run.TextsOf(Changes)), "is changed", cancel);
+        return await PutAsync(run, path, PropertiesOf(run.TextsOf(Changes)), "is changed", cancel);
     }
 
     private static async Task<int> PutAsync(CommandRun run, string path, JsonObject props, string done, CancellationToken cancel)

@@ -25,6 +25,8 @@ internal static class NodeOptionsRules
         }
 
         if (options.Data.Length == 0) yield return "--data must not be empty.";
+        if (options.Data.Contains("://", StringComparison.Ordinal) && options.Data[0] is not ('.' or '/'))
+            yield return "--data must be a directory on this machine, not a URL. For PostgreSQL, set storage-connection-string.";
         if (!GossipHocon.Profiles.Contains(options.Profile, StringComparer.Ordinal))
             yield return $"--profile must be local, lan, wan or large, not '{options.Profile}'.";
         if (!ClusterIdentity.IsName(options.ClusterName)) yield return $"--cluster-name '{options.ClusterName}' is not a valid cluster name: {ClusterIdentity.Rule}";

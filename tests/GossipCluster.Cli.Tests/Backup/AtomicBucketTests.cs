@@ -78,8 +78,9 @@ public sealed class AtomicBucketTests : ClusterTest
         await RunAsync(cluster[0], "import", export);
         Assert.Equal(":-1; :1; 7-7", await client.RunAsync("TTL lasting; PERSIST brief; XADD events 7-7 g w"));
 
-        var put = await RunAsync(cluster[0], "backup", "show", backup, "redis-atomic", "16", "--put");
-        Assert.Contains("The stream \"events\" is not written back.", put.Errors, StringComparison.Ordinal);
+        var put = await GossipCli.RunAsync(cluster[0], ["backup", "show", backup, "redis-atomic", "16", "--put"], Cancel);
+        Assert.Equal(ExitCode.WithFailures, put.ExitCode);
+        Assert.Contains("Not written back: the stream of 'events'.", put.Error, StringComparison.Ordinal);
         Assert.Equal("7-8", await client.RunAsync("XADD events 7-* next 1"));
     }
 

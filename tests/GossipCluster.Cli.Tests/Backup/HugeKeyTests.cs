@@ -40,6 +40,13 @@ public sealed class HugeKeyTests : ClusterTest
         using var restored = await ConnectAsync(cluster[1]);
         Assert.Equal($"*[new]; :{JobCount}; :1", await restored.RunAsync("LRANGE wait 0 -1; LLEN paused; PERSIST paused"));
         for (var job = 0; job < JobCount; job++) Assert.Equal($"{job}", (await restored.RunAsync($"LINDEX paused {job}"))[..^Padding.Length]);
+
+        string[] put = ["backup", "show", _folder, "redis-atomic", "16", "paused", "--put"];
+        Assert.Equal(ExitCode.WithFailures, (await EndAsync(cluster[0], put)).Code);
+        await restored.RunAsync("DEL paused");
+        var written = await EndAsync(cluster[0], put);
+        Assert.Equal((ExitCode.Done, $":{JobCount}"), (written.Code, await restored.RunAsync("LLEN paused")));
+        Assert.Equal(JobCount * Padding.Length, written.Output.AsSpan().Count('x'));
     }
 
     protected override ValueTask CleanUpAsync()

@@ -15,23 +15,17 @@ public sealed class RebuildTests
     [InlineData("map", "{}", """{"update":{}}""")]
     [InlineData("map", """{"a_b_counter":2,"m_map":{"s_set":["x"]}}""", """{"update":{"a_b_counter":2,"m_map":{"update":{"s_set":{"add_all":["x"]}}}}}""")]
     public void A_value_becomes_the_operation_that_makes_it(string datatype, string value, string operation) =>
-        Assert.Equal([operation], OperationsOf(datatype, value, withCounters: true));
-
-    [Theory]
-    [InlineData("counter", "7")]
-    [InlineData("map", """{"n_counter":2,"r_register":"x"}""", """{"update":{"r_register":{"assign":"x"}}}""")]
-    public void Counters_can_be_left_out(string datatype, string value, params string[] operations) =>
-        Assert.Equal(operations, OperationsOf(datatype, value, withCounters: false));
+        Assert.Equal([operation], OperationsOf(datatype, value));
 
     [Fact]
     public void A_large_value_takes_several_operations_and_counts_only_once()
     {
         var elements = JsonSerializer.Serialize(Enumerable.Range(0, 2_500).Select(number => $"{number}"));
 
-        Assert.Equal(3, OperationsOf("set", elements, withCounters: true).Count());
-        Assert.Equal(4, OperationsOf("set", JsonSerializer.Serialize(Enumerable.Range(0, 4).Select(number => new string((char)('a' + number), 1_100_000))), withCounters: true).Count());
-        Assert.Single(OperationsOf("map", $$"""{"n_counter":2,"s_set":{{elements}}}""", withCounters: true), operation => operation.Contains("n_counter", StringComparison.Ordinal));
-        Assert.Equal(Int128.Parse("36893488147419103232", System.Globalization.CultureInfo.InvariantCulture), OperationsOf("counter", "36893488147419103232", withCounters: true).Aggregate((Int128)0, (sum, step) => sum + long.Parse(step, System.Globalization.CultureInfo.InvariantCulture)));
+        Assert.Equal(3, OperationsOf("set", elements).Count());
+        Assert.Equal(4, OperationsOf("set", JsonSerializer.Serialize(Enumerable.Range(0, 4).Select(number => new string((char)('a' + number), 1_100_000)))).Count());
+        Assert.Single(OperationsOf("map", $$"""{"n_counter":2,"s_set":{{elements}}}"""), operation => operation.Contains("n_counter", StringComparison.Ordinal));
+        Assert.Equal(Int128.Parse("36893488147419103232", System.Globalization.CultureInfo.InvariantCulture), OperationsOf("counter", "36893488147419103232").Aggregate((Int128)0, (sum, step) => sum + long.Parse(step, System.Globalization.CultureInfo.InvariantCulture)));
     }
 
     [Fact]
@@ -40,7 +34,7 @@ public sealed class RebuildTests
         var set = Enumerable.Range(0, 900).Select(number => $"{number}").ToArray();
         var map = JsonSerializer.Serialize(Enumerable.Range(0, 200).ToDictionary(field => $"{field}_set", _ => set));
 
-        Assert.All(OperationsOf("map", map, withCounters: true), operation => Assert.InRange(operation.Count(c => c == ','), 1, 90_000));
+        Assert.All(OperationsOf("map", map), operation => Assert.InRange(operation.Count(c => c == ','), 1, 90_000));
     }
 
     [Theory]
@@ -50,8 +44,8 @@ public sealed class RebuildTests
     [InlineData("set", "7")]
     [InlineData("hll", "{}")]
     public void An_unknown_data_type_or_a_value_that_does_not_fit_is_an_error(string datatype, string value) =>
-        Assert.Throws<CommandException>(() => OperationsOf(datatype, value, withCounters: true).ToList());
+        Assert.Throws<CommandException>(() => OperationsOf(datatype, value).ToList());
 
-    private static IEnumerable<string> OperationsOf(string datatype, string value, bool withCounters) =>
-        Rebuild.OperationsOf(new BackupKey(0, "t", "b", "k", datatype, JsonElement.Parse(value)), withCounters).Select(operation => operation.ToJsonString());
+    private static IEnumerable<string> OperationsOf(string datatype, string value) =>
+        Rebuild.OperationsOf(new BackupKey(0, "t", "b", "k", datatype, JsonElement.Parse(value))).Select(operation => operation.ToJsonString());
 }

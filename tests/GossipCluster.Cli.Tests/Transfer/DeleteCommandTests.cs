@@ -96,6 +96,33 @@ public sealed class DeleteCommandTests(FileTransferTests.OneNode shared) : IClas
         Assert.Equal(":0; +OK; 0", await redis.RunAsync("EXISTS \u00ff c; SELECT 0; GET b"));
     }
 
+    [Theory]
+    [InlineData("delete redis 16 --all --yes")]
+    [InlineData("export redis 16")]
+    [InlineData("keys redis 16")]
+    [InlineData("set redis 16 k value=1")]
+    [InlineData("types set redis w=all --bucket 16")]
+    public async Task An_atomic_database_under_the_plain_type_is_an_error_that_names_its_type(string command)
+    {
+        var result = await GossipCli.RunAsync(Node, command.Split(' '), Cancel);
+
+        Assert.Equal(ExitCode.NotFound, result.ExitCode);
+        Assert.Contains("write: redis-atomic 16", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--context must not be empty", "delete", "counters", "BUCKET", "a1", "--context", "")]
+    [InlineData("named twice", "inc", "maps", "BUCKET", "k", "n", "n")]
+    [InlineData("cannot be a .gz file", "export", "counters", "BUCKET", "--file", "keys.jsonl.gz")]
+    public async Task Words_that_would_do_something_else_than_they_say_are_refused(string error, params string[] words)
+    {
+        var result = await GossipCli.RunAsync(Node, [.. words.Select(word => word == "BUCKET" ? _bucket : word)], Cancel);
+
+        Assert.Equal(ExitCode.Usage, result.ExitCode);
+        Assert.Contains(error, result.Error, StringComparison.Ordinal);
+        Assert.Equal(Names, await KeysAsync(_bucket));
+    }
+
     [Fact]
     public async Task Limits_are_deleted_too()
     {

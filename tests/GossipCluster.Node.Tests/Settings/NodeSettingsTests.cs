@@ -209,6 +209,7 @@ public sealed class NodeSettingsTests : IDisposable
     [Theory]
     [InlineData("--name is required", "--zone", "z")]
     [InlineData("GOSSIPCLUSTER__STORAGE_CONNECTION_STRING is required", "--name", "n", "--storage-provider", "postgresql")]
+    [InlineData("--data must be a directory on this machine", "--name", "n", "--data", "s3://bucket/n1")]
     [InlineData("--config '/nowhere' cannot be read", "--name", "n", "--config", "/nowhere")]
     [InlineData("--log-format must be line or json, not 'xml'", "--name", "n", "--log-format", "xml")]
     [InlineData("--remote-bind 'x y' is not a valid address", "--name", "n", "--remote-bind", "x y")]

@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Cli.Paths;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -21,6 +22,7 @@ internal sealed class TextSource : IDisposable
     public TextSource(string path, Encoding? encoding)
     {
         Path = path;
+        if (FileKinds.OfForeign(path) is { } kind) throw new CommandException(kind);
         if (!File.Exists(path)) throw new CommandException(Directory.Exists(path) ? $"{path} is a folder." : $"There is no file {path}.");
         if (WholeFile.IsIncomplete(path)) throw new CommandException($"{path} is from an export that has not finished, so it lacks keys.");
         _file = new MeteredFile(path);
@@ -90,19 +92,25 @@ internal sealed class TextSource : IDisposable
         }
         catch (DecoderFallbackException)
         {
+            // No text in an encoding of single bytes has a zero, so naming one would not help.
+            if (_encoding is UTF8Encoding && HasZeroAtStart(bytes)) return (line, "This is a binary file, and neither CSV nor JSON Lines.");
             return (line, $"The text is not {_encoding.WebName}. Save the file as UTF-8, or name its encoding: --encoding windows-1252");
         }
     }
 
     public void Dispose() => _file.Dispose();
 
+    private bool HasZeroAtStart(byte[] buffer)
+    {
+        _file.Position = 0;
+        return buffer.AsSpan(0, _file.Read(buffer)).Contains((byte)0);
+    }
+
     private Encoding? EncodingOfStart()
     {
         var start = new byte[4];
         return start[.._file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)] switch
         {
-            [0x50, 0x4B, 3, 4] or [0xD0, 0xCF, 0x11, 0xE0] or [0x1F, 0x8B, ..] =>
-                throw new CommandException($"{Path} is a workbook or an archive. Save it as CSV, or unpack it."),
             [0xFF, 0xFE, 0, 0] or [0, 0, 0xFE, 0xFF] => throw new CommandException($"{Path} is in UTF-32. Save it as UTF-8."),
             [0xEF, 0xBB, 0xBF, ..] => Utf8,
             [0xFF, 0xFE, ..] or [not 0, 0, ..] => Utf16,

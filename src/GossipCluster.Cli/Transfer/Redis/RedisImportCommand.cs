@@ -1,6 +1,7 @@
 using System.CommandLine;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Paths;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -43,6 +44,7 @@ internal static class RedisImportCommand
 
     public static async Task<int> RunAsync(CommandRun run, RetryTimes times, CancellationToken cancel)
     {
+        RefuseFile(run.TextOf(Url)!);
         var address = SourceAddress.Parse(run.TextOf(Url)!, Environment.GetEnvironmentVariable(SourceAddress.PasswordVariable));
         address.UseCertificates(run.TextOf(Authority), run.TextOf(Certificate), run.TextOf(Key));
         var scope = new ImportScope(address.Database, run.TextOf(Match), run.Has(DryRun), run.Has(Delete));
@@ -53,6 +55,20 @@ internal static class RedisImportCommand
         return await Interruption.RunAsync(run.Output, State, stop => CopyAsync(run, address, scope, report, writer, times, stop), cancel);
 
         string? State() => scope.IsDryRun ? null : report.StateWith(writer.OtherKeys);
+    }
+
+    /// <summary>A source needs no scheme, so a file would be taken for a host. A host can have the name of a folder, too.</summary>
+    private static void RefuseFile(string source)
+    {
+        var path = source.StartsWith("file://", StringComparison.OrdinalIgnoreCase) ? source["file://".Length..] : source;
+        var isPath = path.AsSpan().IndexOfAny("/\\") >= 0;
+        var isOfData = Path.GetExtension(path).ToUpperInvariant() is ".RDB" or ".AOF" or ".CSV" or ".JSON" or ".JSONL" or ".GZ";
+        var isFile = File.Exists(path) && (isPath || isOfData || FileKinds.OfForeign(path) is not null);
+        var isFolder = Directory.Exists(path) && (isPath || path == "appendonlydir");
+        if (isFile || isFolder)
+            throw new CommandException($"This command copies from a running server. {FileKinds.OfAny(path)}", ExitCode.Usage);
+        if (isOfData && !path.Contains(':', StringComparison.Ordinal) && !path.Contains('@', StringComparison.Ordinal))
+            throw new CommandException($"This command copies from a running server, and there is no file {path} either.", ExitCode.Usage);
     }
 
     private static async Task<int> CopyAsync(
