@@ -65,3 +65,30 @@ tests:
           - exp_labels: {instance: n1, job: gossip-cluster}
             exp_annotations:
               summary: "n1 does not answer. Start its process again; it fetches what it missed."
+
+  - name: The alarm for memory fires before a write is refused
+    interval: 1m
+    input_series:
+      - series: gossipcluster_memory_used_bytes{instance="n1"}
+        values: 80+1x30
+      - series: gossipcluster_memory_writable_bytes{instance="n1"}
+        values: 100x30
+      - series: gossipcluster_memory_refused_total{instance="n1"}
+        values: 0x20 1+1x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MemoryIsNearlyFull
+      - eval_time: 15m
+        alertname: MemoryIsNearlyFull
+        exp_alerts:
+          - exp_labels: {instance: n1}
+            exp_annotations:
+              summary: "n1 uses 95% of the memory for writes. Delete keys, or add memory or nodes."
+      - eval_time: 15m
+        alertname: MemoryRefusesWrites
+      - eval_time: 25m
+        alertname: MemoryRefusesWrites
+        exp_alerts:
+          - exp_labels: {instance: n1}
+            exp_annotations:
+              summary: "n1 refuses writes for lack of memory. Run gossip doctor."

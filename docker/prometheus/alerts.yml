@@ -42,6 +42,22 @@ groups:
         annotations:
           summary: "One write in a hundred takes more than {{ $value | humanizeDuration }}. Check disks, network and processors."
 
+      - alert: MemoryIsNearlyFull
+        expr: gossipcluster_memory_used_bytes / gossipcluster_memory_writable_bytes > 0.9
+        for: 2m
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the memory for writes. Delete keys, or add memory or nodes."
+
+      - alert: MemoryRefusesWrites
+        expr: increase(gossipcluster_memory_refused_total[5m]) > 0
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes for lack of memory. Run gossip doctor."
+
+      - alert: ClientsHoldMemory
+        expr: increase(gossipcluster_memory_disconnected_total[5m]) > 0
+        annotations:
+          summary: "{{ $labels.instance }} has disconnected clients that do not read, or do not finish their requests."
+
       - alert: DiskTakesNoWrites
         expr: gossipcluster_storage_writable == 0
         for: 1m

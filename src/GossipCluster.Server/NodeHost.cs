@@ -50,6 +50,7 @@ internal static partial class NodeHost
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.AddServerHeader = false);
         builder.WebHost.UseSockets(sockets => (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (embedder is null, false));
         builder.WebHost.UseSockets(sockets => sockets.MaxReadBufferSize = ReadAheadBytesMax);
+        SocketBuffers.Use(builder.Services);
         OpenFiles.Guard(builder.Services, OpenFiles.KeptFromClients);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeoutOf(settings));
 

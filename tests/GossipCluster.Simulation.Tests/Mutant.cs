@@ -281,4 +281,16 @@ public enum Mutant
 
     /// <summary>An inventory leaves out what fallbacks and former primaries hold.</summary>
     FallbacksUnlisted,
+
+    /// <summary>Memory: a full primary does not tell the others.</summary>
+    FullMemoryUnannounced,
+
+    /// <summary>Memory: full primaries take nothing that adds data, even if there is no majority without them.</summary>
+    NoReserve,
+
+    /// <summary>Memory: a proposer lets any command use the reserve of full voters.</summary>
+    GrowthUnlimited,
+
+    /// <summary>Memory: a replica without room drops items that a write has replaced, although it lacks the new ones.</summary>
+    ReplacedIsRemoved,
 }

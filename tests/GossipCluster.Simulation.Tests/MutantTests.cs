@@ -87,6 +87,7 @@ public sealed class MutantTests(ITestOutputHelper output)
             Mutant.ResetIgnoresFolds, Mutant.FallbacksUnlisted, Mutant.ClocksAlike, Mutant.RefusedDiskCounts,
             Mutant.EarlyIsElsewhere, Mutant.ReadsWhatItHas, Mutant.NewChainAfterReset,
             .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants, .. RegionTests.Mutants,
+            .. Shards.Hosting.PrimaryRoomTests.Mutants, Mutant.ReplacedIsRemoved,
         ];
 
         Assert.Empty(Enum.GetValues<Mutant>().Except(tested));

@@ -59,6 +59,8 @@ internal sealed partial class SimNode : IShardEffects
         if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState or CoordinationMessage.ReadValue)
             PretendLateIsGone(to, Mutant.SlowIsGone);
         if (message is InventoryRequest) Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} cannot report inventories");
+        if (message is MemoryIsFull or RemovedRequest or CoordinationMessage.NotTaken { Reason: RefusalReason.MemoryFull })
+            Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} knows nothing of full memory");
         if (message is BarriersRequest or VoteRequest { Step: VoteStep.Barrier, Ballot.Slot: not null })
             Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} cannot share barriers");
         var origin = message is CoordinationMessage.Forward ? world.Attempts.GetValueOrDefault(message.Call) : null;

@@ -287,7 +287,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         public override bool Can(NodeName peer, Capability capability) =>
             capability == Capability.Decisions ? World.Plan.Deciding is not null
             : capability == Capability.Successions ? _hasLists && Ring.Contains(peer)
-            : capability is Capability.Summaries or Capability.Inventories or Capability.SharedBarriers
+            : capability is Capability.Summaries or Capability.Inventories or Capability.SharedBarriers or Capability.MemoryReports
                 ? !World.Plan.IsUpgrade || !World.Node(peer).IsOld
             : capability == Capability.ExactCounts ? !World.Plan.HasOlderCounters
             : capability is not (Capability.JoinedDeltas or Capability.JoinedCopies) || !World.Plan.IsUpgrade || !World.Node(peer).IsOld;

@@ -107,6 +107,15 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 
     public override bool IsDrained(int lackingCount) => base.IsDrained(lackingCount) || world.Mutant == Mutant.StopsUndrained;
 
+    public override bool AnnouncesFullMemory => world.Mutant != Mutant.FullMemoryUnannounced;
+
+    public override bool UsesReserve => world.Mutant != Mutant.NoReserve;
+
+    public override bool LimitsGrowth => world.Mutant != Mutant.GrowthUnlimited;
+
+    public override IReadOnlyList<int> RemovedOf(RemovedItems peer, IReadOnlyList<NamedItems> keys, DotSet clock) =>
+        base.RemovedOf(peer, keys, world.Mutant == Mutant.ReplacedIsRemoved ? node.ReplicaOf(0).Clock : clock);
+
     public override bool AreHintsFull(long bytes, long bytesMax) => base.AreHintsFull(bytes, bytesMax) && world.Mutant != Mutant.HintsUnlimited;
 
     public override bool IsProvisional(ShardView view) => base.IsProvisional(view) && world.Mutant != Mutant.LoneSeedIsTheCluster;

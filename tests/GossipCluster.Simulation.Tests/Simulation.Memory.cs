@@ -22,6 +22,8 @@ internal sealed partial class Simulation
 
     private void UseMemory(SimNode node, int percent)
     {
+        // In every other run, full nodes have also used their reserve.
+        if (percent == 90 && Plan.Seed % 2 == 1) percent = 93;
         Trace($"{node.Name} uses {percent} % of its memory");
         Count($"memory: {percent} %");
         node.Shard.SeeMemory(new MemoryUse(percent * 1_000, LimitBytes: 100_000));

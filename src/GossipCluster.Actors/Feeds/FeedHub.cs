@@ -20,6 +20,9 @@ namespace GossipCluster.Actors.Feeds;
 /// </remarks>
 internal sealed class FeedHub : IThreadPoolWorkItem, IFeedReader
 {
+    // A smaller log keeps what all watchers have read, and does not count against the memory.
+    private const int SmallLogBytes = 64 << 10;
+
     private readonly Lock _inboxGate = new();
     private readonly Lock _gate = new();
     private readonly FeedLog<FeedEvent> _log;
@@ -29,6 +32,8 @@ internal sealed class FeedHub : IThreadPoolWorkItem, IFeedReader
     private Queue<FeedNotice> _working = new();
     private bool _isWorking;
     private FeedPosition? _position;
+    private long _reportedBytes;
+    private bool _isClosed;
 
     /// <summary>Creates a hub that does not follow the scope yet.</summary>
     public FeedHub(FeedScope scope, int n, int partitionCount, ImmutableArray<int> partitions, ImmutableArray<IActorRef> shards, WatchOptions options, FeedPace pace)
@@ -59,6 +64,8 @@ internal sealed class FeedHub : IThreadPoolWorkItem, IFeedReader
 
     /// <summary>Schedules a call of <see cref="Execute"/>. Tests replace it to choose the moment.</summary>
     public Action<FeedHub> Schedule { get; init; } = static hub => ThreadPool.UnsafeQueueUserWorkItem(hub, preferLocal: false);
+
+    public FeedMemory Memory { get; init; } = FeedMemory.OfProcess;
 
     /// <summary>The number of watchers.</summary>
     public int WatchCount
@@ -125,6 +132,16 @@ internal sealed class FeedHub : IThreadPoolWorkItem, IFeedReader
         }
     }
 
+    /// <summary>Nobody uses the hub any longer.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            ReportMemory();
+        }
+    }
+
     /// <summary>Processes the inbox until it is empty.</summary>
     public void Execute()
     {
@@ -167,9 +184,11 @@ internal sealed class FeedHub : IThreadPoolWorkItem, IFeedReader
 
         if (states is not null)
         {
+            if (_log.Bytes > SmallLogBytes) GiveWay();
             foreach (var state in states.Keys) _log.Add(state.Key, new FeedEvent(state.Key, state.Value, states.Clock) { HasExpired = state.HasExpired }, state.Bytes + 128);
             FeedMetrics.Changes.Add(states.Keys.Count);
             if (_log.IsOver) MakeRoom();
+            ReportMemory();
         }
 
         var isFirst = false;
@@ -187,10 +206,30 @@ internal sealed class FeedHub : IThreadPoolWorkItem, IFeedReader
 
     private void MakeRoom()
     {
-        _log.Forget(_watches.Count == 0 ? _log.Last : _watches.Min(watch => watch.Read));
-        if (!_log.IsOver) return;
-        var evicted = _log.Evict();
+        ForgetRead();
+        if (_log.IsOver) Miss(_log.Evict());
+    }
+
+    /// <summary>Runs before new changes are added, so that a watcher which keeps up misses nothing.</summary>
+    private void GiveWay()
+    {
+        ForgetRead();
+        ReportMemory();
+        if (Math.Max(SmallLogBytes, Memory.Share) is var share && _log.Bytes > share) Miss(_log.Evict(share));
+    }
+
+    private void ForgetRead() => _log.Forget(_watches.Count == 0 ? _log.Last : _watches.Min(watch => watch.Read));
+
+    private void Miss(IReadOnlyList<long> evicted)
+    {
         foreach (var watch in _watches) watch.Miss(evicted);
+    }
+
+    private void ReportMemory()
+    {
+        var bytes = _isClosed || _log.Bytes <= SmallLogBytes ? 0 : _log.Bytes;
+        if (bytes != _reportedBytes) Memory.Report(_reportedBytes, bytes);
+        _reportedBytes = bytes;
     }
 }
 

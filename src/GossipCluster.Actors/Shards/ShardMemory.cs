@@ -16,6 +16,7 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
     private static readonly TimeSpan CollectInterval = TimeSpan.FromSeconds(10);
 
     private (long Keys, long Queued) _reported;
+    private (long Evicted, long Expired) _reclaimed;
     private MemoryUse _use = MemoryUse.Unlimited;
     private long _unreportedBytes;
     private long _evictedWhenWarned;
@@ -39,7 +40,10 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
         }
 
         shard.SeeMemory(_use);
-        shard.Parts.Reclaiming.Evict(excess);
+        var reclaiming = shard.Parts.Reclaiming;
+        reclaiming.Evict(excess);
+        ReclaimedKeys.OfProcess.Add(reclaiming.Evicted - _reclaimed.Evicted, reclaiming.Expired - _reclaimed.Expired);
+        _reclaimed = (reclaiming.Evicted, reclaiming.Expired);
     }
 
     /// <summary>Other nodes have sent so many bytes.</summary>

@@ -30,7 +30,11 @@ internal interface ICommitLog : IDisposable
     Task<long> FindEnd();
 
     /// <summary>Reads the first rows from one position to another, both included.</summary>
-    Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax);
+    /// <param name="from">The first position.</param>
+    /// <param name="to">The last position.</param>
+    /// <param name="countMax">The most rows.</param>
+    /// <param name="bytesMax">The most bytes in all rows. A larger row is returned alone.</param>
+    Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax, long bytesMax);
 
     /// <summary>Deletes all rows up to a position.</summary>
     Task Cut(long to);

@@ -34,7 +34,8 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
                     ? [ring.PartitionOf(request.Scope.Key.PlacementHash)]
                     : [.. Enumerable.Range(0, ring.PartitionCount)];
                 hub = new FeedHub(request.Scope, request.N, ring.PartitionCount, partitions, state.Shards, options, _pace);
-                if (_hubs.Remove((request.Scope, request.N))) FeedMetrics.Scopes.Add(-1);
+                if (_hubs.Remove((request.Scope, request.N), out var former)) FeedMetrics.Scopes.Add(-1);
+                former?.Close();
                 _hubs.Add((request.Scope, request.N), hub);
                 FeedMetrics.Scopes.Add(1);
                 hub.Tell(feeds => feeds.Open(hub));
@@ -69,6 +70,7 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
             FeedMetrics.Scopes.Add(-1);
         }
 
+        hub.Close();
         hub.Tell(feeds => feeds.Close(hub));
     }
 

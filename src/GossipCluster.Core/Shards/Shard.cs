@@ -169,6 +169,7 @@ internal sealed class Shard
     public void SeeMemory(MemoryUse memory)
     {
         _shard.Memory = memory;
+        Parts.Room.MemoryChanged();
         if (memory.ExcessBytes > 0) Parts.Reclaiming.ShortenLogs();
     }
 

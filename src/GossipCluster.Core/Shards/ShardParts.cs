@@ -28,6 +28,7 @@ internal sealed class ShardParts
         var inquiries = Add(new Inquiries(shard));
         Replicas = Add(new HostedReplicas(shard, hintRoom, pacing, inquiries));
         Holdings = Add(new Holdings(shard, Replicas));
+        Room = Add(new PrimaryRoom(shard, Replicas));
         Work = Add(new SlicedWork(shard, Replicas));
         var regionWaits = Add(new RegionWaits(shard));
 
@@ -43,16 +44,17 @@ internal sealed class ShardParts
         var tenures = Add(new Tenures(shard, census, voting));
         Escrow = Add(new Escrow(shard, Replicas, tenures, relay));
         var acceptors = Add(new AcceptorCensus(shard, Replicas, census, voting, deciding));
-        var decisions = Add(new Decisions(new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits), Replicas));
+        var consensusParts = new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits, Room);
+        var decisions = Add(new Decisions(consensusParts, Replicas));
         var barriers = Add(new ReadBarriers(shard, latency));
-        var comparisons = Add(new KeyComparisons(shard));
-        var pulls = Add(new ContextPulls(shard));
+        var comparisons = Add(new KeyComparisons(shard, Room));
+        var pulls = Add(new ContextPulls(shard, Room));
         Admission[] admissions = [decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
         Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));
         var requestParts =
-            new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds, Replicas);
+            new RequestParts(shard, Running, admissions, copies, relay, latency, hintRoom, pacing, Work, droppedIds, Replicas, Room);
         Add(new LongWork(requestParts));
         Requests = Add(new KeyRequests(shard, Replicas, requestParts));
         DirectReads = Add(new DirectReads(shard, Replicas, barriers, Requests, pacing));
@@ -67,6 +69,8 @@ internal sealed class ShardParts
 
         Add(new IdUpkeep(shard, Replicas, acceptors));
         Reclaiming = Add(new Reclaiming(shard, Replicas, Syncs));
+        Add(new MissedRemoves(shard, Replicas));
+        Add(new StalledTransfers(shard, Replicas));
         Snapshots = new Snapshots(Replicas);
 
         Invariants = Add(new InvariantChecks(shard, Replicas, journal));
@@ -75,7 +79,7 @@ internal sealed class ShardParts
         Divergence = new Divergence(shard, Replicas, Syncs, pacing, Hints, acceptors, Audits, droppedIds);
 
         // All other parts see a peer's message before the replica does.
-        Add(new PeerMessages(shard, Replicas, hintRoom));
+        Add(new PeerMessages(shard, Replicas, hintRoom, Room));
 
         T Add<T>(T part)
             where T : ShardPart
@@ -88,6 +92,8 @@ internal sealed class ShardParts
     public HostedReplicas Replicas { get; }
 
     public Holdings Holdings { get; }
+
+    public PrimaryRoom Room { get; }
 
     public SlicedWork Work { get; }
 

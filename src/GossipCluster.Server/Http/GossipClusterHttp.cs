@@ -85,6 +85,7 @@ internal static class GossipClusterHttp
         services.AddSingleton(options);
         services.AddSingleton<RequestBodies>();
         services.TryAddSingleton(new MemoryRoom());
+        MemoryMetrics.Publish();
         services.AddSingleton<StoreGateway>();
         services.AddSingleton<DatatypeEndpoints>();
         services.AddSingleton<ListEndpoints>();

@@ -39,6 +39,7 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
         builder.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NoLifetime>());
         ListenOptions? bound = null;
         builder.WebHost.UseKestrelCore().UseSockets(sockets => (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (true, false));
+        SocketBuffers.Use(builder.Services);
         OpenFiles.Guard(builder.Services, OpenFiles.KeptFromNodes);
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(endpoint, port =>
         {

@@ -30,7 +30,15 @@ internal sealed partial class OpenFiles(IConnectionListenerFactory sockets, int 
     private const int GuestsMax = 16;
     private static readonly TimeSpan GuestTime = TimeSpan.FromSeconds(2);
 
+    private static long _clientsRefused;
+
     private readonly RareWarning _warning = new();
+
+    /// <summary>How many files the process may have open when it accepts a client.</summary>
+    public static long ClientsMax => NumberMax(ReadLimit(), KeptFromClients);
+
+    /// <summary>How many connections of clients the process has closed for lack of files.</summary>
+    public static long ClientsRefused => Volatile.Read(ref _clientsRefused);
 
     /// <summary>Replaces the transport of a server. Call it after Kestrel was added.</summary>
     public static void Guard(IServiceCollection services, int keptPart) =>
@@ -48,6 +56,8 @@ internal sealed partial class OpenFiles(IConnectionListenerFactory sockets, int 
             ? long.CreateSaturating(limit.Soft)
             : long.MaxValue;
 
+    private static long NumberMax(long limit, int keptPart) => limit - (Math.Min(limit, CountedMax) / keptPart);
+
     private static async Task CloseSoonAsync(ConnectionContext connection)
     {
         await Task.Delay(GuestTime, CancellationToken.None);
@@ -57,9 +67,10 @@ internal sealed partial class OpenFiles(IConnectionListenerFactory sockets, int 
     private bool Admits(ConnectionContext connection)
     {
         var (number, limit) = ((long?)connection.Features.Get<IConnectionSocketFeature>()?.Socket.Handle ?? 0, ReadLimit());
-        var excess = number - (limit - (Math.Min(limit, CountedMax) / keptPart));
+        var excess = number - NumberMax(limit, keptPart);
         if (excess < 0) return true;
         if (_warning.IsDue()) SayRefused(log, number, limit);
+        if (keptPart == KeptFromClients) Interlocked.Increment(ref _clientsRefused);
         if (keptPart != KeptFromClients || excess >= GuestsMax) return false;
         _ = CloseSoonAsync(connection);
         return true;

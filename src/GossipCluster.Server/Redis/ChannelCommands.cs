@@ -32,7 +32,7 @@ internal static class ChannelCommands
     private static RedisReply? Subscribe(RedisConnection client, Arguments args, bool isPattern)
     {
         client.Require(Access.Read, Bucket);
-        if (client.Server.Memory.IsShort) throw Keyspace.OutOfMemory();
+        if (client.Server.Memory.IsShort) throw client.Server.Memory.Refusal();
         client.Server.Channels.Subscribe(client.Subscriber, [.. args.Rest().Select(name => TopicOf(name, isPattern))]);
         return null;
     }

@@ -13,6 +13,9 @@ namespace GossipCluster.Node.Redis;
 internal readonly record struct Topic(string Name, bool IsPattern)
 {
     public ReadOnlyMemory<byte> Bytes => Encoding.Latin1.GetBytes(Name);
+
+    /// <summary>The approximate memory of one subscription, with its entries in the tables.</summary>
+    public long HeapBytes => (sizeof(char) * Name.Length) + 256;
 }
 
 /// <summary>The subscriptions of one connection.</summary>
@@ -29,7 +32,7 @@ internal sealed class Subscriber(ReplyBuffer output)
 
 /// <summary>Delivers published messages to the subscribers of this node, and to all other nodes. Thread-safe.</summary>
 /// <remarks>Every message goes to every node, so a new subscription works at once. Older nodes use DistributedPubSub.</remarks>
-internal sealed class Channels
+internal sealed class Channels(RedisMemory memory)
 {
     private const string AkkaTopic = "redis";
     private const string ActorName = "gossip-channels";
@@ -51,6 +54,7 @@ internal sealed class Channels
     private readonly Dictionary<Topic, Glob> _patterns = [];
     private volatile Routes? _routes;
     private long _unconfirmed;
+    private long _subscriptionBytes;
 
     /// <summary>Call it for each new ActorSystem of the node.</summary>
     public void Attach(ActorSystem system, NodeParts parts)
@@ -68,11 +72,12 @@ internal sealed class Channels
         {
             RedisLimits.Check(subscriber.Count + topics.Length, RedisLimits.ChannelsMax, "subscriptions");
             RedisLimits.Check(_patterns.Count + topics.Count(topic => topic.IsPattern && !_patterns.ContainsKey(topic)), RedisLimits.PatternsMax, "patterns on this node");
+            RequireRoomFor(topics.Where(topic => !subscriber.Topics.Contains(topic)).Sum(topic => topic.HeapBytes));
             foreach (var topic in topics)
             {
                 if (_subscribers.TryAdd(topic, []) && topic.IsPattern) _patterns.Add(topic, new Glob(topic.Bytes));
                 _subscribers[topic].Add(subscriber);
-                subscriber.Topics.Add(topic);
+                if (subscriber.Topics.Add(topic)) _subscriptionBytes += topic.HeapBytes;
                 subscriber.Confirm("subscribe", topic.IsPattern, RedisReply.Of(topic.Bytes));
             }
         }
@@ -122,6 +127,15 @@ internal sealed class Channels
         return Deliver(channel, message);
     }
 
+    /// <summary>Subscriptions may take as much memory as large replies.</summary>
+    private void RequireRoomFor(long bytes)
+    {
+        if (_subscriptionBytes + bytes <= memory.Replies.BytesMax) return;
+
+        RedisLimits.Count("memory");
+        throw new RedisCommandException("OOM The subscriptions of this node take an eighth of its memory. Unsubscribe, or add memory.");
+    }
+
     private void Receive(ReadOnlyMemory<byte> bytes)
     {
         if (Form.TryRead(bytes.Span, out var published, out _)) Deliver(published.Channel, published.Message);
@@ -132,6 +146,7 @@ internal sealed class Channels
         lock (_gate)
         {
             if (!subscriber.Topics.Remove(topic)) return;
+            _subscriptionBytes -= topic.HeapBytes;
             _subscribers[topic].Remove(subscriber);
             if (_subscribers[topic].Count > 0) return;
             _subscribers.Remove(topic);
@@ -142,6 +157,7 @@ internal sealed class Channels
     private int Deliver(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
     {
         List<ReplyBuffer> reached = [], slow = [];
+        using var shared = message.Length >= ReplyBytes.PieceBytes ? memory.Clients.Share(message.Length) : null;
         lock (_gate)
         {
             Add(new Topic(Encoding.Latin1.GetString(channel.Span), IsPattern: false), RedisReply.Of("message"));
@@ -154,20 +170,21 @@ internal sealed class Channels
         foreach (var output in reached) output.Flush();
         foreach (var output in slow)
         {
-            RedisLimits.Count("bytes for a slow subscriber");
+            RedisLimits.Count(RedisLimits.SlowSubscriber);
             output.Abort();
         }
 
+        memory.LimitMessages();
         return reached.Count;
 
         void Add(Topic topic, params ReadOnlySpan<RedisReply> head)
         {
             if (!_subscribers.TryGetValue(topic, out var subscribers)) return;
             var push = RedisReply.Many([.. head, RedisReply.Of(channel), RedisReply.Of(message)], ReplyShape.Push);
-            foreach (var output in subscribers.Select(subscriber => subscriber.Output))
+            foreach (var output in subscribers.Select(subscriber => subscriber.Output).Where(output => !output.IsClosed))
             {
-                var isFull = output.IsFull;
-                if (!isFull) output.Add(push);
+                var isFull = output.Bytes > RedisLimits.OutputBytesMax;
+                if (!isFull) output.AddMessage(push, shared);
                 (isFull ? slow : reached).Add(output);
             }
         }

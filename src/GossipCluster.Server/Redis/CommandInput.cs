@@ -15,6 +15,9 @@ internal sealed class CommandInput(PipeReader pipe, RedisMemory memory, TimeProv
     /// <summary>The size of the last command.</summary>
     public long CommandBytes => _reader.Bytes;
 
+    /// <summary>The memory of a large command that has begun to arrive.</summary>
+    public long HeldBytes => _held;
+
     /// <summary>True if bytes have arrived after the last command. A stop also ends the read, but no further command runs then.</summary>
     public bool HasMore => (_next is not { IsCompleted: false } || _isInsideCommand) && !stopping.IsCancellationRequested;
 

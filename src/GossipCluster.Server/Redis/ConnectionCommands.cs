@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -104,6 +105,8 @@ internal static class ConnectionCommands
     [
         ("databases", Text(client.DatabaseCount)), ("appendonly", "yes"), ("appendfsync", "always"), ("save", string.Empty),
         ("maxmemory-policy", client.EvictionPolicy), ("timeout", "0"),
+        ("maxmemory", HeapUse.OfProcess.Use.WritableBytes.ToString(CultureInfo.InvariantCulture)),
+        ("maxclients", client.Server.ConnectionsMax.ToString(CultureInfo.InvariantCulture)),
     ];
 
     private static RedisReply Config(RedisConnection client, Arguments args)

@@ -7,6 +7,7 @@ using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Http.Overview;
 using GossipCluster.Node.Security;
 using static System.FormattableString;
 
@@ -22,10 +23,11 @@ internal static class InfoCommand
         ("Server", client => Server(client.Server, client.Context.LocalEndPoint as IPEndPoint ?? client.Server.Address)),
         ("Clients", client => Clients(client.Server)),
         ("Memory", Memory),
-        ("Persistence", client => [$"loading:{(client.Server.Keyspace.Status.IsReady ? 0 : 1)}", $"aof_enabled:1"]),
-        ("Stats", client => Stats(client.Server.Statistics, client.Server.Channels.Totals())),
+        ("Persistence", client => Persistence(client.Server.Keyspace.Status)),
+        ("Stats", client => Stats(client.Server, client.Server.Statistics, client.Server.Channels.Totals())),
         ("Replication", _ => [$"role:master", $"connected_slaves:0"]),
         ("CPU", _ => Cpu(Environment.CpuUsage)),
+        ("Errorstats", client => [.. client.Server.Statistics.Errors().Select(ErrorLine)]),
         ("Cluster", client => [$"cluster_enabled:0", $"gossipcluster_id:{client.Server.Keyspace.ClusterId}"]),
     ];
 
@@ -57,6 +59,8 @@ internal static class InfoCommand
     private static FormattableString Line(DatabaseSize size, int number) =>
         $"db{number}:keys={size.Keys},expires={size.Expiring},avg_ttl={size.MeanTimeToLiveMs}";
 
+    private static FormattableString ErrorLine((string Code, long Count) error) => $"errorstat_{error.Code}:count={error.Count}";
+
     private static FormattableString[] Server(RedisListener server, IPEndPoint address) =>
     [
         $"redis_version:{ConnectionCommands.RedisVersion}", $"redis_mode:standalone", $"server_name:gossipcluster",
@@ -70,16 +74,20 @@ internal static class InfoCommand
     [
         $"connected_clients:{server.Statistics.OpenConnections}", $"blocked_clients:{server.Waiters.Count}",
         $"maxclients:{server.ConnectionsMax}",
+        $"pubsub_clients:{server.Clients.Values.Count(client => client.SubscriptionCount > 0)}",
     ];
 
+    /// <summary>As in Redis, writes are refused when <c>used_memory</c> reaches <c>maxmemory</c>. Alarms compare the two.</summary>
     private static FormattableString[] Memory(RedisConnection client)
     {
         using var process = Process.GetCurrentProcess();
-        var used = GC.GetTotalMemory(forceFullCollection: false);
+        var used = NodeUsage.Memory().UsedBytes;
+        var heap = HeapUse.OfProcess.Use;
         return
         [
             .. Size("used_memory", used), .. Size("used_memory_rss", process.WorkingSet64),
-            .. Size("used_memory_peak", process.PeakWorkingSet64), .. Size("maxmemory", HeapUse.OfProcess.Measure().Total),
+            .. Size("used_memory_peak", process.PeakWorkingSet64), .. Size("maxmemory", heap.WritableBytes),
+            .. Size("gossipcluster_heap_limit", heap.LimitBytes), $"mem_clients_normal:{client.Server.Memory.Clients.Bytes}",
             $"maxmemory_policy:{client.EvictionPolicy}", $"number_of_cached_scripts:{client.Server.Scripts.Count}",
             $"mem_fragmentation_ratio:{process.WorkingSet64 / (double)used:F2}",
         ];
@@ -87,11 +95,18 @@ internal static class InfoCommand
         static FormattableString[] Size(string name, long bytes) => [$"{name}:{bytes}", $"{name}_human:{bytes / (double)(1 << 20):F2}M"];
     }
 
-    private static FormattableString[] Stats(RedisStatistics node, (int Channels, int Patterns) subscribed) =>
+    private static FormattableString[] Persistence(NodeStatus status) =>
+        [$"loading:{(status.IsReady ? 0 : 1)}", $"aof_enabled:1", $"aof_last_write_status:{(status.DiskTrouble.Length == 0 ? "ok" : "err")}"];
+
+    private static FormattableString[] Stats(RedisListener server, RedisStatistics node, (int Channels, int Patterns) subscribed) =>
     [
         $"total_connections_received:{node.Connections}", $"total_commands_processed:{node.Counts.Commands}",
         $"keyspace_hits:{node.Counts.Hits}", $"keyspace_misses:{node.Counts.Misses}",
         $"pubsub_channels:{subscribed.Channels}", $"pubsub_patterns:{subscribed.Patterns}",
+        $"rejected_connections:{server.ConnectionsRefused}", $"total_error_replies:{node.ErrorCount}",
+        $"expired_keys:{ReclaimedKeys.OfProcess.Expired}", $"evicted_keys:{ReclaimedKeys.OfProcess.Evicted}",
+        $"evicted_clients:{server.Memory.Clients.Disconnected}",
+        $"client_output_buffer_limit_disconnections:{RedisLimits.OutputDisconnects}",
     ];
 
     private static FormattableString[] Cpu(Environment.ProcessCpuUsage used) =>

@@ -71,6 +71,7 @@ internal struct KeyGroup(KeyCall first)
                 first.Needed = Math.Max(_room, needed);
                 break;
             case WriteReply.Refused refused: Fail($"ERR {refused.Error.Sentence}"); break;
+            case WriteReply.Unavailable { IsMemoryFull: true } full: Decline(full.Sentence, "OOM"); break;
             case WriteReply.Unavailable unavailable: Decline(unavailable.Sentence); break;
             case WriteReply.Unsatisfied unmet when OnlyReads || unmet.IsUnapplied: Decline(unmet.Sentence); break;
             case WriteReply.Unsatisfied unmet: Fail($"UNCERTAIN The command may have taken effect: {unmet.Sentence}"); break;
@@ -84,12 +85,12 @@ internal struct KeyGroup(KeyCall first)
     }
 
     /// <summary>Nothing was applied. Calls that were only sent along with a decision stay undone, and so run again without it.</summary>
-    private readonly void Decline(string reason)
+    private readonly void Decline(string reason, string code = "TRYAGAIN")
     {
         var failsAll = Deciding != Deciding.Always || first.IsInTransaction;
         for (var call = first; call is not null; call = call.Next)
         {
-            if (failsAll || call.Deciding == Deciding.Always) call.Fail($"TRYAGAIN {reason}");
+            if (failsAll || call.Deciding == Deciding.Always) call.Fail($"{code} {reason}");
         }
     }
 

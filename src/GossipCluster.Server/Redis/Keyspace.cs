@@ -39,12 +39,6 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
 
     private static RedisCommandException Incomplete => new("TRYAGAIN Some keys have no reachable copy, so the list would be incomplete.");
 
-    public static RedisCommandException OutOfMemory()
-    {
-        RedisLimits.Count("memory");
-        return new RedisCommandException("OOM This node is short of memory. Delete keys, or add memory or nodes.");
-    }
-
     public bool RefusesMultiKey(string bucket) =>
         directory.Find(BucketType.Redis.Name) is { } type && directory.PropertiesOf(type, bucket).RefusesMultiKey;
 
@@ -65,7 +59,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             for (var i = 0; i < groups.Length; i++)
             {
                 // Nothing was applied, so the node tries again for the client, while there is enough time for a certain result.
-                var (isUnavailable, decides) = (replies[i] is WriteReply.Unavailable, commands?[i].Deciding == Deciding.Always);
+                var (isUnavailable, decides) = (IsWorthRetry(replies[i]), commands?[i].Deciding == Deciding.Always);
                 if (isUnavailable && (retriesDecisions || !decides) && Left() >= (timeout / 8) + RetryPause)
                 {
                     (again ??= []).Add(groups[i]);
@@ -109,6 +103,8 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         return (Status.IsReady ? await store.BucketsAsync(TypeOf(isAtomic).Name, cancel) : null) ?? throw Incomplete;
     }
 
+    private static bool IsWorthRetry(WriteReply reply) => reply is WriteReply.Unavailable { IsMemoryFull: false };
+
     private static BucketType TypeOf(bool isAtomic) => isAtomic ? BucketType.RedisAtomic : BucketType.Redis;
 
     /// <summary>Makes a command for the store of each group. Those that must not run fail, and are removed.</summary>
@@ -120,7 +116,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         var (commands, count, isShort) = (new WriteCommand[groups.Length], 0, !memory.Has(0));
         foreach (var group in groups)
         {
-            if (isShort && group.Grows) group.Fail(OutOfMemory().Message);
+            if (isShort && group.Grows) group.Fail(RedisMemory.RefusalIn(memory).Message);
             else if (badType is not null) group.Fail($"ERR {badType}");
             else if (group.IsAtomic) commands[count++] = CommandOf(Key.OfAtomicBucket(type.Name, bucket), group);
             else if (!Key.TryCreate(type.Name, bucket, group.Key, out var key, out var badKey)) group.Fail($"ERR {badKey}");

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.IO.Pipelines;
 using System.Net;
 using System.Text;
 using GossipCluster.Actors.Store;
@@ -103,7 +104,8 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     {
         for (var isNewPipeline = true; !HasQuit;)
         {
-            _input.Take(await _input.WaitAsync());
+            var unfinished = _input.HeldBytes + (Transaction?.Bytes ?? 0);
+            _input.Take(unfinished > RedisMemory.SmallBytes ? await WaitWithAsync(unfinished) : await _input.WaitAsync());
             if (isNewPipeline) BeginPipeline();
             while (Next() is { } words) await TakeAsync(words);
             await RunBatchAsync(isFollowed: false);
@@ -172,6 +174,14 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     public void PublishBeforeReply(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> text) =>
         (_unpublished ??= []).Enqueue((channel, text));
 
+    /// <summary>A client that stops in a large command or transaction is disconnected when others need its memory.</summary>
+    private async ValueTask<ReadResult> WaitWithAsync(long heldBytes)
+    {
+        using var holder = server.Memory.Clients.Open(Output.Abort);
+        holder.Take(heldBytes);
+        return await _input.WaitAsync();
+    }
+
     private CommandPlan Admit(CommandPlan plan, string bucket)
     {
         if (plan.Calls.Length > 0) Require(plan.Access, bucket);
@@ -213,12 +223,12 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         var fits = !wasSkipped && server.Memory.TryHold(ref _heldBytes, Batch.Bytes + (Transaction?.Bytes ?? 0) + _input.CommandBytes);
         try
         {
-            if (wasSkipped || (!fits && _input.CommandBytes > RedisMemory.SmallBytes)) throw Keyspace.OutOfMemory();
+            if (wasSkipped || (!fits && _input.CommandBytes > RedisMemory.SmallBytes)) throw server.Memory.Refusal();
             var command = Find(words[0].Span, args);
             Batch.Counts.AddCommand();
             if (Transaction is null ? command.Run is not null : command.AlsoRuns.HasFlag(ClientState.InTransaction))
                 return RunAloneAsync(command, args);
-            if (!fits && Transaction is not null) throw Keyspace.OutOfMemory();
+            if (!fits && Transaction is not null) throw server.Memory.Refusal();
             Transaction?.Add(command, args, _input.CommandBytes);
             if (Transaction is null) Batch.Add(Admit(command.PlanOf(this, args), Bucket), _input.CommandBytes);
             else Batch.Add(Queued);
@@ -284,6 +294,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     private async ValueTask ReplyAsync(RedisReply reply, bool isFollowed)
     {
         if (reply is RedisReply.Failure && (isFollowed || _input.HasMore)) reply = CommandPlan.WithoutRetry(reply);
+        if (reply is RedisReply.Failure error) server.Statistics.CountError(error.Text);
         if (reply.Size > LargeReplyBytes || _unpublished?.Count > 0) await Task.Yield();
         while (_unpublished?.TryDequeue(out var message) == true) await server.Channels.PublishAsync(message.Channel, message.Text);
         Output.Add(reply);

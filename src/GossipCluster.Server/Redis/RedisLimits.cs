@@ -55,6 +55,9 @@ internal static class RedisLimits
     /// <summary>The names in one COMMAND INFO.</summary>
     public const int DescriptionsMax = 1000;
 
+    /// <summary>The limits at which a client is disconnected for its unread output.</summary>
+    public const string SlowSubscriber = "bytes for a slow subscriber", UnreadReplies = "time for unread replies";
+
     /// <summary>How long a client may leave full output unread. A client that sends its whole pipeline before it reads would otherwise wait forever.</summary>
     /// <remarks>Also how long a client may pause in the middle of a large command.</remarks>
     public static readonly TimeSpan UnreadTimeMax = TimeSpan.FromMinutes(1);
@@ -64,6 +67,9 @@ internal static class RedisLimits
     private static readonly Lazy<Instrument> Counter = new(() => new Meter("GossipCluster.Redis").CreateObservableCounter(
         "gossipcluster.redis.limits", () => Refusals.Select(limit => new Measurement<long>(limit.Value, new KeyValuePair<string, object?>("limit", limit.Key))),
         "{refusal}", "Commands and connections of Redis clients that were refused, by limit."));
+
+    /// <summary>How many clients of this process were disconnected because they had too much unread output, or for too long.</summary>
+    public static long OutputDisconnects => Refusals.GetValueOrDefault(SlowSubscriber) + Refusals.GetValueOrDefault(UnreadReplies);
 
     /// <summary>Publishes the counter, also while it is 0.</summary>
     public static void Publish() => _ = Counter.Value;

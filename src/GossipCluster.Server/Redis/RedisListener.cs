@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections;
@@ -14,7 +15,8 @@ namespace GossipCluster.Node.Redis;
 /// <summary>The port for Redis clients. It shares the server, the certificate and the limits on connections with HTTP.</summary>
 internal sealed class RedisListener(
     NodeOptions options, HttpOptions http, Keyspace keyspace, Channels channels, AccessTokens tokens, AuditLog audit, RedisMemory memory,
-    PopWaiters waiters, DatabaseSizes sizes, RedisStatistics statistics, TimeProvider clock, IHostApplicationLifetime lifetime)
+    PopWaiters waiters, DatabaseSizes sizes, RedisStatistics statistics, AddressConnections connections, TimeProvider clock,
+    IHostApplicationLifetime lifetime)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -37,8 +39,11 @@ internal sealed class RedisListener(
     /// <summary>The open connections, by their ids.</summary>
     public ConcurrentDictionary<long, RedisConnection> Clients { get; } = [];
 
-    /// <summary>Together with those of HTTP.</summary>
-    public int ConnectionsMax => http.ConnectionsMax;
+    /// <summary>Together with those of HTTP: the lowest of the limits by setting, by memory and by open files.</summary>
+    public long ConnectionsMax => Math.Min(connections.CountMax, OpenFiles.ClientsMax);
+
+    /// <summary>Connections that were closed because of these limits, including those of HTTP.</summary>
+    public long ConnectionsRefused => connections.Refused + OpenFiles.ClientsRefused;
 
     public AccessTokens Tokens => tokens;
 

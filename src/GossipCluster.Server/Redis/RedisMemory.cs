@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Http.Data;
 
 namespace GossipCluster.Node.Redis;
@@ -21,6 +22,29 @@ internal sealed class RedisMemory(MemoryRoom room, RequestBodies bodies)
 
     /// <summary>True if commands that add data must be refused.</summary>
     public bool IsShort => !room.Has(0);
+
+    public ClientBuffers Clients => room.Clients;
+
+    /// <summary>The error for a command that found no memory. It names what has taken it.</summary>
+    public static RedisCommandException RefusalIn(MemoryRoom room)
+    {
+        RedisLimits.Count("memory");
+        MemoryMetrics.CountRefusal();
+        return new RedisCommandException(room.Shortage switch
+        {
+            Shortage.ClientBuffers =>
+                "OOM This node is short of memory, because clients do not read their replies or messages. It disconnects them. Try again.",
+            Shortage.LargeRequests => "OOM This node is short of memory for the large commands and open transactions of its clients. "
+                + "Send smaller ones or fewer at once, or add memory.",
+            _ => "OOM This node is short of memory. Delete keys, or add memory or nodes.",
+        });
+    }
+
+    /// <inheritdoc cref="RefusalIn"/>
+    public RedisCommandException Refusal() => RefusalIn(room);
+
+    /// <inheritdoc cref="ClientBuffers.LimitMessages"/>
+    public void LimitMessages() => room.Clients.LimitMessages(room.Bytes);
 
     /// <summary>Changes how many bytes of commands a caller holds. False if there is no room for more; fewer always succeed.</summary>
     public bool TryHold(ref long held, long bytes)

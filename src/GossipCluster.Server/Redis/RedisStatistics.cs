@@ -19,15 +19,25 @@ internal sealed class RedisStatistics(TimeProvider clock)
     // Clients and exporters send these to learn about the server, and expect errors.
     private static readonly string[] Probes = ["CLUSTER", "SENTINEL", "READONLY", "READWRITE", "SLOWLOG", "LATENCY", "MODULE"];
 
+    private static readonly string[] ErrorCodes =
+    [
+        "CROSSSLOT", "ERR", "EXECABORT", "LOADING", "NOAUTH", "NOPERM", "NOSCRIPT", "OOM", "TRYAGAIN", "UNAVAILABLE", "UNCERTAIN",
+        "WRONGPASS", "WRONGTYPE",
+    ];
+
     private readonly long _startedAt = clock.GetTimestamp();
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (long Count, long At, string Reason)> _refused = new(StringComparer.Ordinal);
+    private readonly long[] _errors = new long[ErrorCodes.Length];
+    private long _errorCount;
     private long _opened;
     private long _closed;
 
     public TimeSpan Uptime => clock.GetElapsedTime(_startedAt);
 
     public CommandCounts Counts { get; } = new();
+
+    public long ErrorCount => Volatile.Read(ref _errorCount);
 
     public long Connections => _opened;
 
@@ -37,6 +47,21 @@ internal sealed class RedisStatistics(TimeProvider clock)
     public long Open() => Interlocked.Increment(ref _opened);
 
     public void Close() => Interlocked.Increment(ref _closed);
+
+    /// <summary>Counts an error reply by its first word. Scripts can invent words, which may be data, so only known ones have a count.</summary>
+    public void CountError(string error)
+    {
+        Interlocked.Increment(ref _errorCount);
+        var code = error.AsSpan(0, Math.Max(0, error.IndexOf(' ', StringComparison.Ordinal)));
+        for (var i = 0; i < ErrorCodes.Length; i++)
+        {
+            if (code.SequenceEqual(ErrorCodes[i])) Interlocked.Increment(ref _errors[i]);
+        }
+    }
+
+    /// <summary>The counts of <see cref="CountError"/> that are not 0.</summary>
+    public IEnumerable<(string Code, long Count)> Errors() =>
+        ErrorCodes.Zip(_errors, (code, count) => (Code: code, Count: count)).Where(error => error.Count > 0);
 
     /// <summary>Counts an error if it says that the store does not offer this command, or not in this form.</summary>
     public void CountIfUnsupported(string name, string error)

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Http.Data;
 using Microsoft.AspNetCore.Connections;
 
 namespace GossipCluster.Node.Redis;
@@ -13,6 +14,8 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
     private ReplyBytes _waiting = new();
     private ReplyBytes _sending = new();
     private TaskCompletionSource? _drained;
+    private ClientBuffers.Holder? _holder;
+    private bool _hasMessages;
     private bool _isSending;
     private bool _isClosed;
 
@@ -20,14 +23,34 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
 
     public bool IsClosed => _isClosed;
 
-    public bool IsFull =>
-        _waiting.Count + _sending.Count is > SmallBytes and var bytes && (bytes > RedisLimits.OutputBytesMax || memory.IsShort);
+    /// <summary>True if the client must read before its next command runs.</summary>
+    public bool IsFull => Bytes is > SmallBytes and var bytes && (bytes > RedisLimits.OutputBytesMax || memory.Clients.IsOver || memory.IsShort);
+
+    /// <summary>What the client has not read.</summary>
+    public long Bytes => _waiting.Count + _sending.Count;
 
     public void Add(RedisReply reply)
     {
         lock (_gate)
         {
-            if (!_isClosed) new RespWriter(_waiting, IsResp3).Write(reply);
+            if (_isClosed) return;
+
+            new RespWriter(_waiting, IsResp3).Write(reply);
+            Count();
+        }
+    }
+
+    /// <summary>Adds a published message. <paramref name="shared"/> counts its text, if that is not copied.</summary>
+    public void AddMessage(RedisReply message, ClientBuffers.SharedMessage? shared)
+    {
+        lock (_gate)
+        {
+            if (_isClosed) return;
+
+            _hasMessages = true;
+            if (shared is not null) _waiting.Reservations.Add(shared.AddOwner());
+            _waiting.SharedCount += shared?.Bytes ?? 0;
+            Add(message);
         }
     }
 
@@ -59,11 +82,13 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
     public async Task DrainAsync()
     {
         Flush();
+        if (Bytes > SmallBytes && memory.Clients.IsOver) memory.Clients.DisconnectStalled();
+
         Task drained;
         lock (_gate) drained = _isSending ? (_drained ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task : Task.CompletedTask;
         await drained.WaitAsync(RedisLimits.UnreadTimeMax, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (drained.IsCompleted) return;
-        RedisLimits.Count("time for unread replies");
+        RedisLimits.Count(RedisLimits.UnreadReplies);
         Abort();
     }
 
@@ -74,6 +99,7 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
         {
             _isClosed = true;
             _waiting.Clear();
+            Count();
         }
 
         connection.Abort();
@@ -91,6 +117,7 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
                     for (var rest = _sending[piece]; !rest.IsEmpty && !_isClosed; rest = rest[Math.Min(rest.Length, SmallBytes)..])
                     {
                         if ((await connection.Transport.Output.WriteAsync(rest[..Math.Min(rest.Length, SmallBytes)])).IsCompleted) Abort();
+                        _holder?.NoteProgress();
                     }
                 }
             }
@@ -101,12 +128,27 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
         }
     }
 
+    /// <summary>Reports a large output to the node. Requires the gate.</summary>
+    private void Count()
+    {
+        if (Bytes <= SmallBytes)
+        {
+            _holder?.Set(0);
+            return;
+        }
+
+        _holder ??= memory.Clients.Open(Abort);
+        _holder.IsSubscriber = _hasMessages;
+        _holder.Set(Bytes, _waiting.SharedCount + _sending.SharedCount);
+    }
+
     private bool TakeWaiting()
     {
         lock (_gate)
         {
             _sending.Clear();
             (_sending, _waiting) = (_waiting, _sending);
+            Count();
             if (_sending.Count > 0) return true;
             _sending.Clear();
             _drained?.SetResult();

@@ -5,12 +5,16 @@ namespace GossipCluster.Node.Redis;
 /// <summary>Encoded replies, in pieces. Large values are not copied, and no buffer grows with a reply.</summary>
 internal sealed class ReplyBytes : IBufferWriter<byte>
 {
-    private const int PieceBytes = 16 << 10;
+    /// <summary>Bytes from this size on are referred to, and not copied.</summary>
+    public const int PieceBytes = 16 << 10;
 
     private readonly ArrayBufferWriter<byte> _last = new();
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];
 
     public long Count { get; private set; }
+
+    /// <summary>The part of <see cref="Count"/> that is in messages for several subscribers.</summary>
+    public long SharedCount { get; set; }
 
     /// <summary>The memory that is reserved for these replies. <see cref="Clear"/> releases it.</summary>
     public List<IDisposable> Reservations { get; } = [];
@@ -54,6 +58,7 @@ internal sealed class ReplyBytes : IBufferWriter<byte>
         _pieces.Clear();
         _last.ResetWrittenCount();
         Count = 0;
+        SharedCount = 0;
     }
 
     private void EndPiece()

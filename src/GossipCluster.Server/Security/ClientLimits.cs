@@ -89,6 +89,13 @@ internal sealed partial class AddressConnections(HttpOptions options, ILoggerFac
     private readonly AddressCounter _open = new();
     private readonly RareWarning _warning = new();
     private readonly long _countMax = Math.Min(options.ConnectionsMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / BytesOfConnection);
+    private long _refused;
+
+    /// <summary>How many connections the node accepts, over HTTP and Redis together.</summary>
+    public long CountMax => _countMax;
+
+    /// <summary>How many connections were closed because there were too many.</summary>
+    public long Refused => Volatile.Read(ref _refused);
 
     /// <summary>Runs for each connection.</summary>
     public async Task RunAsync(ConnectionContext connection, ConnectionDelegate next)
@@ -103,6 +110,7 @@ internal sealed partial class AddressConnections(HttpOptions options, ILoggerFac
                 return;
             }
 
+            Interlocked.Increment(ref _refused);
             if (_warning.IsDue()) SayRefused(logs.CreateLogger("gossip/http"), address, count, _open.Total, _countMax);
             connection.Abort(new ConnectionAbortedException("There are too many connections."));
         }

@@ -68,6 +68,32 @@ public sealed class FeedWatchTests
         Assert.Equal(Clock(4), (await read).Position?.Clocks[0]);
     }
 
+    [Fact]
+    public async Task Hubs_share_their_memory_and_only_the_watcher_that_does_not_read_misses_changes()
+    {
+        var options = new WatchOptions { DeliveryInterval = TimeSpan.Zero };
+        var memory = new FeedMemory(bytesMax: 200_000);
+        FeedHub[] hubs = [NewHub(), NewHub()];
+        await using var stalled = Connect(hubs[0], TimeProvider.System);
+        await using var reading = Connect(hubs[1], TimeProvider.System);
+        var received = 0;
+
+        for (var part = 1; part <= 20; part++)
+        {
+            var states = new KeyStates.Builder(new ReplicaTable(), Clock(part), DotSet.Empty);
+            for (var key = 0; key < 400; key++) states.Add(Key.Of("sets", "b", $"{part}-{key}"), ItemTree.Empty, DotSet.Empty);
+            var changes = new CoordinationMessage.FeedPart(1, part, false, false, states.Build(), Clock(part), true);
+            foreach (var hub in hubs) hub.Post(new FeedNotice(hub, 0, changes));
+            while (received < 400 * part) received += (await reading.ReadAsync(Wait, Cancel)).Events.Count;
+        }
+
+        Assert.InRange(hubs[0].Log.Bytes, 1, 300_000);
+        Assert.True((await stalled.ReadAsync(Wait, Cancel)).Missed > 0);
+
+        FeedHub NewHub() =>
+            new(Scope, 3, 1, [0], [ActorRefs.Nobody], options, new FeedPace(options)) { Schedule = hub => hub.Execute(), Memory = memory };
+    }
+
     private static FeedHub HubOf(WatchOptions options) =>
         new(Scope, 3, 1, [0], [ActorRefs.Nobody], options, new FeedPace(options)) { Schedule = hub => hub.Execute() };
 

@@ -18,7 +18,7 @@ internal abstract class DelegatingLog(ICommitLog log) : ICommitLog
 
     public Task<long> FindEnd() => log.FindEnd();
 
-    public Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax) => log.Read(from, to, countMax);
+    public Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax, long bytesMax) => log.Read(from, to, countMax, bytesMax);
 
     public Task Cut(long to) => log.Cut(to);
 

@@ -24,6 +24,22 @@ public sealed class StatisticsTests(RedisNode node)
     }
 
     [Fact]
+    public async Task INFO_counts_errors_by_their_code_and_keys_that_have_expired()
+    {
+        using var client = await node.EmptyAsync();
+        var errors = await NumberAsync("total_error_replies");
+        var expired = await NumberAsync("expired_keys");
+
+        await client.RunAsync("SET brief 1 PX 1; SET text a; LPUSH text b");
+
+        Assert.Equal(errors + 1, await NumberAsync("total_error_replies"));
+        Assert.StartsWith("count=", await RedisNode.InfoAsync(client, "errorstat_WRONGTYPE"), StringComparison.Ordinal);
+        await Eventually.EqualAsync(true, async _ => await NumberAsync("expired_keys") > expired, client.Patience, Cancel);
+
+        async Task<long> NumberAsync(string field) => long.Parse((await RedisNode.InfoAsync(client, field))!, CultureInfo.InvariantCulture);
+    }
+
+    [Fact]
     public async Task INFO_counts_the_keys_of_each_database()
     {
         using var client = await node.EmptyAsync();

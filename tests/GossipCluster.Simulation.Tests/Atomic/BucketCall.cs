@@ -21,6 +21,9 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
     /// <inheritdoc cref="Operation.RunInBucket.Patience"/>
     public TimeSpan Patience { get; init; }
 
+    /// <inheritdoc cref="Operation.OnBucket.Grows"/>
+    public bool Grows { get; init; }
+
     public TimeSpan Start { get; } = world.Now;
 
     /// <summary>When the client got a result; never if it was refused or stays uncertain.</summary>
@@ -42,7 +45,7 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
         var words = commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')));
         var run = new Operation.RunInBucket([.. words], Seed: 1, IsTransaction: true)
         {
-            OnlyReads = Name is null, Room = Room, Patience = Patience,
+            OnlyReads = Name is null, Room = Room, Patience = Patience, Grows = Grows,
         };
         var command = new WriteCommand(Bucket, DataType.Map, run, new WriteQuorum(n, majority, majority, 0, 0))
         {

@@ -53,8 +53,8 @@ internal sealed class AkkaCommitLog(ActorSystem system, SqlDatabase database, st
 
     public Task<long> FindEnd() => _journal.Ask<long>(new CommitLogJournal.FindEnd(id));
 
-    public Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax) =>
-        _journal.Ask<IReadOnlyList<LogRow>>(new CommitLogJournal.Read(id, from, to, countMax));
+    public Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax, long bytesMax) =>
+        _journal.Ask<IReadOnlyList<LogRow>>(new CommitLogJournal.Read(_connection, id, from, to, countMax, bytesMax));
 
     public Task Cut(long to) => _journal.Ask<Done>(new CommitLogJournal.Cut(id, to));
 

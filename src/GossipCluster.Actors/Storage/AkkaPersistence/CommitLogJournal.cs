@@ -85,7 +85,10 @@ public sealed class CommitLogJournal(Config config) : SqlWriteJournal(config)
     private async Task<IReadOnlyList<LogRow>> ReadRows(Read read)
     {
         var rows = new List<LogRow>();
-        await ReplayMessagesAsync(Context, read.Id, read.From, read.To, read.CountMax, row =>
+        var connection = read.Connection ?? throw new IOException("The connection to the database is closed.");
+        if (connection.EndOfWindow(read.Id, read.From, read.To, read.CountMax, read.BytesMax) is not { } to) return rows;
+
+        await ReplayMessagesAsync(Context, read.Id, read.From, to, read.CountMax, row =>
         {
             if (!row.IsDeleted) rows.Add(new LogRow(row.SequenceNr, ((StoredRow)row.Payload).Bytes));
         });
@@ -107,5 +110,6 @@ public sealed class CommitLogJournal(Config config) : SqlWriteJournal(config)
     internal sealed record Cut(string Id, long To) : INoSerializationVerificationNeeded;
 
     /// <summary>Answered by a list of <see cref="LogRow"/>.</summary>
-    internal sealed record Read(string Id, long From, long To, int CountMax) : INoSerializationVerificationNeeded;
+    internal sealed record Read(LogConnection? Connection, string Id, long From, long To, int CountMax, long BytesMax)
+        : INoSerializationVerificationNeeded;
 }

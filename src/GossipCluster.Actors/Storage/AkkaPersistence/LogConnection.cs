@@ -25,8 +25,42 @@ internal abstract class LogConnection(DbConnection connection) : IDisposable
         command.ExecuteScalar();
     }
 
+    /// <summary>The position of the last row of <see cref="ICommitLog.Read"/>; null if there is none. Reads only the sizes.</summary>
+    public long? EndOfWindow(string id, long from, long to, int countMax, long bytesMax)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = "SELECT sequence_number, length(message) FROM commit_log "
+            + "WHERE persistence_id = @id AND sequence_number BETWEEN @first AND @last AND NOT deleted "
+            + "ORDER BY sequence_number LIMIT @count";
+        AddParameter(command, "id", id);
+        AddParameter(command, "first", from);
+        AddParameter(command, "last", to);
+        AddParameter(command, "count", countMax);
+
+        using var sizes = command.ExecuteReader();
+        long? end = null;
+        var bytes = 0L;
+        while (sizes.Read())
+        {
+            bytes += sizes.GetInt32(1);
+            if (end is not null && bytes > bytesMax) break;
+
+            end = sizes.GetInt64(0);
+        }
+
+        return end;
+    }
+
     /// <inheritdoc/>
     public virtual void Dispose() => connection.Dispose();
+
+    private static void AddParameter(DbCommand command, string name, object value)
+    {
+        var parameter = command.CreateParameter();
+        parameter.ParameterName = name;
+        parameter.Value = value;
+        command.Parameters.Add(parameter);
+    }
 }
 
 /// <summary>For tests: receives each connection that writes the log before it is used.</summary>

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Runtime.Serialization;
-using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
@@ -23,21 +22,30 @@ internal sealed record StorageContent(
     public int DuplicateCount { get; init; }
 }
 
-/// <summary>Reads replicas and facts back: the list of snapshots, the snapshots, then the rest of the log. One object reads once.</summary>
+/// <summary>Reads replicas and facts back: the list of snapshots, then the snapshots and the rest of the log. One object reads once.</summary>
 /// <remarks>
 /// <code>
 ///   log --window of events--> LogReader (checks) --batches--> ReplicaRebuild, several replicas at once
 /// </code>
 /// The next window is read while the replicas of the window before are rebuilt, so at most two windows are in memory.
+/// <para>
+/// Replicas have their snapshots at different positions. A snapshot is read only when the log has almost reached its position, so that the
+/// replicas together are never much larger than they once were. An old snapshot may hold data that was deleted before a newer one grew.
+/// </para>
 /// </remarks>
 internal sealed class StorageReader(
-    ICommitLog log, ISnapshotStore snapshots, StorageOptions options, ReplicaOptions replicaOptions, ReadScope scope, Action<StorageProtocol.Progress> progress, CancellationToken stop)
+    ICommitLog log, ISnapshotStore snapshots, StorageOptions options, ReplicaOptions replicaOptions, ReadScope scope,
+    RecoveryMemory memory, Action<StorageProtocol.Progress> progress, CancellationToken stop)
 {
-    private const int WindowEventsMin = 4;
     private const int WindowEventsMax = 1024;
     private const int WindowBytesMax = 16 << 20;
 
-    private readonly long _heapBytes = HeapUse.OfProcess.Use.LimitBytes;
+    // Bytes are held as a row, as records, as the keys of a transfer and as those of the replica.
+    private const int CopiesWhileRead = 4;
+
+    private readonly long _windowBytes = Math.Min(WindowBytesMax, memory.LimitBytes / 128);
+    private readonly ParallelOptions _sequential = new() { MaxDegreeOfParallelism = 1, CancellationToken = stop };
+    private readonly Queue<SnapshotManifest> _unread = new();
     private readonly Dictionary<ReplicaAddress, ReplicaRebuild> _rebuilds = [];
     private readonly ParallelOptions _parallel = new()
     {
@@ -45,7 +53,13 @@ internal sealed class StorageReader(
         CancellationToken = stop,
     };
 
+    private SnapshotCatalogue _catalogue = SnapshotCatalogue.Empty;
+    private long _snapshotBytes;
+    private long _snapshotBytesRead;
+    private double _logShareRead;
+
     /// <summary>Reads everything in the scope.</summary>
+    /// <exception cref="TooLittleMemoryException">The data does not fit into the memory.</exception>
     /// <exception cref="StorageDamagedException">The data is damaged. After any other exception another attempt may help.</exception>
     public async Task<StorageContent> Read()
     {
@@ -56,6 +70,11 @@ internal sealed class StorageReader(
         catch (Exception exception) when (SerializationErrorIn(exception) is { } error)
         {
             throw new StorageDamagedException(error.Message);
+        }
+        catch (Exception exception) when (exception.GetBaseException() is OutOfMemoryException)
+        {
+            _rebuilds.Clear();
+            throw new TooLittleMemoryException(memory.LimitBytes, memory.LimitNeededFor(await MeasureStored()));
         }
     }
 
@@ -69,78 +88,127 @@ internal sealed class StorageReader(
             number = row.Number;
         }
 
-        await ReadSnapshots(catalogue);
+        _catalogue = catalogue;
+        var manifests = catalogue.Manifests.Values.Where(manifest => scope.Has(manifest.Replica));
+        foreach (var manifest in manifests.OrderBy(manifest => manifest.Position)) _unread.Enqueue(manifest);
+        _snapshotBytes = _unread.Sum(manifest => manifest.Bytes);
+
         var (reader, tail) = (new LogReader(catalogue), LogTail.For(options));
         reader.CheckEnd(await InTime(log.FindEnd()));
-        await ReadLog(catalogue, reader, tail);
+        await ReadLog(reader, tail);
+        await ReadSnapshots(before: long.MaxValue);
         tail.EndsAt(scope.To);
         return new StorageContent(_rebuilds.ToDictionary(entry => entry.Key, entry => entry.Value.Finish()), reader.Facts, catalogue, number, tail) { DuplicateCount = reader.DuplicateCount };
     }
 
-    private Task ReadSnapshots(SnapshotCatalogue catalogue)
+    /// <summary>Reads the snapshots that were made before a position, and some later ones, so that several are read at once.</summary>
+    private async Task ReadSnapshots(long before)
     {
-        var manifests = catalogue.Manifests.Values.Where(manifest => scope.Has(manifest.Replica)).ToList();
-        var (bytesRead, bytes) = (0L, Math.Max(1, catalogue.SnapshotBytes));
-        foreach (var manifest in manifests) _rebuilds[manifest.Replica] = NewRebuild(manifest.Replica);
-        return Parallel.ForEachAsync(manifests, _parallel, async (manifest, _) =>
+        while (_unread.TryPeek(out var first) && first.Position < before)
         {
-            var (name, hash) = (RowNames.Replica(manifest.Replica), new SnapshotHash());
-            var next = snapshots.Load(name, RowNames.Chunk(manifest.Set, 0));
-            for (var index = 0; index < manifest.ChunkCount; index++)
+            var group = new List<SnapshotManifest>();
+            var bytes = 0L;
+            while (_unread.TryPeek(out var next) && (group.Count == 0 || MayJoin(next, bytes + next.Bytes)))
             {
-                // Without this chunk the store returns none, or an older one.
-                var row = await InTime(next);
-                if (row?.Number != RowNames.Chunk(manifest.Set, index)) throw new StorageDamagedException($"{Where(manifest, index)} is missing.");
-                if (index + 1 < manifest.ChunkCount) next = snapshots.Load(name, RowNames.Chunk(manifest.Set, index + 1));
-                if (!SnapshotChunks.TryRead(row.Bytes, manifest.Set, index, out var records, out var error)) throw new StorageDamagedException($"{Where(manifest, index)} is damaged: {error}");
-                hash.Add(row.Bytes);
-                _rebuilds[manifest.Replica].Add(records, () => Where(manifest, index));
-                var done = Interlocked.Add(ref bytesRead, row.Bytes.Length);
-                progress(new StorageProtocol.Progress(0.5 * done / bytes, $"Reading snapshots: {done >> 20} of {bytes >> 20} MiB."));
+                group.Add(_unread.Dequeue());
+                bytes += next.Bytes;
+                _rebuilds[next.Replica] = NewRebuild(next.Replica);
             }
 
-            if (hash.Value != manifest.Hash) throw new StorageDamagedException($"Snapshot {manifest.Set} of replica {manifest.Replica} is damaged: its chunks are intact, but not the ones that were written.");
-        });
+            var hasRoom = memory.HasRoomFor(CopiesWhileRead * bytes);
+            await Parallel.ForEachAsync(group, hasRoom ? _parallel : _sequential, (manifest, _) => ReadSnapshot(manifest, hasRoom));
+            ShortenLogs();
+        }
+
+        bool MayJoin(SnapshotManifest next, long bytes) =>
+            memory.HasRoomFor(CopiesWhileRead * bytes) && (next.Position < before || bytes <= memory.LimitBytes / 32);
     }
 
-    private ReplicaRebuild NewRebuild(ReplicaAddress replica) => new(replica, replicaOptions, LogBytesMax);
-
-    /// <summary>The estimate of the heap knows nothing of what is being read, so this counts the garbage too.</summary>
-    private long LogBytesMax()
+    private async ValueTask ReadSnapshot(SnapshotManifest manifest, bool readsAhead)
     {
-        var memory = new MemoryUse(GC.GetTotalMemory(forceFullCollection: false), _heapBytes);
-        return memory.ExcessBytes > 0 ? memory.QueueBytesMin / (_rebuilds.Count * scope.ShardCount) : long.MaxValue;
+        var (name, hash) = (RowNames.Replica(manifest.Replica), new SnapshotHash());
+        var rebuild = _rebuilds[manifest.Replica];
+        Task<SnapshotRow?>? next = null;
+        for (var index = 0; index < manifest.ChunkCount; index++)
+        {
+            // Without this chunk the store returns none, or an older one.
+            var row = await InTime(next ?? snapshots.Load(name, RowNames.Chunk(manifest.Set, index)));
+            if (row?.Number != RowNames.Chunk(manifest.Set, index))
+                throw new StorageDamagedException($"{Where(manifest, index)} is missing.");
+
+            next = readsAhead && index + 1 < manifest.ChunkCount ? snapshots.Load(name, RowNames.Chunk(manifest.Set, index + 1)) : null;
+            if (!SnapshotChunks.TryRead(row.Bytes, manifest.Set, index, out var records, out var error))
+                throw new StorageDamagedException($"{Where(manifest, index)} is damaged: {error}");
+
+            hash.Add(row.Bytes);
+            rebuild.Add(records, () => Where(manifest, index));
+            memory.NoteRead(row.Bytes.Length);
+            memory.Check();
+            var done = Interlocked.Add(ref _snapshotBytesRead, row.Bytes.Length);
+            Report($"Reading snapshots: {done >> 20} of {_snapshotBytes >> 20} MiB.");
+        }
+
+        if (hash.Value == manifest.Hash) return;
+
+        throw new StorageDamagedException(
+            $"Snapshot {manifest.Set} of replica {manifest.Replica} is damaged: its chunks are intact, but not the ones that were written.");
+    }
+
+    private void Report(string sentence)
+    {
+        var snapshotShare = _snapshotBytes == 0 ? 1 : (double)Volatile.Read(ref _snapshotBytesRead) / _snapshotBytes;
+        progress(new StorageProtocol.Progress((snapshotShare + _logShareRead) / 2, sentence));
+    }
+
+    private ReplicaRebuild NewRebuild(ReplicaAddress replica) => new(replica, replicaOptions, memory, LogBytesMax);
+
+    private long LogBytesMax() =>
+        memory.Use is { ExcessBytes: > 0 } use ? use.QueueBytesMin / (_rebuilds.Count * scope.ShardCount) : long.MaxValue;
+
+    /// <summary>Replicas that get no further records must give way too. No rebuild may be running.</summary>
+    private void ShortenLogs()
+    {
+        if (memory.Use.ExcessBytes <= 0) return;
+
+        foreach (var rebuild in _rebuilds.Values) rebuild.Commit();
     }
 
     private static string Where(SnapshotManifest manifest, int index) => $"Chunk {index} of {manifest.ChunkCount} of snapshot {manifest.Set} of replica {manifest.Replica}";
 
-    private async Task ReadLog(SnapshotCatalogue catalogue, LogReader reader, LogTail tail)
+    private async Task ReadLog(LogReader reader, LogTail tail)
     {
-        var (from, countMax, rebuilding) = (catalogue.NeededFrom, WindowEventsMin, Task.CompletedTask);
-        Task<IReadOnlyList<LogRow>>? next = null;
-        while (from <= scope.To)
+        await foreach (var window in Windows())
         {
-            var window = await InTime(next ?? log.Read(from, scope.To, countMax));
-            await rebuilding;
-            from = window.Count < countMax ? long.MaxValue : window[^1].Position + 1;
-            countMax = WindowSize(window);
-            if (from <= scope.To) next = log.Read(from, scope.To, countMax);
-            rebuilding = Rebuild(Take(window, catalogue, reader, tail));
-            progress(new StorageProtocol.Progress(
-                0.5 + (0.5 * (reader.Position - catalogue.NeededFrom + 1) / Math.Max(1, scope.To - catalogue.NeededFrom + 1)), $"Reading the log: position {reader.Position} of {scope.To}."));
-        }
+            await ReadSnapshots(before: window[^1].Position);
+            await Rebuild(Take(window, reader, tail));
+            ShortenLogs();
+            memory.Check();
 
-        await rebuilding;
+            var first = _catalogue.NeededFrom;
+            _logShareRead = (double)(reader.Position - first + 1) / Math.Max(1, scope.To - first + 1);
+            Report($"Reading the log: position {reader.Position} of {scope.To}.");
+        }
     }
 
-    private int WindowSize(IReadOnlyList<LogRow> before)
+    /// <summary>The events that a start needs. The next window is read in advance, except after an event larger than a window.</summary>
+    private async IAsyncEnumerable<IReadOnlyList<LogRow>> Windows()
     {
-        var bytes = before.Sum(row => (long)row.Bytes.Length) / Math.Max(1, before.Count);
-        return (int)Math.Clamp(Math.Min(WindowBytesMax, _heapBytes / 128) / Math.Max(1, bytes), WindowEventsMin, WindowEventsMax);
+        Task<IReadOnlyList<LogRow>>? next = null;
+        for (var from = _catalogue.NeededFrom; from <= scope.To;)
+        {
+            var window = await InTime(next ?? log.Read(from, scope.To, WindowEventsMax, _windowBytes));
+            if (window.Count == 0) yield break;
+
+            from = window[^1].Position + 1;
+            var readsAhead = from <= scope.To && window[0].Bytes.Length <= _windowBytes;
+            next = readsAhead ? log.Read(from, scope.To, WindowEventsMax, _windowBytes) : null;
+            yield return window;
+        }
     }
 
     /// <summary>Checks the events, and sorts their batches by replica.</summary>
-    private Dictionary<ReplicaAddress, List<(long Position, ReadOnlyMemory<byte> Batch)>> Take(IReadOnlyList<LogRow> window, SnapshotCatalogue catalogue, LogReader reader, LogTail tail)
+    private Dictionary<ReplicaAddress, List<(long Position, ReadOnlyMemory<byte> Batch)>> Take(
+        IReadOnlyList<LogRow> window, LogReader reader, LogTail tail)
     {
         var batches = new Dictionary<ReplicaAddress, List<(long Position, ReadOnlyMemory<byte> Batch)>>();
         foreach (var (position, bytes) in window)
@@ -148,8 +216,8 @@ internal sealed class StorageReader(
             tail.Add(position, bytes.Length);
             reader.Take(position, bytes, (replica, batch) =>
             {
-                if (!scope.Has(replica)) return;
-                if (catalogue.Manifests.TryGetValue(replica, out var manifest) && position <= manifest.Position) return;
+                if (!IsNeeded(replica, position)) return;
+
                 tail.Needs(replica, position);
                 if (!batches.TryGetValue(replica, out var own)) batches[replica] = own = [];
                 own.Add((position, batch));
@@ -160,19 +228,39 @@ internal sealed class StorageReader(
         return batches;
     }
 
+    private bool IsNeeded(ReplicaAddress replica, long position) =>
+        scope.Has(replica) && !(_catalogue.Manifests.TryGetValue(replica, out var manifest) && position <= manifest.Position);
+
+    /// <summary>The end of a transfer and a compaction of ids copy a whole replica. So they take turns if memory is short.</summary>
     private Task Rebuild(Dictionary<ReplicaAddress, List<(long Position, ReadOnlyMemory<byte> Batch)>> batches)
     {
         var work = batches.Select(entry => (Rebuild: _rebuilds[entry.Key], Batches: entry.Value)).ToList();
-        return Parallel.ForEachAsync(work, _parallel, (replica, _) =>
+        return Parallel.ForEachAsync(work, memory.Use.ExcessBytes > 0 ? _sequential : _parallel, (replica, _) =>
         {
             foreach (var (position, bytes) in replica.Batches)
             {
                 if (!Batch.TryRead(bytes.Span, out var records, out var error)) throw new StorageDamagedException($"The event at position {position} is damaged: {error}");
                 replica.Rebuild.Add(records, () => $"The event at position {position}");
+                memory.NoteRead(bytes.Length);
             }
 
+            replica.Rebuild.Commit();
             return ValueTask.CompletedTask;
         });
+    }
+
+    /// <summary>The size of the snapshots and batches in the scope. Builds nothing.</summary>
+    private async Task<long> MeasureStored()
+    {
+        var stored = _snapshotBytes;
+        var reader = new LogReader(_catalogue);
+        await foreach (var window in Windows())
+        {
+            foreach (var (position, bytes) in window)
+                reader.Take(position, bytes, (replica, batch) => stored += IsNeeded(replica, position) ? batch.Length : 0);
+        }
+
+        return stored;
     }
 
     private Task<T> InTime<T>(Task<T> task) => task.WaitAsync(options.RecoveryEventTimeout, stop);

@@ -163,7 +163,7 @@ internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool 
         var end = await log.FindEnd();
         if (known < 0 || end == known) return new LogEnd(end, IsAsLeft: true);
         if (written is null || end < known || end - known > attempts) return new LogEnd(end, IsAsLeft: false);
-        var rows = await log.Read(known + 1, end, attempts);
+        var rows = await log.Read(known + 1, end, attempts, bytesMax: long.MaxValue);
         return new LogEnd(end, rows.All(row => row.Bytes.AsSpan().SequenceEqual(written)));
     }
 

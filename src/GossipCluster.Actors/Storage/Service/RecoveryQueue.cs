@@ -8,6 +8,8 @@ namespace GossipCluster.Actors.Storage.Service;
 /// <summary>Reads data back for those who asked for it: everything at the start, one shard's replicas when that shard restarts.</summary>
 internal sealed class RecoveryQueue(StorageEngine engine, StorageOptions options, ReplicaOptions replicaOptions, IActorRef storage, ILoggingAdapter log) : IDisposable
 {
+    private static readonly TimeSpan MemoryPause = TimeSpan.FromMinutes(1);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Request> _requests = [];
 
@@ -26,7 +28,9 @@ internal sealed class RecoveryQueue(StorageEngine engine, StorageOptions options
             if (request.IsRunning || now < request.NotBefore) continue;
             request.IsRunning = true;
             var scope = new ReadScope(request.Shard.Shard, request.Shard.ShardCount, lastPosition);
-            var reader = new StorageReader(engine.Log, engine.Snapshots, options, replicaOptions, scope, progress => request.Requester.Tell(progress, storage), _stop.Token);
+            var reader = new StorageReader(
+                engine.Log, engine.Snapshots, options, replicaOptions, scope, RecoveryMemory.OfProcess(),
+                progress => request.Requester.Tell(progress, storage), _stop.Token);
             Task.Run(reader.Read).ReportTo(storage, (content, cause) => new Ended(request, scope.To, content, cause));
         }
     }
@@ -49,6 +53,10 @@ internal sealed class RecoveryQueue(StorageEngine engine, StorageOptions options
             log.Error("{Sentence}", sentence);
             request.Requester.Tell(new StorageProtocol.Damaged(sentence));
         }
+        else if (ended.Cause.GetBaseException() is TooLittleMemoryException or OutOfMemoryException)
+        {
+            WaitForMemory(request, ended.Cause.GetBaseException(), now);
+        }
         else
         {
             log.Warning("The database cannot be read ({Reason}). The storage tries again, and the node does not serve before it succeeds. Check the disk or the database server", ended.Cause.Reason());
@@ -64,6 +72,18 @@ internal sealed class RecoveryQueue(StorageEngine engine, StorageOptions options
     }
 
     public void Dispose() => _stop.Cancel();
+
+    /// <summary>Tries again later, because an application around the node may free memory.</summary>
+    private void WaitForMemory(Request request, Exception cause, TimeSpan now)
+    {
+        var sentence = cause is TooLittleMemoryException
+            ? cause.Message
+            : "This node has too little memory to read one change of its data. Raise the limit, and start the node again.";
+        log.Error("{Sentence}", sentence);
+        request.Requester.Tell(new StorageProtocol.Progress(0, sentence));
+        request.IsRunning = false;
+        request.NotBefore = now + MemoryPause;
+    }
 
     /// <summary>One request to read.</summary>
     public sealed class Request(StorageProtocol.RecoverShard shard, IActorRef requester)

@@ -95,6 +95,7 @@ public enum Capability : byte
     AtomicBuckets = 28,
 
     /// <summary>Reports its memory and the sizes of its replicas, and holds back a removal that does not fit.</summary>
+    /// <remarks>It also reads that a primary is full, limits decisions for it, and tells it which of its items are removed.</remarks>
     MemoryReports = 29,
 
     /// <summary>Reads keys in pieces, aliases and packed proposals, and waits for commands that take long.</summary>

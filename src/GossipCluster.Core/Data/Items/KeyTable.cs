@@ -111,6 +111,17 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         return buckets;
     }
 
+    /// <summary>Returns all keys, and frees each table after its last one. Nothing may use this object afterwards.</summary>
+    public IEnumerable<KeyValuePair<Key, ItemTree>> Drain()
+    {
+        var buckets = new Queue<KeyBucket>(Buckets);
+        _directory = [new KeyBucket()];
+        while (buckets.TryDequeue(out var bucket))
+        {
+            foreach (var entry in bucket) yield return entry;
+        }
+    }
+
     /// <summary>Returns the keys of one table as one step of a walk. There are at most <see cref="BucketKeysMax"/>, except if their hashes cannot be separated.</summary>
     /// <param name="position">0 for the first step, then the <paramref name="next"/> of the previous step, until <see cref="WalkEnd"/>.</param>
     /// <param name="range">The range of hashes that the step covers.</param>

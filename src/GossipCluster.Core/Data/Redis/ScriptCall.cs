@@ -85,7 +85,9 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
     {
         if (use == KeyUse.Read) return;
         if (!mayWrite) throw new RedisCommandException("ERR Write commands are not allowed from read-only scripts.");
-        if (grows && !_rights.HasFlag(ScriptRights.Grow))
+
+        // As in Redis, a script that has begun by removing may go on. Workers take and finish their jobs with such scripts.
+        if (grows && _writtenBytes == 0 && !_rights.HasFlag(ScriptRights.Grow))
             throw new ScriptAbortedException("OOM This node is short of memory, and the script adds data. Nothing was changed.");
 
         _writtenBytes += words.Sum(word => word.Length);

@@ -48,8 +48,11 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
         _run.Reverse();
         compactions.AddUsedBy(_run, delta, past);
         if (joins && _run.Count > 1 && Joined(known) is { } joined) past.Add(joined.ToRecord());
-        else if (Exceeds(limit)) return false;
+        else if (Exceeds(limit)) isWhole = false;
         else foreach (var entry in _run) past.Add(entry.Delta!.ToRecord());
+
+        // The entries would keep their values in memory until the next write of this replica.
+        _run.Clear();
         return isWhole;
     }
 
@@ -61,6 +64,7 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
         if (joins && _run.Count > 1 && Joined(DotSet.Empty) is { } joined) records.Add(joined.ToRecord());
         else foreach (var entry in _run) records.Add(entry.Delta!.ToRecord());
         records.Add(pending[^1].Delta!.ToRecord());
+        _run.Clear();
     }
 
     /// <summary>True if a peer's durable clock shows that it has a write, with or without a delta, and all before it on its key.</summary>

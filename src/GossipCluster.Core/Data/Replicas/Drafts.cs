@@ -160,6 +160,7 @@ internal sealed class Drafts
         _deltas = [];
         if (_packer.Count > 0) _packer = new RecordPacker();
         if (_changes.Seal() is { IsEmpty: false } batch) _changes.Remove(batch);
+        _changes.ReleaseCommitted();
         _writes.Release();
     }
 }

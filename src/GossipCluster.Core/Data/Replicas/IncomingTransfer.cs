@@ -14,6 +14,9 @@ internal sealed class IncomingTransfer
     // Only a faulty sender repeats a key or an item. The end of its transfer is refused.
     private bool _hasRepeats;
 
+    /// <summary>A chunk of transfer 0 without keys. It discards the stored chunks, also when the log is read back.</summary>
+    public static Record Discarding => TransferChunk.Write(0, 0, 0, new LocalIds(new ReplicaTable()), 0, []);
+
     /// <inheritdoc cref="Replica.Incoming"/>
     public (ulong Transfer, int NextKey)? Progress { get; private set; }
 
@@ -51,6 +54,8 @@ internal sealed class IncomingTransfer
         foreach (var chunk in chunks)
         {
             if (Progress?.Transfer != chunk.Transfer) Discard();
+            if (chunk is { Transfer: 0, Entries: [] }) continue;
+
             if (chunk.Entries is [var (key, piece)] && _keys[key] is { IsEmpty: false } before) Append(key, before, piece);
             else Load(chunk.Entries);
             Progress = (chunk.Transfer, chunk.Next);

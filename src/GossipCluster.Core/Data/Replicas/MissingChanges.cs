@@ -27,8 +27,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
         var part = new Part(peer, missing, joins, Log.NextMark());
         _runs.Start(bytesMax);
         AddCompactions(part);
-        if (Collect(part) is not { } isComplete) return SyncAnswer.Full;
-        isComplete &= AddRuns(part, 2L * Math.Max(1, bytesMax));
+        if (Build(part, bytesMax) is not { } isComplete) return SyncAnswer.Full;
         if (part.States is not null) part.Records.Add(await part.States.Build(slicer));
         return new SyncAnswer(SyncNeed.Records, part.Records, part.Covered.ToSet(), isComplete);
     }
@@ -56,6 +55,18 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
             part.Records.Insert(0, record);
             entry.AddDotsTo(part.Covered, durable.Table);
         }
+    }
+
+    /// <returns>True if the part has all missing dots, and null if the log lacks one.</returns>
+    private bool? Build(Part part, int bytesMax)
+    {
+        var isComplete = Collect(part);
+        if (isComplete is not null) isComplete &= AddRuns(part, 2L * Math.Max(1, bytesMax));
+
+        // Otherwise each replica would keep the values of its last sync, long after the log has dropped them.
+        _runs.Start(bytesMax);
+        _run.Clear();
+        return isComplete;
     }
 
     /// <summary>Chooses the first missing dots of each priority, so that the peer's clock does not get more gaps than it had.</summary>

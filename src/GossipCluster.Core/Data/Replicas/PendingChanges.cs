@@ -27,6 +27,9 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     /// <summary>True from the start of staging a record that may change every key until it is committed, refused or aborted.</summary>
     public bool IsRewriting { get; set; }
 
+    /// <summary>True while the replica is rebuilt from its disk. Whatever is staged then is committed, or the replica is dropped.</summary>
+    public bool IsReplaying { get; set; }
+
     /// <summary>The number of the newest batch that is not empty and not durable yet; null if everything is durable.</summary>
     public long? LastNumber => !Gathering.IsEmpty ? Gathering.Number : _inFlight.Count > 0 ? Gathering.Number - 1 : null;
 
@@ -136,7 +139,15 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
         if (_inFlight.Count == 0 || _inFlight[0] != batch)
             throw new InvalidOperationException($"Batch {batch.Number} is not the oldest batch in flight.");
         _inFlight.RemoveAt(0);
-        (_spare, _committed) = (_committed?.Release(), batch);
+        ReleaseCommitted();
+        _committed = batch;
+    }
+
+    /// <summary>Frees the records of the last durable batch, which nobody reads any longer.</summary>
+    public void ReleaseCommitted()
+    {
+        _spare = _committed?.Release() ?? _spare;
+        _committed = null;
     }
 
     public void Abort()

@@ -59,6 +59,7 @@ public sealed class Replica
         _join = new KeyJoin(Table, pending, queues);
         _writes = new LocalWrites(Durable, pending, _join, delta, Settled);
         Cleanup = new Cleanup(Durable, pending, queues, Settled, _writes, Feed, now);
+        Removed = new RemovedItems(Durable, _writes, delta);
         _missing = new MissingChanges(Durable, joiner);
         _past = new DeltaPast(Durable, joiner, Compactions);
     }
@@ -129,6 +130,8 @@ public sealed class Replica
     internal OwnRecords OwnRecords { get; }
 
     internal Cleanup Cleanup { get; }
+
+    internal RemovedItems Removed { get; }
 
     internal DeltaLog Log => Durable.Log;
 

@@ -13,6 +13,9 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <param name="queues">Receives the edits of each key.</param>
 internal sealed class Rewrite(NewNames names, CleanupQueues queues)
 {
+    // Limits the list of edits, also for a slicer that never pauses.
+    private const int TakenBytesMax = 64 << 10;
+
     private readonly RenamingStep[] _renamings = [.. names.Steps.Where(step => step.MayChangeItems)];
     private readonly DotSet.Builder _seen = names.Clock.ToBuilder();
 
@@ -24,6 +27,9 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
 
     /// <summary>The keys of a full transfer, and the sender's clock with the new names; null for an id compaction.</summary>
     public (KeyTable Keys, DotSet Clock)? Transfer { get; init; }
+
+    /// <summary>True if the rewrite cannot be aborted, so that the keys of the transfer may be freed as they are taken over.</summary>
+    public bool DrainsTransfer { get; init; }
 
     /// <summary>All keys after the rewrite. Use this table only if it <see cref="HasChanges"/>.</summary>
     public KeyTable Keys { get; } = new();
@@ -57,9 +63,10 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
             await Add(key, editor.Start(tree, slicer), Transfer?.Keys[key] ?? default);
         }
 
-        foreach (var (key, sent) in Transfer?.Keys ?? Enumerable.Empty<KeyValuePair<Key, ItemTree>>())
+        foreach (var (key, sent) in (DrainsTransfer ? Transfer?.Keys.Drain() : Transfer?.Keys) ?? [])
         {
             if (!current[key].IsEmpty) await slicer.Visit(Slicer.LookupBytes);
+            else if (sent.ByteCount > ItemTree.LeafBytesMax && await IsNew(sent, slicer)) await TakeOver(key, sent, slicer);
             else await Add(key, editor.Start(ItemTree.Empty, slicer), sent);
         }
 
@@ -76,6 +83,43 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
         if (!tree.IsSameAs(before)) _changed.WritePrefixed(key.Flat);
         Keys.Load(key, tree);
         await editor.Visit(2 * Slicer.LookupBytes);
+    }
+
+    /// <summary>True if the join would add every item, with the name that it has.</summary>
+    private async Sliced<bool> IsNew(ItemTree sent, Slicer slicer)
+    {
+        var clock = Transfer!.Value.Clock;
+        foreach (var slice in sent.Slices(slicer.SliceBytes))
+        {
+            foreach (ref readonly var item in slice)
+            {
+                var (slot, counter) = (item.Slot, item.Counter);
+                names.Table.Resolve(ref slot, ref counter);
+                if ((slot, counter) != (item.Slot, item.Counter)) return false;
+                if (_seen.Contains(names.Table[slot], counter) || !clock.Contains(names.Table[slot], counter)) return false;
+            }
+
+            await slicer.Visit(slice.ByteCount / 4);
+        }
+
+        return true;
+    }
+
+    /// <summary>Uses the items of the transfer as they are. A join would copy them, and one key may take half of the memory.</summary>
+    private async Sliced TakeOver(Key key, ItemTree sent, Slicer slicer)
+    {
+        _key = key;
+        List<ItemEdit> added = [];
+        foreach (var slice in sent.Slices(Math.Min(slicer.SliceBytes, TakenBytesMax)))
+        {
+            added.Clear();
+            foreach (ref readonly var item in slice) added.Add(ItemEdit.Add(item));
+            if (added.Count > 0) Edited(sent, ItemEdit.Sorted(added));
+            await slicer.Visit(slice.ByteCount);
+        }
+
+        _changed.WritePrefixed(key.Flat);
+        Keys.Load(key, sent);
     }
 
     private void Edited(ItemTree tree, ReadOnlySpan<ItemEdit> edits)

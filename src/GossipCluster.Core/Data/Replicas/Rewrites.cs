@@ -37,7 +37,11 @@ internal sealed class Rewrites(
         if (reader.Failed) return null;
         var names = new NewNames(durable.Table, durable.Clock.ToSet());
         idCompactions.ForEach(names.Learn);
-        return new Rewrite(names, queues) { Transfer = isTransfer ? (keys!, names.Table.Resolve(sent)) : null };
+        return new Rewrite(names, queues)
+        {
+            Transfer = isTransfer ? (keys!, names.Table.Resolve(sent)) : null,
+            DrainsTransfer = pending.IsReplaying,
+        };
     }
 
     private void Apply(Record record, Rewrite rewrite)

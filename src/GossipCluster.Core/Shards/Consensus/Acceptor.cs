@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -18,7 +19,7 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         var commit = hosted.Protocol.Commit;
         var reason = WhyNoVote(from, request);
         var isLearner = reason is null && parts.IsLearner(hosted, request.Ballot.Type);
-        if (reason is null && from != _shard.Self && !HasMemoryFor(request)) reason = RefusalReason.Busy;
+        if (reason is null && from != _shard.Self && !HasMemoryFor(from, request)) reason = RefusalReason.Busy;
         if (reason is null && !hosted.Protocol.Ids.TryLearn(request.Ballot.Slot?.Records ?? [])) reason = RefusalReason.Busy;
 
         if (reason is not null) Refuse(from, request, reason.Value);
@@ -45,8 +46,13 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         return RefusalReason.NotSynced;
     }
 
-    private bool HasMemoryFor(VoteRequest request) => !_shard.Memory.IsFull || request.Ballot.Slot is not { Records: var records }
+    private bool HasMemoryFor(NodeName from, VoteRequest request) =>
+        !_shard.Memory.IsFull || request.Ballot.Slot is not { Records: var records } || VotesFromReserve(from)
         || Removals.In(records, hosted.Replica.Table).Count == records.Count;
+
+    /// <summary>A proposal that no majority takes blocks all later ones. So it is the proposer that keeps to a <see cref="GrowthLimit"/>.</summary>
+    private bool VotesFromReserve(NodeName proposer) => _shard.Rules.UsesReserve && !_shard.Memory.IsCritical
+        && _shard.View.Can(proposer, Capability.MemoryReports) && parts.Room.NeedsFull(hosted);
 
     private void Defer(NodeName from, VoteRequest request)
     {

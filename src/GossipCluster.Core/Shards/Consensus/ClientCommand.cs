@@ -35,6 +35,9 @@ internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Re
 {
     /// <summary>The keys whose next change the request wants to wait for; null if it wants its answer now.</summary>
     public IReadOnlyList<Key>? Awaited { get; init; }
+
+    /// <summary>Why the command was taken back; null if it was not.</summary>
+    public RefusalReason? Refusal { get; init; }
 }
 
 /// <summary>The command is decided, and so many acceptors have its result.</summary>

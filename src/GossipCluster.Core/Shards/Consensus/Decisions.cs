@@ -133,7 +133,8 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         if (RequestOf(chosen.Command.Request) is not { } request) return;
 
         var result = chosen.Command.Result;
-        if (result.Awaited is { } keys && request.TryWait(result)) _waits.Add(request, keys);
+        if (result.Refusal is { } refusal) request.Continue(refusal);
+        else if (result.Awaited is { } keys && request.TryWait(result)) _waits.Add(request, keys);
         else request.Decided(result, chosen.Copies);
     }
 

@@ -39,16 +39,23 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         hosted.Replica.Ballots.Proposers[id] = refusedUpTo;
         _drafts.Start();
 
+        var limit = GrowthLimit.For(parts, hosted, _drafts);
         var endsAt = _shard.Now + BatchTimeMax;
         var bytes = 0L;
         var count = 0;
         while (count < commands.Count && bytes < BatchBytesMax && _shard.Now < endsAt)
         {
             var command = commands[count];
-            var deltaCount = _drafts.Deltas.Count;
+            var start = _drafts.Savepoint;
             command.Result = parts.IsAwaited(command) ? await Run(command, slicer) : default;
+            if (limit?.TryAdmit(command.Write.Operation, start) == false)
+            {
+                await _drafts.RollBack(start, slicer);
+                command.Result = new DraftResult { Refusal = limit.Refusal };
+            }
+
             bytes += BytesOf(command.Result);
-            for (var i = deltaCount; i < _drafts.Deltas.Count; i++) bytes += _drafts.Deltas[i].Bytes.Length;
+            for (var i = start.DeltaCount; i < _drafts.Deltas.Count; i++) bytes += _drafts.Deltas[i].Bytes.Length;
             count++;
         }
 

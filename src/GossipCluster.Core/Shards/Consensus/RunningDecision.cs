@@ -155,7 +155,7 @@ internal sealed class RunningDecision(
         }
 
         if (OutOfReach() is { } unmet) Answer(unmet with { IsUnapplied = !MayBeApplied });
-        else if (Origin is not null && Shard.Memory.Refuses(Operation)) Admit(RefusalReason.NotSynced);
+        else if (Origin is not null && Shard.Memory.Refuses(Operation) && !Parts.Room.NeedsFull(Hosted)) Admit(RefusalReason.NotSynced);
         else Admit(Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? EndsAt) ? null : RefusalReason.Busy);
     }
 
@@ -217,7 +217,8 @@ internal sealed class RunningDecision(
         _refusals[_asked!.Value] = reason;
         _asked = null;
         _submitted = null;
-        if (Origin is not null) GiveUp(reason);
+        if (reason == RefusalReason.MemoryFull) GiveUp(MemoryRefusal(forOlderNode: RefusalReason.NotSynced));
+        else if (Origin is not null) GiveUp(reason);
         else if (reason == RefusalReason.Busy) RetryLater(reason);
         else Route();
     }
@@ -234,6 +235,7 @@ internal sealed class RunningDecision(
     {
         End(new WriteOutcome.NoCoordinator(NoCoordinatorReason.Refused, reason));
         if (Origin is not null) Reply(new CoordinationMessage.NotTaken(Origin.Call, reason));
+        else if (reason == RefusalReason.MemoryFull) Client!.Send(WriteReplies.MemoryFull);
         else if (MayRunPlain && !Refusals.IsBrief(reason)) MakePlain(Command, Client!);
         else Client!.Send(Undecided(reason));
     }

@@ -29,7 +29,7 @@ public static class CoordinationWire
         Number(0, byte.MaxValue, "a data type").Where(number => ItemPath.IsType((byte)number), "a data type").As(number => (DataType)number, type => (int)type);
 
     private static readonly Form<RefusalReason> Refusal =
-        Number(0, (int)RefusalReason.Late, "the reason of a refusal").As(number => (RefusalReason)number, reason => (int)reason);
+        Number(0, (int)RefusalReason.MemoryFull, "the reason of a refusal").As(number => (RefusalReason)number, reason => (int)reason);
 
     private static readonly Form<OperationError> Error = Fields(
         Number(0, (int)OperationProblem.ContextOutdated, "the problem of an operation"), Text(SentenceBytesMax), Type,
@@ -140,6 +140,9 @@ public static class CoordinationWire
         (32, InventoryReply.Form),
         (33, BarriersRequest.Form),
         (34, BarriersReply.Form),
+        (35, MemoryIsFull.Form),
+        (36, RemovedRequest.Form),
+        (37, RemovedReply.Form),
         (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left)))));
 
     /// <summary>Appends the binary form of a message.</summary>

@@ -81,7 +81,7 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
 
         // The node is reachable and has not started. It may do so if it is given more time.
         if (reason == RefusalReason.Late && !_isStaging) _tried &= ~node;
-        if (reason == RefusalReason.Busy && (node & candidates.Primaries) != 0) _primaryIsBusy = true;
+        if (reason is RefusalReason.Busy or RefusalReason.MemoryFull && (node & candidates.Primaries) != 0) _primaryIsBusy = true;
         return _forwarded == 0 ? Choose(now) : null;
     }
 

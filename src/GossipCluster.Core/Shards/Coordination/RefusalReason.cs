@@ -28,4 +28,7 @@ public enum RefusalReason
     /// asked again.
     /// </summary>
     Late,
+
+    /// <summary>The operation adds data, and the memory of the node, or of too many primaries, is full.</summary>
+    MemoryFull,
 }

@@ -49,11 +49,12 @@ public sealed class FeedLog<T>(int countMax, long bytesMax)
 
     /// <summary>Removes the oldest entries until a quarter of the capacity is free.</summary>
     /// <returns>The numbers of the removed entries, ascending. Readers that have not read them have missed them.</returns>
-    public IReadOnlyList<long> Evict()
+    /// <param name="bytesMaxNow">A lower capacity, while memory is short.</param>
+    public IReadOnlyList<long> Evict(long bytesMaxNow = long.MaxValue)
     {
         var evicted = new List<long>();
         var i = 0;
-        for (; i < _entries.Count && (_newest.Count > countMax * 3L / 4 || Bytes > bytesMax / 4 * 3); i++)
+        for (; i < _entries.Count && (_newest.Count > countMax * 3L / 4 || Bytes > Math.Min(bytesMax, bytesMaxNow) / 4 * 3); i++)
         {
             if (_entries[i].Item is null) continue;
             evicted.Add(_entries[i].Number);

@@ -19,6 +19,8 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     // An idle node has no later write that could clear it.
     private static readonly TimeSpan SlowFor = TimeSpan.FromSeconds(10);
 
+    private static readonly TimeSpan PullTime = TimeSpan.FromSeconds(1);
+
     private readonly ShardContext _shard;
     private readonly HintRoom _hintRoom;
     private readonly IRepairRate _rate;
@@ -27,6 +29,7 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     private BarrierPeers? _barrierPeers;
     private (DotSet? Clock, ulong Hash) _hashed;
     private TimeSpan _writingSince;
+    private TimeSpan _pullsUntil;
 
     public HostedReplica(
         ShardContext shard, ReplicaAddress address, Replica replica, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries)
@@ -66,6 +69,9 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <summary>True if the shard's last write, or the running write of this replica, is too slow for a node that leads.</summary>
     public bool HasSlowDisk => _shard.Now < _shard.DiskSlowUntil || (Protocol.Commit.IsWriting && IsWriteSlow);
 
+    /// <summary>True shortly after <see cref="Pull"/>, while a client may wait for changes of other nodes.</summary>
+    public bool IsPulling => _shard.Now < _pullsUntil;
+
     /// <summary>A hash of the durable clock, by which a peer sees that it has the same.</summary>
     public ulong ClockHash
     {
@@ -103,7 +109,11 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     public bool HasAll(DotSet clock) => Replica.HasAll(clock);
 
     /// <inheritdoc cref="IRepairRate.Pull"/>
-    public void Pull(NodeName peer) => _rate.Pull(this, peer);
+    public void Pull(NodeName peer)
+    {
+        _pullsUntil = _shard.Now + PullTime;
+        _rate.Pull(this, peer);
+    }
 
     /// <summary>Sends one of the questions that all members get: see <see cref="Inquiries.Send"/>.</summary>
     public void AskMember(NodeName member, object question) => _inquiries.Send(member, Address, question);

@@ -13,6 +13,7 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     // Empty replicas for requests that this node only passes on. They have no id and nothing on disk, so they can be dropped at any time.
     private readonly Dictionary<ReplicaAddress, HostedReplica> _standIns = [];
     private NodeName[] _otherMembers = [];
+    private HostedReplica? _lastDurable;
 
     public Dictionary<ReplicaAddress, HostedReplica>.ValueCollection All => _all.Values;
 
@@ -107,6 +108,9 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
 
     public override void Durable(HostedReplica hosted, Batch batch)
     {
+        // Otherwise each replica would keep its last batch. With large values, that is as much as the memory that is kept free.
+        if (_lastDurable != hosted) _lastDurable?.Replica.Pending.ReleaseCommitted();
+        _lastDurable = hosted;
         hosted.Durable(batch);
         SyncedFacts.Forget(shard, hosted);
     }

@@ -15,17 +15,29 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     /// <summary>What the logs together, or one queue of a link, may keep although there are <see cref="ExcessBytes"/>.</summary>
     public long QueueBytesMin => LimitBytes / 32;
 
-    /// <summary>True from 75 % on. The node refuses the writes of its clients, and a shard receives one transfer at a time.</summary>
-    public bool IsShort => UsedBytes > 0.75 * LimitBytes;
+    /// <summary>75 % of the limit. Above it, memory <see cref="IsShort"/>.</summary>
+    public long WritableBytes => LimitBytes - (LimitBytes / 4);
 
-    /// <summary>True from 85 % on. The node takes only removes from other nodes.</summary>
+    /// <summary>True from 75 % on. The node refuses the writes of its clients, and a shard receives one transfer at a time.</summary>
+    public bool IsShort => UsedBytes > WritableBytes;
+
+    /// <summary>True from 85 % on. The node takes only removes from other nodes, unless they need it for a majority.</summary>
     public bool IsFull => UsedBytes > 0.85 * LimitBytes;
 
-    /// <summary>True if another node must coordinate an operation that was forwarded here.</summary>
-    internal bool Refuses(Operation operation) => IsFull && operation switch
+    /// <summary>True from 90 % on. The node no longer catches up even if a majority needs it, and decisions may add nothing.</summary>
+    public bool IsExhausted => UsedBytes > 0.9 * LimitBytes;
+
+    /// <summary>True from 95 % on. The node votes only for removes, whatever the proposer has checked.</summary>
+    public bool IsCritical => UsedBytes > 0.95 * LimitBytes;
+
+    /// <summary>True if an operation is meant to add data. What a script does is known only when it has run.</summary>
+    public static bool Grows(Operation operation) => operation switch
     {
         Operation.RunCommands run => run.Commands.Any(words => words is [var name, ..] && KeyCommand.Find(name.Span) is { Grows: true }),
         Operation.OnBucket several => several.Grows,
-        _ => !operation.Removes,
+        _ => operation is not (Operation.Delete or { OnlyRemoves: true }),
     };
+
+    /// <summary>True if another node must coordinate an operation that was forwarded here.</summary>
+    internal bool Refuses(Operation operation) => IsFull && Grows(operation);
 }

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>Passes the messages of peers to their replicas, and refuses copies that this node cannot keep.</summary>
-internal sealed class PeerMessages(ShardContext shard, HostedReplicas replicas, HintRoom hintRoom) : ShardPart
+internal sealed class PeerMessages(ShardContext shard, HostedReplicas replicas, HintRoom hintRoom, PrimaryRoom room) : ShardPart
 {
     public override void AddRoutes(Routes routes) => routes.On<PeerMessage>(Receive);
 
@@ -34,7 +34,10 @@ internal sealed class PeerMessages(ShardContext shard, HostedReplicas replicas, 
             case PeerMessage.Relay relay:
                 return relay with { Records = Removals.In(relay.Records, hosted.Replica.Table) };
             case PeerMessage.SyncPart part when hosted.Protocol.Sync.Accepts(part):
-                return WithoutGrowth(hosted, part);
+                return room.UsesReserve(hosted) ? part : WithoutGrowth(at, hosted, part);
+            case PeerMessage.TransferNeeded:
+                room.NoteFarBehind(hosted);
+                return message;
             case PeerMessage.TransferPart or PeerMessage.Repair:
                 return null;
             default:
@@ -43,10 +46,13 @@ internal sealed class PeerMessages(ShardContext shard, HostedReplicas replicas, 
     }
 
     /// <summary>A part that is taken only in part ends the sync, which would otherwise bring the rest again at once.</summary>
-    private static PeerMessage WithoutGrowth(HostedReplica hosted, PeerMessage.SyncPart part)
+    private static PeerMessage WithoutGrowth(Arrival at, HostedReplica hosted, PeerMessage.SyncPart part)
     {
         var removals = Removals.In(part.Records, hosted.Replica.Table);
-        return removals.Count == part.Records.Count ? part : new PeerMessage.Relay(removals, ToGateway: false);
+        if (removals.Count == part.Records.Count) return part;
+
+        hosted.Protocol.Receive(at.From, new PeerMessage.Know(part.Stamp));
+        return new PeerMessage.Relay(removals, ToGateway: false);
     }
 
     private void Refuse(Arrival at, PeerMessage.Copies copies, RefusalReason reason)

@@ -138,6 +138,18 @@ internal class ShardRules
     /// <summary>Rights end with their ring, so a node that sees another ring cannot acknowledge a decrement.</summary>
     public virtual bool CountsForDecrement(long ringVersion, long? rightsRing) => ringVersion == rightsRing;
 
+    /// <summary>A full primary tells the others, so that they stop adding data which no majority could take.</summary>
+    public virtual bool AnnouncesFullMemory => true;
+
+    /// <summary>A full primary that a majority needs still votes, and fetches the changes that its vote depends on.</summary>
+    public virtual bool UsesReserve => true;
+
+    /// <summary>A proposer runs no command that would fill the reserve of the voters.</summary>
+    public virtual bool LimitsGrowth => true;
+
+    /// <summary>A replica without room to catch up drops only the items that a peer knows to be removed, not those that are replaced.</summary>
+    public virtual IReadOnlyList<int> RemovedOf(RemovedItems peer, IReadOnlyList<NamedItems> keys, DotSet clock) => peer.Find(keys, clock);
+
     /// <summary>A fallback accepts no more hints beyond its limit.</summary>
     public virtual bool AreHintsFull(long bytes, long bytesMax) => bytes >= bytesMax;
 }

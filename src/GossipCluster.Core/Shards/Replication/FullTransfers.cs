@@ -26,6 +26,8 @@ internal sealed class FullTransfers(
 
     // A peer is passed over only once until its changes are here or a transfer ends, because the better source may never answer.
     private readonly HashSet<NodeName> _passedOver = [];
+    // The peers that have requested a chunk since the last call of EndIdle.
+    private readonly HashSet<NodeName> _active = [];
     private NodeName? _source;
 
     // The peer that has last sent a part, and what the source has last reported.
@@ -44,6 +46,19 @@ internal sealed class FullTransfers(
         foreach (var gone in _outgoing.Keys.Except(peers).ToArray()) EndTo(gone);
     }
 
+    /// <summary>Releases the frozen states for the peers that have requested nothing since the last call.</summary>
+    public void EndIdle()
+    {
+        EndToAllBut([.. _active]);
+        _active.Clear();
+    }
+
+    /// <summary>Frees the chunks that have arrived, unless the replica is busy. The next request begins a new transfer.</summary>
+    public void DiscardIncoming()
+    {
+        if (!commit.MustDefer) commit.Finish(commit.StageFromPeer([IncomingTransfer.Discarding]));
+    }
+
     /// <summary>Releases the frozen state for a peer that has all of it.</summary>
     public void NoteClock(NodeName peer, DotSet clock)
     {
@@ -54,6 +69,8 @@ internal sealed class FullTransfers(
     /// <summary>Answers with the requested chunk, or with the end.</summary>
     public void Answer(NodeName from, PeerMessage.TransferRequest request)
     {
+        _active.Add(from);
+
         // Freeze a new state only if a transfer starts and the replica has changed since. Requests that cross each other must lead to one
         // transfer, not to several.
         if (!_outgoing.TryGetValue(from, out var frozen) || (request.Transfer == 0 && !frozen.Clock.Equals(replica.Clock)))

@@ -9,7 +9,7 @@ using GossipCluster.Core.Shards.Rounds;
 namespace GossipCluster.Core.Shards.Requests;
 
 /// <summary>Admits a request once its replica has fetched what the client or a read quorum has seen.</summary>
-internal sealed class ContextPulls(ShardContext shard) : Admission
+internal sealed class ContextPulls(ShardContext shard, PrimaryRoom room) : Admission
 {
     private static readonly RoundTerms Terms = new() { Patience = RepairPacing.PullTimeout };
 
@@ -32,7 +32,7 @@ internal sealed class ContextPulls(ShardContext shard) : Admission
         var holders = request.Prerequisite.IsOfBarrier ? protocol.Role.LocalPrimaries : protocol.Role.OtherMembers;
 
         // A fallback accepts no data from peers. A full node would start a sync in vain for each command.
-        var canCatchUp = protocol.IsPrimary && !(shard.IsFull && request.Prerequisite.IsOfBarrier);
+        var canCatchUp = protocol.IsPrimary && (!request.Prerequisite.IsOfBarrier || room.CanCatchUp(request.Hosted));
         var round = new Round(shard, canCatchUp ? holders : [], Terms, request.Hosted.Pull);
         var pull = new Pull(request, round, protocol.Sync.RequestsSoFar);
         round.Continue();

@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Shards.Requests;
 
 /// <summary>Admits a Redis read on a node that is too full to catch up, if a read quorum has the same state of its key.</summary>
 /// <remarks>Otherwise one missing change would stop all reads of a partition whose primaries are all full.</remarks>
-internal sealed class KeyComparisons(ShardContext shard) : Admission
+internal sealed class KeyComparisons(ShardContext shard, PrimaryRoom room) : Admission
 {
     private readonly Dictionary<ulong, Comparison> _running = [];
 
@@ -19,6 +19,7 @@ internal sealed class KeyComparisons(ShardContext shard) : Admission
     public override OperationError? Refused(KeyRequest request, OperationError error)
     {
         if (error.Problem != OperationProblem.ContextNotSeen || request is not CommandRead || !shard.IsFull) return error;
+        if (room.CanCatchUp(request.Hosted)) return error;
 
         // The digest of a large key would need a scan in slices.
         if (request.Hosted.Replica.IsLarge(request.Key)) request.Resume(RefusalReason.NotSynced);

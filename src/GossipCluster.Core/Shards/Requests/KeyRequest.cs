@@ -283,6 +283,10 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
             ? written with { IsIdDropped = true }
             : outcome;
 
+    /// <summary><see cref="RefusalReason.MemoryFull"/>, unless an older node waits for the reason.</summary>
+    protected RefusalReason MemoryRefusal(RefusalReason forOlderNode) =>
+        Origin is null || Shard.View.Can(Origin.Node, Capability.MemoryReports) ? RefusalReason.MemoryFull : forOlderNode;
+
     protected void End(object outcome)
     {
         Retire();

@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>The parts of a shard that a <see cref="KeyRequest"/> uses.</summary>
 internal sealed record RequestParts(
     ShardContext Shard, RunningRequests Running, Admission[] Admissions, OutgoingCopies Copies, RegionRelay Relay, LatencyEstimate Latency,
-    HintRoom HintRoom, RepairPacing Pacing, SlicedWork Work, DroppedIds DroppedIds, HostedReplicas Replicas)
+    HintRoom HintRoom, RepairPacing Pacing, SlicedWork Work, DroppedIds DroppedIds, HostedReplicas Replicas, PrimaryRoom Room)
 {
     public CatchUpOffers CatchUpOffers { get; } = new(Shard);
 

@@ -215,8 +215,11 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         : Shard.View.HasLeft ? RefusalReason.NotAPrimary
         : !Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? TimeSpan.MaxValue) ? RefusalReason.Late
         : Parts.HintRoom.Refuses(Hosted) ? RefusalReason.HintsFull
-        : Origin is not null && Shard.Memory.Refuses(Operation) ? RefusalReason.Busy
+        : LacksMemory ? MemoryRefusal(forOlderNode: RefusalReason.Busy)
         : null;
+
+    private bool LacksMemory =>
+        (Origin is not null && Shard.Memory.Refuses(Operation)) || (Parts.Room.LacksRoom(Hosted) && MemoryUse.Grows(Operation));
 
     /// <summary>If the node is late, another one is asked. The id makes one write of both (docs/design.md#0023).</summary>
     private void ForwardWithId(NodeName to, TimeSpan beginBy)

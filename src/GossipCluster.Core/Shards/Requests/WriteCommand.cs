@@ -92,5 +92,9 @@ public abstract record WriteReply
     /// </summary>
     /// <param name="Sentence">The reason for the client, without a newline.</param>
     /// <param name="RetryAfter">When to try again.</param>
-    public sealed record Unavailable(string Sentence, TimeSpan RetryAfter) : WriteReply;
+    public sealed record Unavailable(string Sentence, TimeSpan RetryAfter) : WriteReply
+    {
+        /// <summary>True if the memory of the key's nodes is full. Trying again at once does not help.</summary>
+        public bool IsMemoryFull { get; init; }
+    }
 }

@@ -21,6 +21,12 @@ internal static class WriteReplies
     /// <summary>When a client may try again.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    public static readonly WriteReply.Unavailable MemoryFull =
+        new("The nodes that hold this key do not have enough memory for the write. Delete keys, or add memory or nodes.", RetryAfter)
+        {
+            IsMemoryFull = true,
+        };
+
     /// <summary>The reply, without the value of the key.</summary>
     public static WriteReply For(KeyRequest write, WriteOutcome outcome, ShardContext shard) => outcome switch
     {
@@ -46,6 +52,7 @@ internal static class WriteReplies
             new WriteReply.Unavailable("The copies of this key differ, and memory or disks are full. Run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
             $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
+        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.MemoryFull } => MemoryFull,
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
         _ => throw new UnreachableException(outcome.GetType().Name),
     };

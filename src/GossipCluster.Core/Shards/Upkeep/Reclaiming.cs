@@ -29,6 +29,9 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
     /// <summary>Keys that this shard has evicted, since the start.</summary>
     public long Evicted { get; private set; }
 
+    /// <summary>Keys that this shard has deleted because they had expired, since the start. One primary does that for all.</summary>
+    public long Expired { get; private set; }
+
     /// <summary>The durable keys take so many bytes more than they may.</summary>
     public void Evict(long excessBytes)
     {
@@ -70,7 +73,7 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
             while (left > 0 && MayStage(hosted) && hosted.Replica.Cleanup.FirstEnded is { } key)
             {
                 var work = hosted.Replica.Cleanup.StageEnded(key, hosted.Protocol.Settling.Deletes, SlicerFor(hosted, key, ref left));
-                commit.Then(work, hosted, Replicate);
+                commit.Then(work, hosted, CountExpired);
             }
 
             isWaiting |= commit.IsPaused && hosted.Replica.Cleanup.FirstEnded is not null;
@@ -131,6 +134,13 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
             if (MayStage(hosted) && hosted.Replica.Cleanup.FirstToExpire(shard.View.EvictingTypes) is var (key, time) && IsCurrent(hosted))
                 order.Enqueue((hosted, key), time);
         }
+    }
+
+    /// <summary>If only a part of the key had expired, the key is still there.</summary>
+    private void CountExpired(HostedReplica hosted, Delta? delta)
+    {
+        if (delta is { Key.IsHidden: false }) hosted.Protocol.Commit.WhenDurable(() => Expired += hosted.Replica.Has(delta.Key) ? 0 : 1);
+        Replicate(hosted, delta);
     }
 
     private void Count(HostedReplica hosted, (Delta? Delta, long Bytes) evicted)

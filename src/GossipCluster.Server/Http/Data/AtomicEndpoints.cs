@@ -60,6 +60,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         var access = batch.OnlyReads ? Access.Read : Access.Write;
         if (AccessRequirement.MissingOf((Caller)http.User, access, type.Name, path.Bucket) is { } missing)
             return AccessRequirement.Refuse(missing);
+        if (!batch.OnlyReads && gateway.Bodies.RefuseGrowth(batch) is { } noMemory) return noMemory;
 
         _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, QuorumProperties.Standard, [], out var majority);
         var command = new WriteCommand(bucket, type.DataType, batch, majority)

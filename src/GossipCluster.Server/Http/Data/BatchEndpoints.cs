@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
@@ -50,6 +51,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         using var body = await gateway.Bodies.ReadAsync(http, options.BatchBodyBytesMax);
         List<BatchEntry> entries = [];
         var bad = body.Refusal ?? new BatchParser(gateway, parameters, (Caller)http.User, body).Parse(isLines, entries);
+        bad ??= RefuseGrowth(entries);
         if (large is not null && bad == RequestBodies.MemoryShort) return Refusal.Again("memory-short", bad.Sentence);
         if (bad is not null) return bad;
         if (large is not null && entries is not [{ IsReplacement: true } or { Refusal: not null }]) return BadLarge;
@@ -76,6 +78,12 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         else await new Answer(StatusCodes.Status200OK, contentType, json.Written).ExecuteAsync(http);
         return Results.Empty;
     }
+
+    /// <summary>While memory is short, a batch runs only if it does nothing but read and remove.</summary>
+    private Refusal? RefuseGrowth(List<BatchEntry> entries) =>
+        entries.Find(entry => entry.Write is { } write && MemoryUse.Grows(write.Operation)).Write is { } growing
+            ? gateway.Bodies.RefuseGrowth(growing.Operation)
+            : null;
 
     /// <summary>The limits of a batch that is one whole value. Millions of elements can take minutes on a busy machine.</summary>
     private static HttpOptions ForLarge(HttpOptions options) => options with

@@ -154,6 +154,8 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         Operation operation = Operation.Touch.Instance;
         string? context = null;
         if (!isTouch && OperationParser.Parse(type, body.Bytes, gateway.Options.Limits, out operation, out context, place.Type.IsRedis) is { } badOperation) return badOperation;
+        if (gateway.Bodies.RefuseGrowth(operation) is { } noMemory) return noMemory;
+
         context ??= StoreGateway.TokenHeader(http.Request);
         if (gateway.Decode(key, context, out var observed, out var seen) is { } badToken && StoreGateway.UsesContext(type)) return badToken;
 

@@ -32,6 +32,9 @@ internal sealed class ReplyMemory(long bytesMax, TimeProvider clock) : IDisposab
 
     public long BytesMax => bytesMax;
 
+    /// <summary>The memory of the replies that are being sent.</summary>
+    public long ReservedBytes => (PermitsFor(bytesMax) - _limiter.GetStatistics()!.CurrentAvailablePermits) * SmallBytes;
+
     /// <summary>True if the JSON of a value needs a reservation.</summary>
     public static bool IsLarge(DataValue value) => TypeJson.BytesOf(value, SmallBytes) > SmallBytes;
 
@@ -65,18 +68,25 @@ internal sealed class ReplyMemory(long bytesMax, TimeProvider clock) : IDisposab
         return ReserveAsync(CopiesOfJson * TypeJson.BytesOf(value, int.MaxValue), patience, () => connection?.Abort());
     }
 
-    public void Dispose() => _limiter.Dispose();
-
-    private static int PermitsFor(long bytes) => int.CreateSaturating((bytes / SmallBytes) + 1);
-
-    private void DisconnectSlow()
+    /// <summary>Disconnects the clients that have been reading a reply for 10 s. False if there are none.</summary>
+    public bool DisconnectSlow()
     {
+        var hasAny = false;
         foreach (var (reservation, _) in _reservations)
         {
             if (clock.GetElapsedTime(reservation.Since) < HeldTimeMax || !_reservations.TryRemove(reservation, out _)) continue;
+
+            MemoryMetrics.CountDisconnect();
             reservation.Disconnect();
+            hasAny = true;
         }
+
+        return hasAny;
     }
+
+    public void Dispose() => _limiter.Dispose();
+
+    private static int PermitsFor(long bytes) => int.CreateSaturating((bytes / SmallBytes) + 1);
 
     private sealed class Reservation(ReplyMemory memory, IDisposable lease, long since, Action disconnect) : IDisposable
     {

@@ -1,6 +1,10 @@
 using System.Buffers;
+using System.IO.Pipelines;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace GossipCluster.Node.Http.Data;
@@ -11,8 +15,14 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     // Smaller bodies do not count towards the limit, because the number of connections limits them. Over HTTP/2, one connection can have many requests at once, so all bodies count.
     private const int CountedBytesMin = 64 << 10;
 
+    // Allowed even if memory is short, so that a client can still remove much with one request.
+    private const int BodiesBytesMin = 2 << 20;
+
     public static readonly Refusal MemoryShort = Refusal.Unavailable(
         "This node does not have enough memory for the write. Send smaller requests or fewer at once, give the node more memory, or delete data.");
+
+    private static readonly Refusal BuffersFull = Refusal.Unavailable(
+        "This node does not have enough memory for the write, because clients do not read their answers. It disconnects them. Try again.");
 
     private long _bytes;
 
@@ -32,9 +42,6 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size && size.MaxRequestBodySize < bytesMax)
             size.MaxRequestBodySize = bytesMax;
 
-        // Requests that carry no data have small bodies. They are accepted even if memory is short, so that operators can still act.
-        if (bytesMax > CountedBytesMin && !memory.Has(0)) return body.Refuse(MemoryShort);
-
         // The decompression middleware removes this header if it supports the encoding.
         if (request.Headers.ContentEncoding is { Count: > 0 } encoding && !string.Equals(encoding, "identity", StringComparison.OrdinalIgnoreCase))
             return body.Refuse(new Refusal(415, "content-encoding-not-supported", "The Content-Encoding is not supported. Use gzip, deflate or br, or send the body uncompressed."));
@@ -43,7 +50,7 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
         {
             while (true)
             {
-                var read = await request.BodyReader.ReadAsync();
+                var read = body.Bytes.Length < CountedBytesMin ? await request.BodyReader.ReadAsync() : await ReadMoreAsync(http, body);
 
                 // A large body must not be copied and parsed on a thread that serves other connections.
                 if (!Thread.CurrentThread.IsThreadPoolThread && body.Bytes.Length + read.Buffer.Length > DatatypeEndpoints.SmallBytesMax) await Task.Yield();
@@ -75,7 +82,7 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
         if (more <= 0) return null;
         var refusal = all > options.BodiesBytesMax
             ? Refusal.Again("bodies-full", "This node is processing too many large requests. Try again later.")
-            : memory.Has(all + Interlocked.Read(ref _extraBytes)) ? null : MemoryShort;
+            : all <= BodiesBytesMin || memory.Has(all + Interlocked.Read(ref _extraBytes)) ? null : Refuse();
         if (refusal is not null) Interlocked.Add(ref _bytes, -more);
         return refusal;
     }
@@ -86,7 +93,26 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
         var extra = Interlocked.Add(ref _extraBytes, more);
         if (more <= 0 || memory.Has(Bytes + extra)) return null;
         Interlocked.Add(ref _extraBytes, -more);
-        return MemoryShort;
+        return Refuse();
+    }
+
+    /// <summary>Refuses an operation that adds data while memory is short. Reads and removes continue.</summary>
+    public Refusal? RefuseGrowth(Operation operation) => MemoryUse.Grows(operation) && !memory.Has(0) ? Refuse() : null;
+
+    private Refusal Refuse()
+    {
+        MemoryMetrics.CountRefusal();
+        return memory.Shortage == Shortage.ClientBuffers ? BuffersFull : MemoryShort;
+    }
+
+    /// <summary>A client that stops in the middle of a large body is disconnected when others need its memory.</summary>
+    private async ValueTask<ReadResult> ReadMoreAsync(HttpContext http, RequestBody body)
+    {
+        // The context itself is reused by the next request.
+        var connection = http.Features.Get<IConnectionLifetimeFeature>();
+        using var holder = memory.Clients.Open(() => connection?.Abort());
+        holder.Take(body.ReservedBytes);
+        return await http.Request.BodyReader.ReadAsync();
     }
 }
 
@@ -105,6 +131,8 @@ internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int counte
     private long _reservedExtra;
 
     public ReadOnlyMemory<byte> Bytes => _bytes.AsMemory(0, _length);
+
+    public long ReservedBytes => _reserved;
 
     /// <summary>The error; null if the body was read.</summary>
     public Refusal? Refusal { get; private set; }

@@ -9,11 +9,14 @@ using GossipCluster.Core.Shards.Feeds;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Sends the change feed of a bucket or a key as server-sent events. See docs/change-feed.md.</summary>
-internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOptions options, StoreGateway gateway, FeedToken positions, IHostApplicationLifetime process)
+internal sealed class WatchEndpoints(
+    IFeeds feeds, ICluster cluster, WatchOptions options, StoreGateway gateway, FeedToken positions, MemoryRoom memory,
+    IHostApplicationLifetime process)
 {
     // The size of one step. The watch itself limits what waits for a slow client beyond that.
     private const int StepBytes = 64 << 10;
@@ -84,6 +87,8 @@ internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOption
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, process.ApplicationStopping);
         var form = WatchForm.Of(gateway, n);
         var body = http.Response.BodyWriter;
+        var connection = http.Features.Get<IConnectionLifetimeFeature>();
+        using var holder = memory.Clients.Open(() => connection?.Abort());
         Answer.Begin(http, Negotiation.EventStream);
         try
         {
@@ -92,7 +97,8 @@ internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOption
             while (goesOn)
             {
                 var batch = await watch.ReadAsync(options.KeepAliveInterval, ends.Token);
-                goesOn = await SendAsync(body, batch, form, ends.Token) && batch.End is null;
+                goesOn = await SendAsync(body, batch, form, holder, ends.Token) && batch.End is null;
+                holder.Set(0);
             }
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
@@ -105,7 +111,8 @@ internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOption
         }
     }
 
-    private async Task<bool> SendAsync(PipeWriter body, FeedBatch batch, Func<FeedEvent, byte[]> form, CancellationToken cancel)
+    private async Task<bool> SendAsync(
+        PipeWriter body, FeedBatch batch, Func<FeedEvent, byte[]> form, ClientBuffers.Holder holder, CancellationToken cancel)
     {
         if (batch.IsEmpty) body.Write(WatchForm.KeepAlive);
         if (batch.IsReset) body.Write(WatchForm.Reset);
@@ -115,12 +122,23 @@ internal sealed class WatchEndpoints(IFeeds feeds, ICluster cluster, WatchOption
         {
             // After a wait for a slow client, this is a thread that serves other connections.
             if (!Thread.CurrentThread.IsThreadPoolThread) await Task.Yield();
-            var text = change.FormOf(form);
-            body.Write(text);
-            bytes += text.Length;
-            if (bytes < StepBytes) continue;
-            bytes = 0;
-            if (!await FlushAsync(body, cancel)) return false;
+
+            // In steps, because the connection copies what it gets.
+            ReadOnlyMemory<byte> text = change.FormOf(form);
+            for (var rest = text; !rest.IsEmpty;)
+            {
+                var step = Math.Min(rest.Length, StepBytes);
+                body.Write(rest.Span[..step]);
+                rest = rest[step..];
+                bytes += step;
+                if (bytes < StepBytes) continue;
+
+                bytes = 0;
+                holder.Take(Math.Max(text.Length, options.BatchBytesMax));
+                if (!await FlushAsync(body, cancel)) return false;
+
+                holder.NoteProgress();
+            }
         }
 
         if (batch.Position is { } position) body.Write(WatchForm.Position(positions.Encode(position, cluster.Id)));

@@ -174,7 +174,7 @@ public sealed class LogWriterTests
 
         public Task<long> FindEnd() => Task.FromResult(end);
 
-        public Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax)
+        public Task<IReadOnlyList<LogRow>> Read(long from, long to, int countMax, long bytesMax)
         {
             Assert.Equal((end - rows.Length + 1, end), (from, to));
             return Task.FromResult<IReadOnlyList<LogRow>>([.. rows.Select((row, index) => new LogRow(from + index, row))]);

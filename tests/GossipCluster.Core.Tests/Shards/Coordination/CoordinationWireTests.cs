@@ -43,6 +43,9 @@ public sealed class CoordinationWireTests
         new BarriersRequest(3, 17, [new AskedReplica(3, 65_535, ulong.MaxValue), new AskedReplica(1, 0, 5)]),
         new BarriersReply(3, OwnsAll: true, Behind: false, [new OtherClock(1, Clock)]),
         new InventoryRequest(3, 17),
+        new MemoryIsFull(0, IsExhausted: true),
+        new RemovedRequest(3, Clock, [new NamedItems(Key, [(new byte[] { 1, 1 }, new Dot(TestReplicas.Id(0), 7))])]),
+        new RemovedReply(3, [0, 500]),
         new InventoryReply(3, ShardCount: 2, Ring: 17, RefusedUpTo: 99, Held: [0, 65_535]),
         new VotersRequest(3, Voters, WantedRecord.WithOwed, new VotingRecord([new Ballot("redis", Term, Slot: null)], Clock)),
         new VotersReply(3, Voters, 17, Record: null) { IsRecovered = true, Readiness = new Readiness(IsFilled: true, MayLead: false) },
@@ -105,8 +108,9 @@ public sealed class CoordinationWireTests
 
     [Fact]
     public void The_numbers_of_refusal_reasons_do_not_change() => Assert.Equal(
-        [RefusalReason.ConnectionRefused, RefusalReason.Busy, RefusalReason.HintsFull, RefusalReason.NotAPrimary, RefusalReason.NotSynced, RefusalReason.StorageUnavailable, RefusalReason.Late],
-        Enumerable.Range(0, 7).Select(number => (RefusalReason)number));
+        [RefusalReason.ConnectionRefused, RefusalReason.Busy, RefusalReason.HintsFull, RefusalReason.NotAPrimary, RefusalReason.NotSynced, RefusalReason.StorageUnavailable, RefusalReason.Late,
+            RefusalReason.MemoryFull],
+        Enumerable.Range(0, 8).Select(number => (RefusalReason)number));
 
     [Fact]
     public void The_binary_form_does_not_change() => Assert.Equal(

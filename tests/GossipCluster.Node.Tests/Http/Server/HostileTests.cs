@@ -254,7 +254,13 @@ public sealed class HostileTests : IAsyncLifetime
         free = 49L << 20;
         await Eventually(async () => (await node.PostAsync(path, """{"add":"a"}""")).Body.Contains("not have enough memory", StringComparison.Ordinal));
         Assert.Contains("[\"a\"]", (await node.GetAsync(path)).Body, StringComparison.Ordinal);
+        Assert.Equal(204, (await node.PostAsync(path, """{"remove":"a"}""")).Status);
         Assert.Equal(204, (await node.SendAsync("DELETE", path.Replace("datatypes", "keys", StringComparison.Ordinal), null, null)).Status);
+
+        const string Delete = """{"type":"sets","bucket":"b","key":"k","delete":true}""";
+        const string Add = """{"type":"sets","bucket":"b","key":"k","op":{"add":"a"}}""";
+        Assert.Equal(200, (await node.PostAsync("/batch", $$"""{"operations":[{{Delete}}]}""".PadRight(200_000))).Status);
+        Assert.Equal(503, (await node.PostAsync("/batch", $$"""{"operations":[{{Delete}},{{Add}}]}""")).Status);
     }
 
     [Fact]

@@ -95,7 +95,7 @@ public sealed class MemoryUseTests
     [InlineData(Mutant.None, false)]
     [InlineData(Mutant.None, true)]
     [InlineData(Mutant.DigestsAlike, false)]
-    public void Full_nodes_that_lack_each_others_writes_refuse_only_reads_of_keys_that_differ(Mutant mutant, bool areDisksFull)
+    public void Nodes_without_a_reserve_that_lack_each_others_writes_refuse_only_reads_of_keys_that_differ(Mutant mutant, bool areDisksFull)
     {
         var world = new Scenario(mutant: mutant);
         var differing = Key.Of("redis", "0", "members");
@@ -120,7 +120,7 @@ public sealed class MemoryUseTests
         {
             if (!areDisksFull)
             {
-                Use(node, percent: 90);
+                Use(node, percent: 93);
                 return;
             }
 

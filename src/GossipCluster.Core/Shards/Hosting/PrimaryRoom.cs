@@ -1,0 +1,93 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Shards.Coordination;
+
+namespace GossipCluster.Core.Shards.Hosting;
+
+/// <summary>Knows which primaries of a replica are full, and tells them when this node is (docs/design.md#0062).</summary>
+/// <remarks>
+/// Votes and Redis commands need a majority with the same changes. So a partition stops growing when a majority is full, and the full
+/// primaries use a reserve for the few changes that they still lack.
+/// </remarks>
+internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) : ShardPart
+{
+    // A notice outlasts two that are lost.
+    private const int ChecksOfNotice = 3;
+
+    private static readonly TimeSpan FarBehindFor = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<(ReplicaAddress Replica, NodeName Node), (TimeSpan At, bool IsExhausted)> _notices = [];
+    private readonly Dictionary<ReplicaAddress, TimeSpan> _farBehindUntil = [];
+    private (bool IsFull, bool IsExhausted) _announced;
+
+    private bool HasAnyFull => _notices.Count > 0 || shard.Memory.IsFull;
+
+    /// <summary>True if the primaries that are not full are no majority. Writes that add data are then refused.</summary>
+    public bool LacksRoom(HostedReplica hosted) => HasAnyFull && !IsMajority(hosted, node => !IsFull(hosted, node));
+
+    /// <summary>True if there is no majority without a full primary, because others are full or unreachable.</summary>
+    public bool NeedsFull(HostedReplica hosted) => HasAnyFull && Needs(hosted, node => IsFull(hosted, node));
+
+    /// <summary>True if there is no majority without a primary that has used its reserve.</summary>
+    public bool NeedsExhausted(HostedReplica hosted) => HasAnyFull && Needs(hosted, node => IsExhausted(hosted, node));
+
+    /// <summary>True if this node is full, and still takes the parts of a sync.</summary>
+    public bool UsesReserve(HostedReplica hosted) =>
+        shard.Rules.UsesReserve && !shard.Memory.IsExhausted && (LacksRoom(hosted) || (hosted.IsPulling && NeedsFull(hosted)));
+
+    /// <summary>False if memory or disk cannot take the changes that a request would wait for.</summary>
+    public bool CanCatchUp(HostedReplica hosted) => !shard.IsFull
+        || (shard.DiskTakesWrites && !shard.Memory.IsExhausted && NeedsFull(hosted)
+            && shard.Now >= _farBehindUntil.GetValueOrDefault(hosted.Address));
+
+    /// <summary>Only a full transfer would bring what the replica lacks. The reserve is too small for that.</summary>
+    public void NoteFarBehind(HostedReplica hosted) => _farBehindUntil[hosted.Address] = shard.Now + FarBehindFor;
+
+    /// <summary>The others learn at once that there is less room. That there is more, they learn when the notices end.</summary>
+    public void MemoryChanged()
+    {
+        if ((shard.Memory.IsFull && !_announced.IsFull) || (shard.Memory.IsExhausted && !_announced.IsExhausted)) Announce();
+    }
+
+    public override void AddRoutes(Routes routes) =>
+        routes.On<MemoryIsFull>((at, notice) => _notices[(at.Replica, at.From)] = (shard.Now, notice.IsExhausted));
+
+    public override void Check()
+    {
+        foreach (var (sender, notice) in _notices)
+        {
+            if (shard.Now - notice.At >= ChecksOfNotice * shard.Options.Repair.SyncInterval) _notices.Remove(sender);
+        }
+
+        Announce();
+    }
+
+    private void Announce()
+    {
+        _announced = (shard.Memory.IsFull, shard.Memory.IsExhausted);
+        if (!shard.Memory.IsFull || !shard.Rules.AnnouncesFullMemory) return;
+
+        var notice = new MemoryIsFull(Call: 0, shard.Memory.IsExhausted);
+        foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol.IsPrimary))
+        {
+            var peers = hosted.Protocol.Role.LocalPrimaries.Where(shard.Reaches);
+            foreach (var peer in peers.Where(peer => shard.View.Can(peer, Capability.MemoryReports)))
+                shard.Effects.Send(peer, hosted.Address, notice);
+        }
+    }
+
+    private bool IsFull(HostedReplica hosted, NodeName node) =>
+        node == shard.Self ? shard.Memory.IsFull : _notices.ContainsKey((hosted.Address, node));
+
+    private bool IsExhausted(HostedReplica hosted, NodeName node) =>
+        node == shard.Self ? shard.Memory.IsExhausted : _notices.GetValueOrDefault((hosted.Address, node)).IsExhausted;
+
+    private bool Needs(HostedReplica hosted, Func<NodeName, bool> isTight) =>
+        PrimariesOf(hosted).Any(isTight) && !IsMajority(hosted, node => shard.Reaches(node) && !isTight(node));
+
+    private bool IsMajority(HostedReplica hosted, Func<NodeName, bool> counts) =>
+        2 * PrimariesOf(hosted).Count(counts) > PrimariesOf(hosted).Count() || !PrimariesOf(hosted).Any();
+
+    private IEnumerable<NodeName> PrimariesOf(HostedReplica hosted) =>
+        hosted.Protocol.IsPrimary ? hosted.Protocol.Role.LocalPrimaries.Append(shard.Self) : hosted.Protocol.Role.LocalPrimaries;
+}

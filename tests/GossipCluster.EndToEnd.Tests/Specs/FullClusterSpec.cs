@@ -1,0 +1,127 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using GossipCluster.MultiNode.TestKit;
+using static System.FormattableString;
+
+namespace GossipCluster.EndToEnd.Tests.Specs;
+
+/// <summary>A cluster that clients have filled. GOSSIPCLUSTER_HEAP_MIB sets the memory of each node.</summary>
+public sealed class FullClusterSpec : LimitedMemorySpec
+{
+    private const int Pipeline = 20;
+
+    private static readonly int[] Weights = [50, 75, 100, 150, 200];
+    private static readonly TimeSpan LongPatience = TimeSpan.FromMinutes(10);
+
+    private static readonly int HeapMiB =
+        int.Parse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_HEAP_MIB") ?? "128", CultureInfo.InvariantCulture);
+
+    private readonly ConcurrentBag<int> _acknowledged = [];
+    private int _lastKey;
+
+    [Fact(DisplayName = "Five full nodes of unequal weights restart, one is replaced, and deletes make room. No acknowledged write is lost")]
+    public async Task Restarts_a_replacement_and_deletes()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(Weights.Length, new ClusterPlan
+        {
+            Environment = HeapOf(HeapMiB),
+            ExtraOf = name => ["--weight", Invariant($"{Weights[name[1] - '1']}")],
+            Redis = true,
+            IsPatient = true,
+        });
+
+        await Task.WhenAll(cluster.Select(FillAsync));
+        await NoteAsync("filled", cluster);
+        foreach (var node in cluster)
+        {
+            await AssertNeverOutOfMemoryAsync([node]);
+            await node.KillAsync();
+            await node.RestartAsync();
+            await node.WaitReadyAsync(LongPatience, Cancel);
+        }
+
+        await NoteAsync("restarted", cluster);
+        await AssertNeverOutOfMemoryAsync(cluster);
+        var replaced = cluster[3];
+        await replaced.KillAsync();
+        await replaced.RestartAsync(emptyDisk: true);
+        await replaced.WaitReadyAsync(LongPatience, Cancel);
+        await Eventually.EqualAsync(true, _ => IsRefillingAsync(replaced), LongPatience, Cancel);
+        await NoteAsync("replaced", cluster);
+
+        using var client = await ConnectAsync(cluster[0]);
+        var kept = _acknowledged.Where(key => key % 2 == 0).ToList();
+        await RunUntilAsync(client, Enumerable.Sequence(1, _lastKey, 2), key => $"DEL key:{key}", reply => reply is ":0" or ":1");
+        await NoteAsync("deleted", cluster);
+
+        foreach (var node in cluster)
+        {
+            using var writer = await ConnectAsync(node);
+            await RunUntilAsync(writer, Enumerable.Range(0, 200), key => $"SET {node.Name}:{key} again", reply => reply == "+OK");
+        }
+
+        await Eventually.EqualAsync(
+            0, async cancel => (await GossipCli.RunAsync(cluster[0], ["cluster", "status"], Patience, cancel)).ExitCode, LongPatience, Cancel);
+        await NoteAsync("healed", cluster);
+        foreach (var keys in kept.Chunk(Pipeline))
+        {
+            Assert.Equal(keys.Select(ValueOf), await RunAllAsync(client, keys.Select(key => Invariant($"GET key:{key}"))));
+            Assert.Equal(":0", await client.RunAsync("EXISTS " + string.Join(' ', keys.Select(key => Invariant($"key:{key + 1}")))));
+        }
+
+        await AssertNeverOutOfMemoryAsync(cluster);
+    }
+
+    /// <summary>Most values have 2 KB, and some 500 KB. Those of deleted and kept keys have the same sizes.</summary>
+    private static string ValueOf(int key) => Invariant($"{key}").PadRight(key / 2 % 200 == 199 ? 500_000 : 2000, 'x');
+
+    /// <summary>Repeats each command until its reply is the wanted one.</summary>
+    private static async Task RunUntilAsync(
+        RedisClient client, IEnumerable<int> keys, Func<int, FormattableString> command, Func<string, bool> isDone)
+    {
+        foreach (var some in keys.Chunk(10 * Pipeline))
+        {
+            var left = some;
+            await Eventually.EqualAsync(string.Empty, _ => TryAsync(), LongPatience, Cancel);
+
+            async Task<string> TryAsync()
+            {
+                var replies = await RunAllAsync(client, left.Select(key => Invariant(command(key))));
+                var failed = left.Zip(replies, (key, reply) => (Key: key, Reply: reply)).Where(pair => !isDone(pair.Reply)).ToList();
+                left = [.. failed.Select(pair => pair.Key)];
+                return failed.Select(pair => pair.Reply).FirstOrDefault(string.Empty);
+            }
+        }
+    }
+
+    /// <summary>True once half of the memory is in use again, so that the deletes meet transfers that are under way.</summary>
+    private static async Task<bool> IsRefillingAsync(ClusterNode node) => await PercentAsync(node) > 50;
+
+    private static async Task<long> PercentAsync(ClusterNode node)
+    {
+        using var client = await RedisClient.ConnectAsync(node.RedisPort);
+        var line = (await client.RunAsync("INFO memory")).Split("\r\n").First(line => line.StartsWith("used_memory:", StringComparison.Ordinal));
+        return 100 * long.Parse(line.Split(':')[1], CultureInfo.InvariantCulture) / ((long)HeapMiB << 20);
+    }
+
+    private async Task NoteAsync(string step, ProcessCluster cluster)
+    {
+        var percents = string.Join(' ', await Task.WhenAll(cluster.Select(PercentAsync)));
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            Invariant($"{TimeProvider.System.GetUtcNow():T} {step}: {_acknowledged.Count} keys, memory {percents} %"));
+    }
+
+    /// <summary>Writes through a node until it has refused most writes of ten pipelines in a row.</summary>
+    private async Task FillAsync(ClusterNode node)
+    {
+        using var client = await ConnectAsync(node);
+        for (var refusedInARow = 0; refusedInARow < 10;)
+        {
+            int[] keys = [.. Enumerable.Range(Interlocked.Add(ref _lastKey, Pipeline) - Pipeline, Pipeline)];
+            var replies = await RunAllAsync(client, keys.Select(key => Invariant($"SET key:{key} {ValueOf(key)}")));
+            foreach (var key in keys.Where((_, place) => replies[place] == "+OK")) _acknowledged.Add(key);
+            refusedInARow = 2 * replies.Count(IsOom) > Pipeline ? refusedInARow + 1 : 0;
+        }
+    }
+}
