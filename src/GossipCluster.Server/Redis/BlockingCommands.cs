@@ -18,8 +18,8 @@ internal static class BlockingCommands
         if (command.BlockingOf!(args) is not { } blocking) return await TryAsync(client, words) ?? Pop.Nothing;
 
         RedisLimits.Check(blocking.Keys.Count, RedisLimits.PopKeysMax, "keys in a pop");
-        using var timeout = new CancellationTokenSource(blocking.Timeout, client.Server.Clock);
-        if (blocking.IsMove) return await client.Server.Moves.RunAsync(client, words, timeout.Token);
+        using var timeout = new BlockTimeout(client, blocking.Timeout);
+        if (blocking.IsMove) return timeout.Finish(await client.Server.Moves.RunAsync(client, words, timeout.Token));
         if (blocking.Ids is { } given)
         {
             blocking = blocking with { Ids = await WithLastIdsAsync(client, blocking.Keys, given) };
@@ -27,7 +27,7 @@ internal static class BlockingCommands
         }
 
         var reply = await TryAsync(client, words) ?? await WaitAsync(client, words, blocking, timeout.Token);
-        if (!client.Closed.IsCancellationRequested) return reply ?? Pop.Nothing;
+        if (!client.Closed.IsCancellationRequested) return timeout.Finish(reply ?? Pop.Nothing);
 
         if (reply is Aggregate taken && blocking.Pop?.Undo(taken) is { } undo)
             await client.RunAsync(CommandPlan.Of(KeyCall.Atomic(undo.Command.Name, [undo.Key, .. undo.Args])));

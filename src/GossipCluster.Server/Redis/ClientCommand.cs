@@ -1,37 +1,58 @@
-using System.Globalization;
 using System.Text;
-using GossipCluster.Actors.Store;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>CLIENT: names a connection, and describes those of this node.</summary>
+/// <summary>CLIENT: the settings of a connection. <see cref="OtherClients"/> has the subcommands about other connections.</summary>
 internal static class ClientCommand
 {
-    public static RedisCommand Command =>
-        new("CLIENT", -2, "Only `ID`, `INFO`, `LIST`, `SETNAME`, `GETNAME` and `SETINFO`. `LIST` has the clients of this node.")
-        {
-            Run = RunAsync,
-            AlsoRuns = ClientState.Loading,
-        };
+    private const string Difference = "Without `PAUSE`, `TRACKING ON` and `NO-EVICT ON`. `LIST`, `KILL` and `UNBLOCK` know the clients of "
+        + "this node. The last two need the permission `admin`.";
 
+    private const string NoCaching = "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled";
+
+    private static readonly string[] Help =
+    [
+        "CLIENT <subcommand> [<argument> ...]. The subcommands are:",
+        "ID, INFO, GETNAME: describe this connection.",
+        "SETNAME <name>, SETINFO LIB-NAME|LIB-VER <text>: label this connection.",
+        "REPLY ON|OFF|SKIP: choose which commands get a reply.",
+        "LIST [TYPE <type> | ID <id> ...]: describe the connections of this node.",
+        "KILL [ID <id>] [TYPE <type>] [ADDR <ip:port>] [LADDR <ip:port>] [SKIPME yes|no]: close connections of this node.",
+        "UNBLOCK <id> [TIMEOUT|ERROR]: end the wait of a blocking command.",
+    ];
+
+    public static RedisCommand Command => new("CLIENT", -2, Difference) { Run = RunAsync, AlsoRuns = ClientState.Loading, FollowsKeys = true };
+
+    /// <summary>An empty name removes the name.</summary>
     public static RedisReply SetName(RedisConnection client, ReadOnlyMemory<byte> name)
     {
         RequireWord(name, "Client names");
-        client.Name = name;
+        client.Name = name.IsEmpty ? default(ReadOnlyMemory<byte>?) : name;
         return Ok;
     }
 
     private static async ValueTask<RedisReply?> RunAsync(RedisConnection client, Arguments args) => args.NextWord() switch
     {
         "ID" => Of(client.Id),
-        "INFO" => Of(LineOf(client, "client|info")),
-        "LIST" => await ListAsync(client, args),
+        "INFO" => ClientLine.ReplyOf([client]),
         "GETNAME" => Of(client.Name),
         "SETNAME" => SetName(client, args.Next()),
         "SETINFO" => SetInfo(client, args),
+        "REPLY" => SwitchReplies(client, args.NextWord()),
+        "LIST" => await OtherClients.ListAsync(client, args),
+        "KILL" => await OtherClients.KillAsync(client, args),
+        "UNBLOCK" => await OtherClients.UnblockAsync(client, args),
+        "HELP" => Many(Help.Select(line => new Status(line))),
+
+        // Nothing is ever paused or tracked.
+        "UNPAUSE" => Ok,
+        "GETREDIR" => Of(-1),
+        "CACHING" => throw new RedisCommandException(NoCaching),
+        "TRACKING" => KeepOff(args, "TRACKING", "Turn the cache of the client library off, or use the change feed."),
+        "TRACKINGINFO" => Many([Of("flags"), Many([Of("off")], ReplyShape.Set), Of("redirect"), Of(-1), Of("prefixes"), Many([])], ReplyShape.Map),
+        "NO-EVICT" => KeepOff(args, "NO-EVICT", "Any client that does not read its replies can be disconnected."),
         var other => throw ConnectionCommands.Unknown(args, other),
     };
 
@@ -55,68 +76,24 @@ internal static class ClientCommand
         return Ok;
     }
 
-    /// <summary>A client sees the others whose database it may read.</summary>
-    private static async Task<RedisReply> ListAsync(RedisConnection client, Arguments args)
+    private static RedisReply SwitchReplies(RedisConnection client, string mode)
     {
-        var isWanted = FilterOf(args);
-
-        // Thousands of lines take too long for an event loop.
-        await Task.Yield();
-        var visible = client.Server.Clients.Values
-            .Where(other => other == client || (other.FirstDatabase >= client.FirstDatabase && MayRead(other.Bucket)))
-            .Where(isWanted)
-            .OrderBy(other => other.Id);
-        return Of(string.Concat(visible.Select(other => LineOf(other, other == client ? "client|list" : null))));
-
-        bool MayRead(string bucket) => client.Caller!.May(Access.Read, BucketType.Redis.Name, bucket);
-    }
-
-    private static Func<RedisConnection, bool> FilterOf(Arguments args)
-    {
-        if (args.Left == 0) return _ => true;
-        if (args.Left > 1 && args.Take("ID"))
+        switch (mode)
         {
-            var ids = args.Rest().Select(id => RedisText.IntegerOf(id.Span) ?? throw new RedisCommandException("ERR Invalid client ID"))
-                .ToHashSet();
-            return other => ids.Contains(other.Id);
+            case "ON": client.Replies.TurnOn(); break;
+            case "OFF": client.Replies.TurnOff(); break;
+            case "SKIP": client.Replies.Skip(); break;
+            default: throw RedisCommandException.Syntax;
         }
 
-        return (args.Left == 2 && args.Take("TYPE") ? args.NextWord() : null) switch
-        {
-            "NORMAL" => other => other.SubscriptionCount == 0,
-            "PUBSUB" => other => other.SubscriptionCount > 0,
-            "MASTER" or "REPLICA" or "SLAVE" => _ => false,
-            null => throw RedisCommandException.Syntax,
-            var type => throw new RedisCommandException($"ERR Unknown client type '{type}'"),
-        };
+        return Ok;
     }
 
-    /// <summary>Another thread may run the client meanwhile, so each property is read once.</summary>
-    private static string LineOf(RedisConnection client, string? command)
+    /// <summary>For a feature that a node does not have, and that therefore is off.</summary>
+    private static RedisReply KeepOff(Arguments args, string feature, string remedy) => args.NextWord() switch
     {
-        var clock = client.Server.Clock;
-        var transaction = client.Transaction;
-        var subscriptions = client.SubscriptionCount;
-        var patterns = subscriptions == 0 ? 0 : client.Server.Channels.PatternCountOf(client.Subscriber);
-        var flags = $"{(subscriptions > 0 ? "P" : null)}{(transaction is null ? null : "x")}{(client.IsBlocked ? "b" : null)}";
-        (string Name, object? Value)[] fields =
-        [
-            ("id", client.Id),
-            ("addr", client.Context.RemoteEndPoint),
-            ("laddr", client.Context.LocalEndPoint),
-            ("name", Encoding.ASCII.GetString(client.Name.GetValueOrDefault().Span)),
-            ("age", (long)clock.GetElapsedTime(client.OpenedAt).TotalSeconds),
-            ("idle", (long)clock.GetElapsedTime(client.ActiveAt).TotalSeconds),
-            ("flags", flags.Length == 0 ? "N" : flags),
-            ("db", client.Database),
-            ("sub", Math.Max(0, subscriptions - patterns)),
-            ("psub", patterns),
-            ("multi", transaction?.Count ?? -1),
-            ("cmd", command ?? client.LastCommand?.Name.ToLowerInvariant() ?? "NULL"),
-            ("resp", client.Output.IsResp3 ? 3 : 2),
-            ("lib-name", client.Library.Name),
-            ("lib-ver", client.Library.Version),
-        ];
-        return string.Join(' ', fields.Select(field => string.Create(CultureInfo.InvariantCulture, $"{field.Name}={field.Value}"))) + "\n";
-    }
+        "OFF" => Ok,
+        "ON" => throw new RedisCommandException($"ERR CLIENT is refused with {feature} ON. {remedy}"),
+        _ => throw RedisCommandException.Syntax,
+    };
 }

@@ -18,6 +18,7 @@ internal static class ConnectionCommands
         RedisCommand.Local("AUTH", -2, Auth, ClientState.Anonymous, "The password is an access token. The user name is ignored."),
         RedisCommand.Local("HELLO", -1, Hello, ClientState.Anonymous),
         RedisCommand.Local("QUIT", -1, Quit, ClientState.Anonymous | ClientState.Subscribed | ClientState.InTransaction),
+        RedisCommand.Local("RESET", 1, (client, _) => Reset(client), ClientState.Anonymous | ClientState.Subscribed | ClientState.InTransaction),
 
         // Clients choose a node by PING and ECHO, so a starting node refuses both.
         RedisCommand.Local("PING", -1, Ping) with { Plan = args => CommandPlan.Of(Pong(args)), AlsoRuns = ClientState.Subscribed },
@@ -25,15 +26,19 @@ internal static class ConnectionCommands
         RedisCommand.Local("SELECT", 2, Select),
         RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())) with { FollowsKeys = true },
         ClientCommand.Command,
-        RedisCommand.Local("CONFIG", -2, Config, difference: "Only `GET`, for the few settings that clients read."),
-        RedisCommand.Local("COMMAND", -1, Command, difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty."),
+        RedisCommand.Local("CONFIG", -2, Config, difference: "Only `GET`, for the few settings that clients read.")
+            with { FollowsKeys = true },
+        RedisCommand.Local("COMMAND", -1, Command, difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty.")
+            with { FollowsKeys = true },
         InfoCommand.Command,
-        RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master."),
-        RedisCommand.Local("WAIT", 3, Wait, difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`."),
+        RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master.")
+            with { FollowsKeys = true },
+        RedisCommand.Local("WAIT", 3, Wait, difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`.")
+            with { FollowsKeys = true },
     ];
 
     public static RedisCommandException Unknown(Arguments args, string subcommand) =>
-        new($"ERR unknown subcommand '{subcommand}'. {args.Name.ToUpperInvariant()}: {RedisCommand.Find(args.Name).Difference}");
+        new($"ERR unknown subcommand '{subcommand}'. {args.Name.ToUpperInvariant()}: {RedisCommand.Find(args).Difference}");
 
     private static RedisReply Auth(RedisConnection client, Arguments args) => args.Left > 2 ? throw RedisCommandException.Syntax : SignIn(client, args.Rest()[^1]);
 
@@ -56,14 +61,14 @@ internal static class ConnectionCommands
 
     private static RedisReply Hello(RedisConnection client, Arguments args)
     {
-        var version = args.Left > 0 ? args.NextInteger() : client.Output.IsResp3 ? 3 : 2;
+        var version = args.Left == 0 ? (client.Output.IsResp3 ? 3 : 2) : RedisText.IntegerOf(args.Next().Span)
+            ?? throw new RedisCommandException("ERR Protocol version is not an integer or out of range");
         if (version is not (2 or 3)) throw new RedisCommandException("NOPROTO unsupported protocol version");
         while (args.Left > 0)
         {
-            var (option, name) = (args.NextWord(), args.Next());
-            if (option == "AUTH") SignIn(client, args.Next());
-            else if (option == "SETNAME") ClientCommand.SetName(client, name);
-            else throw RedisCommandException.Syntax;
+            if (args.Left > 2 && args.Take("AUTH")) SignIn(client, args.Next(2)[1]);
+            else if (args.Left > 1 && args.Take("SETNAME")) ClientCommand.SetName(client, args.Next());
+            else throw new RedisCommandException($"ERR Syntax error in HELLO option '{Arguments.TextOf(args.Next())}'");
         }
 
         if (client.Caller is null) throw new RedisCommandException("NOAUTH Authentication required. Send HELLO 3 AUTH default TOKEN.");
@@ -77,6 +82,23 @@ internal static class ConnectionCommands
     {
         client.HasQuit = true;
         return Ok;
+    }
+
+    private static Status Reset(RedisConnection client)
+    {
+        (client.Transaction, client.Watched) = (null, null);
+        client.Server.Channels.Forget(client.Subscriber);
+        client.Select(0);
+        client.Name = null;
+        client.Output.IsResp3 = false;
+        client.Replies.TurnOn();
+        if (client.Server.Tokens.AreRequired && client.Caller is not null)
+        {
+            client.AnonymousSince = client.Server.Clock.GetTimestamp();
+            client.Caller = null;
+        }
+
+        return new Status("RESET");
     }
 
     private static RedisReply Ping(RedisConnection client, Arguments args) => client.OnlyListens && args.Left <= 1 ? Many([Of("pong"), Of(args.Rest().FirstOrDefault())]) : Pong(args);
@@ -96,6 +118,10 @@ internal static class ConnectionCommands
 
     private static RedisReply Wait(RedisConnection client, Arguments args)
     {
+        _ = args.NextInteger();
+        var timeout = RedisText.IntegerOf(args.Next().Span) ?? throw new RedisCommandException("ERR timeout is not an integer or out of range");
+        if (timeout < 0) throw new RedisCommandException("ERR timeout is negative");
+
         var others = Math.Max(0, client.Batch.FewestCopies - 1 ?? 0);
         client.Batch.FewestCopies = null;
         return Of(others);

@@ -28,7 +28,7 @@ internal static class PopCommands
     private static async ValueTask<RedisReply?> RunAsync(RedisConnection client, Pop pop)
     {
         RedisLimits.Check(pop.Keys.Count, RedisLimits.PopKeysMax, "keys in a pop");
-        using var timeout = new CancellationTokenSource(pop.Timeout ?? Timeout.InfiniteTimeSpan, client.Server.Clock);
+        using var timeout = new BlockTimeout(client, pop.Timeout ?? Timeout.InfiniteTimeSpan);
         var taken = await TryAsync(client, pop, pop.Keys.Count == 1 ? pop.Keys : await FindAsync(client, pop, type => type != "none"));
         if (pop.Timeout is not null) taken ??= await WaitAsync(client, pop, timeout.Token);
         if (pop.Timeout is not null && client.Closed.IsCancellationRequested)
@@ -37,7 +37,7 @@ internal static class PopCommands
             throw new OperationCanceledException(client.Closed);
         }
 
-        return taken ?? Pop.Nothing;
+        return timeout.Finish(taken ?? Pop.Nothing);
     }
 
     /// <summary>Only the wait is cancelled. A pop that has begun gets its reply, also after the timeout.</summary>

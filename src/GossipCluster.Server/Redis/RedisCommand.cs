@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text;
 using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Node.Redis;
@@ -22,12 +23,20 @@ internal enum ClientState
 /// <param name="Difference">See <see cref="KeyCommand.Difference"/>.</param>
 internal sealed record RedisCommand(string Name, int Arity, string? Difference = null)
 {
+    /// <summary>In the error for an unknown command, what follows this text may be a password.</summary>
+    public const string BeforeArguments = ", with args beginning with: ";
+
+    private const int ShownLengthMax = 128;
+
     /// <summary>The commands of a plain database. See also <see cref="AtomicCommands.All"/>.</summary>
     public static FrozenDictionary<string, RedisCommand> All { get; } =
         new[] { MultiKeyCommands.All, DatabaseCommands.All, ConnectionCommands.All, Transaction.Commands, ChannelCommands.All }
             .SelectMany(group => group).Concat(ScriptCommands.All)
             .UnionBy(KeyCommand.All.Values.Where(IsPlain).Select(OnOneKey), command => command.Name, StringComparer.Ordinal)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Null if it has none.</summary>
+    public Subcommands? Subcommands { get; } = Subcommands.Of(Name);
 
     /// <summary>For a command that can run in a batch with others.</summary>
     public Func<Arguments, CommandPlan>? Plan { get; init; }
@@ -61,12 +70,20 @@ internal sealed record RedisCommand(string Name, int Arity, string? Difference =
 
     public static FrozenDictionary<string, RedisCommand> AllOf(bool isAtomic) => isAtomic ? AtomicCommands.All : All;
 
-    public static RedisCommand Find(string name, bool isAtomic = false) =>
-        AllOf(isAtomic).GetValueOrDefault(name) ?? throw new RedisCommandException(RefusedCommands.ReasonFor(name) is { } reason
-            ? $"ERR {name.ToUpperInvariant()} is refused. {reason}"
-            : $"ERR unknown command '{name}'");
+    public static RedisCommand Find(Arguments args, bool isAtomic = false) =>
+        AllOf(isAtomic).GetValueOrDefault(args.Name) ?? throw new RedisCommandException(RefusedCommands.ReasonFor(args.Name) is { } reason
+            ? $"ERR {args.Name.ToUpperInvariant()} is refused. {reason}"
+            : $"ERR unknown command '{args.Name}'{BeforeArguments}{FirstArgumentsOf(args)}");
 
     public CommandPlan PlanOf(RedisConnection client, Arguments args) => Plan is not null ? Plan(args) : ClientPlan!(client, args);
+
+    private static string FirstArgumentsOf(Arguments args)
+    {
+        var shown = string.Empty;
+        foreach (var word in args.Words.Skip(1).TakeWhile(_ => shown.Length < ShownLengthMax))
+            shown += $"'{Encoding.ASCII.GetString(word.Span[..Math.Min(word.Length, ShownLengthMax - shown.Length)])}' ";
+        return shown;
+    }
 
     private static bool IsPlain(KeyCommand command) => !command.IsOnlyAtomic && !command.Name.Contains('.', StringComparison.Ordinal);
 

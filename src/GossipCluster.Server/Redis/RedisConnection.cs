@@ -7,6 +7,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Security;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace GossipCluster.Node.Redis;
 
@@ -62,8 +63,22 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     public RedisCommand? LastCommand => _lastCommand;
 
+    /// <summary>The full name of <see cref="LastCommand"/>, such as <c>client|list</c>; null if it has no subcommands.</summary>
+    public string? LastSubcommand { get; private set; }
+
     /// <summary>True while a blocking command waits.</summary>
     public bool IsBlocked { get; set; }
+
+    /// <summary>That of the last blocking command.</summary>
+    public BlockTimeout? BlockTimeout { get; set; }
+
+    public ReplySwitch Replies { get; } = new();
+
+    /// <summary>The number that the operating system has for the socket.</summary>
+    public long Descriptor { get; } = connection.Features.Get<IConnectionSocketFeature>()?.Socket.Handle ?? -1;
+
+    /// <summary>Since when the client has to send a token.</summary>
+    public long AnonymousSince { get; set; } = server.Clock.GetTimestamp();
 
     /// <summary>The number that this node uses for the client's database 0.</summary>
     public int FirstDatabase => firstDatabase;
@@ -137,7 +152,8 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     /// <summary>Throws unless the client has a permission. An empty bucket stands for all databases.</summary>
     public void Require(Access access, string bucket, Caller? caller = null)
     {
-        if (AccessRequirement.MissingOf(caller ?? Caller!, access, BucketType.Redis.Name, bucket) is not { } missing) return;
+        var type = access == Access.Admin ? string.Empty : BucketType.Redis.Name;
+        if (AccessRequirement.MissingOf(caller ?? Caller!, access, type, bucket) is not { } missing) return;
         server.Audit.Refused(Address, Caller, "Redis", "command", $"needs {missing}");
         throw new RedisCommandException($"NOPERM The access token does not allow this. It needs the permission {missing}.");
     }
@@ -245,14 +261,20 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     private RedisCommand Find(ReadOnlySpan<byte> name, Arguments args)
     {
         // After SELECT, which is the same everywhere, the next other command is looked up for the new database.
-        if (_lastCommand is null || !Ascii.EqualsIgnoreCase(name, _lastCommand.Name)) _lastCommand = RedisCommand.Find(args.Name, IsAtomic);
+        if (_lastCommand is null || !Ascii.EqualsIgnoreCase(name, _lastCommand.Name)) _lastCommand = RedisCommand.Find(args, IsAtomic);
         var command = _lastCommand;
+        if (args.Left > 0 && command.Name == "EXEC") throw Transaction.AbortForArguments(this);
         args.CheckArity(command.Arity);
+        LastSubcommand = command.Subcommands?.Check(args);
         if (_isLoading && !command.AlsoRuns.HasFlag(ClientState.Loading))
             throw new RedisCommandException("LOADING This node is starting. Use another node, or try again in a moment.");
         if (Caller is null && !command.AlsoRuns.HasFlag(ClientState.Anonymous)) throw new RedisCommandException("NOAUTH Authentication required. Use an access token as the password.");
         if (OnlyListens && !command.AlsoRuns.HasFlag(ClientState.Subscribed))
-            throw new RedisCommandException($"ERR Can't execute '{command.Name.ToLowerInvariant()}': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT are allowed in this context");
+        {
+            throw new RedisCommandException($"ERR Can't execute '{LastSubcommand ?? command.Name.ToLowerInvariant()}': "
+                + "only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+
         if (Transaction is not null && command is { HasPlan: false, FollowsKeys: false }
             && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
             throw RefusedInTransaction(command);
@@ -269,6 +291,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     {
         await RunBatchAsync(isFollowed: true);
         if (await ReplyOfAsync(command, args) is { } reply) await ReplyAsync(reply, isFollowed: false);
+        else _ = Replies.Pass();
         if (Output.IsFull || Caller is null) await Output.DrainAsync();
     }
 
@@ -297,7 +320,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         if (reply is RedisReply.Failure error) server.Statistics.CountError(error.Text);
         if (reply.Size > LargeReplyBytes || _unpublished?.Count > 0) await Task.Yield();
         while (_unpublished?.TryDequeue(out var message) == true) await server.Channels.PublishAsync(message.Channel, message.Text);
-        Output.Add(reply);
+        if (Replies.Pass()) Output.Add(reply);
         if (Output.IsFull || Caller is null) await Output.DrainAsync();
     }
 }

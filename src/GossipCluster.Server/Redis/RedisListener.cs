@@ -113,7 +113,7 @@ internal sealed class RedisListener(
         // A subscriber sends no commands that could be refused.
         void CheckToken(object? state)
         {
-            if (client.Caller is { } caller ? !tokens.IsValid(caller) : clock.GetElapsedTime(client.OpenedAt) > http.RequestHeadersTimeout)
+            if (client.Caller is { } caller ? !tokens.IsValid(caller) : clock.GetElapsedTime(client.AnonymousSince) > http.RequestHeadersTimeout)
                 client.Output.Abort();
         }
     }

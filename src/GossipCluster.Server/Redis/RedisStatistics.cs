@@ -73,7 +73,7 @@ internal sealed class RedisStatistics(TimeProvider clock)
         // Any other first word may be data or a password, and every token can read these names.
         var isName = name.Length is > 0 and <= NameLengthMax && name.All(letter => letter is (>= 'A' and <= 'Z') or '.' or '_' or '-');
         if (!isUnsupported || !isName || Probes.Contains(name, StringComparer.Ordinal)) return;
-        Count(name, RefusedCommands.ReasonFor(name) ?? error.Split(' ', 2)[1]);
+        Count(name, RefusedCommands.ReasonFor(name) ?? error.Split(' ', 2)[1].Split(RedisCommand.BeforeArguments)[0]);
     }
 
     /// <summary>The same for the error of a script. Only its fixed beginning is kept, because the rest may be data.</summary>

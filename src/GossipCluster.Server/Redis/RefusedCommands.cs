@@ -23,7 +23,6 @@ internal static class RefusedCommands
         ("CLUSTER SENTINEL ASKING READONLY READWRITE REPLCONF SYNC PSYNC FAILOVER",
             "Every node serves every key. Connect as to a single server, and manage nodes with gossip cluster."),
         ("ACL", "Use gossip token."),
-        ("RESET", "Open a new connection."),
         ("DEBUG OBJECT MEMORY LATENCY SLOWLOG MONITOR MODULE SHUTDOWN LOLWUT PFDEBUG PFSELFTEST", "It is about the internals of Redis. Use the dashboard, /metrics or gossip doctor."),
     ];
 

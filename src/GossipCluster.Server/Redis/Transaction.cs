@@ -7,7 +7,8 @@ namespace GossipCluster.Node.Redis;
 internal sealed class Transaction(RedisConnection client)
 {
     private const string Difference =
-        "Atomic across keys only in an atomic database. `PUBLISH` runs last. Commands such as `SELECT` are refused inside it.";
+        "Atomic across keys only in an atomic database. `PUBLISH`, `CLIENT` and other commands without keys run last. "
+        + "`SELECT`, `HELLO`, `AUTH`, `SCRIPT` and subscriptions are refused inside it.";
 
     private static readonly CommandPlan NotRun =
         CommandPlan.Of(new RedisReply.Failure("ERR A key of the transaction has failed, so this command did not run."));
@@ -38,7 +39,10 @@ internal sealed class Transaction(RedisConnection client)
     {
         RedisLimits.Check(Bytes + bytes, RedisLimits.CommandBytesMax, "bytes in a transaction");
         command.Admit?.Invoke(client);
-        var plan = command.HasPlan ? command.PlanOf(client, args) : NotRun;
+        if (client.LastSubcommand == "client|reply")
+            throw new RedisCommandException("ERR CLIENT is refused with REPLY in a transaction. Send it before MULTI or after EXEC.");
+
+        var plan = command.HasPlan ? PlanOf(command, args) : NotRun;
         if (plan.Calls.Length > 0) Admit(plan);
         var key = plan.Calls.FirstOrDefault()?.Key ?? string.Empty;
         var count = _countsByKey.GetValueOrDefault(key) + 1;
@@ -47,6 +51,13 @@ internal sealed class Transaction(RedisConnection client)
         if (!command.HasPlan) _deferred.Add((_plans.Count, command, args));
         _plans.Add(plan);
         (_countsByKey[key], Bytes) = (count, Bytes + bytes);
+    }
+
+    /// <summary>An EXEC with arguments ends the transaction, as in Redis.</summary>
+    public static RedisCommandException AbortForArguments(RedisConnection client)
+    {
+        (client.Transaction, client.Watched) = (null, null);
+        return new RedisCommandException("EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command");
     }
 
     private static RedisReply Begin(RedisConnection client)
@@ -67,6 +78,23 @@ internal sealed class Transaction(RedisConnection client)
         var transaction = client.Transaction ?? throw new RedisCommandException($"ERR {command} without MULTI");
         (client.Transaction, client.Watched) = (null, null);
         return transaction;
+    }
+
+    /// <summary>False if Redis would have run the command. The rest of the transaction must not run without it.</summary>
+    private static bool IsAboutArguments(string error) => error.StartsWith("ERR ", StringComparison.Ordinal)
+        && !error.StartsWith("ERR Too many ", StringComparison.Ordinal) && !error.Contains(" is refused ", StringComparison.Ordinal);
+
+    /// <summary>Redis reads the arguments only in EXEC. An error in them is one of its replies, and the other commands run.</summary>
+    private CommandPlan PlanOf(RedisCommand command, Arguments args)
+    {
+        try
+        {
+            return command.PlanOf(client, args);
+        }
+        catch (RedisCommandException error) when (IsAboutArguments(error.Message))
+        {
+            return CommandPlan.Of(new RedisReply.Failure(error.Message));
+        }
     }
 
     private void Admit(CommandPlan plan)

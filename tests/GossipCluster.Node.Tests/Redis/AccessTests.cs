@@ -26,6 +26,8 @@ public sealed class AccessTests : ClusterTest
         Assert.Equal("+OK $-1 -NOPERM -NOPERM -NOPERM", await CodesAsync("SELECT 1; GET k; DEL k; SUNIONSTORE k j; PFMERGE k j"));
         Assert.Equal("+OK -NOPERM -NOPERM -NOPERM", await CodesAsync("SELECT 2; GET k; KEYS *; DBSIZE"));
         Assert.Equal("-NOPERM +OK -NOPERM -EXECABORT -NOPERM", await CodesAsync("BLPOP k j 0; MULTI; PUBLISH c m; EXEC; WATCH k"));
+        Assert.Equal("-NOPERM -NOPERM", await CodesAsync("CLIENT KILL TYPE normal; CLIENT UNBLOCK 1"));
+        Assert.Equal("+RESET -NOAUTH +OK", await CodesAsync($"RESET; GET k; AUTH {token}"));
 
         await GossipCli.RunAsync(node, ["token", "revoke", token.Split('_')[1]], Cancel);
         Assert.Equal(RedisClient.Closed, await client.ReadAsync());

@@ -56,11 +56,11 @@ public sealed class StatisticsTests(RedisNode node)
         using var client = await node.EmptyAsync();
         using var http = new HttpClient { BaseAddress = node.Node.Url };
 
-        await client.RunAsync("xsetid k 1; XSETID k 1; CLUSTER NODES; secret7");
+        await client.RunAsync("xsetid k 1; XSETID k 1; CLUSTER NODES; secret7; AUHT secret7");
 
         var page = await http.GetStringAsync("/cluster/redis", Cancel);
         Assert.Contains("\"command\":\"XSETID\",\"count\":2,", page, StringComparison.Ordinal);
-        Assert.DoesNotMatch("CLUSTER|SECRET7", page);
+        Assert.DoesNotMatch("CLUSTER|SECRET7|secret7", page);
     }
 
     [Theory]

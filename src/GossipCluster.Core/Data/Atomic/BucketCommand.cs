@@ -71,6 +71,7 @@ public sealed class BucketCommand
         }
 
         if (reply is RedisReply.Failure) await bucket.RollBack(before);
+        else if (WatchCommands.AlwaysChanges(Name)) await WatchCommands.NoteChange(bucket, args.Words[1]);
         return reply;
     }
 

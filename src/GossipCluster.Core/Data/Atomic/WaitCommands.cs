@@ -15,7 +15,7 @@ internal static class WaitCommands
         {
             BlockingOf = args => StreamRead.Of(args).Blocking,
         },
-        new("XINFO", 3, KeyUse.Read, Describe) { Keys = (2, 2, 1), Difference = "Only `STREAM`, with fewer fields." },
+        StreamInfo.Command,
         new(Ready, -3, KeyUse.Read, FindReady),
     ];
 
@@ -30,29 +30,6 @@ internal static class WaitCommands
         }
 
         return found.Count == 0 ? Pop.Nothing : new Aggregate(found, ReplyShape.MapOfPairs);
-    }
-
-    private static async Sliced<RedisReply> Describe(BucketDraft bucket, Arguments args)
-    {
-        if (!args.Take("STREAM"))
-            throw new RedisCommandException("ERR XINFO is refused, except for XINFO STREAM. There are no consumer groups.");
-
-        var key = args.Next();
-        if (await bucket.Call("EXISTS", key) == Of(false)) throw new RedisCommandException("ERR no such key");
-
-        return Many(
-            [
-                Of("length"), await bucket.Call("XLEN", key), Of("last-generated-id"), await bucket.Call(Blocking.LastId, key),
-                Of("groups"), Of(0),
-                Of("first-entry"), await FirstOf("XRANGE", "-", "+"), Of("last-entry"), await FirstOf("XREVRANGE", "+", "-"),
-            ],
-            ReplyShape.Map);
-
-        async Sliced<RedisReply> FirstOf(string range, string from, string to)
-        {
-            var entries = (Aggregate)await bucket.Call(range, key, [.. new[] { from, to, "COUNT", "1" }.Select(RedisText.WordOf)]);
-            return entries.Items is [var first] ? first : Nil;
-        }
     }
 
     /// <summary>Each key is followed by the type that it must have, or by the id after which its stream must have an entry.</summary>
@@ -82,7 +59,9 @@ internal static class WaitCommands
             while (!args.Take("STREAMS"))
             {
                 if (args.Take("COUNT")) count = args.NextInteger();
-                else timeout = args.Take("BLOCK") ? ReadTimeout(args) : throw RedisCommandException.Syntax;
+                else if (args.Left > 1 && args.Take("BLOCK")) timeout = ReadTimeout(args);
+                else if (args.Left > 2 && args.Take("GROUP")) throw OnlyForGroups("GROUP");
+                else throw args.Take("NOACK") ? OnlyForGroups("NOACK") : RedisCommandException.Syntax;
             }
 
             if (args.Left == 0) throw RedisCommandException.Syntax;
@@ -93,6 +72,9 @@ internal static class WaitCommands
             var keys = args.Next(args.Left / 2);
             return new StreamRead(keys, args.Rest(), count > 0 ? count : long.MaxValue, timeout);
         }
+
+        private static RedisCommandException OnlyForGroups(string option) =>
+            new($"ERR The {option} option is only supported by XREADGROUP. You called XREAD instead.");
 
         private static TimeSpan ReadTimeout(Arguments args) => RedisText.IntegerOf(args.Next().Span) is { } milliseconds
             ? Pop.TimeoutOf(milliseconds / 1000.0)

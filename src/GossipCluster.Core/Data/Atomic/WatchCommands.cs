@@ -18,6 +18,18 @@ internal static class WatchCommands
         new(KeyVersion.Check, 3, KeyUse.Read, Check),
     ];
 
+    /// <summary>True for the commands that Redis counts as a change of an existing key, also if they change nothing.</summary>
+    public static bool AlwaysChanges(string command) =>
+        command is "LTRIM" or "PFMERGE" or "INCRBY" or "DECRBY" or "INCRBYFLOAT" or "HINCRBY" or "HINCRBYFLOAT";
+
+    /// <summary>Aborts the transactions that watch a key, if that key exists.</summary>
+    public static async Sliced NoteChange(BucketDraft bucket, ReadOnlyMemory<byte> name)
+    {
+        var mark = bucket.MarkOf(bucket.KeyOf(name));
+        if (bucket.Drafts.BytesOf(mark) > 0 && await bucket.Call("EXISTS", name) == Of(true))
+            await bucket.Run(KeyCommand.All["DEL"], mark, []);
+    }
+
     private static async Sliced<RedisReply> Mark(BucketDraft bucket, Arguments args)
     {
         var name = args.Next();

@@ -24,6 +24,9 @@ public sealed class Arguments(IReadOnlyList<ReadOnlyMemory<byte>> words)
     /// <summary>The name and all arguments.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Words => _words;
 
+    /// <summary>The beginning of a word as the client wrote it, for an error.</summary>
+    public static string TextOf(ReadOnlyMemory<byte> word) => WordOf(word.Span);
+
     /// <summary>Reads any bytes.</summary>
     public ReadOnlyMemory<byte> Next() => Left > 0 ? _words[_next++] : throw RedisCommandException.Syntax;
 

@@ -22,12 +22,17 @@ internal static class HllCommands
         new("PFIMPORT", 4, Edit, Import, ForImport) { Grows = true },
     ];
 
+    /// <summary>In Redis, a HyperLogLog is a string, so other strings get an error of their own.</summary>
+    private static KeyView HllOf(KeyDraft key) => key.View.Type == DataType.Register
+        ? throw new RedisCommandException("WRONGTYPE Key is not a valid HyperLogLog string value.")
+        : key.As(Hll);
+
     private static Bulk RegistersOf(KeyDraft key) =>
-        new((key.As(Hll).Read(Hll, KeyView.PathOf(Hll)) as DataValue.Hll ?? DataValue.Hll.Union([])).ToRegisters());
+        new((HllOf(key).Read(Hll, KeyView.PathOf(Hll)) as DataValue.Hll ?? DataValue.Hll.Union([])).ToRegisters());
 
     private static async Sliced<RedisReply> Count(KeyDraft key, Operation.AddToHll operation)
     {
-        var before = key.View.Tree;
+        var before = HllOf(key).Tree;
         await key.Update(operation);
         return Of(!key.View.Tree.IsSameAs(before));
     }

@@ -68,12 +68,11 @@ internal static class ListCommands
         (var value, var rank, int? count, var length) = (args.Next(), 1L, null, int.MaxValue);
         while (args.Left > 0)
         {
-            if (args.Take("RANK")) rank = args.NextInteger();
+            if (args.Take("RANK")) rank = args.NextInteger() is not 0 and var given ? given : throw new RedisCommandException(RankIsZero);
             else if (args.Take("COUNT")) count = NextLimit("COUNT");
             else length = args.Take("MAXLEN") ? NextLimit("MAXLEN") : throw RedisCommandException.Syntax;
         }
 
-        if (rank == 0) throw new RedisCommandException(RankIsZero);
         var members = await key.Members(List);
         var skipped = int.CreateSaturating(Int128.Abs(rank) - 1);
         var last = length >= members.Count ? null : members[rank < 0 ? members.Count - length : length - 1];

@@ -159,6 +159,10 @@ public sealed class RedisCommandException(string message) : Exception(message)
     /// <summary>The arguments do not fit together.</summary>
     public static RedisCommandException Syntax => new("ERR syntax error");
 
+    /// <summary>A subcommand has arguments that it does not know.</summary>
+    public static RedisCommandException Subcommand(string command, ReadOnlyMemory<byte> subcommand) =>
+        new($"ERR unknown subcommand or wrong number of arguments for '{Arguments.TextOf(subcommand)}'. Try {command} HELP.");
+
     /// <summary>A command has too few or too many arguments.</summary>
     public static RedisCommandException Arity(string name) => new($"ERR wrong number of arguments for '{name.ToLowerInvariant()}' command");
 }

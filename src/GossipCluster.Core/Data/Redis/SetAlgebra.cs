@@ -9,6 +9,8 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>Unions, intersections and differences of sets and sorted sets. Each key is read whole.</summary>
 internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] keys, bool hasScores)
 {
+    private const string NegativeLimit = "ERR LIMIT can't be negative";
+
     private double[]? _weights;
     private Func<double, double, double> _aggregate = AggregateOf("SUM");
 
@@ -50,7 +52,7 @@ internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] ke
 
     private static KeyPlan OnSortedSets(Kind kind, Arguments args, bool isStored)
     {
-        var keys = args.NextKeys();
+        var keys = SortedKeysOf(args);
         var algebra = new SetAlgebra(kind, keys, hasScores: true);
         var withScores = isStored;
         while (args.Left > 0)
@@ -72,14 +74,25 @@ internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] ke
 
     private static KeyPlan CountShared(Arguments args, bool hasScores)
     {
-        var keys = args.NextKeys();
+        var keys = hasScores ? SortedKeysOf(args) : CountedKeysOf(args);
         var limit = args.Take("LIMIT") ? RedisText.IntegerOf(args.Next().Span) ?? -1 : 0;
-        if (limit < 0) throw new RedisCommandException("ERR LIMIT can't be negative");
+
+        // For sorted sets, Redis checks the types of the keys first.
+        if (limit < 0 && hasScores) return new SetAlgebra(Kind.Inter, keys, hasScores).Plan((_, _) => new Failure(NegativeLimit));
+        if (limit < 0) throw new RedisCommandException(NegativeLimit);
 
         args.End();
         return new SetAlgebra(Kind.Inter, keys, hasScores)
             .Plan((members, _) => Of(limit == 0 ? members.Count : Math.Min(members.Count, limit)));
     }
+
+    private static ReadOnlyMemory<byte>[] SortedKeysOf(Arguments args) => args.NextInteger() is > 0 and var count
+        ? args.Next(count)
+        : throw new RedisCommandException($"ERR at least 1 input key is needed for '{args.Name.ToLowerInvariant()}' command");
+
+    private static ReadOnlyMemory<byte>[] CountedKeysOf(Arguments args) => args.NextPositive("numkeys") is var count && count <= args.Left
+        ? args.Next(count)
+        : throw new RedisCommandException("ERR Number of keys can't be greater than number of args");
 
     private static double WeightOf(ReadOnlyMemory<byte> word) =>
         RedisText.RealOf(word.Span) ?? throw new RedisCommandException("ERR weight value is not a float");

@@ -35,8 +35,8 @@ internal static class SetCommands
             await key.Slicer.Visit(Slicer.LookupBytes);
         }
 
-        // Existing members are added again, so that they survive a concurrent remove.
-        await key.Update(new Operation.UpdateSet(names, []));
+        // Existing members are added again, so that they survive a concurrent remove. An atomic bucket has no concurrent writes.
+        if (added > 0 || !key.Key.IsAtomic) await key.Update(new Operation.UpdateSet(names, []));
         return Of(added);
     }
 

@@ -65,7 +65,7 @@ internal static class SortedSetCommands
             await key.Slicer.Visit(Slicer.LookupBytes);
             var member = ReadMember(args);
             var before = (members.GetValueOrDefault(member.Name) ?? key.Find(Sorted, member.Name))?.Score;
-            if (!Allows(options, before, member.Score)) continue;
+            if (!Allows(options, before, member.Score) || IsNeedless(key, before, member.Score)) continue;
             members[member.Name] = member;
             if (before is null || (options.Contains("CH") && before != member.Score)) count++;
         }
@@ -85,6 +85,9 @@ internal static class SortedSetCommands
         return options;
     }
 
+    /// <summary>The same score is written again only to win against a concurrent write, which an atomic bucket does not have.</summary>
+    private static bool IsNeedless(KeyDraft key, double? before, double after) => key.Key.IsAtomic && before == after;
+
     private static bool Allows(HashSet<string> options, double? before, double after) => before is null ? !options.Contains("XX")
         : !options.Contains("NX") && !(options.Contains("GT") && after <= before) && !(options.Contains("LT") && after >= before);
 
@@ -94,7 +97,7 @@ internal static class SortedSetCommands
         var after = (before ?? 0) + by.Score;
         if (!Allows(options, before, after)) return Nil;
         if (double.IsNaN(after)) throw new RedisCommandException("ERR resulting score is not a number (NaN)");
-        await key.Update(new Operation.UpdateSortedSet([by], []) { IsIncrement = true });
+        if (!IsNeedless(key, before, after)) await key.Update(new Operation.UpdateSortedSet([by], []) { IsIncrement = true });
         return ScoreOf(key, by.Name);
     }
 

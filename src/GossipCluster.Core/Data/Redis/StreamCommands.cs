@@ -12,13 +12,14 @@ namespace GossipCluster.Core.Data.Redis;
 internal static class StreamCommands
 {
     private const DataType List = DataType.List;
+    private const string OnlyForGroups = "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.";
 
     public static KeyCommand[] All =>
     [
         Command("XADD", -5, Write, Add),
         Command("XTRIM", -4, Edit, Trim),
         Command("XDEL", -3, Edit, Delete),
-        Command("XSETID", 3, Edit, SetLastId, "Without `ENTRIESADDED` and `MAXDELETEDID`."),
+        Command("XSETID", -3, Edit, SetLastId, "Without `ENTRIESADDED` and `MAXDELETEDID`. A new id counts for `WATCH`."),
         Command("XLEN", 2, Read, (key, _) => Collections.Count(key, List)),
         Command("XRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: false)),
         Command("XREVRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: true)),
@@ -68,7 +69,7 @@ internal static class StreamCommands
         }
 
         var wanted = args.Left > 0 ? WantedId.Parse(args.Next().Span) : throw RedisCommandException.Arity(args.Name);
-        trim.Check();
+        trim.Check(isRequired: false);
         if (args.Left == 0 || args.Left % 2 != 0) throw RedisCommandException.Arity(args.Name);
         if (wanted is (0, 0)) throw new RedisCommandException("ERR The ID specified in XADD must be greater than 0-0");
 
@@ -98,10 +99,8 @@ internal static class StreamCommands
             if (!trim.Take(args)) throw RedisCommandException.Syntax;
         }
 
-        trim.Check();
-        return trim.IsGiven
-            ? Trim(key, trim)
-            : throw new RedisCommandException("ERR syntax error, XTRIM must be called with a trimming strategy");
+        trim.Check(isRequired: true);
+        return Trim(key, trim);
     }
 
     private static async Sliced<RedisReply> Trim(KeyDraft key, StreamTrim trim)
@@ -127,12 +126,16 @@ internal static class StreamCommands
     private static async Sliced<RedisReply> SetLastId(KeyDraft key, Arguments args)
     {
         var id = StreamId.Parse(args.Next().Span);
+        if (args.Left > 1 && (args.Take("ENTRIESADDED") || args.Take("MAXDELETEDID")))
+            throw new RedisCommandException("ERR XSETID is refused with ENTRIESADDED or MAXDELETEDID. Only consumer groups need them.");
+
+        args.End();
         var members = await key.Members(List);
         if (!key.Exists) throw new RedisCommandException("ERR no such key");
         if (RankAfter(key, members, id.Number) < members.Count)
             throw new RedisCommandException("ERR The ID specified in XSETID is smaller than the target stream top item");
 
-        return await Append(key, id, []);
+        return id == LastIdOf(key) ? Ok : await Append(key, id, []);
     }
 
     private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args, bool fromEnd)
@@ -168,9 +171,10 @@ internal static class StreamCommands
     /// <summary>Up to so many entries after an id.</summary>
     private static async Sliced<RedisReply> After(KeyDraft key, Arguments args)
     {
-        var id = StreamId.Parse(args.Next().Span);
-        var count = int.CreateSaturating(args.NextInteger());
         var members = await key.Members(List);
+        var word = args.Next();
+        var id = word.Span is [(byte)'>'] ? throw new RedisCommandException(OnlyForGroups) : StreamId.Parse(word.Span);
+        var count = int.CreateSaturating(args.NextInteger());
         return await Entries(key, members.Between((RankAfter(key, members, id.Number), members.Count)).Take(count));
     }
 

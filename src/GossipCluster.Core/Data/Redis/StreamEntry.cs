@@ -36,8 +36,11 @@ public readonly record struct StreamId(UInt128 Number)
 
     internal static StreamId Parse(ReadOnlySpan<byte> text, ulong missingSequence = 0) => TryParse(text, missingSequence) ?? throw Invalid;
 
-    private static ulong? NumberOf(ReadOnlySpan<byte> digits) =>
-        Utf8Parser.TryParse(digits, out ulong number, out var length) && length == digits.Length ? number : null;
+    private static ulong? NumberOf(ReadOnlySpan<byte> text)
+    {
+        var digits = text is [(byte)'+', .. var rest] ? rest : text;
+        return Utf8Parser.TryParse(digits, out ulong number, out var length) && length == digits.Length ? number : null;
+    }
 }
 
 /// <summary>An entry of a stream, which is one element of a list (docs/design.md#0063).</summary>

@@ -36,9 +36,10 @@ internal sealed class StreamTrim
     }
 
     /// <summary>Throws if the options do not fit together.</summary>
-    public void Check()
+    public void Check(bool isRequired)
     {
         if (_limit is > 0 && !IsGiven) throw Syntax("LIMIT cannot be used without specifying a trimming strategy");
+        if (isRequired && !IsGiven) throw Syntax("XTRIM must be called with a trimming strategy");
         if (_limit is not null && !_isRough) throw Syntax("LIMIT cannot be used without the special ~ option");
     }
 

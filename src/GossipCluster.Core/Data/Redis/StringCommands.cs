@@ -144,7 +144,10 @@ internal static class StringCommands
         if (args.Left == 0) return Of(Get(key));
         var timeToLive = args.Take("PERSIST") ? TimeToLive.Never : ExpiryCommands.ReadOption(key, args, args.NextWord());
         args.End();
-        return GetThen(key, () => ExpiryCommands.Renew(key, timeToLive));
+
+        // In an atomic bucket, no concurrent write can give the key an end.
+        var isNeedless = key.Key.IsAtomic && timeToLive == TimeToLive.Never && key.View.End is null;
+        return isNeedless ? Of(Get(key)) : GetThen(key, () => ExpiryCommands.Renew(key, timeToLive));
     }
 
     private static Sliced<RedisReply> SetRange(KeyDraft key, Arguments args)

@@ -1,0 +1,62 @@
+using System.Text.RegularExpressions;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Node.Tests.Redis;
+
+/// <summary>One connection to Redis and one to a node, which get the same commands. Errors are compared by their text too.</summary>
+internal sealed partial class Twins(RedisClient redis, RedisClient ours) : IDisposable
+{
+    public const int Plain = 0;
+    public const int Atomic = 16;
+
+    public RedisClient Redis => redis;
+
+    public RedisClient Ours => ours;
+
+    public RedisClient[] Both => [redis, ours];
+
+    // Ids, addresses, times and sizes of buffers; and fields that only Redis 7.2 has.
+    [GeneratedRegex(@"(?<=\b(id|addr|laddr|fd|age|idle|qbuf|qbuf-free|[a-z]+-mem|rb[sp]|obl|oll|omem|events)=)\S+| lib-(name|ver)=\S*",
+        RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex OfOneServer { get; }
+
+    // The reference lists these fields of XINFO as missing.
+    [GeneratedRegex(@"(radix-tree-\w+|entries-added|max-deleted-entry-id) \S+ ", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex OnlyInRedis { get; }
+
+    public static Task<RedisServer> StartRedisAsync() => RedisServer.StartAsync("--databases", "32");
+
+    /// <summary>Connects to both, and empties the database.</summary>
+    public static async Task<Twins> ConnectAsync(RedisServer server, RedisNode node, int database, int protocol = 2)
+    {
+        var ours = await (database == Atomic ? node.EmptyAtomicAsync() : node.EmptyAsync());
+        var twins = new Twins(await RedisClient.ConnectAsync(server.Port), ours);
+        await twins.RunAsync($"HELLO {protocol}; SELECT {database}; FLUSHDB");
+        return twins;
+    }
+
+    public static string WithoutOwnValues(string reply) => OfOneServer.Replace(reply, string.Empty);
+
+    /// <summary>The replies, without what differs between any two servers.</summary>
+    public async Task<(string Redis, string Ours)> RunAsync(string commands)
+    {
+        var replies = await Task.WhenAll(redis.RunAsync(commands), ours.RunAsync(commands));
+        return (OnlyInRedis.Replace(WithoutOwnValues(replies[0]), string.Empty), WithoutOwnValues(replies[1]));
+    }
+
+    /// <summary>Describes how the replies differ; null if they are equal.</summary>
+    public async Task<string?> DifferenceAsync(string commands) => await RunAsync(commands) is var (expected, actual) && expected != actual
+        ? $"{commands}\n  Redis: {expected}\n  node:  {actual}"
+        : null;
+
+    public async Task CompareAsync(string commands)
+    {
+        if (await DifferenceAsync(commands) is { } difference) Assert.Fail(difference);
+    }
+
+    public void Dispose()
+    {
+        redis.Dispose();
+        ours.Dispose();
+    }
+}
