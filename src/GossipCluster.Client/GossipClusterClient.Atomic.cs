@@ -37,7 +37,8 @@ public sealed partial class GossipClusterClient
         var body = new JsonObject { ["operations"] = new JsonArray([.. items.Select(EntryOf)]) };
         using var response = await SendAsync(
             HttpMethod.Post, $"{new DataKey(bucketType, bucket, null).BucketPath}/batch", body.ToJsonString(), context: null,
-            repeatable: true, cancel, makesId: idempotencyKey is null, id: idempotencyKey);
+            repeatable: true, cancel, makesId: idempotencyKey is null, id: idempotencyKey,
+            onlyReads: items.All(item => item is { Operation: null, Deletes: false }));
         await ThrowUnlessDoneAsync(response, cancel);
 
         using var document = await ParseAsync(response, cancel);

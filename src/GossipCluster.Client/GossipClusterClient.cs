@@ -44,6 +44,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     // Whether an earlier attempt of the request may have been applied.
     private static readonly HttpRequestOptionsKey<bool> MayBeDone = new("GossipCluster.MayBeDone");
 
+    // Whether the request changes nothing. A batch of reads is a POST.
+    private static readonly HttpRequestOptionsKey<bool> OnlyReads = new("GossipCluster.OnlyReads");
+
     // A key may be "..", which Uri would otherwise resolve as the parent path.
     private static readonly UriCreationOptions PathAsItIs = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
@@ -129,7 +132,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     private async Task<(BatchResult[] Results, bool MayBeDone)> BatchAsync(BatchItem[] items, bool hasIds, CancellationToken cancel)
     {
         var batch = new JsonObject { ["operations"] = new JsonArray([.. items.Select(item => EntryOf(item, hasIds))]) };
-        using var response = await SendAsync(HttpMethod.Post, "/batch", batch.ToJsonString(), null, repeatable: hasIds, cancel);
+        using var response = await SendAsync(
+            HttpMethod.Post, "/batch", batch.ToJsonString(), null, repeatable: hasIds, cancel,
+            onlyReads: Array.TrueForAll(items, item => item.Operation is null));
         await ThrowUnlessDoneAsync(response, cancel);
         using var document = await ParseAsync(response, cancel);
         return ([.. document.RootElement.GetProperty("results").EnumerateArray().Select(result => new BatchResult(result.GetProperty("status").GetInt32(), result.Clone()))],
@@ -224,8 +229,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string pathAndQuery, string? body, string? context, bool repeatable, CancellationToken cancel, HttpCompletionOption completion = HttpCompletionOption.ResponseContentRead,
-        bool makesId = false, Guid? id = null, WriteOptions? conditions = null)
+        bool makesId = false, Guid? id = null, WriteOptions? conditions = null, bool onlyReads = false)
     {
+        onlyReads |= method == HttpMethod.Get;
         RequireHeader(context, "context");
         RequireHeader(conditions?.IfMatch, "ETag");
         using var call = new ClientCall(method, pathAndQuery);
@@ -250,6 +256,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             if (conditions is not null) AddConditions(request.Headers, conditions);
             if (body?.Length >= AnnouncedLengthMin) request.Headers.ExpectContinue = true;
             request.Options.Set(MayBeDone, mayBeDone);
+            request.Options.Set(OnlyReads, onlyReads);
             try
             {
                 if (repeats > 1) await Task.Delay(RetryStep * (repeats - 1), deadline.Token);
@@ -280,7 +287,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
                 var sent = content?.IsSent ?? !IsNotConnected(failed);
                 var isHopeless = _nodes.Count == 1 && failed.InnerException is AuthenticationException;
                 if (isLast || isHopeless || deadline.IsCancellationRequested || (sent && !repeatable))
-                    throw NotAnswered(failed, sent, node.Address, method == HttpMethod.Get, mayBeDone);
+                    throw NotAnswered(failed, sent, node.Address, onlyReads, mayBeDone);
                 mayBeDone |= sent;
             }
         }
@@ -411,7 +418,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         (int)response.StatusCode < 500 ? Failure.Refused : Failure.Unavailable, response.StatusCode, problem,
             response.Headers.RetryAfter?.Delta)
     {
-        IsRead = response.RequestMessage?.Method == HttpMethod.Get,
+        IsRead = IsRead(response.RequestMessage),
         HadUncertainAttempt = response.RequestMessage?.Options.TryGetValue(MayBeDone, out var mayBeDone) == true && mayBeDone,
     };
 
@@ -432,9 +439,12 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         var node = response.RequestMessage?.RequestUri?.Authority;
         return new(Failure.NoAnswer, $"{node} answered with something other than JSON. Is it a GossipCluster node?", wrong)
         {
-            IsRead = response.RequestMessage?.Method == HttpMethod.Get,
+            IsRead = IsRead(response.RequestMessage),
         };
     }
+
+    private static bool IsRead(HttpRequestMessage? request) =>
+        request is not null && (request.Method == HttpMethod.Get || (request.Options.TryGetValue(OnlyReads, out var reads) && reads));
 
     // Every type has the header; only some types have the JSON member.
     private static string? ContextOf(HttpResponseMessage response, JsonDocument document) =>

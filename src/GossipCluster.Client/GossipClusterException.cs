@@ -22,7 +22,8 @@ public enum Failure
 public sealed class GossipClusterException : Exception
 {
     // The titles of 503 answers that guarantee that nothing was changed. Any other title guarantees nothing.
-    private static readonly string[] NothingWasDone = [Problem.Unavailable, "context-not-seen", "no-primary", "bodies-full"];
+    private static readonly string[] NothingWasDone =
+        [Problem.Unavailable, "context-not-seen", "no-primary", "bodies-full", "memory-short", "too-many-commands", "member-unreachable"];
 
     /// <summary>Creates a failure without an answer from a node, for example in a test.</summary>
     public GossipClusterException(Failure failure, string sentence, Exception? inner = null)
@@ -41,6 +42,7 @@ public sealed class GossipClusterException : Exception
         Sentence = problem.Sentence;
         RetryAfter = retryAfter;
         IsSoldOut = problem.IsSoldOut;
+        IsUnapplied = problem.IsUnapplied;
     }
 
     /// <summary>The kind of failure.</summary>
@@ -63,11 +65,11 @@ public sealed class GossipClusterException : Exception
 
     /// <summary>
     /// True if a write may have been applied or may still be applied. It is always applied as a whole. If you repeat it, it counts once only with the
-    /// same <see cref="WriteOptions.IdempotencyKey"/>. False if nothing was changed and nothing will be. For a 503 it is false only if the <see cref="Title"/> guarantees that.
+    /// same <see cref="WriteOptions.IdempotencyKey"/>. False if nothing was changed and nothing will be. For a 503 it is false only if the node guarantees that.
     /// It is false for a read.
     /// </summary>
     public bool MayHaveBeenApplied => !IsRead && (HadUncertainAttempt || Failure is Failure.NoAnswer || Title == Problem.IdExpired
-        || (Failure is Failure.Unavailable && !NothingWasDone.Contains(Title, StringComparer.Ordinal)));
+        || (Failure is Failure.Unavailable && !IsUnapplied && !NothingWasDone.Contains(Title, StringComparer.Ordinal)));
 
     /// <summary>
     /// True if the key did not meet the condition of a write, and nothing was changed. False if an earlier attempt may still take effect.
@@ -78,4 +80,17 @@ public sealed class GossipClusterException : Exception
 
     /// <summary>Whether an attempt before the last one was sent and got no answer from a node.</summary>
     internal bool HadUncertainAttempt { get; init; }
+
+    private bool IsUnapplied { get; init; }
+
+    /// <summary>The same failure in the words of an integration. It has this one as its cause.</summary>
+    internal GossipClusterException Saying(string sentence) => new(Failure, sentence, this)
+    {
+        Status = Status,
+        Title = Title,
+        RetryAfter = RetryAfter,
+        IsRead = IsRead,
+        HadUncertainAttempt = HadUncertainAttempt,
+        IsUnapplied = IsUnapplied,
+    };
 }

@@ -28,6 +28,9 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <inheritdoc cref="GossipClusterException.IsSoldOut"/>
     public bool IsSoldOut { get; private init; }
 
+    /// <summary>True if the node says that it has not applied the write, although the title leaves that open.</summary>
+    public bool IsUnapplied { get; private init; }
+
     /// <summary>True if a key does not exist. Servers that do not send problem details say that in a JSON body.</summary>
     public bool IsMissingKey => Title == NotFound || (Title is null && Sentence.Contains("\"notfound\"", StringComparison.Ordinal));
 
@@ -46,6 +49,8 @@ internal sealed record Problem(string? Title, string Sentence)
             return new Problem(TextOf(json.RootElement, "title"), TextOf(json.RootElement, "detail") ?? body)
             {
                 IsSoldOut = TextOf(json.RootElement, "stock") == "sold-out",
+                IsUnapplied = json.RootElement.ValueKind == JsonValueKind.Object
+                    && json.RootElement.TryGetProperty("applied", out var applied) && applied.ValueKind == JsonValueKind.False,
             };
         }
         catch (JsonException)

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
@@ -10,14 +11,22 @@ using GossipCluster.Core.Shards.Requests;
 namespace GossipCluster.Actors.Shards;
 
 /// <summary>A client's write, or its Redis commands on one key.</summary>
-internal sealed class PendingWrite(WriteCommand command, ReplicaAddress address) : PendingRequest<WriteReply>(Interrupted)
+internal sealed class PendingWrite(WriteCommand command, ReplicaAddress address) : PendingRequest<WriteReply>(Interrupted(command))
 {
-    /// <summary>Not "unavailable", which promises that nothing was written.</summary>
-    public static readonly WriteReply Interrupted =
-        new WriteReply.Unsatisfied("A part of the node is restarting. The write may have been applied. Try again.");
+    private const string Restarting = "A part of the node is restarting.";
+
+    // Not "unavailable", which promises that nothing was written.
+    private static readonly WriteReply InterruptedWrite = new WriteReply.Unsatisfied($"{Restarting} The write may have been applied. Try again.");
+    private static readonly WriteReply InterruptedRead = new WriteReply.Unavailable($"{Restarting} Try again.", TimeSpan.FromSeconds(1));
 
     private readonly long _since = Stopwatch.GetTimestamp();
     private readonly ActivityContext _trace = Spans.Here;
+
+    /// <summary>The reply if the shard stops. Redis reads and deciding reads also travel as writes.</summary>
+    public static WriteReply Interrupted(WriteCommand command) => command.Operation
+        is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true } or Operation.Conditional { Inner: null }
+        ? InterruptedRead
+        : InterruptedWrite;
 
     public override void Start(Shard shard, Outbox outbox) =>
         shard.Write(this, command, address, WriteTrace.Begin(_trace, address, outbox));
@@ -50,7 +59,7 @@ internal sealed class PendingWrites(WriteCommand[] commands, Ring ring, Immutabl
     {
         for (var i = 0; i < commands.Length; i++)
         {
-            if (shard is null || shard == ShardOf(i)) Answer(i, PendingWrite.Interrupted);
+            if (shard is null || shard == ShardOf(i)) Answer(i, PendingWrite.Interrupted(commands[i]));
         }
     }
 

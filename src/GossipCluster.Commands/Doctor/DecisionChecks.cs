@@ -7,9 +7,8 @@ namespace GossipCluster.Commands.Doctor;
 internal static class DecisionChecks
 {
     private const string Capability = "decisions";
-    private const string Refused = "Locks, leases, conditional writes, scripts and all requests to buckets with decide=all are refused";
-    private const string InPartitions = Refused + " for these keys. Limits sell only the stock that these nodes already hold. "
-        + "Pops can hand out an element twice. Other requests need no majority, unless they set pw, pr or regions=all.";
+    private const string Refused =
+        "Locks, leases, conditional writes, scripts, and all requests to atomic buckets or buckets with decide=all are refused";
 
     // Fewer or older refusals are somebody who tries a command. But a library that needs an atomic database may give up at once.
     private const int RefusalsMin = 10, RefusalSecondsMax = 600, CommandsMax = 5;
@@ -44,8 +43,8 @@ internal static class DecisionChecks
         if (lost.Length == 0) yield break;
         var away = Names(lost.SelectMany(vote => vote.Primaries.Except(vote.Reached, StringComparer.Ordinal)));
         yield return new Finding(
-            "no-majority", Gravity.Service, away, $"{Extent(snapshot, lost)}: a majority of their primaries is out of reach.", InPartitions,
-            HowToReach(snapshot, away))
+            "no-majority", Gravity.Service, away, $"{Extent(snapshot, lost)}: a majority of their primaries is out of reach.",
+            EffectsOf(snapshot, lost), HowToReach(snapshot, away))
         {
             Impact = Impact.Refusals,
             Headline = HeadlineOf(snapshot, lost),
@@ -71,7 +70,7 @@ internal static class DecisionChecks
             : "cannot vote yet. A primary needs the data of a majority of the earlier ones. "
                 + "If that is lost, every member must answer.";
         yield return new Finding(
-            "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}", InPartitions,
+            "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}", EffectsOf(snapshot, lost),
             away.IsEmpty
                 ? Causes.Disks(snapshot.Nodes).FirstOrDefault()
                     ?? "This ends when the nodes have received their data. To follow it: gossip cluster status"
@@ -138,6 +137,18 @@ internal static class DecisionChecks
             where primaries.Length > 0
             from side in sides
             select new Vote(side, types, types.Key.Home, types.Key.NVal, partition.Index, primaries);
+    }
+
+    private static string EffectsOf(ClusterSnapshot snapshot, Vote[] lost)
+    {
+        const string Held = "sell only the stock that they already hold.";
+        const string Reason = "because a sale needs the disks of two nodes.";
+        var alone = Array.FindAll(lost, vote => vote.Side.Key.Count == 1);
+        var sales = alone.Length == 0 ? $"These nodes {Held}"
+            : $"{AskedOf(snapshot, alone).With("refuses", "refuse")} every sale, {Reason}"
+                + (alone.Length == lost.Length ? null : $" The others {Held}");
+        return $"{Refused} for these keys. Limits cannot be deleted or renewed. {sales} Pops can hand out an element twice. "
+            + "Other requests need no majority, unless they set pw, pr or regions=all.";
     }
 
     private static Statement HeadlineOf(ClusterSnapshot snapshot, Vote[] lost)

@@ -87,7 +87,8 @@ internal static class ServiceChecks
         var blind = Names(lost.Select(one => one.Asked));
         var away = Names(lost.SelectMany(one => one.Holders));
         var what = $"Some keys may seem to be missing: {Party.InRegions(snapshot, blind)} cannot reach any node that stores them.";
-        var means = $"These keys are on {List(away)}. Writes to them are accepted, and merged later.";
+        var means = $"These keys are on {List(away)}. Writes that add or assign are accepted, and merged later. "
+            + "Sales, removes without a context, and Redis commands that need the old value are refused.";
         yield return new Finding("keys-away", Gravity.Service, blind, what, means, "Start these nodes, or repair the network.")
         {
             Impact = Impact.Failures,

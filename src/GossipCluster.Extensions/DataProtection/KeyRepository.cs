@@ -24,9 +24,20 @@ internal sealed partial class KeyRepository(IGossipCluster store, string name, I
     public void StoreElement(XElement element, string friendlyName)
     {
         var text = element.ToString(SaveOptions.DisableFormatting);
-        Task.Run(() => OnMajorityAsync(primaries => store.GrowOnlySets.AddAsync(Bucket, name, [text], new() { PW = primaries })))
-            .GetAwaiter().GetResult();
+        Task.Run(() => StoreAsync(text)).GetAwaiter().GetResult();
         _copy[text] = true;
+    }
+
+    private async Task StoreAsync(string text)
+    {
+        try
+        {
+            await OnMajorityAsync(primaries => store.GrowOnlySets.AddAsync(Bucket, name, [text], new() { PW = primaries }));
+        }
+        catch (GossipClusterException failed) when (IsQuorumOfThisClass(failed))
+        {
+            throw failed.Saying("A key for Data Protection needs a majority of the nodes that store the keys, which has not answered.");
+        }
     }
 
     private async Task<IEnumerable<string>> ReadAsync()
@@ -90,15 +101,14 @@ internal sealed partial class KeyRepository(IGossipCluster store, string name, I
         }
     }
 
-    private static GossipClusterException NoKeys(GossipClusterException cause) => new(
-        cause.Failure,
-        $"This instance has no keys for Data Protection, and a majority of their nodes has not answered. {cause.Sentence}",
-        cause)
+    /// <summary>The node's message then names a parameter that the application has not set.</summary>
+    private static bool IsQuorumOfThisClass(GossipClusterException failed) => failed.Title == "quorum-not-reached";
+
+    private static GossipClusterException NoKeys(GossipClusterException cause)
     {
-        Status = cause.Status,
-        Title = cause.Title,
-        RetryAfter = cause.RetryAfter,
-    };
+        const string sentence = "This instance has no keys for Data Protection, and a majority of their nodes has not answered.";
+        return cause.Saying(IsQuorumOfThisClass(cause) ? sentence : $"{sentence} {cause.Sentence}");
+    }
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -37,7 +37,7 @@ internal sealed class Relay(IStore store, ReadyMembers members, RelayClient clie
         var refusal = wasNotSent
             ? Refusal.Unavailable(store.Status.RecoveryProgress)
             : Refusal.Again("relay-failed", $"This node is starting and sent the request to {member.Authority}, which did not answer. The request may have been applied.");
-        await refusal.ExecuteAsync(http);
+        await refusal.For(http.Request).ExecuteAsync(http);
     }
 
     /// <summary>How long the member may send nothing. Lists and change feeds pause for longer than other answers.</summary>

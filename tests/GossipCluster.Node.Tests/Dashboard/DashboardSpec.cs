@@ -357,8 +357,8 @@ public sealed class DashboardSpec(Application application) : ClusterTest
 
         // Usually n3 lacks the most. On a busy machine, it can write more than the two nodes that wait for each other.
         await page.ShowsAsync(".at-risk h1",
-            @"^n3 refuses locks and other decisions\. Other requests are served\. n3 is cut off from n1 and n2\. "
-            + @"n\d is up to [\d,]{3,} changes behind");
+            @"^n3 refuses locks and other decisions\. Limits can refuse sales and deletes\. Other requests are served\. "
+            + @"n3 is cut off from n1 and n2\. n\d is up to [\d,]{3,} changes behind");
 
         // Otherwise both sides could count to the same number.
         using var first = new Client.GossipClusterClient($"http://127.0.0.1:{port}");

@@ -26,6 +26,28 @@ public sealed class InMemoryNodeTests : TypedApiContract, IDisposable
     }
 
     [Fact]
+    public async Task A_batch_of_reads_without_an_answer_has_not_been_applied()
+    {
+        await Store.CreateAtomicTypeAsync("accounts", "counter", Cancel);
+        _node.FailsWith = Failure.NoAnswer;
+
+        var plain = await Assert.ThrowsAsync<GossipClusterException>(() => Store.BatchAsync([new(new DataKey("counters", "b", "k"), null)], Cancel));
+        var atomic = await Assert.ThrowsAsync<GossipClusterException>(() => Store.AtomicBatchAsync("accounts", "b", [new("k")], cancel: Cancel));
+
+        Assert.Equal((false, false), (plain.MayHaveBeenApplied, atomic.MayHaveBeenApplied));
+    }
+
+    [Fact]
+    public async Task A_quorum_that_is_out_of_reach_from_the_start_is_named_and_applies_nothing()
+    {
+        var error = await Assert.ThrowsAsync<GossipClusterException>(
+            () => Store.Counters.IncrementAsync("b", "k", options: new() { PW = Quorum.All }, cancel: Cancel));
+
+        Assert.Equal(("quorum-not-reached", "PW-value unsatisfied: 1/3", false), (error.Title, error.Sentence, error.MayHaveBeenApplied));
+        Assert.False((await Store.Counters.ReadAsync("b", "k", cancel: Cancel)).Exists);
+    }
+
+    [Fact]
     public async Task An_atomic_batch_changes_all_its_keys_or_none()
     {
         AtomicItem[] order = [new("stock", Operation.Increment(-1)), new("order", Operation.Increment(1)) { IfAbsent = true }];

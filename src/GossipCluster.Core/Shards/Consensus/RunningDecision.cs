@@ -164,7 +164,7 @@ internal sealed class RunningDecision(
         if (Origin is null && OutOfReach() is { } unmet)
         {
             End(unmet);
-            var cause = WriteReplies.SentenceOf(unmet, this, Shard);
+            var cause = RefusalSentences.Of(unmet, this, Shard);
             Client!.Send(new WriteReply.Unavailable($"Nothing was changed. {cause}", WriteReplies.RetryAfter));
             return;
         }
@@ -248,7 +248,7 @@ internal sealed class RunningDecision(
             _ when Shard.IsProvisional => "this node has never reached its other seeds",
             RefusalReason.Busy => "they are too slow, or busy with other decisions such as long scripts",
             RefusalReason.StorageUnavailable => "a disk accepts no writes",
-            RefusalReason.NotAPrimary => $"{WriteReplies.NoEarlierVoters}. Run gossip doctor",
+            RefusalReason.NotAPrimary => $"{RefusalSentences.NoEarlierVoters(Command.Quorum.N)}. Run gossip doctor",
             _ => "too few can vote yet. A new primary or an empty disk must first get the data of the others. Run gossip doctor",
         };
         var where = Homes.PlaceOf(Shard.View, acceptors.Nodes);

@@ -65,6 +65,9 @@ internal sealed class WriteCoordination
     /// <summary>The outcome if the reachable nodes cannot meet the strict parts of the quorum; otherwise null.</summary>
     public WriteOutcome.Unsatisfied? OutOfReach => _copies.CheckStrictQuorums() ?? _remote.Unmet;
 
+    /// <summary>True while this node is to coordinate, and no other node can have applied the write.</summary>
+    public bool IsOnlyHere { get; private set; }
+
     /// <inheritdoc cref="Candidates.BitOf"/>
     public ulong BitOf(NodeName node) => _candidates.BitOf(node);
 
@@ -119,6 +122,7 @@ internal sealed class WriteCoordination
         {
             case { Kind: WriteEffectKind.ForwardTo } forward:
                 _phase = Phase.Choosing;
+                IsOnlyHere = false;
                 effects.Add(forward);
                 break;
             case { Kind: WriteEffectKind.StageLocally } when OutOfReach is { } unmet:
@@ -126,10 +130,12 @@ internal sealed class WriteCoordination
                 break;
             case { Kind: WriteEffectKind.StageLocally } stage:
                 _phase = Phase.Staging;
+                IsOnlyHere = !_coordinator.MayBeApplied;
                 _copies.StandInForTheFirstAbsent();
                 effects.Add(stage);
                 break;
             case { Outcome: { } outcome }:
+                IsOnlyHere = false;
                 Answer(outcome, effects);
                 break;
         }

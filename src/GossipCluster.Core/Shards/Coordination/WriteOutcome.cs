@@ -35,6 +35,9 @@ public abstract record WriteOutcome
     /// <param name="Copies">How many nodes are known to hold it; 0 if not even the coordinator has confirmed it.</param>
     public sealed record TimedOut(int Copies) : WriteOutcome
     {
+        /// <summary>True if the write still waited to begin, so that no node has applied it. It is not on the wire.</summary>
+        public bool IsUnapplied { get; init; }
+
         /// <summary>The error text for the client, without the final newline.</summary>
         public static string Sentence => UnmetQuorumSentences.TimedOut;
     }
@@ -50,7 +53,18 @@ public abstract record WriteOutcome
             NoCoordinatorReason.NoPrimaryReachable =>
                 "No primary of the key is reachable, and the operation needs one; retry when one is back",
             NoCoordinatorReason.NoNodeReachable => "No node that can accept the operation is reachable; retry at another node",
-            _ => $"Every node that could coordinate the operation refused it ({LastRefusal}); retry later",
+            _ => $"Every node that could coordinate the operation refused it ({Cause}); retry later",
+        };
+
+        private string Cause => LastRefusal switch
+        {
+            RefusalReason.Busy => "overloaded, or short of memory",
+            RefusalReason.HintsFull => "no room for more writes for nodes that are away",
+            RefusalReason.NotAPrimary => "the ring is changing",
+            RefusalReason.NotSynced => "still receiving the key",
+            RefusalReason.StorageUnavailable => "its disk accepts no writes",
+            RefusalReason.Late => "the request arrived too late",
+            _ => $"{LastRefusal}",
         };
     }
 }

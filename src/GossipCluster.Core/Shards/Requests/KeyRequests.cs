@@ -16,7 +16,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     private const int ForwardedMax = 16_384;
 
     private static readonly WriteReply Overloaded = new WriteReply.Unavailable(
-        "This node is reading too many large keys. Try again later, or write without returnbody.", WriteReplies.RetryAfter);
+        "This node is reading too many large keys, and the request asks for the value of one. Try again later.", WriteReplies.RetryAfter);
 
     /// <summary>Starts a request for a client of this node.</summary>
     public void Begin(IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace)

@@ -272,11 +272,12 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                 read.Client.Send(new ReadReply.Unsatisfied("A replica that has newer changes stopped answering during the read; retry"));
                 break;
             case ReadOutcome.Unsatisfied { Kind: UnmetQuorum.Token } when read.Command.AtLeast is null:
-                read.Client.Send(new ReadReply.Unsatisfied(
-                    "Only an unreachable node can tell whether a part of the value was removed; retry later, or read without pr"));
+                var remedy = read.Command.Quorum.Pr > 0 ? "retry later, or read without pr" : "retry later";
+                read.Client.Send(new ReadReply.Unsatisfied($"Only an unreachable node can tell whether a part of the value was removed; {remedy}"));
                 break;
             case ReadOutcome.Unsatisfied unmet:
-                read.Client.Send(new ReadReply.Unsatisfied(RegionQuorums.WithCut(unmet.Sentence, unmet.Kind, read.Hosted, shard)));
+                var sentence = RefusalSentences.Of(unmet, read.Command.Quorum);
+                read.Client.Send(new ReadReply.Unsatisfied(RegionQuorums.WithCut(sentence, unmet.Kind, read.Hosted, shard)));
                 break;
             case ReadOutcome.TimedOut:
                 read.Client.Send(new ReadReply.Unsatisfied(ReadOutcome.TimedOut.Sentence));

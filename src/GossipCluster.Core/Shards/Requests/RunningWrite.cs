@@ -40,6 +40,9 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
 
     private int StrictCopies => Math.Max(Command.Quorum.Pw, Command.Quorum.NodeConfirms);
 
+    /// <summary>True while an admission has the write of this node's client, and no replica has.</summary>
+    private bool HasNotBegun => Phase == RequestPhase.Admitting && Origin is null && coordination.IsOnlyHere && !_early.WasSent;
+
     /// <summary>When the write stops waiting for the local disk, if peers have it; null if there is no such time.</summary>
     /// <remarks>Redis commands with <c>r=1</c> keep waiting, because the client's next read asks no peer.</remarks>
     private TimeSpan? DiskLateAt =>
@@ -247,6 +250,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         // The write may have been waiting for the disk, so it is unknown whether it was stored.
         if (outcome is WriteOutcome.TimedOut late && !Shard.DiskTakesWrites)
             Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, late.Copies, Command.Quorum.W));
+        else if (outcome is WriteOutcome.TimedOut waiting && HasNotBegun) Answer(waiting with { IsUnapplied = true });
         else if (Command.ReturnValue && Replies is null && outcome is WriteOutcome.Written) AnswerWithState(outcome);
         else Answer(outcome);
     }

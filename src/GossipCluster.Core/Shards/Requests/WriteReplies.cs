@@ -6,7 +6,6 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Requests;
@@ -14,10 +13,6 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>Turns the outcome of a write into the reply for its client.</summary>
 internal static class WriteReplies
 {
-    public const string NoEarlierVoters =
-        "too few of the earlier primaries can be reached (for a new n_val: of those for n_val 3). "
-        + "If they are lost, every member must answer once";
-
     /// <summary>When a client may try again.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
@@ -36,29 +31,30 @@ internal static class WriteReplies
             IsIdDropped = written.IsIdDropped,
             Replies = write.Replies,
         },
+        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet when RefusalSentences.IsRuleOfLimit(unmet, write.Command) =>
+            new WriteReply.Unavailable($"{RefusalSentences.Of(unmet, write, shard)}.", RetryAfter),
         WriteOutcome.Unsatisfied { IsUnapplied: true } unmet =>
-            new WriteReply.Unsatisfied(SentenceOf(unmet, write, shard)) { IsUnapplied = true },
+            new WriteReply.Unsatisfied(RefusalSentences.Of(unmet, write, shard)) { IsUnapplied = true },
+        WriteOutcome.TimedOut { IsUnapplied: true } => new WriteReply.Unsatisfied(RefusalSentences.NotBegun) { IsUnapplied = true },
         WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
             new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
-        WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied($"{unmet.Sentence}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
-        WriteOutcome.Unsatisfied { Kind: UnmetQuorum.NodeConfirms } unmet when write.Operation.Takes > 0 => new WriteReply.Unsatisfied(
-            $"{unmet.Sentence}. A sale needs two disks whose nodes see the same ring. It may have taken stock"),
-        WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(SentenceOf(unmet, write, shard)),
+        WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied(
+            $"{RefusalSentences.Of(unmet, write, shard)}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
+        WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(RefusalSentences.Of(unmet, write, shard)),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
-            $"Nothing was taken: a primary is still catching up, or {NoEarlierVoters}. Try again, or run gossip doctor.", RetryAfter),
+            $"Nothing was taken: a primary is still catching up, or {RefusalSentences.NoEarlierVoters(write.Command.Quorum.N)}. "
+                + "Try again, or run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write is CommandRead && shard.IsFull =>
             new WriteReply.Unavailable("The copies of this key differ, and memory or disks are full. Run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
-            $"No reachable primary has the whole key yet. {(write.Operation.Removes ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
+            "No reachable primary has the whole key yet. "
+                + $"{(MayUseContext(write) ? "Send the remove with a context, or try" : "Try")} again later.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.MemoryFull } => MemoryFull,
         WriteOutcome.NoCoordinator none => new WriteReply.Unavailable(none.Sentence, RetryAfter),
         _ => throw new UnreachableException(outcome.GetType().Name),
     };
-
-    public static string SentenceOf(WriteOutcome.Unsatisfied unmet, KeyRequest write, ShardContext shard) =>
-        RegionQuorums.WithCut(unmet.Sentence, unmet.Kind, write.Hosted, shard);
 
     /// <summary>The value of the key now, for a client that asked for it.</summary>
     public static async Sliced<DataValue?> ValueAfter(RunningWrite write, Slicer slicer)
@@ -83,6 +79,9 @@ internal static class WriteReplies
     private static bool MustDeliver(KeyRequest write) => write.Replies?.Any(HasData) == true && (write.Decides
         ? !write.NeedsMoreThanMajority
         : !write.NeedsOtherCopies && write.Operation is Operation.RunCommands run && run.Commands.Any(IsTaking));
+
+    private static bool MayUseContext(KeyRequest write) =>
+        write.Operation.Removes && write.Command is { Observed: null, Type: not DataType.Limit, Operation: not Operation.Replace };
 
     private static bool IsTaking(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
         words is [var name, ..] && KeyCommand.Find(name.Span)?.IsTaking(words) == true;

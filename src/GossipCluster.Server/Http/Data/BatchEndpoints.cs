@@ -171,6 +171,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
             json.Raw("{"u8).Name("status"u8).Number(Refusal?.Status ?? (Value is null ? 204 : 200));
             if (Refusal is not null) json.Name("error"u8).String(Refusal.Missing is null ? LogLine.OneLine(Refusal.Sentence) : "notfound").Name("title"u8).String(Refusal.Title);
             if (Refusal?.Stock is { } stock) json.Name("stock"u8).String(stock);
+            if (Refusal is { IsUnapplied: true }) json.Name("applied"u8).Raw("false"u8);
             if (Value is not null && View is { } full) full.WriteMembers(json, Value, parameters.AllVersions);
             else if (Value is not null) TypeJson.WriteValue(json.Name("value"u8), Value, parameters.AllVersions);
             if (Context is not null) json.Name("context"u8).String(Context);

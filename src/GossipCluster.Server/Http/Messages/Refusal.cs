@@ -28,6 +28,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     /// <summary>Why a decrement of a limit is refused: <c>sold-out</c> or <c>out-of-reach</c>.</summary>
     public string? Stock { get; init; }
 
+    /// <summary>True if the write was not applied, although <see cref="Title"/> leaves that open.</summary>
+    public bool IsUnapplied { get; init; }
+
     /// <summary>True if the message contains no text from the client, so that it may keep its line breaks.</summary>
     public bool IsVerbatim { get; init; }
 
@@ -101,7 +104,8 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         WriteReply.Refused { Error.Problem: OperationProblem.NotPresent }
             when write.Operation.WithoutConditions() is Operation.Delete or Operation.Touch => NotFound(write.Type),
         WriteReply.Refused refused => Of(refused.Error),
-        WriteReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true },
+        WriteReply.Unsatisfied unsatisfied =>
+            Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true, IsUnapplied = unsatisfied.IsUnapplied },
         WriteReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter) with { IsCounted = true },
         _ => throw new System.Diagnostics.UnreachableException(reply.GetType().Name),
     };
@@ -115,6 +119,11 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         ReadReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter) with { IsCounted = true },
         _ => throw new System.Diagnostics.UnreachableException(reply.GetType().Name),
     };
+
+    /// <summary>Leaves out that the request may have been applied, if it is a read.</summary>
+    public Refusal For(HttpRequest request) => HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)
+        ? this with { Sentence = Sentence.Replace(" The request may have been applied.", string.Empty, StringComparison.Ordinal) }
+        : this;
 
     public Task ExecuteAsync(HttpContext httpContext)
     {
@@ -159,6 +168,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         json.Raw("{"u8).Name("title"u8).String(Title).Name("status"u8).Number(Status).Name("detail"u8).String(LogLine.OneLine(Sentence));
         if (Missing is { } type) json.Name("datatype"u8).String(NameOf(type));
         if (Stock is not null) json.Name("stock"u8).String(Stock);
+        if (IsUnapplied) json.Name("applied"u8).Raw("false"u8);
         return Encoding.UTF8.GetString(json.Raw("}"u8).Written.Span);
     }
 }

@@ -32,7 +32,7 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
         Statement[] statements =
         [
             .. noticed.Select(finding => finding.Headline!).Distinct(),
-            .. Service(snapshot, impact),
+            .. Service(snapshot, impact, findings),
             .. causes.Select(finding => finding.Headline!).Distinct(),
             .. Progress(nodes),
         ];
@@ -51,11 +51,13 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
     }
 
     /// <summary>What is served, unless the findings have said that plain requests suffer.</summary>
-    private static IEnumerable<Statement> Service(ClusterSnapshot snapshot, Impact impact)
+    private static IEnumerable<Statement> Service(ClusterSnapshot snapshot, Impact impact, Finding[] findings)
     {
         var spansRegions = snapshot.Members.DistinctBy(node => node.Region, StringComparer.Ordinal).Skip(1).Any();
         var rest = spansRegions ? "Other requests are served, unless they need another region." : "Other requests are served.";
-        if (impact == Impact.Refusals) return [new("served", rest, Command: null)];
+        var lacksMajority = findings.Any(finding => finding.Id is "no-majority" or "too-few-voters");
+        var limits = lacksMajority && snapshot.Types.Any(type => type.Datatype == "limit") ? "Limits can refuse sales and deletes. " : null;
+        if (impact == Impact.Refusals) return [new("served", limits + rest, Command: null)];
         if (impact != Impact.None) return [];
 
         var failures = ServiceChecks.FailuresOf(snapshot);

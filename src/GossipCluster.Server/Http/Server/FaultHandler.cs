@@ -17,7 +17,7 @@ internal sealed partial class FaultHandler(ILogger<FaultHandler> log) : IExcepti
         }
 
         LogFault(exception, httpContext.Request.Method, (httpContext.Features.Get<IExceptionHandlerFeature>()?.Endpoint ?? httpContext.GetEndpoint())?.DisplayName ?? "no endpoint");
-        await (exception is OutOfMemoryException ? Refusal.OutOfMemory : Refusal.Fault).ExecuteAsync(httpContext);
+        await (exception is OutOfMemoryException ? Refusal.OutOfMemory : Refusal.Fault).For(httpContext.Request).ExecuteAsync(httpContext);
         return true;
     }
 
