@@ -65,8 +65,8 @@ public sealed class GossipClusterException : Exception
 
     /// <summary>
     /// True if a write may have been applied or may still be applied. It is always applied as a whole. If you repeat it, it counts once only with the
-    /// same <see cref="WriteOptions.IdempotencyKey"/>. False if nothing was changed and nothing will be. For a 503 it is false only if the node guarantees that.
-    /// It is false for a read.
+    /// same <see cref="WriteOptions.IdempotencyKey"/>. False if nothing was changed and nothing will be.
+    /// For a 503 it is false only if the node guarantees that. It is false for a read.
     /// </summary>
     public bool MayHaveBeenApplied => !IsRead && (HadUncertainAttempt || Failure is Failure.NoAnswer || Title == Problem.IdExpired
         || (Failure is Failure.Unavailable && !IsUnapplied && !NothingWasDone.Contains(Title, StringComparer.Ordinal)));

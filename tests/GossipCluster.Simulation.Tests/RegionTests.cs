@@ -304,7 +304,8 @@ public sealed class RegionTests
 
         Assert.All(Enumerable.Range(0, 40), i => Assert.IsType<WriteReply.Written>(Buy(i % 2)));
         var delete = Assert.IsType<WriteReply.Unavailable>(world.Write(world[0, 0], Stock, DataType.Limit, Operation.Delete.Instance));
-        Assert.StartsWith("Nothing was changed: a delete or a renewal of a limit needs a majority", delete.Sentence, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Nothing was changed: a delete or a renewal of a limit needs a majority", delete.Sentence, StringComparison.Ordinal);
     }
 
     private static void ServeLocally(Mutant mutant)

@@ -55,7 +55,7 @@ public sealed class ClusterDirectory : ISchema
     /// <inheritdoc/>
     public IEnumerable<(string Type, string Bucket)> Buckets => _state.Schema.Buckets.Keys;
 
-    /// <summary>True once a peer has reported the same metadata as this node has. Until then, the node may lack what it has missed.</summary>
+    /// <summary>True once a peer has reported the same metadata. Until then, this node may lack what it has missed.</summary>
     public bool HasCaughtUp
     {
         get => _hasCaughtUp;

@@ -16,7 +16,8 @@ internal sealed class PendingWrite(WriteCommand command, ReplicaAddress address)
     private const string Restarting = "A part of the node is restarting.";
 
     // Not "unavailable", which promises that nothing was written.
-    private static readonly WriteReply InterruptedWrite = new WriteReply.Unsatisfied($"{Restarting} The write may have been applied. Try again.");
+    private static readonly WriteReply InterruptedWrite =
+        new WriteReply.Unsatisfied($"{Restarting} The write may have been applied. Try again.");
     private static readonly WriteReply InterruptedRead = new WriteReply.Unavailable($"{Restarting} Try again.", TimeSpan.FromSeconds(1));
 
     private readonly long _since = Stopwatch.GetTimestamp();

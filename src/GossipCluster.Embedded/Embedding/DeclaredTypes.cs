@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace GossipCluster.Node.Embedding;
 
-/// <summary>Creates the bucket types that an application has declared, and reports those that differ. It changes no existing type.</summary>
+/// <summary>Creates the bucket types that an application declares, and reports those that differ. It changes no existing type.</summary>
 internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISchema schema, ILogger log)
 {
     // Why the last attempt to create a type has failed.

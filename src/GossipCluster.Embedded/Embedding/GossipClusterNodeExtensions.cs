@@ -60,7 +60,8 @@ public static class GossipClusterNodeExtensions
     private static IEndpointConventionBuilder Map(IEndpointRouteBuilder routes, string prefix, bool isDashboard)
     {
         ArgumentNullException.ThrowIfNull(routes);
-        var node = routes.ServiceProvider.GetService<IApplicationNode>() ?? throw new InvalidOperationException("Call AddGossipCluster first.");
+        var node = routes.ServiceProvider.GetService<IApplicationNode>()
+            ?? throw new InvalidOperationException("Call AddGossipCluster first.");
         var stopping = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         return routes.MapGroup(prefix).Map("{**rest}", http => ServeAsync(node, http, isDashboard, stopping)).ExcludeFromDescription();
     }

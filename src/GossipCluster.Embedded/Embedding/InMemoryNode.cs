@@ -30,7 +30,7 @@ public sealed class InMemoryNode : IDisposable
     private readonly ServiceProvider _services;
 
     /// <summary>Starts a node without data.</summary>
-    /// <param name="clock">Decides when keys expire, and is the <see cref="IGossipCluster.Clock"/> of its client. Default: the system's.</param>
+    /// <param name="clock">Decides when keys expire and leases end. Default: the system's clock.</param>
     public InMemoryNode(TimeProvider? clock = null)
     {
         _clock = clock ?? TimeProvider.System;

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace GossipCluster.Node.Embedding;
 
-/// <summary>Rewrites the names of settings in a message as keys of .NET's configuration, such as <c>GossipCluster:Repair:SyncInterval</c>.</summary>
+/// <summary>Rewrites the names of settings in a message as keys of the configuration, such as <c>GossipCluster:RemoteBind</c>.</summary>
 /// <remarks>Text in quotes, paths and commands stay as they are, because they are the user's or must be typed like that.</remarks>
 internal static partial class SettingSpelling
 {
@@ -24,5 +24,6 @@ internal static partial class SettingSpelling
     }
 
     private static string PascalCaseOf(string name) =>
-        string.Concat(name.Split(['-', '_'], StringSplitOptions.RemoveEmptyEntries).Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+        string.Concat(name.Split(['-', '_'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 }

@@ -10,7 +10,8 @@ internal static class ClientCommand
     private const string Difference = "Without `PAUSE`, `TRACKING ON` and `NO-EVICT ON`. `LIST`, `KILL` and `UNBLOCK` know the clients of "
         + "this node. The last two need the permission `admin`.";
 
-    private const string NoCaching = "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled";
+    private const string NoCaching =
+        "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled";
 
     private static readonly string[] Help =
     [
@@ -23,7 +24,8 @@ internal static class ClientCommand
         "UNBLOCK <id> [TIMEOUT|ERROR]: end the wait of a blocking command.",
     ];
 
-    public static RedisCommand Command => new("CLIENT", -2, Difference) { Run = RunAsync, AlsoRuns = ClientState.Loading, FollowsKeys = true };
+    public static RedisCommand Command =>
+        new("CLIENT", -2, Difference) { Run = RunAsync, AlsoRuns = ClientState.Loading, FollowsKeys = true };
 
     /// <summary>An empty name removes the name.</summary>
     public static RedisReply SetName(RedisConnection client, ReadOnlyMemory<byte> name)
@@ -51,7 +53,8 @@ internal static class ClientCommand
         "GETREDIR" => Of(-1),
         "CACHING" => throw new RedisCommandException(NoCaching),
         "TRACKING" => KeepOff(args, "TRACKING", "Turn the cache of the client library off, or use the change feed."),
-        "TRACKINGINFO" => Many([Of("flags"), Many([Of("off")], ReplyShape.Set), Of("redirect"), Of(-1), Of("prefixes"), Many([])], ReplyShape.Map),
+        "TRACKINGINFO" =>
+            Many([Of("flags"), Many([Of("off")], ReplyShape.Set), Of("redirect"), Of(-1), Of("prefixes"), Many([])], ReplyShape.Map),
         "NO-EVICT" => KeepOff(args, "NO-EVICT", "Any client that does not read its replies can be disconnected."),
         var other => throw ConnectionCommands.Unknown(args, other),
     };

@@ -20,7 +20,7 @@ internal static class ClientLine
         var patterns = subscriptions == 0 ? 0 : client.Server.Channels.PatternCountOf(client.Subscriber);
         var flags = $"{(subscriptions > 0 ? "P" : null)}{(transaction is null ? null : "x")}{(client.IsBlocked ? "b" : null)}";
         var queuedBytes = transaction?.Bytes ?? 0;
-        var unreadBytes = client.Output.UnreadBytes;
+        var unreadBytes = client.Output.Bytes;
         (string Name, object? Value)[] fields =
         [
             ("id", client.Id),

@@ -18,7 +18,8 @@ internal static class ConnectionCommands
         RedisCommand.Local("AUTH", -2, Auth, ClientState.Anonymous, "The password is an access token. The user name is ignored."),
         RedisCommand.Local("HELLO", -1, Hello, ClientState.Anonymous),
         RedisCommand.Local("QUIT", -1, Quit, ClientState.Anonymous | ClientState.Subscribed | ClientState.InTransaction),
-        RedisCommand.Local("RESET", 1, (client, _) => Reset(client), ClientState.Anonymous | ClientState.Subscribed | ClientState.InTransaction),
+        RedisCommand.Local("RESET", 1, (client, _) => Reset(client),
+            ClientState.Anonymous | ClientState.Subscribed | ClientState.InTransaction),
 
         // Clients choose a node by PING and ECHO, so a starting node refuses both.
         RedisCommand.Local("PING", -1, Ping) with { Plan = args => CommandPlan.Of(Pong(args)), AlsoRuns = ClientState.Subscribed },
@@ -33,7 +34,8 @@ internal static class ConnectionCommands
         InfoCommand.Command,
         RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master.")
             with { FollowsKeys = true },
-        RedisCommand.Local("WAIT", 3, Wait, difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`.")
+        RedisCommand.Local("WAIT", 3, Wait,
+            difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`.")
             with { FollowsKeys = true },
     ];
 
@@ -119,7 +121,8 @@ internal static class ConnectionCommands
     private static RedisReply Wait(RedisConnection client, Arguments args)
     {
         _ = args.NextInteger();
-        var timeout = RedisText.IntegerOf(args.Next().Span) ?? throw new RedisCommandException("ERR timeout is not an integer or out of range");
+        var timeout = RedisText.IntegerOf(args.Next().Span)
+            ?? throw new RedisCommandException("ERR timeout is not an integer or out of range");
         if (timeout < 0) throw new RedisCommandException("ERR timeout is negative");
 
         var others = Math.Max(0, client.Batch.FewestCopies - 1 ?? 0);

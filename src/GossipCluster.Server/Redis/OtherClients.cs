@@ -73,7 +73,8 @@ internal static class OtherClients
         if (args.Left == 2 && args.Take("TYPE")) return HasType(args.Next());
         if (args.Left < 2 || !args.Take("ID")) throw RedisCommandException.Syntax;
 
-        var ids = args.Rest().Select(id => RedisText.IntegerOf(id.Span) ?? throw new RedisCommandException("ERR Invalid client ID")).ToHashSet();
+        var ids = args.Rest().Select(id => RedisText.IntegerOf(id.Span) ?? throw new RedisCommandException("ERR Invalid client ID"))
+            .ToHashSet();
         return other => ids.Contains(other.Id);
     }
 

@@ -113,8 +113,10 @@ internal sealed class RedisListener(
         // A subscriber sends no commands that could be refused.
         void CheckToken(object? state)
         {
-            if (client.Caller is { } caller ? !tokens.IsValid(caller) : clock.GetElapsedTime(client.AnonymousSince) > http.RequestHeadersTimeout)
-                client.Output.Abort();
+            var isOver = client.Caller is { } caller
+                ? !tokens.IsValid(caller)
+                : clock.GetElapsedTime(client.AnonymousSince) > http.RequestHeadersTimeout;
+            if (isOver) client.Output.Abort();
         }
     }
 }

@@ -19,8 +19,6 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
     private bool _isSending;
     private bool _isClosed;
 
-    public long UnreadBytes => _waiting.Count + _sending.Count;
-
     public bool IsResp3 { get; set; }
 
     public bool IsClosed => _isClosed;

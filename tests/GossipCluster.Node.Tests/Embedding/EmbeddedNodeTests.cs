@@ -103,7 +103,8 @@ public sealed class EmbeddedNodeTests(Application application) : TypedApiContrac
 
         var error = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Cancel));
 
-        Assert.All(["GossipCluster:Name is required", "needs a secret", "no setting GossipCluster:Zoen"], part => Assert.Contains(part, error.Message, StringComparison.Ordinal));
+        Assert.All(["GossipCluster:Name is required", "needs a secret", "no setting GossipCluster:Zoen"],
+            part => Assert.Contains(part, error.Message, StringComparison.Ordinal));
     }
 }
 

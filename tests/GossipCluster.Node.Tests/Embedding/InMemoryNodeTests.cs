@@ -31,8 +31,10 @@ public sealed class InMemoryNodeTests : TypedApiContract, IDisposable
         await Store.CreateAtomicTypeAsync("accounts", "counter", Cancel);
         _node.FailsWith = Failure.NoAnswer;
 
-        var plain = await Assert.ThrowsAsync<GossipClusterException>(() => Store.BatchAsync([new(new DataKey("counters", "b", "k"), null)], Cancel));
-        var atomic = await Assert.ThrowsAsync<GossipClusterException>(() => Store.AtomicBatchAsync("accounts", "b", [new("k")], cancel: Cancel));
+        var plain = await Assert.ThrowsAsync<GossipClusterException>(
+            () => Store.BatchAsync([new(new DataKey("counters", "b", "k"), null)], Cancel));
+        var atomic = await Assert.ThrowsAsync<GossipClusterException>(
+            () => Store.AtomicBatchAsync("accounts", "b", [new("k")], cancel: Cancel));
 
         Assert.Equal((false, false), (plain.MayHaveBeenApplied, atomic.MayHaveBeenApplied));
     }

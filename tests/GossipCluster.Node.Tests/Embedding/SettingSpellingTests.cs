@@ -8,7 +8,8 @@ public sealed class SettingSpellingTests
     [InlineData("Start this node with --region.", "Start this node with GossipCluster:Region.")]
     [InlineData("--remote-bind: in use", "GossipCluster:RemoteBind: in use")]
     [InlineData("Set GOSSIPCLUSTER__HTTP_PLAIN=on.", "Set GossipCluster:HttpPlain=on.")]
-    [InlineData("The node's gossip-cluster.http-server.cors-origins isn't set.", "The node's GossipCluster:HttpServer:CorsOrigins isn't set.")]
+    [InlineData("A node's gossip-cluster.http-server.cors-origins isn't set.",
+        "A node's GossipCluster:HttpServer:CorsOrigins isn't set.")]
     public void A_setting_gets_its_key_in_the_configuration(string message, string expected) =>
         Assert.Equal(expected, SettingSpelling.Of(message));
 

@@ -43,8 +43,9 @@ public sealed class ClientOracleTests(RedisNode node)
             var waiting = worker.RunAsync(command);
             await Eventually.EqualAsync(true, _ => AreBlockedAsync(), admin.Ours.Patience, TestContext.Current.CancellationToken);
 
-            Assert.Equal([":1", ":1"], await RunEachAsync(admin, side => $"CLIENT {end.Replace("ID", ids[side], StringComparison.Ordinal)}"));
+            var counts = await RunEachAsync(admin, side => $"CLIENT {end.Replace("ID", ids[side], StringComparison.Ordinal)}");
 
+            Assert.Equal([":1", ":1"], counts);
             var (expected, actual) = await waiting;
             Assert.Equal(expected, actual);
         }

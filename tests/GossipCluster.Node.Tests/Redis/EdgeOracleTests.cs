@@ -76,7 +76,8 @@ public sealed class EdgeOracleTests(RedisNode node)
     [Theory]
     [InlineData(Twins.Plain, 2)]
     [InlineData(Twins.Atomic, 3)]
-    public Task Commands_on_clients_get_the_replies_of_Redis(int database, int protocol) => CompareAsync(Clients, database, protocol, "PING");
+    public Task Commands_on_clients_get_the_replies_of_Redis(int database, int protocol) =>
+        CompareAsync(Clients, database, protocol, "PING");
 
     [Theory]
     [InlineData(Twins.Plain, 3)]

@@ -23,7 +23,8 @@ public sealed class WatchOracleTests(RedisNode node)
         ("HINCRBY k a 7", "HINCRBY k a 0|HINCRBYFLOAT k a 0"),
         ("HSET k a 1", "HSET k a 1|HSET k b 1|HMSET k a 1|HSETNX k a 2|HDEL k a|HDEL k b|HINCRBY k a 0|HINCRBYFLOAT k a 0"),
         ("SADD k a b; SADD j a c", "SADD k a|SADD k a c|SREM k a|SREM k c|SPOP k 0|SMOVE k k a|SMOVE k j a|SMOVE k j z|SMOVE j k a"
-            + "|SMOVE j k c|SUNIONSTORE k k|SUNIONSTORE j k|SINTERSTORE k k none|SDIFFSTORE k k none|SORT j ALPHA STORE k|SORT none STORE k"),
+            + "|SMOVE j k c|SUNIONSTORE k k|SUNIONSTORE j k|SINTERSTORE k k none|SDIFFSTORE k k none"
+            + "|SORT j ALPHA STORE k|SORT none STORE k"),
         ("SADD k a", "SPOP k"),
         ("RPUSH k a b", "LPUSH k a|RPUSH k a|LPUSHX k a|RPUSHX k a|LPOP k|LPOP k 0|RPOP k|LTRIM k 0 -1|LTRIM k 1 1|LREM k 0 a|LREM k 0 z"
             + "|LSET k 0 a|LSET k 9 a|LINSERT k BEFORE a c|LINSERT k AFTER z c|LMOVE k k LEFT LEFT|LMOVE j k LEFT LEFT|RPOPLPUSH k j"
@@ -32,7 +33,8 @@ public sealed class WatchOracleTests(RedisNode node)
         ("ZADD k 1 a 2 b", "ZADD k 1 a|ZADD k 3 a|ZADD k 1 a 1 c|ZADD k 3 a 1 a|ZADD k NX 3 a|ZADD k XX 1 a|ZADD k GT 1 a|ZADD k INCR 0 a"
             + "|ZINCRBY k 0 a|ZINCRBY k 0 c|ZINCRBY k 1 a|ZREM k a|ZREM k z|ZPOPMIN k|ZPOPMAX k 0|ZMPOP 1 k MIN|BZPOPMIN k 0.001"
             + "|BZPOPMAX k 0.001|BZMPOP 0.001 1 k MAX|ZREMRANGEBYRANK k 5 9|ZREMRANGEBYRANK k 0 0|ZREMRANGEBYSCORE k 5 9"
-            + "|ZREMRANGEBYLEX k [x [z|ZUNIONSTORE k 1 k|ZINTERSTORE k 2 k none|ZDIFFSTORE k 1 k|ZRANGESTORE k k 0 -1|ZRANGESTORE k j 0 -1"),
+            + "|ZREMRANGEBYLEX k [x [z|ZUNIONSTORE k 1 k|ZINTERSTORE k 2 k none|ZDIFFSTORE k 1 k"
+            + "|ZRANGESTORE k k 0 -1|ZRANGESTORE k j 0 -1"),
         ("PFADD k a", "PFADD k|PFADD k a|PFADD k b|PFMERGE k|PFMERGE k k j|PFMERGE j k"),
         ("XADD k 1 a b; XADD k 2 a b", "XADD k 3 a b|XADD k 1 a b|XADD k NOMKSTREAM 3 a b|XADD k MAXLEN 0 3 a b|XDEL k 1|XDEL k 9"
             + "|XTRIM k MAXLEN 1|XTRIM k MAXLEN 9|XTRIM k MINID 1|XTRIM k MAXLEN ~ 1|XSETID k 2|XSETID k 1"),
@@ -112,7 +114,8 @@ public sealed class WatchOracleTests(RedisNode node)
     }
 
     private static bool IsPlain(string write) =>
-        RedisCommand.All.ContainsKey(write.Split(' ')[0]) && !write.StartsWith("SORT", StringComparison.Ordinal) && write != "MSETNX j 7 k 7";
+        RedisCommand.All.ContainsKey(write.Split(' ')[0]) && !write.StartsWith("SORT", StringComparison.Ordinal)
+            && write != "MSETNX j 7 k 7";
 
     private static string? InPlainDatabase(string value, string write) =>
         CountOnlyHere.Contains(write, StringComparer.Ordinal) ? "+OK; +QUEUED; *-1"

@@ -70,7 +70,8 @@ internal static class StreamInfo
     private static async Sliced<IReadOnlyList<RedisReply>> Entries(BucketDraft bucket, ReadOnlyMemory<byte> key, bool fromEnd, long count)
     {
         string[] words = fromEnd ? ["+", "-", "COUNT"] : ["-", "+", "COUNT"];
-        var entries = await bucket.Call(fromEnd ? "XREVRANGE" : "XRANGE", key, [.. words.Select(RedisText.WordOf), RedisText.WordOf(count)]);
+        var command = fromEnd ? "XREVRANGE" : "XRANGE";
+        var entries = await bucket.Call(command, key, [.. words.Select(RedisText.WordOf), RedisText.WordOf(count)]);
         return ((Aggregate)entries).Items;
     }
 }

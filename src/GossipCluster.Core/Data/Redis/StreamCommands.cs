@@ -12,7 +12,8 @@ namespace GossipCluster.Core.Data.Redis;
 internal static class StreamCommands
 {
     private const DataType List = DataType.List;
-    private const string OnlyForGroups = "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.";
+    private const string OnlyForGroups =
+        "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.";
 
     public static KeyCommand[] All =>
     [

@@ -64,6 +64,7 @@ public abstract record WriteOutcome
             RefusalReason.NotSynced => "still receiving the key",
             RefusalReason.StorageUnavailable => "its disk accepts no writes",
             RefusalReason.Late => "the request arrived too late",
+            RefusalReason.MemoryFull => "its memory is full",
             _ => $"{LastRefusal}",
         };
     }

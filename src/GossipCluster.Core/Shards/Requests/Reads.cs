@@ -273,7 +273,8 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                 break;
             case ReadOutcome.Unsatisfied { Kind: UnmetQuorum.Token } when read.Command.AtLeast is null:
                 var remedy = read.Command.Quorum.Pr > 0 ? "retry later, or read without pr" : "retry later";
-                read.Client.Send(new ReadReply.Unsatisfied($"Only an unreachable node can tell whether a part of the value was removed; {remedy}"));
+                read.Client.Send(new ReadReply.Unsatisfied(
+                    $"Only an unreachable node can tell whether a part of the value was removed; {remedy}"));
                 break;
             case ReadOutcome.Unsatisfied unmet:
                 var sentence = RefusalSentences.Of(unmet, read.Command.Quorum);

@@ -12,8 +12,9 @@ internal static class RefusalSentences
     public const string NotBegun = "request timed out before it began. Nothing was changed";
 
     /// <summary>True if the store itself has asked for these copies, because a limit needs them.</summary>
-    public static bool IsRuleOfLimit(WriteOutcome.Unsatisfied unmet, WriteCommand write) => write.Type == DataType.Limit && unmet.Kind switch
+    public static bool IsRuleOfLimit(WriteOutcome.Unsatisfied unmet, WriteCommand write) => unmet.Kind switch
     {
+        _ when write.Type != DataType.Limit => false,
         UnmetQuorum.NodeConfirms => unmet.Wanted > write.Quorum.NodeConfirms,
         UnmetQuorum.Pw => unmet.Wanted > write.Quorum.Pw,
         UnmetQuorum.Region => !write.Quorum.InAllRegions,
@@ -26,9 +27,10 @@ internal static class RefusalSentences
         return RegionQuorums.WithCut(sentence, unmet.Kind, write.Hosted, shard);
     }
 
-    public static string Of(ReadOutcome.Unsatisfied unmet, ReadQuorum quorum) => unmet.Kind == UnmetQuorum.R && IsDefault(quorum.R, quorum.N)
-        ? $"Only {unmet.Got} of the {unmet.Wanted} nodes that must answer this read have done so. The others are overloaded or away"
-        : unmet.Sentence;
+    public static string Of(ReadOutcome.Unsatisfied unmet, ReadQuorum quorum) =>
+        unmet.Kind == UnmetQuorum.R && IsDefault(quorum.R, quorum.N)
+            ? $"Only {unmet.Got} of the {unmet.Wanted} nodes that must answer this read have done so. The others are overloaded or away"
+            : unmet.Sentence;
 
     /// <summary>Why primaries cannot vote or sell, although they run.</summary>
     public static string NoEarlierVoters(int n) =>

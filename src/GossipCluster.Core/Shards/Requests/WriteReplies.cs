@@ -39,7 +39,8 @@ internal static class WriteReplies
         WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
             new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied(
-            $"{RefusalSentences.Of(unmet, write, shard)}. {(shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)}"),
+            $"{RefusalSentences.Of(unmet, write, shard)}. "
+                + (shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(RefusalSentences.Of(unmet, write, shard)),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),

@@ -163,7 +163,8 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         var path = RequestPath.Of(http);
         var place = path.Bucket.Length > 0 ? $"{path.Type}/{path.Bucket}" : path.Type;
         audit.Add(http, $"a change of the properties of {place}", reply.Refusal ?? "done");
-        if (reply is { IsTemporary: true, Refusal: { } cause }) return Refusal.Again(reply.MayStillHappen ? "timed-out" : "unavailable", cause);
+        if (reply is { IsTemporary: true, Refusal: { } cause })
+            return Refusal.Again(reply.MayStillHappen ? "timed-out" : "unavailable", cause);
         if (reply.Refusal is { } refused) return new Refusal(409, "schema-refused", refused);
         http.Response.Headers[Answer.NodesHeader] = reply.Nodes.ToString(CultureInfo.InvariantCulture);
         return Results.StatusCode(status);

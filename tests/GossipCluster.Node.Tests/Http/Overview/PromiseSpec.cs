@@ -29,10 +29,12 @@ public sealed class PromiseSpec : ClusterTest
         await ServesAsync(n3, Enum.GetValues<Request>());
 
         await cluster.Links.PartitionAsync([n1, n2], [n3]);
-        await SaysAsync(DashboardAsync, n1, "n3 refuses locks and other decisions. Limits can refuse sales and deletes. Other requests are served.");
+        await SaysAsync(
+            DashboardAsync, n1, "n3 refuses locks and other decisions. Limits can refuse sales and deletes. Other requests are served.");
         await SaysAsync(DoctorAsync, n1, Decisions, "Limits cannot be deleted or renewed.", "n3 refuses every sale");
         await RefusesAsync(n3, Request.Decision, Request.EndOfLimit, Request.Sale);
-        await SaysAsync(DoctorAsync, n1, "Both sides accept plain writes.", "Pops can hand out", "need no majority, unless they set pw, pr");
+        await SaysAsync(DoctorAsync, n1, "Both sides accept plain writes.", "Pops can hand out",
+            "need no majority, unless they set pw, pr");
         await ServesAsync(n3, Request.Read, Request.Add, Request.Remove, Request.Pop);
         await RefusesAsync(n3, Request.Strict);
         await ServesAsync(n1, Enum.GetValues<Request>());
@@ -58,7 +60,8 @@ public sealed class PromiseSpec : ClusterTest
         foreach (var (node, key) in cluster.SelectMany(_ => keys, (node, key) => (node, key)))
         {
             await Eventually.EqualAsync(
-                true, async token => (await node.Client.Limits.TakeAsync("b", key, 1, initial: 1000, cancel: token)).Succeeded, Patience, Cancel);
+                true, async token => (await node.Client.Limits.TakeAsync("b", key, 1, initial: 1000, cancel: token)).Succeeded,
+                    Patience, Cancel);
         }
 
         await cluster.Links.PartitionAsync([cluster[0], cluster[1]], [cluster[2], cluster[3]]);
@@ -79,10 +82,11 @@ public sealed class PromiseSpec : ClusterTest
         TakesLong();
         var cluster = await StartCompleteAsync(2, Plan with { Extra = ["--partitions", "16"] });
         var store = cluster[0].Client;
-        foreach (var (name, properties) in new[] { ("one", "set"), ("stock", "limit"), ("redis", "map") })
+        foreach (var (name, dataType) in new[] { ("one", "set"), ("stock", "limit"), ("redis", "map") })
         {
             var ttl = name == "redis" ? ",\"ttl\":0" : null;
-            await store.JsonAsync(HttpMethod.Put, $"/types/{name}", $$$"""{"props":{"datatype":"{{{properties}}}","n_val":1{{{ttl}}}}}""", Cancel);
+            var body = $$$"""{"props":{"datatype":"{{{dataType}}}","n_val":1{{{ttl}}}}}""";
+            await store.JsonAsync(HttpMethod.Put, $"/types/{name}", body, Cancel);
         }
 
         await cluster[1].KillAsync();
@@ -114,7 +118,8 @@ public sealed class PromiseSpec : ClusterTest
     private static async Task<string> DoctorAsync(ClusterNode node)
     {
         var told = await GossipCli.RunAsync(node, ["doctor", "--output", "json"], Cancel);
-        return told.Output.Length == 0 ? told.Error : string.Join(' ', TextsOf(JsonElement.Parse(told.Output).GetProperty("findings"), "means"));
+        return told.Output.Length == 0 ? told.Error
+            : string.Join(' ', TextsOf(JsonElement.Parse(told.Output).GetProperty("findings"), "means"));
     }
 
     private static IEnumerable<string?> TextsOf(JsonElement list, string member) =>

@@ -27,7 +27,8 @@ public sealed class RefusalSentenceTests
             "Nothing was taken: a sale needs the disks of two nodes, so that no stock is sold twice, but only 1 of 2 nodes can be reached.",
             Assert.IsType<WriteReply.Unavailable>(sale).Sentence);
         Assert.Equal(
-            "Nothing was changed: a delete or a renewal of a limit needs a majority of its primaries, but only 1 of 2 nodes can be reached.",
+            "Nothing was changed: a delete or a renewal of a limit needs a majority of its primaries, "
+                + "but only 1 of 2 nodes can be reached.",
             Assert.IsType<WriteReply.Unavailable>(delete).Sentence);
     }
 
@@ -37,7 +38,8 @@ public sealed class RefusalSentenceTests
         _story.CutOff(_story.A);
 
         var sale = _story.World.Write(
-            _story.A, Stock, DataType.Limit, new Operation.ChangeLimit(-1, Initial: 9), quorum: new WriteQuorum(3, 2, 2, 0, NodeConfirms: 3));
+            _story.A, Stock, DataType.Limit, new Operation.ChangeLimit(-1, Initial: 9),
+                quorum: new WriteQuorum(3, 2, 2, 0, NodeConfirms: 3));
 
         Assert.Equal(new WriteReply.Unsatisfied("node_confirms-value unsatisfied: 1/3") { IsUnapplied = true }, Await(sale));
     }
