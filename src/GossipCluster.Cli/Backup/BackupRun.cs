@@ -148,11 +148,12 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
 
         // The last bytes say whether the export is complete.
         var tail = Array.Empty<byte>();
-        var lines = 0L;
+        var keys = 0L;
         for (int length; (length = await ReadAsync(source, _buffer, cancel)) > 0;)
         {
             await packed.WriteAsync(_buffer.AsMemory(0, length), cancel);
-            lines += _buffer.AsSpan(0, length).Count((byte)'\n');
+            byte[] seam = [.. tail.TakeLast(KeyStart.Length - 1), .. _buffer.AsSpan(0, Math.Min(length, KeyStart.Length - 1))];
+            keys += seam.AsSpan().Count(KeyStart) + _buffer.AsSpan(0, length).Count(KeyStart);
             tail = [.. tail, .. _buffer.AsSpan(Math.Max(0, length - End.Length), Math.Min(length, End.Length))];
             tail = tail[Math.Max(0, tail.Length - End.Length)..];
         }
@@ -163,7 +164,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         file.Close();
 
         // The node also counts keys that were deleted or have expired, and sends no lines for them.
-        return await BackupReader.HeadOfAsync(path, cancel) with { Keys = lines - 2 };
+        return await BackupReader.HeadOfAsync(path, cancel) with { Keys = keys };
     }
 
     /// <summary>Distinguishes a lost connection, after which another node can help, from a full disk of this machine.</summary>
@@ -181,6 +182,9 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
             throw new HttpRequestException(lost is IOException ? lost.Message : "The node stopped in the middle.", lost);
         }
     }
+
+    /// <summary>How the first line of each key begins. Further parts of a key, and the last line, begin otherwise.</summary>
+    private static ReadOnlySpan<byte> KeyStart => "\n{\"leaf\":"u8;
 
     private static ReadOnlySpan<byte> End => "{\"end\":true}\n"u8;
 

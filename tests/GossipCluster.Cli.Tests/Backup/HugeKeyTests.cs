@@ -1,3 +1,4 @@
+using GossipCluster.Cli.Backup;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Backup;
@@ -22,6 +23,7 @@ public sealed class HugeKeyTests : ClusterTest
         await cluster[2].KillAsync();
         for (var job = 0; job < JobCount; job++) Assert.Equal($":{job + 1}", await client.CallAsync("RPUSH", "wait", $"{job}{Padding}"));
         await RunAsync(cluster[0], "backup", "create", _folder);
+        Assert.Equal(1, new BackupFolder(_folder).ChainOf(null)[0].KeyCount);
 
         Assert.Equal("+OK; :1; :1", await client.RunAsync("RENAME wait paused; RPUSH wait new; EXPIRE paused 9000"));
         await cluster[2].RestartAsync();

@@ -7,6 +7,9 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>The wire form of a key's items: varint count, then for each item its path, the number of its replica id, its counter and its payload.</summary>
 internal static class ItemCodec
 {
+    /// <summary>The most bytes that the lengths and the dot of an item take.</summary>
+    public const int OverheadBytesMax = 18;
+
     /// <summary>Writes the items. Pauses only inside a key that is larger than a slice.</summary>
     public static Sliced Write(WireWriter writer, ItemTree tree, LocalIds ids, Slicer slicer)
     {

@@ -74,10 +74,11 @@ internal sealed class KeyJoin
         }
 
         var changed = false;
-        foreach (var (key, dots, items) in states.Entries)
+        foreach (var entry in states.Entries)
         {
+            var (key, dots, items) = entry;
             Start(key, _pending.TreeOf(key), slicer);
-            await KeyStates.Join(_editor, _pending.Clock, items, states.Clock, _table);
+            await KeyStates.Join(_editor, _pending.Clock, items, states.Clock, _table, entry.Kept);
             foreach (var range in dots) TakeNew(new SlotRange(_table.SlotOf(range.Replica), range.First, range.Last));
             End(delta: null);
             changed |= _editor.HasEdits || _newDots.Count > 0;

@@ -9,14 +9,17 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>The whole states of some keys on one replica, for a peer to join: rule 4 (key state). Checked when read.</summary>
 /// <remarks>
 /// <code>
-/// version(1) ids clock(runs) basis(runs) varint entries, each: key(prefixed) dots(runs) items
+/// version(1) ids clock(runs) basis(runs) varint entries, each: key(prefixed) dots(runs) items [kept dots]
 /// </code>
 /// The clock is that of the sender. It shows whether a missing item was removed or never seen. The basis is the clock of the receiver for which the
 /// dots were listed. If the receiver no longer has all of the basis, because it was emptied or lost its disk, it must refuse the record: the list may
 /// lack dots that it now needs, and removed data could return.
+/// <para>Only version 2 has kept dots: see <see cref="KeyDifference"/>.</para>
 /// </remarks>
 internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] Entries)
 {
+    public const byte VersionWithKeptDots = 2;
+
     private const byte Version = 1;
 
     public static bool TryRead(ReadOnlyMemory<byte> bytes, ReplicaTable table, [NotNullWhen(true)] out KeyStates? states, out WireError error)
@@ -39,7 +42,8 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
     public static async Sliced<KeyStates?> Read(WireCursor input, ReplicaTable table, Slicer slicer)
     {
         var head = input.Open();
-        if (head.ReadByte() != Version) head.Fail("key states of version 1");
+        var version = head.ReadByte();
+        if (version is not (Version or VersionWithKeptDots)) head.Fail("key states of version 1 or 2");
         var slots = LocalIds.Read(ref head, table);
         var (clock, basis) = (LocalIds.ReadDots(ref head, slots, table), LocalIds.ReadDots(ref head, slots, table));
         var (entries, editor) = (new Entry[head.ReadCount(4)], new KeyEditor());
@@ -51,6 +55,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
             if (!clock.Dominates(dots)) reader.Fail("dots that the sender's clock has");
             input.Save(ref reader);
             entries[i] = new Entry(key, dots, await ItemCodec.Read(input, slots, table, editor, slicer));
+            if (version == VersionWithKeptDots) entries[i] = entries[i] with { Kept = await DotBitmap.Read(input, slots, table, slicer) };
         }
 
         return input.End("the end of key states") ? new KeyStates(clock, basis, entries) : null;
@@ -62,11 +67,13 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
     /// <param name="peerItems">The live items of the peer. They may have old names.</param>
     /// <param name="peerClock">The clock of the peer. An item here whose dot is in it, and which is not live on the peer, is dead.</param>
     /// <param name="table">The replica ids of the slots.</param>
+    /// <param name="kept">The dots of further live items of the peer, which this replica has seen. The method adds to it.</param>
     /// <returns>False if the peer has an item whose dot is not in its clock.</returns>
-    public static async Sliced<bool> Join(KeyEditor key, DotSet.Builder seen, ItemTree peerItems, DotSet peerClock, ReplicaTable table)
+    public static async Sliced<bool> Join(
+        KeyEditor key, DotSet.Builder seen, ItemTree peerItems, DotSet peerClock, ReplicaTable table, DotBitmap? kept = null)
     {
         var (own, isCovered) = (key.Apply(), true);
-        var liveThere = own.IsEmpty ? null : new DotBitmap();
+        var liveThere = own.IsEmpty ? null : kept ?? new DotBitmap();
         foreach (var slice in peerItems.Slices(key.Slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
@@ -94,11 +101,29 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
         return isCovered;
     }
 
+    /// <summary>Puts the header before encoded entries.</summary>
+    public static Record RecordOf(byte version, LocalIds ids, DotSet clock, DotSet basis, int count, ReadOnlySpan<byte> entries)
+    {
+        var clocks = new WireWriter(128);
+        ids.WriteDots(clocks, clock);
+        ids.WriteDots(clocks, basis);
+        var head = new WireWriter(clocks.Length + 64);
+        head.WriteByte(version);
+        ids.Write(head);
+        head.WriteBytes(clocks.Written);
+        head.WriteCount(count);
+        return new Record(RecordKind.KeyStates, (byte[])[.. head.Written, .. entries]);
+    }
+
     /// <summary>The state of one key.</summary>
     /// <param name="Key">The key.</param>
     /// <param name="Dots">Every dot of the key that the receiver lacks, live or not.</param>
     /// <param name="Items">The live items.</param>
-    public readonly record struct Entry(Key Key, DotSet Dots, ItemTree Items);
+    public readonly record struct Entry(Key Key, DotSet Dots, ItemTree Items)
+    {
+        /// <summary>The dots of live items that are left out, because they are in the basis; null if the entry has all items.</summary>
+        public DotBitmap? Kept { get; init; }
+    }
 
     /// <summary>Builds one record of key states.</summary>
     internal sealed class Builder(ReplicaTable table, DotSet clock, DotSet basis)
@@ -135,15 +160,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
             await slicer.Visit(_body.Length);
             foreach (var entry in _larger ?? []) await Write(entry, slicer);
             (_larger, _largerBytes) = (null, 0);
-            var clocks = new WireWriter(128);
-            _ids.WriteDots(clocks, clock);
-            _ids.WriteDots(clocks, basis);
-            var head = new WireWriter(clocks.Length + 64);
-            head.WriteByte(Version);
-            _ids.Write(head);
-            head.WriteBytes(clocks.Written);
-            head.WriteCount(Count);
-            return new Record(RecordKind.KeyStates, (byte[])[.. head.Written, .. _body.Written]);
+            return RecordOf(Version, _ids, clock, basis, Count, _body.Written);
         }
 
         private Sliced Write(Entry entry, Slicer slicer)

@@ -16,19 +16,27 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     /// <param name="peer">The durable clock of the peer, plus the dots of earlier parts that are still on their way to it.</param>
     /// <param name="bytesMax">The size at which this part ends. The part may become twice as long, and one record longer.</param>
     /// <param name="joins">False for a peer that does not support <see cref="JoinedDelta"/>. For a joined one it gets a key state.</param>
+    /// <param name="readsDifferences">True for a peer that can get a large key as a <see cref="KeyDifference"/>.</param>
     /// <param name="slicer">Pauses only while the chosen key states are encoded.</param>
     /// <remarks>The cost depends on the difference only.</remarks>
-    public async Sliced<SyncAnswer> Of(DotSet peer, int bytesMax, bool joins, Slicer slicer)
+    public async Sliced<SyncAnswer> Of(DotSet peer, int bytesMax, bool joins, bool readsDifferences, Slicer slicer)
     {
         peer = durable.Table.Resolve(peer);
         var missing = durable.Clock.ToSet().Except(peer);
         if (missing.IsEmpty) return SyncAnswer.Nothing;
         if (Log.Unlogged.ToSet().Overlaps(missing)) return SyncAnswer.Full;
-        var part = new Part(peer, missing, joins, Log.NextMark());
+        var part = new Part(peer, missing, joins, Log.NextMark()) { ReadsDifferences = readsDifferences };
         _runs.Start(bytesMax);
         AddCompactions(part);
         if (Build(part, bytesMax) is not { } isComplete) return SyncAnswer.Full;
         if (part.States is not null) part.Records.Add(await part.States.Build(slicer));
+        foreach (var difference in part.Differences)
+        {
+            if (await difference.TryEncode(durable.Table, durable.Options.Limits.WholeKeyBytesMax, slicer) is not { } record)
+                return SyncAnswer.Full;
+            part.Records.Add(record);
+        }
+
         return new SyncAnswer(SyncNeed.Records, part.Records, part.Covered.ToSet(), isComplete);
     }
 
@@ -88,12 +96,29 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
                 if (entry.Mark == part.Mark || entry.Priority != priority) continue;
                 entry.Mark = part.Mark;
                 if (entry.CanBeSent(part.Joins)) _runs.Add(entry);
-                else if (durable.Options.Limits.IsHuge(durable.TreeOf(entry.Key))) return null;
-                else AddState(part, entry.Key);
+                else if (!TryAddState(part, entry.Key)) return null;
             }
         }
 
         return true;
+    }
+
+    /// <summary>Returns false if the peer can only get the key in a full transfer.</summary>
+    private bool TryAddState(Part part, Key key)
+    {
+        var tree = durable.TreeOf(key);
+        if (part.ReadsDifferences && tree.ByteCount >= durable.Options.LargeKeyBytes) AddDifference(part, key, tree);
+        else if (durable.Options.Limits.IsHuge(tree)) return false;
+        else AddState(part, key);
+        return true;
+    }
+
+    private void AddDifference(Part part, Key key, ItemTree tree)
+    {
+        var dots = Log.DotsOf(key, part.Mark).Intersect(part.Missing);
+        part.Differences.Add(new KeyDifference(key, tree, dots, durable.Clock.ToSet(), part.Peer));
+        _runs.Replace(key, tree.ByteCount);
+        part.Covered.Add(dots);
     }
 
     private void AddState(Part part, Key key)
@@ -130,5 +155,9 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
         public DotSet.Builder Covered { get; } = new();
 
         public KeyStates.Builder? States { get; set; }
+
+        public bool ReadsDifferences { get; init; }
+
+        public List<KeyDifference> Differences { get; } = [];
     }
 }

@@ -287,10 +287,12 @@ public sealed class Replica
     internal bool MaySkipShare(Record record) => ShareGaps.MaySkipShare(record, Table, Pending);
 
     /// <inheritdoc cref="MissingChanges.Of"/>
-    public SyncAnswer Missing(DotSet peer, int bytesMax, bool joins = true) => Missing(peer, bytesMax, joins, Slicer.Unlimited).GetResult();
+    public SyncAnswer Missing(DotSet peer, int bytesMax, bool joins = true) =>
+        Missing(peer, bytesMax, joins, Slicer.Unlimited).GetResult();
 
     /// <inheritdoc cref="MissingChanges.Of"/>
-    internal Sliced<SyncAnswer> Missing(DotSet peer, int bytesMax, bool joins, Slicer slicer) => _missing.Of(peer, bytesMax, joins, slicer);
+    internal Sliced<SyncAnswer> Missing(DotSet peer, int bytesMax, bool joins, Slicer slicer, bool readsDifferences = true) =>
+        _missing.Of(peer, bytesMax, joins, readsDifferences, slicer);
 
     /// <inheritdoc cref="MissingChanges.StateOf"/>
     public Record? RepairOf(Key key, DotSet peer) => _missing.StateOf(key, peer);

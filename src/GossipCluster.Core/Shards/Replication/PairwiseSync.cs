@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Core.Shards.Replication;
@@ -74,7 +75,8 @@ internal sealed class PairwiseSync(
     public void Answer(NodeName from, PeerMessage.SyncRequest request, bool joins)
     {
         var stamp = commit.Stamp;
-        commit.Then(replica.Missing(request.Stamp.Clock, options.PartBytesMax, joins, commit.StartSlices()), Send);
+        var readsDifferences = host.Can(from, Capability.LargeKeys);
+        commit.Then(replica.Missing(request.Stamp.Clock, options.PartBytesMax, joins, commit.StartSlices(), readsDifferences), Send);
 
         void Send(SyncAnswer missing) => host.Send(from, missing.Need == SyncNeed.FullTransfer
             ? new PeerMessage.TransferNeeded(stamp)

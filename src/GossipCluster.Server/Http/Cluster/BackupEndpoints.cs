@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Node.Http.Data;
@@ -60,7 +61,8 @@ internal static class BackupEndpoints
     /// on each line. The first one has the hashes of the partition's 1,024 leaves; with these as `known`, a later export contains only the leaves that have changed (`changed`). The
     /// last line is `{"end":true}`; without it, the export is incomplete.
     /// `"torn":true` in the first line says that no majority has confirmed that atomic buckets have only whole transactions.
-    /// A Redis key of more than 72 MiB has several lines in a row. Each has a `part` of the map in place of `value`.
+    /// A Redis key of more than 72 MiB has several lines in a row. Each has a `part` of the map in place of `value`, and all but
+    /// the first have `"continues":true`.
     /// </remarks>
     internal static async Task<IResult> ExportAsync(
         int n, int partition, ExportRequest body, HttpContext http, ICluster cluster, IExports exports, TrafficHistory traffic)
@@ -68,6 +70,7 @@ internal static class BackupEndpoints
         if (partition >= cluster.State.Ring.PartitionCount || !cluster.State.NVals.Contains(n)) return new Refusal(404, "unknown-partition", "There is no such partition. To list them: GET /cluster/backup");
         if (body.Known is { Length: not MerkleTree.LeafCount * LeafBytes }) return new Refusal(400, "bad-leaves", $"'known' must be the {MerkleTree.LeafCount * LeafBytes} bytes of 'leaves' in an earlier export, in base64.");
         var known = ImmutableArray.Create<UInt128>(MemoryMarshal.Cast<byte, UInt128>(body.Known));
+        Key? lastKey = null;
         using var json = new JsonBuffer();
         var (pace, since) = (new ExportPace(TimeProvider.System), Stopwatch.GetTimestamp());
         await foreach (var part in exports.ExportAsync(new ReplicaAddress(n, partition), known, http.RequestAborted))
@@ -84,7 +87,12 @@ internal static class BackupEndpoints
                 json.Raw("}\n"u8);
             }
 
-            foreach (var exported in part.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : []) Write(json, exported, part.HasPiece);
+            foreach (var exported in part.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [])
+            {
+                Write(json, exported, part.HasPiece, continues: exported.Key == lastKey);
+                lastKey = exported.Key;
+            }
+
             if (part.Next is null) json.Raw("{\"end\":true}\n"u8);
             var work = Stopwatch.GetElapsedTime(since);
             await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
@@ -96,10 +104,10 @@ internal static class BackupEndpoints
         return Results.Empty;
     }
 
-    private static void Write(JsonBuffer json, ExportedValue exported, bool isPart)
+    private static void Write(JsonBuffer json, ExportedValue exported, bool isPart, bool continues)
     {
         var (key, value, expiresAt) = exported;
-        json.Raw("{\"leaf\":"u8).Number(exported.Leaf);
+        json.Raw(continues ? "{\"continues\":true,\"leaf\":"u8 : "{\"leaf\":"u8).Number(exported.Leaf);
         json.Name("type"u8).String(key.Type).Name("bucket"u8).String(key.Bucket).Name("key"u8).String(key.Name);
         json.Name("datatype"u8).String(TypeJson.Of(value.Type).Name).Name(isPart ? "part"u8 : "value"u8);
         FullView.Write(json, value, allVersions: false);

@@ -22,6 +22,11 @@ public sealed class KeyPiecesTests
 
     public static TheoryData<string> Adds => ["RPUSH @", "SADD @", "ZADD 1 @; ZINCRBY 2 @", "HSET @ 1; HINCRBY @ 2"];
 
+    public static TheoryData<string, string> Removes => new()
+    {
+        { "RPUSH @", "LREM 1 @" }, { "ZADD 1 @", "ZREM @" }, { "HSET @ 1", "HDEL @" },
+    };
+
     [Theory]
     [MemberData(nameof(Adds))]
     public void A_huge_key_reaches_a_peer_in_small_records(string add)
@@ -44,12 +49,63 @@ public sealed class KeyPiecesTests
         var peer = New(1, Small);
         Sync(peer, source);
         source.Run("LPOP 20; RPOP 5");
-        for (var i = 0; i < 30; i++) source.Run($"RPUSH {NameOf(i)}");
+        for (var i = 0; i < 300; i++) source.Run($"RPUSH {NameOf(i)}");
 
         Assert.Equal(1, Sync(peer, source).Transfers);
 
         AssertEqual(source, peer);
-        Assert.Equal($"{MemberCount + 5}", peer.RunReads("LLEN"));
+        Assert.Equal($"{MemberCount + 275}", peer.RunReads("LLEN"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Removes))]
+    public void A_peer_that_has_most_of_a_huge_key_gets_only_the_difference(string add, string remove)
+    {
+        var source = Filled(add);
+        var peer = New(1, Small);
+        Sync(peer, source);
+        peer.Run(add.Replace("@", "own", StringComparison.Ordinal));
+        source.Run(remove.Replace("@", NameOf(7), StringComparison.Ordinal));
+        for (var i = 1; i <= 20; i++) source.Run(add.Replace("@", NameOf(MemberCount + i), StringComparison.Ordinal));
+        var bytes = 0;
+
+        var sent = Sync(peer, source, onCommit: records => bytes += records.Sum(record => record.Bytes.Length));
+        Sync(source, peer);
+
+        Assert.Equal((0, 1, 0), sent);
+        Assert.InRange(bytes, 1, 2 * RecordBytesMax);
+        AssertEqual(source, peer);
+    }
+
+    [Fact]
+    public void A_difference_is_refused_by_a_peer_that_has_lost_its_basis_and_not_sent_to_an_older_one()
+    {
+        var source = Filled("RPUSH @");
+        var basis = source.Clock;
+        for (var i = 0; i < 20; i++) source.Run($"RPUSH {NameOf(i)}");
+
+        var difference = Assert.Single(source.Missing(basis, 1000).Records);
+        var forOlderPeer = source.Missing(basis, 1000, joins: true, Slicer.Unlimited, readsDifferences: false).GetResult();
+
+        Assert.False(New(1, Small).Stage(difference, out _));
+        Assert.Equal(SyncNeed.FullTransfer, forOlderPeer.Need);
+    }
+
+    [Fact]
+    public void The_form_of_a_difference_does_not_change()
+    {
+        var source = New(0, new ReplicaOptions { SliceBytes = 1, LogDeltaBytesMax = 1 });
+        var key = Key.Of("t", "b", "k");
+        source.Write(DataType.Set, key, Operation.AddToSet("a"));
+        var basis = source.Clock;
+        source.Write(DataType.Set, key, Operation.AddToSet("b"));
+
+        var difference = Assert.Single(source.Missing(basis, 1000).Records);
+
+        Assert.Equal(
+            "02" + "0101610010000000000000" + "0100010002" + "0100010001" + "01" + "05017401626B" + "0100010200"
+            + "01" + "03020262000300" + "01" + "00000600000000000000",
+            Convert.ToHexString(difference.Bytes.Span));
     }
 
     [Fact]
