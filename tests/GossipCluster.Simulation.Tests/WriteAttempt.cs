@@ -128,7 +128,7 @@ internal sealed class WriteAttempt : IWriteTrace
         if (write.Id is not null && Op.Attempts.Any(other => other != this && other.IsStaged)) _world.Count("write: coordinated by several nodes");
         Number = write.Number;
         _world.Attempts[Number] = this;
-        _timeout = write.EndsAt - write.StartedAt;
+        _timeout = write.Command.Timeout;
         WasDeferred = write.Hosted.Protocol.Commit.MustDefer;
         (Before, Observed, IsStaged, StagedAt) = (write.Hosted.Replica.Pending.Clock.ToSet(), write.Prerequisite.Clock, true, _world.Now);
     }

@@ -46,8 +46,8 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     /// <summary>True from the first pause of some work until its result has been passed on.</summary>
     public bool IsPaused => _afterPause is not null;
 
-    /// <summary>Tells one paused work from the next; null if there is none.</summary>
-    public object? PausedWork => _afterPause;
+    /// <summary>Tells one work that has more slices from the next; null if there is none, also while its result waits for the disk.</summary>
+    public object? PausedWork => replica.Staging.IsPaused ? _afterPause : null;
 
     /// <summary>True while a batch is being written.</summary>
     public bool IsWriting => _inFlight is not null;

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Atomic;
 using GossipCluster.Simulation.Tests.Decisions;
@@ -49,6 +50,21 @@ public sealed class LongWorkTests
         _story.Wait(.5);
 
         Assert.IsType<WriteReply.Unsatisfied>(push.Reply);
+    }
+
+    [Fact]
+    public void Work_that_only_waits_for_a_slow_disk_earns_no_time()
+    {
+        var outsider = _story.World.Nodes.Single(node => !_story.World.Rings[0].Contains(node.Name));
+        var extensions = _story.World.Net.Hold(message => message.Content is CoordinationMessage.Extended);
+        foreach (var node in _story.World.Nodes) node.DiskFault = DiskFault.IsSlow;
+        new Call(_story.World, "key", "RPUSH first", Deciding.Never).SendTo(outsider);
+        _story.Wait(.05);
+
+        var push = new Call(_story.World, "key", "RPUSH 1 2 3 4 5 6 7 8 9 10", Deciding.Never).SendTo(outsider);
+        AwaitLong(() => push.Reply is not null);
+
+        Assert.Equal(0, extensions.Count);
     }
 
     private void AwaitLong(Func<bool> isOver)
