@@ -30,7 +30,7 @@ internal sealed partial class EmbeddedNode : IApplicationNode, IAsyncDisposable,
     public EmbeddedNode(IOptions<GossipClusterOptions> options, IHostApplicationLifetime application, ILoggerFactory loggers)
     {
         (_options, _application, _loggers, _log) = (options.Value, application, loggers, loggers.CreateLogger("GossipCluster.Node"));
-        Client = InProcessHandler.ClientOf(() => new InProcessHandler(ServeAsync), TimeProvider.System);
+        Client = InProcessHandler.ClientOf(() => new SpellingHandler(new InProcessHandler(ServeAsync)), TimeProvider.System);
     }
 
     public GossipClusterClient Client { get; }
