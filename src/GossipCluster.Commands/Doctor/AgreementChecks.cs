@@ -19,7 +19,8 @@ internal static class AgreementChecks
 
     private static IEnumerable<Finding> Ring(ClusterSnapshot snapshot) => Differing(
         snapshot, "ring-differs", Gravity.Data, self => self.Ready ? self.RingVersion : null, "Nodes use different versions of the ring",
-        "The nodes do not agree on which of them holds which data. Writes still work. Some replicas move once more when the nodes agree again.",
+        "The nodes do not agree on which of them holds which data. Plain writes still work, but sales can fail. "
+            + "Some replicas move once more when the nodes agree again.",
         Causes.Disks(snapshot.Nodes) is [var disk]
             ? [$"{disk} Until then, a node cannot store a new ring."]
             :

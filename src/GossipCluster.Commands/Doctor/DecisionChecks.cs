@@ -44,7 +44,7 @@ internal static class DecisionChecks
         var away = Names(lost.SelectMany(vote => vote.Primaries.Except(vote.Reached, StringComparer.Ordinal)));
         yield return new Finding(
             "no-majority", Gravity.Service, away, $"{Extent(snapshot, lost)}: a majority of their primaries is out of reach.",
-            EffectsOf(snapshot, lost), HowToReach(snapshot, away))
+            EffectsOf(snapshot, lost, "cannot be deleted or renewed"), HowToReach(snapshot, away))
         {
             Impact = Impact.Refusals,
             Headline = HeadlineOf(snapshot, lost),
@@ -70,7 +70,8 @@ internal static class DecisionChecks
             : "cannot vote yet. A primary needs the data of a majority of the earlier ones. "
                 + "If that is lost, every member must answer.";
         yield return new Finding(
-            "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}", EffectsOf(snapshot, lost),
+            "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}",
+            EffectsOf(snapshot, lost, "may refuse deletes and renewals"),
             away.IsEmpty
                 ? Causes.Disks(snapshot.Nodes).FirstOrDefault()
                     ?? "This ends when the nodes have received their data. To follow it: gossip cluster status"
@@ -139,7 +140,7 @@ internal static class DecisionChecks
             select new Vote(side, types, types.Key.Home, types.Key.NVal, partition.Index, primaries);
     }
 
-    private static string EffectsOf(ClusterSnapshot snapshot, Vote[] lost)
+    private static string EffectsOf(ClusterSnapshot snapshot, Vote[] lost, string ofLimits)
     {
         const string Held = "sell only the stock that they already hold.";
         const string Reason = "because a sale needs the disks of two nodes.";
@@ -147,7 +148,7 @@ internal static class DecisionChecks
         var sales = alone.Length == 0 ? $"These nodes {Held}"
             : $"{AskedOf(snapshot, alone).With("refuses", "refuse")} every sale, {Reason}"
                 + (alone.Length == lost.Length ? null : $" The others {Held}");
-        return $"{Refused} for these keys. Limits cannot be deleted or renewed. {sales} Pops can hand out an element twice. "
+        return $"{Refused} for these keys. Limits {ofLimits}. {sales} Pops can hand out an element twice. "
             + "Other requests need no majority, unless they set pw, pr or regions=all.";
     }
 

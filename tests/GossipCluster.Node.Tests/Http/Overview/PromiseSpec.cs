@@ -109,6 +109,20 @@ public sealed class PromiseSpec : ClusterTest
         Assert.Equal(["append", "remove", "sale"], refused.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public async Task A_node_that_has_never_reached_its_other_seeds_sells_no_stock()
+    {
+        TakesLong();
+        var node = Start(2, Plan with { Later = ["n2"], Seeds = 2 })[0];
+        await node.WaitReadyAsync(Patience, Cancel);
+
+        var told = await GossipCli.RunAsync(node, ["doctor", "--output", "json"], Cancel);
+
+        Assert.Contains("Until it has reached one, it sells no stock.", told.Output, StringComparison.Ordinal);
+        await ServesAsync(node, Request.Read, Request.Add, Request.Remove);
+        await RefusesAsync(node, Request.Sale);
+    }
+
     private static async Task<string> DashboardAsync(ClusterNode node)
     {
         var overview = await node.Client.JsonAsync(HttpMethod.Get, "/cluster/overview", cancel: Cancel);
