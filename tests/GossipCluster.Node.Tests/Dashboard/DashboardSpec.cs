@@ -402,6 +402,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         await page.Page.Locator("#change [name=node]").FillAsync("n4");
         await page.PressAsync("Preview");
         await page.ShowsAsync("#plan", @"\d+ of 192 copies .* would move");
+        await page.ShowsAsync("#plan", @"Memory afterwards: .*n4 \d+% of an assumed");
         await page.InspectAsync("ring");
         await page.Page.Locator("#shares button").Last.FocusAsync();
         await page.ShowsAsync("#partitions", @"n4\s*\d+ of 64 partitions");

@@ -13,6 +13,10 @@ public sealed class MemoryEstimator
     // A node keeps evictable keys only up to this share of its memory.
     private const double EvictsAbove = 0.6;
 
+    // A node still uses the buffers of a transfer after its end. A small transfer fits into the buffers that it has anyway.
+    private const long TransferBuffersBytesMax = 16 << 20;
+    private const long SmallTransferBytes = 1 << 20;
+
     private readonly Ring _ring;
     private readonly IReadOnlyDictionary<NodeName, MemoryReport> _reports;
     private readonly Dictionary<(NodeName Node, int N, int Partition), ReplicaSize> _held = [];
@@ -104,7 +108,8 @@ public sealed class MemoryEstimator
     {
         var own = _reports.GetValueOrDefault(member.Name);
         var report = own ?? MostAlike(member);
-        var all = report.FixedBytes + load.Bytes;
+        var buffers = load.IncomingBytes > SmallTransferBytes ? Math.Min(load.IncomingBytes, TransferBuffersBytesMax) : 0;
+        var all = report.FixedBytes + buffers + load.Bytes;
         var needed = all - load.EvictableBytes;
         var kept = Math.Min(all, (long)(EvictsAbove * report.LimitBytes));
         return new NodeMemory(member.Name, report.LimitBytes, own?.UsedBytes, Math.Max(needed, kept), load.IncomingBytes);

@@ -50,6 +50,16 @@ public sealed class MemoryEstimatorTests
     }
 
     [Fact]
+    public void A_node_that_receives_much_also_needs_buffers()
+    {
+        const long PartitionBytes = 20 << 20;
+
+        var estimate = new MemoryEstimator(Four, ReportsOf(Four, (_, _) => PartitionBytes, 3), _ => true).After(Four.Without(Node(4)));
+
+        Assert.All(estimate.Nodes, node => Assert.Equal(Fixed + (PartitionCount * PartitionBytes) + (16 << 20), node.AfterBytes));
+    }
+
+    [Fact]
     public void A_node_that_fits_takes_writes() => Assert.False(new MemoryUse(MemoryEstimate.FitsPercentMax, 100).IsShort);
 
     [Fact]
