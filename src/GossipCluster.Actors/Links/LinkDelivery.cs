@@ -52,7 +52,9 @@ internal sealed class LinkDelivery(LinkState state)
         {
             if (_arrived[shard] is not { Count: > 0 } messageRun) continue;
             var clockAhead = head.SentAt - head.SentAtThere;
-            state.Shards[shard].Tell(new LinkProtocol.Arrived(head.From, [.. messageRun], clockAhead, frame.Share()));
+            var arrived = new LinkProtocol.Arrived(head.From, [.. messageRun], clockAhead, frame.Share());
+            LinkMemory.CountWaiting(arrived, sign: 1);
+            state.Shards[shard].Tell(arrived);
             messageRun.Clear();
         }
     }

@@ -11,7 +11,21 @@ internal sealed class LinkMemory(HeapUse heap)
     // Acknowledgements and probes get through behind a large message.
     private const int SmallRunBytes = 4 << 10;
 
+    private const int FirstFragmentBytes = 64 << 10;
+
+    // The buffer doubles while it grows. A shard then copies the message into records, and those into items.
+    private const int CopiesOfMessage = 6;
+
     private long _reported;
+
+    /// <summary>Counts the large messages that wait in the mailbox of a shard, or with a sign of -1 those that have left it.</summary>
+    /// <remarks>If a shard stops before it has read them, the next full collection corrects the estimate.</remarks>
+    public static void CountWaiting(LinkProtocol.Arrived arrived, int sign)
+    {
+        var bytes = 0L;
+        foreach (var envelope in arrived.MessageRun) bytes += envelope.Body.Length > FirstFragmentBytes ? envelope.Body.Length : 0;
+        if (bytes > 0) HeapUse.OfProcess.ReportQueued(sign * bytes);
+    }
 
     /// <summary>The queues and the unfinished messages of all links take so many bytes now.</summary>
     public void Report(long bytes)
@@ -29,9 +43,13 @@ internal sealed class LinkMemory(HeapUse heap)
     };
 
     /// <summary>True if a message that is being put together may take so many more bytes.</summary>
+    /// <remarks>A full node still needs large messages, such as the vote on a pop of a large job, if it has room to read them.</remarks>
     public bool HasRoomFor(int bytes)
     {
+        if (bytes <= FirstFragmentBytes) return true;
+
         var use = heap.Use;
-        return bytes <= ShortQueueBytes || !(use with { UsedBytes = use.UsedBytes + bytes }).IsFull;
+        return !(use with { UsedBytes = use.UsedBytes + bytes }).IsFull
+            || !(use with { UsedBytes = use.UsedBytes + ((long)CopiesOfMessage * bytes) }).IsCritical;
     }
 }

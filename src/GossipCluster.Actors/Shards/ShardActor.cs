@@ -145,7 +145,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     private void Serving()
     {
-        On<LinkProtocol.Arrived>(arrived => _memory.NoteArrived(_inbox.Receive(arrived)));
+        On<LinkProtocol.Arrived>(arrived =>
+        {
+            LinkMemory.CountWaiting(arrived, sign: -1);
+            _memory.NoteArrived(_inbox.Receive(arrived));
+        });
         On<IPendingRequest>(request =>
         {
             _outbox.Expect(request);

@@ -96,7 +96,10 @@ internal static class InfoCommand
     }
 
     private static FormattableString[] Persistence(NodeStatus status) =>
-        [$"loading:{(status.IsReady ? 0 : 1)}", $"aof_enabled:1", $"aof_last_write_status:{(status.DiskTrouble.Length == 0 ? "ok" : "err")}"];
+    [
+        $"loading:{(status.IsReady ? 0 : 1)}", $"aof_enabled:1",
+        $"aof_last_write_status:{(status.DiskTrouble.Length == 0 ? "ok" : "err")}",
+    ];
 
     private static FormattableString[] Stats(RedisListener server, RedisStatistics node, (int Channels, int Patterns) subscribed) =>
     [

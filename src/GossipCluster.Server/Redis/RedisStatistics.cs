@@ -48,7 +48,7 @@ internal sealed class RedisStatistics(TimeProvider clock)
 
     public void Close() => Interlocked.Increment(ref _closed);
 
-    /// <summary>Counts an error reply by its first word. Scripts can invent words, which may be data, so only known ones have a count.</summary>
+    /// <summary>Counts an error reply by its first word. Only known words have a count, because those of scripts may be data.</summary>
     public void CountError(string error)
     {
         Interlocked.Increment(ref _errorCount);

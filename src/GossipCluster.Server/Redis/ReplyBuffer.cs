@@ -24,7 +24,8 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
     public bool IsClosed => _isClosed;
 
     /// <summary>True if the client must read before its next command runs.</summary>
-    public bool IsFull => Bytes is > SmallBytes and var bytes && (bytes > RedisLimits.OutputBytesMax || memory.Clients.IsOver || memory.IsShort);
+    public bool IsFull =>
+        Bytes is > SmallBytes and var bytes && (bytes > RedisLimits.OutputBytesMax || memory.Clients.IsOver || memory.IsShort);
 
     /// <summary>What the client has not read.</summary>
     public long Bytes => _waiting.Count + _sending.Count;

@@ -48,6 +48,17 @@ public sealed class LinkMemoryTests
         Assert.True(room.TryTake(10 * MiB));
     }
 
+    [Theory]
+    [InlineData(88, true)]
+    [InlineData(94, false)]
+    public void A_full_node_takes_a_message_of_a_megabyte_while_it_has_room_to_read_it(int usedMiB, bool isTaken)
+    {
+        var room = new ReassemblyRoom(1 << 30, new LinkMemory(HeapWith(usedMiB)));
+
+        Assert.Equal(isTaken, room.TryTake(MiB / 2));
+        Assert.True(room.TryTake(64 << 10));
+    }
+
     private static HeapUse HeapWith(int usedMiB) => new(() => new HeapUse.FullCollection(1, usedMiB * MiB, LimitBytes: 100 * MiB));
 
     private static PooledBytes RunOf(int bytes) => PooledBytes.CopyOf(new(new byte[bytes]));

@@ -21,7 +21,8 @@ public sealed class ClientMemorySpec : LimitedMemorySpec
 
         for (var listening = 20; listening > 0;)
         {
-            var replies = await RunAllAsync(client, Enumerable.Range(0, 20).Select(room => Invariant($"PUBLISH room{room} {Text[..100_000]}")));
+            var messages = Enumerable.Range(0, 20).Select(room => Invariant($"PUBLISH room{room} {Text[..100_000]}"));
+            var replies = await RunAllAsync(client, messages);
             listening = replies.Count(reply => reply == ":1");
             Assert.Equal("+OK", await client.RunAsync("SET session 1"));
         }
@@ -51,7 +52,7 @@ public sealed class ClientMemorySpec : LimitedMemorySpec
         TakesLong();
         var node = (await StartCompleteAsync(1, new ClusterPlan { Environment = HeapOf(192), Redis = true, IsPatient = true }))[0];
         using var client = await ConnectAsync(node);
-        Assert.Equal(0, (await GossipCli.RunAsync(node, ["types", "set", "redis", "evict=true"], Patience, Cancel)).ExitCode);
+        Assert.Equal(0, await ExitCodeAsync(node, "types", "set", "redis", "evict=true"));
         await RunAllAsync(client, Enumerable.Range(0, 10).Select(key => Invariant($"SET cached:{key} {Text} EX 3600")));
         var maxmemory = long.Parse(await InfoAsync(client, "maxmemory"), CultureInfo.InvariantCulture);
 
@@ -64,7 +65,4 @@ public sealed class ClientMemorySpec : LimitedMemorySpec
         Assert.Equal("count=1", await InfoAsync(client, "errorstat_OOM"));
         Assert.Equal(Invariant($"*[maxmemory {maxmemory}]"), await client.RunAsync("CONFIG GET maxmemory"));
     }
-
-    private static async Task<string> InfoAsync(RedisClient client, string field) =>
-        (await client.RunAsync("INFO")).Split("\r\n").Select(line => line.Split(':')).First(line => line[0] == field)[1];
 }

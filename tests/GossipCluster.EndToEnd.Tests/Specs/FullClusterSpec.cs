@@ -14,12 +14,12 @@ public sealed class FullClusterSpec : LimitedMemorySpec
     private static readonly TimeSpan LongPatience = TimeSpan.FromMinutes(10);
 
     private static readonly int HeapMiB =
-        int.Parse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_HEAP_MIB") ?? "128", CultureInfo.InvariantCulture);
+        int.Parse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_HEAP_MIB") ?? "160", CultureInfo.InvariantCulture);
 
     private readonly ConcurrentBag<int> _acknowledged = [];
     private int _lastKey;
 
-    [Fact(DisplayName = "Five full nodes of unequal weights restart, one is replaced, and deletes make room. No acknowledged write is lost")]
+    [Fact(DisplayName = "Five full nodes of unequal weights restart, one is replaced, and deletes make room. No write is lost")]
     public async Task Restarts_a_replacement_and_deletes()
     {
         TakesLong();
@@ -61,8 +61,7 @@ public sealed class FullClusterSpec : LimitedMemorySpec
             await RunUntilAsync(writer, Enumerable.Range(0, 200), key => $"SET {node.Name}:{key} again", reply => reply == "+OK");
         }
 
-        await Eventually.EqualAsync(
-            0, async cancel => (await GossipCli.RunAsync(cluster[0], ["cluster", "status"], Patience, cancel)).ExitCode, LongPatience, Cancel);
+        await Eventually.EqualAsync(0, _ => ExitCodeAsync(cluster[0], "cluster", "status"), LongPatience, Cancel);
         await NoteAsync("healed", cluster);
         foreach (var keys in kept.Chunk(Pipeline))
         {
@@ -73,8 +72,8 @@ public sealed class FullClusterSpec : LimitedMemorySpec
         await AssertNeverOutOfMemoryAsync(cluster);
     }
 
-    /// <summary>Most values have 2 KB, and some 500 KB. Those of deleted and kept keys have the same sizes.</summary>
-    private static string ValueOf(int key) => Invariant($"{key}").PadRight(key / 2 % 200 == 199 ? 500_000 : 2000, 'x');
+    /// <summary>Most values have a 16,000th of the memory, and some 1 MB. Deleted and kept keys have the same sizes.</summary>
+    private static string ValueOf(int key) => Invariant($"{key}").PadRight(key / 2 % 200 == 199 ? 1_000_000 : 64 * HeapMiB, 'x');
 
     /// <summary>Repeats each command until its reply is the wanted one.</summary>
     private static async Task RunUntilAsync(
@@ -101,8 +100,7 @@ public sealed class FullClusterSpec : LimitedMemorySpec
     private static async Task<long> PercentAsync(ClusterNode node)
     {
         using var client = await RedisClient.ConnectAsync(node.RedisPort);
-        var line = (await client.RunAsync("INFO memory")).Split("\r\n").First(line => line.StartsWith("used_memory:", StringComparison.Ordinal));
-        return 100 * long.Parse(line.Split(':')[1], CultureInfo.InvariantCulture) / ((long)HeapMiB << 20);
+        return 100 * long.Parse(await InfoAsync(client, "used_memory"), CultureInfo.InvariantCulture) / ((long)HeapMiB << 20);
     }
 
     private async Task NoteAsync(string step, ProcessCluster cluster)

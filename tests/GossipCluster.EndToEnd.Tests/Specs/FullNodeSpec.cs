@@ -23,13 +23,16 @@ public sealed partial class FullNodeSpec : LimitedMemorySpec
         await AssertNeverOutOfMemoryAsync(cluster);
         await small.KillAsync();
         for (var key = 0; key < 130; key++)
-            await Eventually.EqualAsync(true, async _ => await client.RunAsync(Invariant($"DEL key:{key}")) is ":0" or ":1", Patience, Cancel);
+        {
+            var delete = Invariant($"DEL key:{key}");
+            await Eventually.EqualAsync(true, async _ => await client.RunAsync(delete) is ":0" or ":1", Patience, Cancel);
+        }
+
         await small.RestartAsync();
 
         using var own = await ConnectAsync(small);
         await Eventually.EqualAsync("+OK", _ => own.RunAsync("SET room again"), BarrierTimeout, Cancel);
-        await Eventually.EqualAsync(
-            0, async cancel => (await GossipCli.RunAsync(small, ["entropy"], Patience, cancel)).ExitCode, BarrierTimeout, Cancel);
+        await Eventually.EqualAsync(0, _ => ExitCodeAsync(small, "entropy"), BarrierTimeout, Cancel);
         Assert.Equal(":0; :1000000", await own.RunAsync("STRLEN key:0; STRLEN key:159"));
         await AssertNeverOutOfMemoryAsync(cluster);
     }

@@ -24,6 +24,12 @@ public abstract class LimitedMemorySpec : MultiNodeSpec
     protected static async Task<string[]> RunAllAsync(RedisClient client, IEnumerable<string> commands) =>
         (await client.RunAsync(string.Join("; ", commands))).Split("; ");
 
+    protected static async Task<string> InfoAsync(RedisClient client, string field) =>
+        (await client.RunAsync("INFO memory stats clients errorstats")).Split("\r\n").Select(line => line.Split(':')).First(line => line[0] == field)[1];
+
+    protected static async Task<int> ExitCodeAsync(ClusterNode node, params string[] command) =>
+        (await GossipCli.RunAsync(node, command, Patience, Cancel)).ExitCode;
+
     protected static async Task AssertNeverOutOfMemoryAsync(IEnumerable<ClusterNode> nodes)
     {
         foreach (var node in nodes)

@@ -14,7 +14,8 @@ internal sealed class RecoveryMemory(long limitBytes, Func<bool, long> measureHe
     // With this share in use, a node takes writes, and does not call its memory short.
     private const double ComfortableShare = 0.6;
 
-    private readonly long _otherBytes = measureHeap(false);
+    // After a restart of a shard, its former replicas are garbage.
+    private readonly long _otherBytes = measureHeap(measureHeap(false) > limitBytes / 2);
     private long _heldBytes;
     private long _readBytes;
 
@@ -35,11 +36,11 @@ internal sealed class RecoveryMemory(long limitBytes, Func<bool, long> measureHe
     /// <summary>True if so many more bytes would not make the memory short.</summary>
     public bool HasRoomFor(long bytes) => !new MemoryUse(Use.UsedBytes + bytes, limitBytes).IsShort;
 
-    /// <exception cref="InsufficientMemoryException">The heap is full, also without its garbage.</exception>
+    /// <exception cref="HeapIsFullException">The heap is full, also without its garbage.</exception>
     public void Check()
     {
         var bytesMax = ShareMax * limitBytes;
-        if (Use.UsedBytes > bytesMax && UseOf(collects: true).UsedBytes > bytesMax) throw new InsufficientMemoryException();
+        if (Use.UsedBytes > bytesMax && UseOf(collects: true).UsedBytes > bytesMax) throw new HeapIsFullException();
     }
 
     /// <summary>Estimates a sufficient limit from the part that was read. It assumes that the rest overwrites nothing.</summary>
@@ -54,6 +55,9 @@ internal sealed class RecoveryMemory(long limitBytes, Func<bool, long> measureHe
 
     private MemoryUse UseOf(bool collects) => new(Math.Max(Volatile.Read(ref _heldBytes), measureHeap(collects)), limitBytes);
 }
+
+/// <summary>Ends a read before an allocation fails, which could happen anywhere in the process.</summary>
+internal sealed class HeapIsFullException() : Exception("The heap is full.");
 
 /// <summary>The data on disk does not fit into the memory of the process.</summary>
 internal sealed class TooLittleMemoryException(long limitBytes, long neededBytes) : Exception(

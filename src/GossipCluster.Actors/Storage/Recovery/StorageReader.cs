@@ -22,7 +22,7 @@ internal sealed record StorageContent(
     public int DuplicateCount { get; init; }
 }
 
-/// <summary>Reads replicas and facts back: the list of snapshots, then the snapshots and the rest of the log. One object reads once.</summary>
+/// <summary>Reads replicas and facts back: the list of snapshots, then the snapshots and the log. One object reads once.</summary>
 /// <remarks>
 /// <code>
 ///   log --window of events--> LogReader (checks) --batches--> ReplicaRebuild, several replicas at once
@@ -71,7 +71,7 @@ internal sealed class StorageReader(
         {
             throw new StorageDamagedException(error.Message);
         }
-        catch (Exception exception) when (exception.GetBaseException() is OutOfMemoryException)
+        catch (Exception exception) when (exception.GetBaseException() is HeapIsFullException or OutOfMemoryException)
         {
             _rebuilds.Clear();
             throw new TooLittleMemoryException(memory.LimitBytes, memory.LimitNeededFor(await MeasureStored()));
@@ -151,7 +151,8 @@ internal sealed class StorageReader(
         if (hash.Value == manifest.Hash) return;
 
         throw new StorageDamagedException(
-            $"Snapshot {manifest.Set} of replica {manifest.Replica} is damaged: its chunks are intact, but not the ones that were written.");
+            $"Snapshot {manifest.Set} of replica {manifest.Replica} is damaged: "
+            + "its chunks are intact, but not the ones that were written.");
     }
 
     private void Report(string sentence)

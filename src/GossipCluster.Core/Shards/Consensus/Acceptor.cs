@@ -50,7 +50,7 @@ internal sealed class Acceptor(ConsensusParts parts, HostedReplica hosted)
         !_shard.Memory.IsFull || request.Ballot.Slot is not { Records: var records } || VotesFromReserve(from)
         || Removals.In(records, hosted.Replica.Table).Count == records.Count;
 
-    /// <summary>A proposal that no majority takes blocks all later ones. So it is the proposer that keeps to a <see cref="GrowthLimit"/>.</summary>
+    /// <summary>A refused proposal would block all later ones. So the proposer keeps to a <see cref="GrowthLimit"/>.</summary>
     private bool VotesFromReserve(NodeName proposer) => _shard.Rules.UsesReserve && !_shard.Memory.IsCritical
         && _shard.View.Can(proposer, Capability.MemoryReports) && parts.Room.NeedsFull(hosted);
 

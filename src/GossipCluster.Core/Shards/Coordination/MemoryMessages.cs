@@ -14,7 +14,7 @@ internal sealed record MemoryIsFull(ulong Call, bool IsExhausted) : Coordination
         Fields(Varint, Flag, (call, isExhausted) => new MemoryIsFull(call, isExhausted), m => (m.Call, m.IsExhausted));
 }
 
-/// <summary>From a primary that has no room to catch up: which of these items are removed? Answered by <see cref="RemovedReply"/>.</summary>
+/// <summary>From a primary without room to catch up: which items are removed? Answered by <see cref="RemovedReply"/>.</summary>
 /// <param name="Call">Returned with the answer.</param>
 /// <param name="Clock">The durable clock of the sender.</param>
 /// <param name="Keys">Some of its items.</param>

@@ -34,6 +34,7 @@ internal sealed class PeerMessages(ShardContext shard, HostedReplicas replicas, 
             case PeerMessage.Relay relay:
                 return relay with { Records = Removals.In(relay.Records, hosted.Replica.Table) };
             case PeerMessage.SyncPart part when hosted.Protocol.Sync.Accepts(part):
+                room.NoteAhead(hosted, part.Stamp.Clock);
                 return room.UsesReserve(hosted) ? part : WithoutGrowth(at, hosted, part);
             case PeerMessage.TransferNeeded:
                 room.NoteFarBehind(hosted);

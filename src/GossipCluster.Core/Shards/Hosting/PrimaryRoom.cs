@@ -14,6 +14,9 @@ internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) :
     // A notice outlasts two that are lost.
     private const int ChecksOfNotice = 3;
 
+    // More than were under way when the partition stopped growing.
+    private const int NearChangesMax = 1000;
+
     private static readonly TimeSpan FarBehindFor = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<(ReplicaAddress Replica, NodeName Node), (TimeSpan At, bool IsExhausted)> _notices = [];
@@ -32,15 +35,21 @@ internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) :
     public bool NeedsExhausted(HostedReplica hosted) => HasAnyFull && Needs(hosted, node => IsExhausted(hosted, node));
 
     /// <summary>True if this node is full, and still takes the parts of a sync.</summary>
-    public bool UsesReserve(HostedReplica hosted) =>
-        shard.Rules.UsesReserve && !shard.Memory.IsExhausted && (LacksRoom(hosted) || (hosted.IsPulling && NeedsFull(hosted)));
+    /// <remarks>A replica that has been full for long would only use up the reserve. It tries that only if a vote waits for it.</remarks>
+    public bool UsesReserve(HostedReplica hosted) => shard.Rules.UsesReserve && !shard.Memory.IsExhausted
+        && ((LacksRoom(hosted) && !IsFarBehind(hosted)) || (hosted.IsPulling && NeedsFull(hosted)));
 
     /// <summary>False if memory or disk cannot take the changes that a request would wait for.</summary>
     public bool CanCatchUp(HostedReplica hosted) => !shard.IsFull
-        || (shard.DiskTakesWrites && !shard.Memory.IsExhausted && NeedsFull(hosted)
-            && shard.Now >= _farBehindUntil.GetValueOrDefault(hosted.Address));
+        || (shard.DiskTakesWrites && !shard.Memory.IsExhausted && NeedsFull(hosted) && !IsFarBehind(hosted));
 
-    /// <summary>Only a full transfer would bring what the replica lacks. The reserve is too small for that.</summary>
+    /// <summary>A peer has sent a part of a sync while this node is full.</summary>
+    public void NoteAhead(HostedReplica hosted, DotSet clock)
+    {
+        if (hosted.Replica.Resolve(clock).Except(hosted.Replica.Clock).Count > NearChangesMax) NoteFarBehind(hosted);
+    }
+
+    /// <summary>The reserve is too small for what the replica lacks, such as a full transfer.</summary>
     public void NoteFarBehind(HostedReplica hosted) => _farBehindUntil[hosted.Address] = shard.Now + FarBehindFor;
 
     /// <summary>The others learn at once that there is less room. That there is more, they learn when the notices end.</summary>
@@ -75,6 +84,8 @@ internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) :
                 shard.Effects.Send(peer, hosted.Address, notice);
         }
     }
+
+    private bool IsFarBehind(HostedReplica hosted) => shard.Now < _farBehindUntil.GetValueOrDefault(hosted.Address);
 
     private bool IsFull(HostedReplica hosted, NodeName node) =>
         node == shard.Self ? shard.Memory.IsFull : _notices.ContainsKey((hosted.Address, node));

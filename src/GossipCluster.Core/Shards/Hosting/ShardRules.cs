@@ -147,7 +147,7 @@ internal class ShardRules
     /// <summary>A proposer runs no command that would fill the reserve of the voters.</summary>
     public virtual bool LimitsGrowth => true;
 
-    /// <summary>A replica without room to catch up drops only the items that a peer knows to be removed, not those that are replaced.</summary>
+    /// <summary>A replica without room to catch up drops only items that are removed, not those that are replaced.</summary>
     public virtual IReadOnlyList<int> RemovedOf(RemovedItems peer, IReadOnlyList<NamedItems> keys, DotSet clock) => peer.Find(keys, clock);
 
     /// <summary>A fallback accepts no more hints beyond its limit.</summary>

@@ -32,7 +32,8 @@ internal sealed class MissedRemoves(ShardContext shard, HostedReplicas replicas)
         routes.On<RemovedRequest>(Answer);
         routes.On<RemovedReply>((at, reply) =>
         {
-            if (_walk is { Request: { } request } walk && request.Call == reply.Call && walk.Peer == at.From) walk.Found = [.. reply.Places];
+            if (_walk is { Request: { } request } walk && request.Call == reply.Call && walk.Peer == at.From)
+                walk.Found = [.. reply.Places];
         });
     }
 
@@ -68,7 +69,7 @@ internal sealed class MissedRemoves(ShardContext shard, HostedReplicas replicas)
         shard.Effects.Send(at.From, at.Replica, new RemovedReply(request.Call, places));
     }
 
-    /// <summary>A replica is stuck if it still lacks changes that a peer had at the last check. It asks the peer that has the most.</summary>
+    /// <summary>A replica is stuck if it still lacks changes that a peer had at the last check. It asks the fullest peer.</summary>
     private void Plan(HostedReplica hosted)
     {
         var watermarks = hosted.Protocol.Watermarks;

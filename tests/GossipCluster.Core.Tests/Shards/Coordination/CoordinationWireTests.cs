@@ -108,8 +108,8 @@ public sealed class CoordinationWireTests
 
     [Fact]
     public void The_numbers_of_refusal_reasons_do_not_change() => Assert.Equal(
-        [RefusalReason.ConnectionRefused, RefusalReason.Busy, RefusalReason.HintsFull, RefusalReason.NotAPrimary, RefusalReason.NotSynced, RefusalReason.StorageUnavailable, RefusalReason.Late,
-            RefusalReason.MemoryFull],
+        [RefusalReason.ConnectionRefused, RefusalReason.Busy, RefusalReason.HintsFull, RefusalReason.NotAPrimary,
+            RefusalReason.NotSynced, RefusalReason.StorageUnavailable, RefusalReason.Late, RefusalReason.MemoryFull],
         Enumerable.Range(0, 8).Select(number => (RefusalReason)number));
 
     [Fact]
