@@ -53,7 +53,9 @@ internal static class TokenEndpoints
     internal static async Task<IResult> RevokeAsync(string id, HttpContext http, ICluster cluster, AccessTokens tokens, AuditLog log, TimeProvider clock)
     {
         if (tokens.All.FirstOrDefault(one => one.Id == id).Token is not { } token) return new Refusal(404, "unknown-token", "There is no token with this id. To list the tokens: GET /cluster/tokens");
-        if (!token.IsRevoked && await PutAsync(http, cluster, id, token with { IsRevoked = true }) is { } refusal) return refusal;
+
+        // A repeated request also counts the nodes, because its caller wants to know whether all have the change by now.
+        if (await PutAsync(http, cluster, id, token with { IsRevoked = true }) is { } refusal) return refusal;
         log.Add(http, $"to revoke the token {id} of '{token.Name}'", "done");
         return Answer.Json(Describe(id, token with { IsRevoked = true }, clock));
     }

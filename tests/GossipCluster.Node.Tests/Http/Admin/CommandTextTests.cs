@@ -62,8 +62,11 @@ public sealed class CommandTextTests(MemoryNode node) : IClassFixture<MemoryNode
 
         Assert.Equal(1, await RunAsync("token revoke", ("ID", "shop/web")));
         Assert.All(ids, id => Assert.Contains(id, _output.Lines[^1], StringComparison.Ordinal));
-        Assert.Equal(0, await RunAsync("token revoke", ("ID", ids[0])));
-        Assert.Equal(0, await RunAsync("token revoke", ("ID", "shop/web")));
+
+        // In this cluster, only one of four members confirms a change. A second try does not hide that.
+        Assert.Equal(3, await RunAsync("token revoke", ("ID", ids[0])));
+        Assert.Equal(3, await RunAsync("token revoke", ("ID", ids[0])));
+        Assert.Equal(3, await RunAsync("token revoke", ("ID", "shop/web")));
 
         await RunAsync("token list");
         Assert.Equal(2,
