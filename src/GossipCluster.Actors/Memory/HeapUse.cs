@@ -13,6 +13,9 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
     /// <summary>Counts as used. A small heap could otherwise fail to find room for a large object beside its youngest generation.</summary>
     public const long CollectorBytes = 16 << 20;
 
+    // With values of a megabyte, the collector commits about 30 MiB more than the objects take.
+    private const long FreeBytesMin = 36 << 20;
+
     private readonly Lock _lock = new();
     private FullCollection _last = new(-1, 0, 0);
     private long _held;
@@ -20,7 +23,10 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
     private long _countedAtCollection;
 
     /// <summary>The heap of this process, which all its nodes share.</summary>
-    public static HeapUse OfProcess { get; } = new(new Collections().Last);
+    public static HeapUse OfProcess { get; } = new(new Collections().Last) { KeepsMargin = true };
+
+    /// <summary>True if the thresholds allow for a real collector, see <see cref="MemoryUse.MarginBytes"/>.</summary>
+    private bool KeepsMargin { get; init; }
 
     /// <summary>The bytes that are free, and all that the process may use.</summary>
     public (long Free, long Total) Measure()
@@ -53,6 +59,9 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
     internal static FullCollection Later(FullCollection blocking, FullCollection background) =>
         background.Index > blocking.Index ? background : blocking;
 
+    /// <summary>What the 15 % of a full heap lack of <see cref="FreeBytesMin"/>. Clients are still refused before peers.</summary>
+    private static long MarginOf(long limitBytes) => (long)Math.Clamp(FreeBytesMin - (0.15 * limitBytes), 0, 0.08 * limitBytes);
+
     private MemoryUse Add(long held, long queued)
     {
         lock (_lock)
@@ -61,7 +70,10 @@ public sealed class HeapUse(Func<HeapUse.FullCollection> measure)
             if (collection.Index > _last.Index) (_last, _countedAtCollection) = (collection, _held + _queued);
             _held += held;
             _queued += queued;
-            return new MemoryUse(_last.LiveBytes + _held + _queued - _countedAtCollection, _last.LimitBytes);
+            return new MemoryUse(_last.LiveBytes + _held + _queued - _countedAtCollection, _last.LimitBytes)
+            {
+                MarginBytes = KeepsMargin ? MarginOf(_last.LimitBytes) : 0,
+            };
         }
     }
 

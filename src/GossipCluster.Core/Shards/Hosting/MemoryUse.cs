@@ -9,6 +9,9 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     /// <summary>A heap without a limit.</summary>
     public static readonly MemoryUse Unlimited = new(0, long.MaxValue);
 
+    /// <summary>Lowers the thresholds above <see cref="IsShort"/>. In a small heap, their shares leave the collector no room.</summary>
+    public long MarginBytes { get; init; }
+
     /// <summary>The bytes above 60 %. Queues are shortened to free them, and keys are evicted.</summary>
     public long ExcessBytes => UsedBytes - (long)(0.6 * LimitBytes);
 
@@ -22,13 +25,13 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     public bool IsShort => UsedBytes > WritableBytes;
 
     /// <summary>True from 85 % on. The node takes only removes from other nodes, unless they need it for a majority.</summary>
-    public bool IsFull => UsedBytes > 0.85 * LimitBytes;
+    public bool IsFull => UsedBytes + MarginBytes > 0.85 * LimitBytes;
 
     /// <summary>True from 90 % on. The node no longer catches up even if a majority needs it, and decisions may add nothing.</summary>
-    public bool IsExhausted => UsedBytes > 0.9 * LimitBytes;
+    public bool IsExhausted => UsedBytes + MarginBytes > 0.9 * LimitBytes;
 
     /// <summary>True from 95 % on. The node votes only for removes, whatever the proposer has checked.</summary>
-    public bool IsCritical => UsedBytes > 0.95 * LimitBytes;
+    public bool IsCritical => UsedBytes + MarginBytes > 0.95 * LimitBytes;
 
     /// <summary>True if an operation is meant to add data. What a script does is known only when it has run.</summary>
     public static bool Grows(Operation operation) => operation switch
