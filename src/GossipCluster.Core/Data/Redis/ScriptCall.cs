@@ -53,11 +53,12 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
     private const int MessageBytesMax = 512 << 10;
 
     // As for a transaction. All changes travel to the voters in one proposal.
-    private const int WrittenBytesMax = 8 << 20;
+    private const int AddedBytesMax = 8 << 20;
 
     private readonly List<RedisReply> _reply = [Nil];
     private ScriptRights _rights;
-    private long _writtenBytes;
+    private long _addedBytes;
+    private bool _hasWritten;
 
     protected static RedisCommandException WrongArity => new("ERR Wrong number of args calling Redis command from script");
 
@@ -87,12 +88,12 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
         if (!mayWrite) throw new RedisCommandException("ERR Write commands are not allowed from read-only scripts.");
 
         // As in Redis, a script that has begun by removing may go on. Workers take and finish their jobs with such scripts.
-        if (grows && _writtenBytes == 0 && !_rights.HasFlag(ScriptRights.Grow))
+        if (grows && !_hasWritten && !_rights.HasFlag(ScriptRights.Grow))
             throw new ScriptAbortedException("OOM This node is short of memory, and the script adds data. Nothing was changed.");
 
-        _writtenBytes += words.Sum(word => word.Length);
-        if (_writtenBytes > WrittenBytesMax + scope.Credit)
-            throw ScriptAbortedException.Exceeded($"{WrittenBytesMax} bytes in commands that write");
+        _hasWritten = true;
+        if (grows) _addedBytes += words.Sum(word => word.Length);
+        if (_addedBytes > AddedBytesMax) throw ScriptAbortedException.Exceeded($"{AddedBytesMax} bytes in commands that add data");
     }
 
     private async Sliced<RedisReply> Finish(IScriptRun run)
