@@ -39,7 +39,7 @@ RUN dotnet publish src/GossipCluster.Node -c Release -a $TARGETARCH --no-restore
 # It has no ICU and no time zones. The node needs neither: cultures are invariant, times are UTC.
 FROM mcr.microsoft.com/dotnet/aspnet:10.0.15-noble-chiseled@sha256:7c625e44e5d588b4d7b2a913e94ca4bd5098ce47442da404829e4c7936a764e1
 LABEL org.opencontainers.image.title="GossipCluster" \
-      org.opencontainers.image.version="0.4.0" \
+      org.opencontainers.image.version="0.5.0" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.description="A leaderless, always-writable, self-healing store of conflict-free replicated data types"
 WORKDIR /app
