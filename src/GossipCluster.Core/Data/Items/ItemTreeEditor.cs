@@ -233,7 +233,9 @@ internal sealed class ItemTreeEditor
         var pieces = (all.Length + ItemTree.FanOutMax - 1) / ItemTree.FanOutMax;
         for (var piece = 0; piece < pieces; piece++)
         {
-            var part = all[(all.Length * piece / pieces)..(all.Length * (piece + 1) / pieces)];
+            var from = (int)((long)all.Length * piece / pieces);
+            var to = (int)((long)all.Length * (piece + 1) / pieces);
+            var part = all[from..to];
             var items = new object[part.Length];
             var separators = new byte[]?[part.Length];
             for (var i = 0; i < part.Length; i++) (items[i], separators[i]) = (part[i].Item, i == 0 ? null : part[i].Separator);

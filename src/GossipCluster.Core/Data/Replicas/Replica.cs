@@ -158,7 +158,12 @@ public sealed class Replica
     /// <exception cref="InvalidOperationException">This record or a pending one needs a batch of its own.</exception>
     public bool Stage(Record record, out WireError error)
     {
-        var refused = Stage(record, Slicer.Unlimited).GetResult();
+        // In one step, a rewrite would hold several copies of a large key.
+        var slicer = record.Kind is RecordKind.TransferEnd or RecordKind.IdCompaction ? new Slicer(Options.SliceBytes) : Slicer.Unlimited;
+        var work = Stage(record, slicer);
+        while (slicer.IsPaused) slicer.RunSlice();
+
+        var refused = work.GetResult();
         error = refused ?? default;
         return refused is null;
     }

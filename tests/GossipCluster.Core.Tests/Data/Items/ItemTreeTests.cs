@@ -36,6 +36,21 @@ public sealed class ItemTreeTests
         },
         times: 150);
 
+    [Fact]
+    public void One_edit_can_make_300000_leaves()
+    {
+        const int Count = 300_000;
+        var payload = new byte[ItemTree.LeafBytesMax / 2];
+        var edits = new ItemEdit[Count];
+        for (var i = 0; i < Count; i++)
+        {
+            byte[] path = [1, (byte)(i >> 16), (byte)(i >> 8), (byte)i];
+            edits[i] = ItemEdit.Add(path, 0, i + 1, payload);
+        }
+
+        Assert.Equal(Count, new ItemTreeEditor().Apply(ItemTree.Empty, edits).Count());
+    }
+
     [Theory(DisplayName = "A tree stays balanced while it grows to 20,000 items and shrinks to none")]
     [InlineData(1, 1)]
     [InlineData(700, 2)]

@@ -43,6 +43,26 @@ public sealed class KeyPiecesTests
     }
 
     [Fact]
+    public void Replaying_the_end_of_a_transfer_copies_a_key_in_slices()
+    {
+        const int KeyBytes = 8 << 20;
+        var options = new ReplicaOptions { Limits = new() { KeyBytesMax = 1 << 20, OperationBytesMax = 100_000 } };
+        var (source, peer) = (New(0, options), New(1, options));
+        source.Run("RPUSH first");
+        Sync(peer, source);
+        for (var i = 0; i < KeyBytes / 512; i++) source.Run($"RPUSH {new string('x', 512)}");
+        var records = Everything(source, transfer: 7, 100_000).ToList();
+        foreach (var chunk in records[..^1]) Feed(peer, [chunk]);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.True(peer.Stage(records[^1], out _));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 1, 3 * KeyBytes);
+        peer.CommitAll();
+        AssertEqual(source, peer);
+    }
+
+    [Fact]
     public void A_peer_that_has_an_older_state_loses_what_was_removed()
     {
         var source = Filled("RPUSH @");
