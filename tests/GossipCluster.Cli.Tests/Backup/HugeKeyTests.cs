@@ -41,7 +41,8 @@ public sealed class HugeKeyTests : ClusterTest
 
         using var restored = await ConnectAsync(cluster[1]);
         Assert.Equal($"*[new]; :{JobCount}; :1", await restored.RunAsync("LRANGE wait 0 -1; LLEN paused; PERSIST paused"));
-        for (var job = 0; job < JobCount; job++) Assert.Equal($"{job}", (await restored.RunAsync($"LINDEX paused {job}"))[..^Padding.Length]);
+        for (var job = 0; job < JobCount; job++)
+            Assert.Equal($"{job}", (await restored.RunAsync($"LINDEX paused {job}"))[..^Padding.Length]);
 
         string[] put = ["backup", "show", _folder, "redis-atomic", "16", "paused", "--put"];
         Assert.Equal(ExitCode.WithFailures, (await EndAsync(cluster[0], put)).Code);

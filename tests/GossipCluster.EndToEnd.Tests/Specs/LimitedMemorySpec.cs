@@ -25,7 +25,8 @@ public abstract class LimitedMemorySpec : MultiNodeSpec
         (await client.RunAsync(string.Join("; ", commands))).Split("; ");
 
     protected static async Task<string> InfoAsync(RedisClient client, string field) =>
-        (await client.RunAsync("INFO memory stats clients errorstats")).Split("\r\n").Select(line => line.Split(':')).First(line => line[0] == field)[1];
+        (await client.RunAsync("INFO memory stats clients errorstats"))
+            .Split("\r\n").Select(line => line.Split(':')).First(line => line[0] == field)[1];
 
     protected static async Task<int> ExitCodeAsync(ClusterNode node, params string[] command) =>
         (await GossipCli.RunAsync(node, command, Patience, Cancel)).ExitCode;

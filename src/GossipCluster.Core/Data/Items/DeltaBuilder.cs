@@ -36,8 +36,9 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     public int ByteCount => _items.Length + _groups.Length;
 
     /// <summary>True if many superseded items should share one group, although each replica must then search the key for them.</summary>
-    /// <remarks>A group for each item repeats its path, which can be as large as the item. Sharing keeps a delta far below its key.</remarks>
-    public static bool IsBulk(int count, long pathBytes, long keyBytes) => count >= BulkItemsMin && pathBytes * SearchedPerPathByte >= keyBytes;
+    /// <remarks>A group for each item repeats its path, which can be as large as the item. Sharing keeps the delta small.</remarks>
+    public static bool IsBulk(int count, long pathBytes, long keyBytes) =>
+        count >= BulkItemsMin && pathBytes * SearchedPerPathByte >= keyBytes;
 
     public void Start(int writerSlot, int bytesMax = int.MaxValue)
     {

@@ -22,7 +22,7 @@ internal sealed class DotBitmap
     /// <summary>The most bytes that <see cref="Write"/> needs.</summary>
     public long WireBytesMax => WordWireBytesMax * (2L + (_others?.Count ?? 0));
 
-    /// <summary>Reads what <see cref="Write"/> wrote, with the current names of the dots. If it is malformed, the cursor has the error.</summary>
+    /// <summary>Reads what <see cref="Write"/> wrote, with the current names of the dots. The cursor gets any error.</summary>
     public static async Sliced<DotBitmap> Read(WireCursor input, int[] slots, ReplicaTable table, Slicer slicer)
     {
         var dots = new DotBitmap();

@@ -39,7 +39,8 @@ internal static class CollectionScan
         return RedisReply.Many([RedisReply.Of(RedisText.WordOf(next)), found]);
 
         bool IsMatch(ScoredMember member) =>
-            (scan.Cursor == 0 || HashOf(member) >= scan.Cursor) && scan.Match?.Matches(Collections.NameOf(type, member).Bytes.Span) != false;
+            (scan.Cursor == 0 || HashOf(member) >= scan.Cursor)
+            && scan.Match?.Matches(Collections.NameOf(type, member).Bytes.Span) != false;
     }
 
     private static long HashOf(ScoredMember member) => (uint)Key.HashOf(member.Name.Span);

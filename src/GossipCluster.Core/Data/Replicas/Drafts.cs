@@ -146,7 +146,9 @@ internal sealed class Drafts
         var compactionCount = plain.Count;
         foreach (var delta in deltas) plain.Add(delta.ToRecord());
 
-        IReadOnlyList<Record> records = _packer.HasPacked ? new PackedRecords(plain, [.. plain[..compactionCount], .. Measure().End()]) : plain;
+        IReadOnlyList<Record> records = _packer.HasPacked
+            ? new PackedRecords(plain, [.. plain[..compactionCount], .. Measure().End()])
+            : plain;
         Discard();
         var dots = deltas.Count > 0 ? DotSet.Of(term.Proposer, deltas[0].First, deltas[^1].Last) : DotSet.Empty;
         return (new Proposal(term, sequence, records, dots, refusedUpTo), deltas);

@@ -55,6 +55,8 @@ internal sealed record TransferChunk(ulong Transfer, int From, int Next, (Key Ke
             entries[i] = (key, await ItemCodec.Read(input, slots, table, editor, slicer));
         }
 
-        return input.End("the end of a transfer chunk") ? new TransferChunk(transfer, from, next ?? (from + entries.Length), entries) : null;
+        if (!input.End("the end of a transfer chunk")) return null;
+
+        return new TransferChunk(transfer, from, next ?? (from + entries.Length), entries);
     }
 }

@@ -69,7 +69,8 @@ public sealed record OperationError(OperationProblem Problem, string Sentence, D
         TooLarge($"The state of the key has {bytes} bytes. Beyond {bytesMax} bytes, only removes are allowed.", type);
 
     internal static OperationError TooManyNotes() => TooLarge(
-        "The key has too many members with increments to remove them at once. Remove them in steps, as with ZREMRANGEBYRANK.", DataType.Map);
+        "The key has too many members with increments to remove them at once. Remove them in steps, as with ZREMRANGEBYRANK.",
+        DataType.Map);
 
     internal static OperationError IdReused(DataType type) =>
         new(OperationProblem.IdReused, "The idempotency key was used for another write. Nothing was changed. Use a new key.", type);

@@ -74,7 +74,8 @@ internal sealed class Exports(
     /// <summary>Replies with the next part of an export; null if it has ended.</summary>
     public void Continue(IReply<ExportPart?> request, ulong number, int from)
     {
-        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.PlaceCount) work.StartWalk(slicer => Reply(export, request, from, slicer), TimeSpan.MaxValue);
+        if (_exports.GetValueOrDefault(number) is { Frozen: not null } export && from < export.Frozen.PlaceCount)
+            work.StartWalk(slicer => Reply(export, request, from, slicer), TimeSpan.MaxValue);
         else request.Send(null);
     }
 

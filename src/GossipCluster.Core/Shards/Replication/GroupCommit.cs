@@ -46,7 +46,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     /// <summary>True from the first pause of some work until its result has been passed on.</summary>
     public bool IsPaused => _afterPause is not null;
 
-    /// <summary>Tells one work that has more slices from the next; null if there is none, also while its result waits for the disk.</summary>
+    /// <summary>Identifies the work that has more slices; null if there is none, also while its result waits for the disk.</summary>
     public object? PausedWork => replica.Staging.IsPaused ? _afterPause : null;
 
     /// <summary>True while a batch is being written.</summary>

@@ -102,7 +102,9 @@ internal sealed class ClientBuffers(long limitBytes, TimeProvider clock)
             var own = bytes - sharedBytes;
             var ofMessages = IsSubscriber ? own : 0;
             all.Add(own - _ownBytes, ofMessages - _ownMessageBytes);
-            (Bytes, _ownBytes, _ownMessageBytes) = (bytes, own, ofMessages);
+            Bytes = bytes;
+            _ownBytes = own;
+            _ownMessageBytes = ofMessages;
         }
 
         /// <summary>Like <see cref="Set"/>, and makes room if that is too much. The caller must hold no lock.</summary>

@@ -52,7 +52,8 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     public static Refusal TooDeep { get; } = new(400, "too-deep", $"Maps can be nested at most {OperationLimits.DepthMax} levels deep.");
 
     public static Refusal ValueTooLarge { get; } = new(
-        422, "value-too-large", "The key is too large to be read whole. Read parts of it with Redis commands, or copy it with gossip backup.");
+        422, "value-too-large",
+        "The key is too large to be read whole. Read parts of it with Redis commands, or copy it with gossip backup.");
 
     public static Refusal BadJson(string why) => new(400, "bad-json", $"Couldn't decode JSON: {why}");
 
