@@ -26,6 +26,21 @@ public sealed class AliasTests
     }
 
     [Fact]
+    public void A_scan_finds_a_name_whose_new_value_is_stored_behind_the_cursor()
+    {
+        var all = Enumerable.Range(0, 2000).Select(number => $"k{number}").ToList();
+        Run($"MSET {string.Join(' ', all.Select(name => $"{name} 1"))}");
+        var first = PageAt("0");
+        var live = all.Except(first, StringComparer.Ordinal).First();
+
+        Run($"RENAME {first[1]} {live}");
+
+        Assert.Contains(live, PageAt($"{first[0]} COUNT 5000"), StringComparer.Ordinal);
+
+        string[] PageAt(string cursor) => Run($"SCAN {cursor}")[0].Split([' ', ',', '[', ']'], StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    [Fact]
     public void Random_renames_agree_with_a_model_for_commands_listings_and_watchers()
     {
         var random = new Random(1);

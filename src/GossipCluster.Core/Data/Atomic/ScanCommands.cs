@@ -6,6 +6,7 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 namespace GossipCluster.Core.Data.Atomic;
 
 /// <summary>Commands on all keys. They walk through the partition by the hashes of the keys, so a cursor works on every node.</summary>
+/// <remarks>A renamed value is found at its name, which always has an alias. Its home could move behind the cursor.</remarks>
 internal static class ScanCommands
 {
     // One page ends after so many keys of the partition, because its other requests wait meanwhile.
@@ -61,7 +62,7 @@ internal static class ScanCommands
             foreach (var key in keys.Where(key => key.BucketPrefix.SequenceEqual(bucket.Key.BucketPrefix) && !key.IsHidden))
             {
                 seen++;
-                var name = RedisText.FromStored(bucket.Drafts.NameOf(key).NameBytes.ToArray());
+                var name = RedisText.FromStored(key.NameBytes.ToArray());
                 if (scan.Match?.Matches(name.Span) == false) continue;
 
                 var type = ((Status)await bucket.Call("TYPE", name)).Text;

@@ -274,8 +274,10 @@ public sealed class Replica
             var (keys, now) = (Durable.Keys.Walk(position, out _, out position), Now());
             foreach (var (key, tree) in keys)
             {
-                var isListed = key.Flat.StartsWith(prefix) && !key.IsHidden && ValueReader.Exists(tree, Table, now);
-                if (isListed) found(Aliases.NameOf(key, tree));
+                if (!key.Flat.StartsWith(prefix) || key.IsHidden) continue;
+
+                var value = Aliases.NameOf(key, tree) == key ? tree : Durable.TreeOf(Durable.HomeOf(key));
+                if (ValueReader.Exists(value, Table, now)) found(key);
             }
 
             await slicer.Visit(keys.Count * Slicer.LookupBytes);
