@@ -13,9 +13,11 @@ internal static class Batches
     /// <summary>The most keys in one request.</summary>
     public const int KeysMax = 500;
 
-    /// <summary>Reads keys of one bucket type. Returns each with its context, in their order; null if it does not exist.</summary>
+    private const string TooLarge = "value-too-large";
+
+    /// <summary>Reads keys of one bucket type. Returns the results in their order.</summary>
     /// <exception cref="GossipClusterException">A key could not be read.</exception>
-    public static async IAsyncEnumerable<(FileKey? Key, string Context)> ReadAsync(
+    public static async IAsyncEnumerable<KeyRead> ReadAsync(
         GossipClusterClient node, StoredType type, IReadOnlyList<(string Bucket, string Key)> names, string query,
         [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -24,16 +26,19 @@ internal static class Batches
         await foreach (var result in SendAsync(node, $"view=full&{query}", [.. reads], cancel))
         {
             var (bucket, key) = names[index++];
-            yield return (result.TryGetProperty("value", out _) ? KeyOf(type, bucket, key, result) : null, result.TextOf("context"));
+            var found = result.TryGetProperty("value", out _) ? KeyOf(type, bucket, key, result) : null;
+            yield return new KeyRead(bucket, key, found, result.TextOf("context"), IsTooLarge: result.TextOf("title") == TooLarge);
         }
     }
 
-    /// <summary>Deletes keys. Those that do not exist are no error.</summary>
+    /// <summary>Deletes what was read, and all of a key that was too large to read. Missing keys are no error.</summary>
     /// <exception cref="GossipClusterException">A key could not be deleted.</exception>
     public static async Task DeleteAsync(
-        GossipClusterClient node, StoredType type, string bucket, IEnumerable<(string Key, string Context)> keys, CancellationToken cancel)
+        GossipClusterClient node, StoredType type, string bucket, IEnumerable<KeyRead> reads, CancellationToken cancel)
     {
-        var deletes = keys.Select(one => new { type = type.Name, bucket, key = one.Key, delete = true, context = one.Context });
+        var deletes = reads.Select(object (read) => read.IsTooLarge
+            ? new { type = type.Name, bucket, key = read.Name, delete = true }
+            : new { type = type.Name, bucket, key = read.Name, delete = true, context = read.Context });
         await SendAsync(node, "include_context=false", [.. deletes], cancel).CountAsync(cancel);
     }
 
@@ -77,7 +82,7 @@ internal static class Batches
 
                 left--;
                 var status = result.GetProperty("status").GetInt32();
-                yield return status < 400 || result.TextOf("title") == "not-found" ? result
+                yield return status < 400 || result.TextOf("title") is "not-found" or TooLarge ? result
                     : throw new GossipClusterException(status < 500 ? Failure.Refused : Failure.Unavailable, result.TextOf("error"));
             }
         }

@@ -39,7 +39,9 @@ internal sealed class DeleteRun(GossipClusterClient node, StoredType type, strin
     private async Task<int> DeleteAsync(string[] names, CancellationToken cancel)
     {
         var found = await Batches.ReadAsync(node, type, [.. names.Select(name => (bucket, name))], "r=all", cancel)
-            .Where(read => read.Key is not null).Select(read => (read.Key!.Key, read.Context)).ToListAsync(cancel);
+            .Where(read => read.Key is not null || read.IsTooLarge)
+            .Select(read => read with { Key = null })
+            .ToListAsync(cancel);
         await Batches.DeleteAsync(node, type, bucket, found, cancel);
         return names.Length;
     }

@@ -79,8 +79,9 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
 
     private async Task<long> WriteAsync(Action<FileKey> write, CancellationToken cancel)
     {
-        var keys =
-            type.Atomic ? BucketsAsync(cancel).SelectMany(name => Snapshots.ReadAsync(node, type, name, cancel)) : ReadEachAsync(cancel);
+        var keys = type.Atomic
+            ? BucketsAsync(cancel).SelectMany(name => Snapshots.ReadAsync(node, type, name, prefix, cancel))
+            : ReadEachAsync(cancel);
         await foreach (var key in keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {
             write(key);
@@ -95,9 +96,10 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
         await foreach (var names in NamesAsync(cancel).Chunk(Batches.KeysMax).WithCancellation(cancel))
         {
             // A key that is missing now was deleted or has expired since it was listed.
-            await foreach (var (key, _) in Batches.ReadAsync(node, type, names, "include_context=false", cancel))
+            await foreach (var read in Batches.ReadAsync(node, type, names, "include_context=false", cancel))
             {
-                if (key is not null) yield return key;
+                if (read.IsTooLarge) throw Snapshots.TooLarge(type, read.Bucket, read.Name);
+                if (read.Key is { } key) yield return key;
             }
         }
     }

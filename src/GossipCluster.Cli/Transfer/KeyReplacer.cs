@@ -36,9 +36,10 @@ internal sealed class KeyReplacer(GossipClusterClient node, KeyWriter writer, Re
         var differing = new List<FileKey>();
         var index = 0;
         (string, string)[] names = [.. keys.Select(key => (key.Bucket, key.Key))];
-        await foreach (var (found, _) in Batches.ReadAsync(node, type, names, "r=all&include_context=false", cancel))
+        await foreach (var read in Batches.ReadAsync(node, type, names, "r=all&include_context=false", cancel))
         {
             var key = keys[index++];
+            var found = read.Key;
 
             // Clients send the initial stock with each request. If the limit forgot it, they would add that stock again.
             if (type.Datatype == "limit") key = key with { Initial = key.Initial ?? found?.Initial ?? 0 };

@@ -15,7 +15,7 @@ internal static class Snapshots
 
     /// <exception cref="GossipClusterException">No primary of the bucket has sent all keys.</exception>
     public static async IAsyncEnumerable<FileKey> ReadAsync(
-        GossipClusterClient node, StoredType type, string bucket, [EnumeratorCancellation] CancellationToken cancel)
+        GossipClusterClient node, StoredType type, string bucket, string prefix, [EnumeratorCancellation] CancellationToken cancel)
     {
         var path = $"/types/{Uri.EscapeDataString(type.Name)}/buckets/{Uri.EscapeDataString(bucket)}";
         using var source = await OpenAsync(node, path, cancel);
@@ -23,11 +23,16 @@ internal static class Snapshots
         while (await NextAsync(lines, cancel) is var line && !line.TryGetProperty("end", out _))
         {
             var key = line.TextOf("key");
-            if (IsTooLarge(line))
-                throw new CommandException($"{type.Name}/{bucket}/{key} is too large for a line of an export. Copy it with gossip backup.");
+            if (!key.StartsWith(prefix, StringComparison.Ordinal)) continue;
+            if (IsTooLarge(line)) throw TooLarge(type, bucket, key);
+
             yield return Batches.KeyOf(type, bucket, key, line) with { IsAtomic = true };
         }
     }
+
+    /// <summary>The error of an export for a key that cannot be read whole.</summary>
+    public static CommandException TooLarge(StoredType type, string bucket, string key) =>
+        new($"{type.Name}/{bucket}/{key} is too large for a line of an export. Copy it with gossip backup.");
 
     private static bool IsTooLarge(JsonElement line) =>
         line.GetProperty("value") is { ValueKind: JsonValueKind.Object } map && map.TryGetProperty($"{Placeholder.FlagName}_flag", out _);

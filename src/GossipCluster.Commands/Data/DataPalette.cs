@@ -184,7 +184,7 @@ public static class DataPalette
     private static async Task<int> DeleteAsync(CommandRun run, CancellationToken cancel)
     {
         var key = KeyOf(run);
-        var seen = run.Has(Context) || Decides(run) ? null : await SeeAsync(run, key, cancel);
+        var seen = run.Has(Context) || Decides(run) ? null : await SeeUnlessTooLargeAsync(run, key, cancel);
         if (!await run.Node.DeleteWithAsync(key, OptionsOf(run, seen), cancel)) throw Missing(key, null);
         if (run.IsJson) run.JsonLine(new { type = key.BucketType, bucket = key.Bucket, key = key.Key, deleted = true });
         else run.Output.Line("Deleted.");
@@ -209,6 +209,19 @@ public static class DataPalette
     private static async Task<Datum<JsonElement>> SeeAsync(CommandRun run, DataKey key, CancellationToken cancel) =>
         await run.Node.ReadJsonAsync(key, new ReadOptions { Timeout = run.DurationOf(Timeout), Decides = Decides(run) }, cancel)
             is { Exists: true } seen ? seen : throw Missing(key, null);
+
+    /// <summary>Null for a key that cannot be read whole. A delete without a context removes all of it.</summary>
+    private static async Task<Datum<JsonElement>?> SeeUnlessTooLargeAsync(CommandRun run, DataKey key, CancellationToken cancel)
+    {
+        try
+        {
+            return await SeeAsync(run, key, cancel);
+        }
+        catch (GossipClusterException refusal) when (refusal.Title is "value-too-large")
+        {
+            return null;
+        }
+    }
 
     private static void RequireAny(JsonElement set, IReadOnlyCollection<string> elements, string name)
     {

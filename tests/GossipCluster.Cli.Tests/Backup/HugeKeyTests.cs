@@ -52,6 +52,25 @@ public sealed class HugeKeyTests : ClusterTest
         Assert.Equal(JobCount * Padding.Length, written.Output.AsSpan().Count('x'));
     }
 
+    [Theory]
+    [InlineData("redis", "0", "--all --yes")]
+    [InlineData("redis-atomic", "16", "wait")]
+    public async Task It_does_not_stop_a_delete_or_the_export_of_other_keys(string type, string database, string keys)
+    {
+        TakesLong();
+        var node = (await StartCompleteAsync(1, Plan))[0];
+        using var client = await ConnectAsync(node);
+        await client.RunAsync($"SELECT {database}; SET other 1");
+        for (var job = 0; job < JobCount; job++) Assert.Equal($":{job + 1}", await client.CallAsync("RPUSH", "wait", $"{job}{Padding}"));
+
+        await RunAsync(node, "export", type, database, "--prefix", "oth", "--file", Path.Combine(_folder, "other.jsonl"));
+        var export = await EndAsync(node, "export", type, database, "--file", Path.Combine(_folder, "all.jsonl"));
+        await RunAsync(node, ["delete", type, database, .. keys.Split(' ')]);
+
+        Assert.Contains($"{type}/{database}/wait is too large", export.Errors, StringComparison.Ordinal);
+        Assert.Equal(":0", await client.RunAsync("EXISTS wait"));
+    }
+
     protected override ValueTask CleanUpAsync()
     {
         Directory.Delete(_folder, recursive: true);
