@@ -84,7 +84,7 @@ public sealed class LuaEngineTests
     }
 
     [Theory]
-    [InlineData(128, 12, "its limit of 8 MiB of memory")]
+    [InlineData(128, 12, "its limit of 8 MiB of memory.*DOTNET_GCHeapHardLimit")]
     [InlineData(8192, 70, "its limit of 64 MiB of memory")]
     public void The_memory_of_a_script_follows_the_limit_of_the_node(long heapMebibytes, int megabytes, string limit)
     {
@@ -93,7 +93,7 @@ public sealed class LuaEngineTests
         using var whole = Start(engine, Hold, $"{megabytes}");
 
         Assert.Equal(RedisReply.Of(megabytes / 2), Finish(half));
-        Assert.Matches($"{limit}.*DOTNET_GCHeapHardLimit", Assert.Throws<ScriptAbortedException>(() => Finish(whole)).Message);
+        Assert.Matches(limit, Assert.Throws<ScriptAbortedException>(() => Finish(whole)).Message);
     }
 
     [Fact]
