@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import urllib.request
 import zlib
 from pathlib import Path
 
@@ -90,6 +91,25 @@ def push(client, numbers):
         client.eval(script, 1, "jobs", *map(job, numbers))
 
 
+def push_until_taken(client, numbers):
+    """A long pause of a node ends a request with TRYAGAIN, which has changed nothing."""
+    for _ in range(5):
+        try:
+            return push(client, numbers)
+        except redis.ResponseError as error:
+            if not str(error).startswith("TRYAGAIN"):
+                raise
+            print(f"repeated after: {error}", flush=True)
+    sys.exit("The jobs were refused five times.")
+
+
+def show_memory():
+    with urllib.request.urlopen(f"http://127.0.0.1:{first + 6}/metrics") as response:
+        lines = response.read().decode().splitlines()
+    for name in "gossipcluster_memory_used_bytes", "dotnet_gc_pause_time_seconds_total":
+        print(name, *(line.split("} ")[-1] for line in lines if line.startswith(name)), flush=True)
+
+
 def length(client, key):
     return {"list": client.llen, "zset": client.zcard, "stream": client.xlen}[kind](key)
 
@@ -128,8 +148,9 @@ def run_key():
     kill(2)
     with timed(f"add {JOBS} jobs"):
         for start_at in range(1, JOBS, PAGE):
-            push(client, range(start_at, min(start_at + PAGE, JOBS)))
+            push_until_taken(client, range(start_at, min(start_at + PAGE, JOBS)))
     assert length(client, "jobs") == JOBS
+    show_memory()
 
     with timed("take the first job", repeats=1000):
         for _ in range(1000):
