@@ -24,6 +24,7 @@ internal static partial class NodeProcess
     {
         // .NET looks for certificates of the user in each TLS handshake, and fails if there is no home directory, as in some containers.
         if (Environment.GetEnvironmentVariable("HOME") is null && !OperatingSystem.IsWindows()) Environment.SetEnvironmentVariable("HOME", Path.GetFullPath(settings.Options.Data));
+        using var keepAlive = CollectorKeepAlive.Start();
         var exit = new ExitCode();
         await using var app = NodeHost.Build(settings, exit);
         var log = app.Services.GetRequiredService<ILogger<NodeRuntime>>();
