@@ -173,7 +173,8 @@ def run_key():
         kill(2)
         start(2)
         wait_until_healthy()
-    require("audit", "--wait")
+    with timed("audit"):
+        require("audit", "--wait")
     with timed("backup"):
         require("backup", "create", str(data / "backups"))
 

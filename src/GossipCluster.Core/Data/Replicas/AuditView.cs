@@ -21,8 +21,8 @@ public sealed class AuditView
     /// <summary>The most keys whose old items a view keeps. An old version of a key takes about 500 bytes, so this is 50 MB.</summary>
     public const int KeptKeysMax = 100_000;
 
-    // For the size of a step, so many bytes of a large key count as one key.
-    private const int BytesPerKey = 16;
+    // For the size of a step, each item of a large key counts as one key, and so do so many of its bytes.
+    private const int BytesPerKey = 512;
 
     private readonly DurableState _state;
     private readonly Dictionary<Key, ItemTree> _kept = [];
@@ -78,7 +78,7 @@ public sealed class AuditView
             if (_large.TryDequeue(out var large))
             {
                 _hashes[large.Key] = unchecked(_hashes.GetValueOrDefault(large.Key) + Read(large.Key, large.Slice));
-                keys += 1 + (large.Slice.ByteCount / BytesPerKey);
+                keys += large.Slice.Count() + (large.Slice.ByteCount / BytesPerKey);
                 continue;
             }
 

@@ -20,6 +20,9 @@ internal sealed class RunningAudit
     private static readonly TimeSpan AuditTimeout = TimeSpan.FromHours(1);
     private const int SendsMax = 3;
 
+    // Peers close a view that nobody has asked for in a minute. Reading a large partition takes longer.
+    private static readonly TimeSpan RemindInterval = TimeSpan.FromSeconds(20);
+
     // The next audit repairs the rest.
     private const int DifferencesMax = 10_000;
 
@@ -129,7 +132,13 @@ internal sealed class RunningAudit
     /// <summary>Compares with all peers at once. A peer that does not answer, or whose answer does not match the request, is left out.</summary>
     private IEnumerable<Func<bool>> Compare()
     {
-        yield return () => _view!.IsWalked;
+        while (_view is { IsWalked: false } view)
+        {
+            var remindAt = _now + RemindInterval;
+            yield return () => view.IsWalked || _now >= remindAt;
+            if (!view.IsWalked) yield return Ask(_comparisons.Keys, _ => new AuditProtocol.OpenView(view.ClockFingerprint));
+        }
+
         while (_comparisons.Where(comparison => comparison.Value.Next is not null).Select(comparison => comparison.Key).ToArray() is { Length: > 0 } running)
         {
             yield return Ask(running, peer => _comparisons[peer].Next!);

@@ -83,6 +83,19 @@ public sealed class ScanTests
     }
 
     [Fact]
+    public void A_step_of_an_audit_reads_hundreds_of_long_elements()
+    {
+        var replica = TestReplicas.New(0);
+        replica.Write(DataType.Set, Tags, Operation.AddToSet([.. Enumerable.Range(0, 3_000).Select(number => $"{number,500}")]));
+        var view = replica.Views.Open()!;
+
+        var steps = 0;
+        for (; !view.IsWalked; steps++) view.Walk(4096);
+
+        Assert.InRange(steps, 2, 4);
+    }
+
+    [Fact]
     public void A_state_that_ends_early_or_late_is_refused_and_changes_nothing()
     {
         var replica = TestReplicas.New(0);

@@ -23,6 +23,18 @@ public sealed class AuditorTests
         Assert.All(world.Nodes, node => Assert.NotNull(node.Replica.Views.Open()));
     }
 
+    [Fact]
+    public void Peers_keep_their_views_while_the_audit_reads_for_minutes()
+    {
+        var world = new AuditorWorld(keysPerStep: 1, options: new ReplicaOptions { SliceBytes = 100 });
+        for (var number = 0; number < 5_000; number++) world.Write(0, Named(0), Operation.AddToSet($"{number,4000}"));
+
+        var report = world.Audit(stepsMax: 50_000);
+
+        Assert.InRange(world.Now, TimeSpan.FromMinutes(1.5), TimeSpan.MaxValue);
+        Assert.Equal((AuditResult.Equal, 2), (report.Result, report.Peers.Length));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
