@@ -56,7 +56,7 @@ internal static class BackupPalette
             var since = backup.Parent is { } parent ? $" that may have changed since {parent}" : string.Empty;
             if (run.IsJson) run.JsonLine(Describe(backup));
             else run.Output.Line($"{backup.Id}: {KeyProgress.KeysOf(backup.KeyCount)}{since}");
-            return ExitCode.Done;
+            return copy.IsTorn ? ExitCode.WithFailures : ExitCode.Done;
         }, cancel);
     }
 

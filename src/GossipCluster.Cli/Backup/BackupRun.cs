@@ -22,6 +22,9 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     private readonly byte[] _buffer = new byte[64 << 10];
     private int _tornCount;
 
+    /// <summary>True if a partition was copied without a majority, so that it may have half of a transaction.</summary>
+    public bool IsTorn => _tornCount > 0;
+
     /// <summary>What is done and what to do, if the run ends now; null before the first partition.</summary>
     public string? State { get; private set; }
 

@@ -18,7 +18,8 @@ public static class RedisDatabases
 
         // INFO calls a database db0.
         var digits = bucket.StartsWith("db", StringComparison.OrdinalIgnoreCase) ? bucket[2..] : bucket;
-        if (!int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number >= 2 * Count) return null;
+        if (!int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return null;
+        if (number >= 2 * Count) return $"There is no Redis database {number}. The databases are redis 0 to 15, and {AtomicType} 16 to 31.";
 
         var right = string.Create(CultureInfo.InvariantCulture, $"{(number < Count ? PlainType : AtomicType)} {number}");
         if (right == $"{type} {bucket}") return null;

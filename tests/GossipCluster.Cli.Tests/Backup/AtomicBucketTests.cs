@@ -100,7 +100,10 @@ public sealed class AtomicBucketTests : ClusterTest
         using var export = new GossipProcess(["export", "redis-atomic", "16"], ("GOSSIPCLUSTER_NODE", cluster[0].Url.AbsoluteUri));
         Assert.Contains("A snapshot needs a majority", (await export.EndAsync(Cancel)).Errors, StringComparison.Ordinal);
 
-        Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "create", backup)).Errors, StringComparison.Ordinal);
+        using var create = new GossipProcess(["backup", "create", backup], ("GOSSIPCLUSTER_NODE", cluster[0].Url.AbsoluteUri));
+        var created = await create.EndAsync(Cancel);
+        Assert.Equal(ExitCode.WithFailures, created.ExitCode);
+        Assert.Contains(Warning, created.Errors, StringComparison.Ordinal);
         Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "verify", backup)).Errors, StringComparison.Ordinal);
 
         await cluster[0].KillAsync();

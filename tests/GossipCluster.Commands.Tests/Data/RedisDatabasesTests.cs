@@ -7,6 +7,7 @@ public sealed class RedisDatabasesTests
     [Theory]
     [InlineData("redis", "16", "write: redis-atomic 16")]
     [InlineData("redis", "31", "write: redis-atomic 31")]
+    [InlineData("redis", "99", "redis 0 to 15, and redis-atomic 16 to 31.")]
     [InlineData("redis", "db0", "write: redis 0")]
     [InlineData("redis", "01", "write: redis 1")]
     [InlineData("redis-atomic", "1", "opens, write: redis-atomic 17")]
