@@ -24,7 +24,7 @@ internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
     // The memory of a script that has read nothing.
     private const long OwnBytesMax = 64 << 20;
 
-    // What a script earns for each command, for each element of a reply, and for each of its bytes. The caller limits the commands.
+    // The budget grows with each command and with the size of its reply. The caller limits the number of commands.
     private const int BytesPerRepliedByte = 4;
     private const int StepsPerCommand = 1000;
     private const int StepsPerElement = 200;

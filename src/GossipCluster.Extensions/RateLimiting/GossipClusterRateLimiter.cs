@@ -48,7 +48,11 @@ public sealed class GossipClusterRateLimiter : RateLimiter
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(options);
-        (_store, _name, _options, _clock, _log) = (store, name, options.Validated(), clock ?? store.Clock, log ?? NullLogger.Instance);
+        _store = store;
+        _name = name;
+        _options = options.Validated();
+        _clock = clock ?? store.Clock;
+        _log = log ?? NullLogger.Instance;
         _availability = StoreAvailability.Of(store, options);
         (_prefetch, _window) = (options.Prefetch ?? options.PermitLimit / 20, new Window(EndOfWindow(Now)));
     }

@@ -24,7 +24,8 @@ public sealed class ShardSnapshotTests : TestKit
     public async Task A_snapshot_that_pauses_inside_a_large_key_reaches_the_storage_whole_and_in_order(int chunkBytesMax)
     {
         var (replica, restored) = (new Replica(new ReplicaId(Self, 1), new ReplicaOptions { SliceBytes = 1_000 }), new Replica(new ReplicaId(Self, 2)));
-        replica.Stage(DataType.Set, Large, Operation.AddToSet([.. Enumerable.Range(0, 6_000).Select(number => $"{number}")]), new WriteContext(DateTimeOffset.UnixEpoch));
+        var add = Operation.AddToSet([.. Enumerable.Range(0, 6_000).Select(number => $"{number}")]);
+        replica.Stage(DataType.Set, Large, add, new WriteContext(DateTimeOffset.UnixEpoch));
         replica.Commit(replica.Seal());
         Assert.InRange(replica.Snapshots.InSlices(chunkBytesMax).Count(record => record is null), 10, 100);
         var digest = replica.DigestOf(Large);

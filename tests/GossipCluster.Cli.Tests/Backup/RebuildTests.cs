@@ -23,9 +23,12 @@ public sealed class RebuildTests
         var elements = JsonSerializer.Serialize(Enumerable.Range(0, 2_500).Select(number => $"{number}"));
 
         Assert.Equal(3, OperationsOf("set", elements).Count());
-        Assert.Equal(4, OperationsOf("set", JsonSerializer.Serialize(Enumerable.Range(0, 4).Select(number => new string((char)('a' + number), 1_100_000)))).Count());
-        Assert.Single(OperationsOf("map", $$"""{"n_counter":2,"s_set":{{elements}}}"""), operation => operation.Contains("n_counter", StringComparison.Ordinal));
-        Assert.Equal(Int128.Parse("36893488147419103232", System.Globalization.CultureInfo.InvariantCulture), OperationsOf("counter", "36893488147419103232").Aggregate((Int128)0, (sum, step) => sum + long.Parse(step, System.Globalization.CultureInfo.InvariantCulture)));
+        var large = Enumerable.Range(0, 4).Select(number => new string((char)('a' + number), 1_100_000));
+        Assert.Equal(4, OperationsOf("set", JsonSerializer.Serialize(large)).Count());
+        var ofMap = OperationsOf("map", $$"""{"n_counter":2,"s_set":{{elements}}}""");
+        Assert.Single(ofMap, operation => operation.Contains("n_counter", StringComparison.Ordinal));
+        var steps = OperationsOf("counter", "36893488147419103232").Select(step => JsonSerializer.Deserialize<long>(step));
+        Assert.Equal((Int128)1 << 65, steps.Aggregate((Int128)0, (sum, step) => sum + step));
     }
 
     [Fact]
@@ -47,5 +50,6 @@ public sealed class RebuildTests
         Assert.Throws<CommandException>(() => OperationsOf(datatype, value).ToList());
 
     private static IEnumerable<string> OperationsOf(string datatype, string value) =>
-        Rebuild.OperationsOf(new BackupKey(0, "t", "b", "k", datatype, JsonElement.Parse(value))).Select(operation => operation.ToJsonString());
+        Rebuild.OperationsOf(new BackupKey(0, "t", "b", "k", datatype, JsonElement.Parse(value)))
+            .Select(operation => operation.ToJsonString());
 }

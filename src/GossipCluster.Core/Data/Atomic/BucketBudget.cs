@@ -20,7 +20,7 @@ internal sealed class BucketBudget(Drafts drafts, long freeBytes)
     private const int CreditPerKey = 8 << 10;
     private const int CreditPerByte = 32;
 
-    // What a delta takes in the drafts, the proposal, the batch and the log.
+    // The memory of one delta, which is in the drafts, the proposal, the batch and the log at the same time.
     private const int HeapBytesPerDelta = 400;
     private const int HeapBytesPerByte = 3;
 

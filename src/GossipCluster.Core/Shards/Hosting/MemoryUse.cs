@@ -33,7 +33,7 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     /// <summary>True from 95 % on. The node votes only for removes, whatever the proposer has checked.</summary>
     public bool IsCritical => UsedBytes + MarginBytes > 0.95 * LimitBytes;
 
-    /// <summary>True if an operation is meant to add data. What a script does is known only when it has run.</summary>
+    /// <summary>True if an operation can add data. False for a script, whose effect is known only after it has run.</summary>
     public static bool Grows(Operation operation) => operation switch
     {
         Operation.RunCommands run => run.Commands.Any(words => words is [var name, ..] && KeyCommand.Find(name.Span) is { Grows: true }),
