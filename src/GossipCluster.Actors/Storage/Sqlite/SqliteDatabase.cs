@@ -18,6 +18,9 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     // On macOS, fsync leaves the data in the cache of the drive. Other systems ignore the last two settings.
     private const string WaitForDisk = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON";
 
+    // SQLite searches all free pages for each one that it returns, and writes wait meanwhile. So many take about 50 ms.
+    private const long SearchedPagesMax = 1 << 23;
+
     private FileStream? _lock;
 
     public override string Provider => "SQLite.MS";
@@ -138,8 +141,10 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     {
         using var connection = Open(file);
         var pageBytes = (long)Run(connection, "PRAGMA page_size")!;
-        var surplus = (long)Run(connection, "PRAGMA freelist_count")! - (freeBytesMax / pageBytes);
-        var pages = Math.Clamp(surplus, 0, options.CutBytesMax / pageBytes);
+        var freePages = (long)Run(connection, "PRAGMA freelist_count")!;
+        var surplus = freePages - (freeBytesMax / pageBytes);
+        var pagesMax = Math.Min(options.CutBytesMax / pageBytes, 1 + (SearchedPagesMax / (freePages + 1)));
+        var pages = Math.Clamp(surplus, 0, pagesMax);
         if (pages > 0) Run(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA incremental_vacuum({pages})"));
         var wal = new FileInfo(connection.DataSource + "-wal");
         var walIsLarge = wal.Exists && wal.Length > Math.Min(options.CutBytesMax, freeBytesMax);
