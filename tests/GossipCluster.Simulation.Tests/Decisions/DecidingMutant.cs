@@ -135,6 +135,9 @@ public enum DecidingMutant
 
     /// <summary>A rename gives only the renamed key an alias.</summary>
     OneAlias,
+
+    /// <summary>A voter is replaced by a new primary that has not reported its disk, and therefore cannot vote.</summary>
+    VacantPlace,
 }
 
 internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules

@@ -18,7 +18,7 @@ public sealed class DecidingTests
         .. Enum.GetValues<DecidingMutant>().Skip(1)
             .Except([.. StoryTests.All.Keys, .. SuccessionTests.Stories.Keys, .. OldListTests.Stories.Keys])
             .Except([.. FoundingTests.Stories.Keys, .. EarlyDraftTests.Stories.Keys, LimitMajorityTests.MutantOfVoters])
-            .Except(Atomic.BucketTests.OwnMutants),
+            .Except([.. Atomic.BucketTests.OwnMutants, DecidingMutant.VacantPlace]),
     ];
 
     [Fact]

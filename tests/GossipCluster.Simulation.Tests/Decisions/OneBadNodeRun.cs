@@ -143,13 +143,14 @@ internal sealed class OneBadNodeRun : ISeededRun
     private void AwaitListOfRing() =>
         Check.That(World.AdvanceUntil(HasListOfRing, TimeSpan.FromSeconds(30)), "the primaries do not become the voters");
 
+    /// <summary>If the bad node is a new primary, a former one may vote in its place.</summary>
     private bool HasListOfRing() => HealthyPrimaries.All(node =>
         node.ReplicaOf(0).Voters is { Groups: [{ IsSealed: false } group, ..] } voters
-        && group.List.Consists(Primaries) && group.List.DiskOf(node.Name) == voters.Disk);
+        && group.List.Voters.Length <= Primaries.Length && voters.IsListed(node.Name) && group.List.DiskOf(node.Name) == voters.Disk);
 
     private void ChangeRingOnBothSides()
     {
-        var voters = HasListOfRing() ? Primaries : [];
+        NodeName[] voters = HasListOfRing() ? [.. HealthyPrimaries[0].ReplicaOf(0).Voters.Groups[0].List.Names] : [];
         SimNode[] side = [.. World.Nodes.Where(_ => _random.Next(2) == 0)];
         _story.Split(side);
         ChangeRingOn(side, voters);

@@ -22,6 +22,9 @@ internal sealed class SimVoterRules(DecidingMutant mutant, NodeName self, SimDis
 
     public override Successor? ToFinish(Successor? accepted) => mutant == DecidingMutant.TwoSuccessors ? null : base.ToFinish(accepted);
 
+    public override bool MayBecomeVoter(bool hasReportedDisk) =>
+        base.MayBecomeVoter(hasReportedDisk) || mutant == DecidingMutant.VacantPlace;
+
     public override bool IsSealed(VoterGroup group) => base.IsSealed(group) && mutant != DecidingMutant.SealedVoterVotes;
 
     public override JointQuorum QuorumOf(NodeName[] voters, NodeName[] primaries) =>

@@ -157,7 +157,7 @@ internal sealed class Succession
     /// <summary>A voter that lacks the handover is like one that has missed some votes: each majority has another that has it.</summary>
     private VoterList NewList()
     {
-        var voters = Wish.Select(node => new Voter(node, _replies.GetValueOrDefault(node)?.State.Disk ?? LastDiskOf(node)));
+        var voters = _replica.NextVotersOf(_subject).Select(node => new Voter(node, _replies.GetValueOrDefault(node)?.State.Disk ?? LastDiskOf(node)));
         return new VoterList(_old.Number + 1, _replica.NewListId(), [.. voters], _replica.HomesOf(_subject)) { FirstLists = FirstLists() };
     }
 

@@ -31,7 +31,7 @@ internal sealed class SuccessionSchedule(VoterReplica replica, Founding founding
         Wish.Count(_shard.Reaches) > Wish.Length / 2 && (HasMajority || founding.IsExpected || census.CanFinish);
 
     /// <summary>True if the group needs a successor.</summary>
-    public bool IsDue => !replica.IsSettled(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any()
+    public bool IsDue => !replica.HasNextVoters(subject) || Wish.Any(HasOtherDisk) || Succession.ForksOf(replica, subject).Any()
         || (subject == VoterGroup.Common && founding.IsDue);
 
     private VoterGroup Group => replica.State.GroupOf(subject);

@@ -89,10 +89,20 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     }
 
     /// <summary>True if the voters of a subject are those of the ring, and nobody has asked for others.</summary>
-    public bool IsSettled(string subject)
+    public bool IsSettled(string subject) => Has(subject, WishOf(subject));
+
+    /// <summary>True if another list would have the same voters.</summary>
+    public bool HasNextVoters(string subject) => Has(subject, NextVotersOf(subject));
+
+    /// <summary>The primaries. In place of each new one that has not reported its disk, a former primary stays.</summary>
+    /// <remarks>Without its disk, a node could not vote, and only a majority of the other voters could correct that.</remarks>
+    public NodeName[] NextVotersOf(string subject)
     {
-        var group = State.GroupOf(subject);
-        return !rules.IsSealed(group) && group.List.Consists(WishOf(subject)) && group.List.Homes == HomesOf(subject);
+        var list = State.GroupOf(subject).List;
+        var wish = WishOf(subject);
+        var known = wish.Where(node => list.Names.Contains(node) || rules.MayBecomeVoter(HasReportedDisk(node)));
+        var former = list.Voters.Where(voter => !wish.Contains(voter.Name)).OrderByDescending(MayVote).Select(voter => voter.Name);
+        return [.. known.Concat(former).Take(wish.Length)];
     }
 
     /// <summary>The answers that a round on a subject needs.</summary>
@@ -188,6 +198,14 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     public void CompareWith(IEnumerable<NodeName> nodes)
     {
         foreach (var node in nodes.Distinct().Where(shard.Reachable.Contains)) Send(node, new VotersRequest(Call: 0, State));
+    }
+
+    private bool HasReportedDisk(NodeName node) => ReadinessOf(node) is not null && DiskOf(node) > 0;
+
+    private bool Has(string subject, NodeName[] voters)
+    {
+        var group = State.GroupOf(subject);
+        return !rules.IsSealed(group) && group.List.Consists(voters) && group.List.Homes == HomesOf(subject);
     }
 
     private void Stage(VoterState next)

@@ -19,6 +19,9 @@ internal class VoterRules
     /// <summary>A majority of the new voters has all that the old ones have voted for, before their list is proposed.</summary>
     public virtual VotingRecord HandedOver(VotingRecord ofMajority) => ofMajority;
 
+    /// <summary>A new primary replaces a voter only after it has reported its disk.</summary>
+    public virtual bool MayBecomeVoter(bool hasReportedDisk) => hasReportedDisk;
+
     /// <summary>A list has one successor, because a later proposer finishes the highest proposal.</summary>
     public virtual Successor? ToFinish(Successor? accepted) => accepted;
 
