@@ -102,7 +102,7 @@ public sealed class AtomicBucketTests : ClusterTest
 
         using var create = new GossipProcess(["backup", "create", backup], ("GOSSIPCLUSTER_NODE", cluster[0].Url.AbsoluteUri));
         var created = await create.EndAsync(Cancel);
-        Assert.Equal(ExitCode.WithFailures, created.ExitCode);
+        Assert.Equal(ExitCode.WithFailures, created.Code);
         Assert.Contains(Warning, created.Errors, StringComparison.Ordinal);
         Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "verify", backup)).Errors, StringComparison.Ordinal);
 
