@@ -54,6 +54,7 @@ public sealed class ArchitectureTests
             "Cluster.Dissemination",
             "Cluster.Detection",
             "Data.Items",
+            "Paxos",
             "Data.Types",
             "Data.Redis",
             "Data.Replicas",

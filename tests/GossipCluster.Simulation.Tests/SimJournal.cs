@@ -11,6 +11,9 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>Records what audits report.</summary>
 internal sealed class SimJournal : IAuditJournal
 {
+    /// <summary>False if a broken invariant of decisions fails the run.</summary>
+    public bool MayStopVoting { get; set; }
+
     public List<AuditFinding> Findings { get; } = [];
 
     public List<AuditReport> Reports { get; } = [];
@@ -28,7 +31,11 @@ internal sealed class SimJournal : IAuditJournal
 
     public void RepairedForPeer(ReplicaAddress replica, NodeName peer, Key key, RepairResult result) => RepairedCount += result == RepairResult.Staged ? 1 : 0;
 
-    public void Broken(ReplicaAddress replica, long count, IReadOnlyList<Violation> violations) => Violations.AddRange(violations);
+    public void Broken(ReplicaAddress replica, long count, IReadOnlyList<Violation> violations)
+    {
+        Violations.AddRange(violations);
+        foreach (var violation in violations) Check.That(MayStopVoting || violation.Invariant is null, $"not true: {violation.Invariant}");
+    }
 
     public void Ended(ReplicaAddress replica, AuditReport report, long bytes) => Reports.Add(report);
 }

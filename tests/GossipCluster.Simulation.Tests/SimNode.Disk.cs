@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using Record = GossipCluster.Core.Data.Items.Record;
 
@@ -134,9 +135,9 @@ internal sealed partial class SimNode
 
     private static string TextOf(VoterGroup group)
     {
-        var voters = string.Join(' ', group.List.Voters.Select(voter => $"{voter.Name}/{voter.Disk % 1000}"));
+        var voters = string.Join(' ', group.Configuration.Voters.Select(voter => $"{voter.Name}/{voter.Disk % 1000}"));
         var terms = $"promise {group.Promise?.Number}{group.Promise?.Proposer.Node}, accepted {group.Accepted?.Term.Number}";
-        return $"'{group.Subject}' {group.List.Number} [{voters}] {terms}";
+        return $"'{group.Subject}' {group.Configuration.Number} [{voters}] {terms}";
     }
 
     /// <summary>Tells the oracle about a write that is durable on this node, or that it has sent early.</summary>

@@ -4,6 +4,7 @@ using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Voters;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -35,7 +36,7 @@ internal sealed partial class SimNode
         world.Net.Send(new SimMessage(Name, to, sent, node => node.Do(shard => shard.Receive(Name, Founders, sent, bytes))));
     }
 
-    private void SendOfFounders(NodeName to, CoordinationMessage message)
+    private void SendOfFounders(NodeName to, CallMessage message)
     {
         var incarnation = world.Node(to).Incarnation;
         var sent = Encoded(message, CoordinationWire.Write, CoordinationWire.TryRead).Message;

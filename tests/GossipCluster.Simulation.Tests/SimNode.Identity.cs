@@ -18,6 +18,7 @@ internal sealed partial class SimNode
         _context = new ShardContext(Name, 0, 1, world.Plan.Shard, this, () =>
             world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world, this) };
         var deciding = world.Plan.Deciding.GetValueOrDefault();
+        Journal.MayStopVoting |= deciding != Decisions.DecidingMutant.None;
         Shard = new Shard(_context, Journal, new Decisions.SimDecidingRules(deciding), new Decisions.SimVoterRules(deciding, Name, Disk));
         RestartAntiEntropy();
         IsAlive = true;

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -31,7 +32,7 @@ internal sealed partial class SimNode : IShardEffects
         else SendWatched(to, replica, message);
     }
 
-    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
+    public void Send(NodeName to, ReplicaAddress replica, CallMessage message)
     {
         if (Dies) return;
         if (IsOfFounders(replica)) SendOfFounders(to, message);
@@ -54,7 +55,7 @@ internal sealed partial class SimNode : IShardEffects
     }
 
     /// <summary>Links deliver a message to one incarnation of a node, at most once.</summary>
-    private void SendWatched(NodeName to, ReplicaAddress replica, CoordinationMessage message)
+    private void SendWatched(NodeName to, ReplicaAddress replica, CallMessage message)
     {
         if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState or CoordinationMessage.ReadValue)
             PretendLateIsGone(to, Mutant.SlowIsGone);
@@ -131,7 +132,7 @@ internal sealed partial class SimNode : IShardEffects
             $"{Name} is a fallback but receives read repair");
     }
 
-    private void Receive(int partition, NodeName from, CoordinationMessage message, WriteAttempt? origin, int asked)
+    private void Receive(int partition, NodeName from, CallMessage message, WriteAttempt? origin, int asked)
     {
         if (Mutant == Mutant.FeedResumesAtPresent && message is CoordinationMessage.FeedRequest { Known: not null } resume) message = resume with { Known = ClockOf(partition) };
         if (message is CoordinationMessage.CondensedRead && _reads.TryGetValue(message.Call, out var read)) read.IsCondensed = true;
@@ -141,7 +142,7 @@ internal sealed partial class SimNode : IShardEffects
     }
 
     /// <summary>For a mutant: an empty fallback also answers for primaries that have not answered.</summary>
-    private void PretendEvidence(int partition, NodeName from, CoordinationMessage message)
+    private void PretendEvidence(int partition, NodeName from, CallMessage message)
     {
         if (message is not (CoordinationMessage.DigestRead { HasDatum: false } or CoordinationMessage.StateRead { HasDatum: false })) return;
         if (!_reads.TryGetValue(message.Call, out var read) || read.Primaries.Contains(from)) return;

@@ -70,6 +70,14 @@ internal sealed class AuditJournal(ILoggingAdapter log, NodeName self) : IAuditJ
                 continue;
             }
 
+            if (violation.Invariant is { } invariant)
+            {
+                log.Error(
+                    "Partition {Partition} on {Node} has stopped voting, because this was not true: {Invariant}. Run gossip doctor",
+                    replica.Partition, self, invariant);
+                continue;
+            }
+
             log.Error(
                 "Partition {Partition} on {Node}: the rule {Rule} is broken (changes {Changes}, key {Key}, reported by {Peer}). Run gossip doctor to see what this means and what to do",
                 replica.Partition, self, violation.Rule, violation.Dots, violation.Key?.ToString() ?? "none", violation.Peer?.Text ?? "this replica");

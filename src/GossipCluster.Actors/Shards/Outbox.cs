@@ -57,7 +57,7 @@ internal sealed class Outbox : IShardEffects
         Add(to, LaneOf(message), MessageKind.Replica, replica, message, PeerMessageWire.Write);
     }
 
-    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
+    public void Send(NodeName to, ReplicaAddress replica, CallMessage message)
     {
         if (message is CoordinationMessage.Forward { Call: var call }) SendTrace(to, replica, call);
         Add(to, LaneOf(message), MessageKind.Coordination, replica, message, CoordinationWire.Write);
@@ -85,7 +85,7 @@ internal sealed class Outbox : IShardEffects
             or PeerMessage.SyncRequest or PeerMessage.IdCompactions or PeerMessage.Know ? Lane.Foreground : Lane.Background;
 
     // All messages of a feed use one lane, which keeps them in order.
-    private static Lane LaneOf(CoordinationMessage message) => message is
+    private static Lane LaneOf(CallMessage message) => message is
         CoordinationMessage.ListNames or CoordinationMessage.NamesListed
         or CoordinationMessage.FeedRequest or CoordinationMessage.FeedAck or CoordinationMessage.FeedStop or CoordinationMessage.FeedPart
         ? Lane.Background : Lane.Foreground;

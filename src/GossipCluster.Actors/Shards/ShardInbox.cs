@@ -5,6 +5,7 @@ using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Shards;
 
@@ -52,6 +53,6 @@ internal sealed class ShardInbox(Shard shard, Outbox outbox)
         }
     }
 
-    private WriteTrace? TraceOf(NodeName from, ReplicaAddress replica, CoordinationMessage message) =>
+    private WriteTrace? TraceOf(NodeName from, ReplicaAddress replica, CallMessage message) =>
         message is CoordinationMessage.Forward ? WriteTrace.Begin(outbox.Joins.ContextOf(from, message.Call), replica, outbox) : null;
 }

@@ -37,6 +37,11 @@ internal static class RuleChecks
             "log-hole", "log-is-whole", "Every replica can determine which writes another one is missing.", "On NODES the log no longer has writes that other replicas may be missing",
             $"Those replicas get a full copy instead of only the missing writes. This is slower, but nothing is lost. {Fault}", "Restart this node at a convenient time. It rebuilds the log from its disk.", Report),
         Broken(
+            "voting-stopped", "votes-are-sound", "Every replica keeps the rules of voting.",
+            "On NODES a replica has found a broken rule of voting, and has stopped voting",
+            $"Locks and transactions go on while the other primaries are a majority. An earlier decision may have been wrong. {Fault}",
+            "Restart this node. If the finding returns, start the node with an empty data directory.", Report),
+        Broken(
             "went-back", "counted-is-there", "A node keeps every write that it has confirmed.", "On PEERS writes are missing that were there before",
             "The disk was probably replaced or restored to an earlier state. The node gets the writes again from the other nodes.",
             "Wait and check again: gossip doctor. Do not restore the disk of another node before this finding is gone.") with { Gravity = Gravity.Care },

@@ -3,12 +3,12 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Consensus;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Voters;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards;
 
@@ -108,7 +108,7 @@ internal sealed class Shard
         Receive(new Arrival(from, replica) { Bytes = bytes }, message);
 
     /// <summary>Handles a message of a coordinator, or an answer to one of this node. See <see cref="Arrival"/>.</summary>
-    public void Receive(NodeName from, ReplicaAddress replica, CoordinationMessage message, TimeSpan clockAhead, IWriteTrace? trace) =>
+    public void Receive(NodeName from, ReplicaAddress replica, CallMessage message, TimeSpan clockAhead, IWriteTrace? trace) =>
         Receive(new Arrival(from, replica) { ClockAhead = clockAhead, Trace = trace }, message);
 
     /// <summary>Carries out an order of the actors of anti-entropy.</summary>
@@ -222,7 +222,7 @@ internal sealed class Shard
         foreach (var part in _shard.Parts) part.Review();
     }
 
-    /// <summary>After a split, hundreds of members return at once. Only the last ones, and fellow primaries, need a review each.</summary>
+    /// <summary>After a split, hundreds of members return at once. Only the last ones, and other primaries, need a review each.</summary>
     private bool ReviewsFor(NodeName returned) =>
         _shard.View.Ring.Members.Length - _shard.Reachable.Count <= ReplicaAddress.NMax
         || Parts.Replicas.All.Any(hosted => hosted.Protocol.Role.Primaries.Contains(returned));

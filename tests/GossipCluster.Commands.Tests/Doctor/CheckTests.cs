@@ -63,6 +63,7 @@ public sealed class CheckTests
         ("sent-too-early", snapshot => Breaks(snapshot, new("durable-before-sent", 3, Peer: "n1"))),
         ("id-used-twice", snapshot => Breaks(snapshot, new("one-item-a-dot", 3, "sets/b/k"))),
         ("clock-lacks", snapshot => Breaks(snapshot, new("clock-has-all", 3, "sets/b/k"))),
+        ("voting-stopped", snapshot => Breaks(snapshot, new("votes-are-sound", 3))),
         ("log-hole", snapshot => Breaks(snapshot, new("log-is-whole", 3))),
         ("items-changed", snapshot => Breaks(snapshot, new("items-as-written", 3))),
         ("went-back", snapshot => Breaks(snapshot, new("counted-is-there", 3, Peer: "n1"))),

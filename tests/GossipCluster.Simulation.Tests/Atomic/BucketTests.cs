@@ -28,11 +28,14 @@ public sealed class BucketTests
     [Theory]
     [InlineData(DecidingMutant.NoRollBack, 0)]
     [InlineData(DecidingMutant.NoReceipts, 0)]
-    [InlineData(DecidingMutant.OneAlias, 0)]
     [InlineData(DecidingMutant.NoRecovery, 0)]
     [InlineData(DecidingMutant.NoCatchUp, 0)]
     public void Clients_notice_a_broken_rule(DecidingMutant mutant, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(new DecidingRun(seed, BucketClients.Of, mutant), DecidingRun.Noticed));
+
+    [Fact]
+    public void Clients_lose_a_key_if_a_rename_gives_only_one_alias() => Seeds.AssertAny(
+        known: 0, seed => Seeds.Shows(new DecidingRun(seed, BucketClients.Of, DecidingMutant.OneAlias), "ERR no such key"));
 
     [Theory]
     [InlineData(DecidingMutant.None, "one")]

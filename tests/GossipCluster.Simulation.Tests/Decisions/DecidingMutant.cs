@@ -1,5 +1,7 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
 
@@ -88,7 +90,7 @@ public enum DecidingMutant
     /// <summary>A former primary is emptied although it is still a voter.</summary>
     VoterEmptiedEarly,
 
-    /// <summary>A restarted voter trusts its disk although its fellows are there.</summary>
+    /// <summary>A restarted voter trusts its disk although the other voters are there.</summary>
     RestartWithoutRecovery,
 
     /// <summary>A new primary votes without the plain writes of a ring that had no list.</summary>
@@ -158,12 +160,12 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
     public static bool IsOfCensus(DecidingMutant mutant) => mutant is DecidingMutant.CensusWithoutSlot or DecidingMutant.LostDiskVotes
         or DecidingMutant.RingWithoutCensus or DecidingMutant.OldCopyTrusted;
 
-    public override int VotesNeeded(VoteRequest request, int majority) => (mutant, request) switch
+    public override bool IsQuorum(VoteRequest request, JointQuorum quorum, List<NodeName> agreed) => (mutant, request) switch
     {
-        (DecidingMutant.JoinsAtOnce, { Step: VoteStep.Accept, Ballot.Slot.Sequence: > 0 }) => 1,
-        (DecidingMutant.NoOpening, { Ballot.Slot: { Sequence: 0, Records: [] } }) => 1,
-        (DecidingMutant.EarlyAnswer, { Step: VoteStep.Commit }) => 1,
-        _ => base.VotesNeeded(request, majority),
+        (DecidingMutant.JoinsAtOnce, { Step: VoteStep.Accept, Ballot.Slot.Sequence: > 0 }) => true,
+        (DecidingMutant.NoOpening, { Ballot.Slot: { Sequence: 0, Records: [] } }) => true,
+        (DecidingMutant.EarlyAnswer, { Step: VoteStep.Commit }) => true,
+        _ => base.IsQuorum(request, quorum, agreed),
     };
 
     public override bool CountsClock(VoteStep step, bool hasItsData) => base.CountsClock(step, hasItsData)

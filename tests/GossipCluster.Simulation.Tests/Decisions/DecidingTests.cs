@@ -16,7 +16,7 @@ public sealed class DecidingTests
     public static TheoryData<DecidingMutant> Mutants =>
     [
         .. Enum.GetValues<DecidingMutant>().Skip(1)
-            .Except([.. StoryTests.All.Keys, .. SuccessionTests.Stories.Keys, .. OldListTests.Stories.Keys])
+            .Except([.. StoryTests.All.Keys, .. ReconfigurationTests.Stories.Keys, .. OldVotersTests.Stories.Keys])
             .Except([.. FoundingTests.Stories.Keys, .. EarlyDraftTests.Stories.Keys, LimitMajorityTests.MutantOfVoters])
             .Except([.. Atomic.BucketTests.OwnMutants, DecidingMutant.VacantPlace]),
     ];

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
@@ -33,7 +34,9 @@ public sealed class EarlyDraftTests
         s.World.Net.Hold(message =>
         {
             if (message.Content is VoteRequest request && message.To == carrier.Name) steps.Add(request.Step);
-            return false;
+
+            // Otherwise the third acceptor could answer the commit first, and become the carrier.
+            return message.Content is Vote && message.From != carrier.Name;
         });
 
         Assert.Equal("1", s.Run(s.A, "SETNX mine").Text);

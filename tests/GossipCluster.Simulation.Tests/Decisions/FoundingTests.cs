@@ -1,11 +1,12 @@
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>The first voters of a new n_val (docs/design.md#0057). A, B and C are the founders.</summary>
+/// <summary>The first voters of a new n_val (docs/deciding.md). A, B and C are the founders.</summary>
 public sealed class FoundingTests
 {
     /// <summary>Each returns true if the promise was kept.</summary>

@@ -19,7 +19,7 @@ internal sealed class OneBadNodeRun : ISeededRun
 
     private static readonly Key Limit = Key.Of("limits", "b", "k");
 
-    // A restarted voter waits 2 s for an absent fellow, and a slow disk shows only in a write of 1.5 s.
+    // A restarted voter waits 2 s for an absent voter, and a slow disk shows only in a write of 1.5 s.
     private static readonly TimeSpan AfterFault = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
@@ -146,11 +146,11 @@ internal sealed class OneBadNodeRun : ISeededRun
     /// <summary>If the bad node is a new primary, a former one may vote in its place.</summary>
     private bool HasListOfRing() => HealthyPrimaries.All(node =>
         node.ReplicaOf(0).Voters is { Groups: [{ IsSealed: false } group, ..] } voters
-        && group.List.Voters.Length <= Primaries.Length && voters.IsListed(node.Name) && group.List.DiskOf(node.Name) == voters.Disk);
+        && group.Configuration.Voters.Length <= Primaries.Length && group.Configuration.DiskOf(node.Name) == voters.Disk);
 
     private void ChangeRingOnBothSides()
     {
-        NodeName[] voters = HasListOfRing() ? [.. HealthyPrimaries[0].ReplicaOf(0).Voters.Groups[0].List.Names] : [];
+        NodeName[] voters = HasListOfRing() ? [.. HealthyPrimaries[0].ReplicaOf(0).Voters.Groups[0].Configuration.Names] : [];
         SimNode[] side = [.. World.Nodes.Where(_ => _random.Next(2) == 0)];
         _story.Split(side);
         ChangeRingOn(side, voters);

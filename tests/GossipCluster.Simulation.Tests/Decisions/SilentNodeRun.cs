@@ -1,4 +1,5 @@
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;

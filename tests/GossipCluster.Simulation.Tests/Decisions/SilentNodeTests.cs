@@ -1,6 +1,6 @@
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>One node falls silent at each step of a reconfiguration (docs/design.md#0057).</summary>
+/// <summary>One node falls silent at each step of a reconfiguration (docs/deciding.md).</summary>
 public sealed class SilentNodeTests
 {
     public static TheoryData<RingChange> Changes => [.. Enum.GetValues<RingChange>()];

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Voters;
@@ -35,13 +36,13 @@ internal sealed class SimVoterRules(DecidingMutant mutant, NodeName self, SimDis
     public override long HashOfPrimaries(NodeName[] primaries) =>
         mutant == DecidingMutant.AnyPrimaries ? 0 : base.HashOfPrimaries(primaries);
 
-    public override bool TrustsDisk(bool isFellowAway) =>
-        (base.TrustsDisk(isFellowAway) && !ownDisk.IsKnownAsOldCopy) || mutant == DecidingMutant.RestartWithoutRecovery;
+    public override bool TrustsDisk(bool isPeerAway) =>
+        (base.TrustsDisk(isPeerAway) && !ownDisk.IsKnownAsOldCopy) || mutant == DecidingMutant.RestartWithoutRecovery;
 
     public override ulong HashOfHomes(ShardView view) => mutant == DecidingMutant.TieMovesWithRing ? 0 : base.HashOfHomes(view);
 
-    public override ImmutableArray<FirstList> PassedOn(ImmutableArray<FirstList> firstLists) =>
-        mutant == DecidingMutant.FirstListForgotten ? [] : base.PassedOn(firstLists);
+    public override ImmutableArray<FirstConfiguration> PassedOn(ImmutableArray<FirstConfiguration> founded) =>
+        mutant == DecidingMutant.FirstListForgotten ? [] : base.PassedOn(founded);
 
     public override IEnumerable<int> MayHaveVotes(IEnumerable<int> knownNVals) =>
         mutant == DecidingMutant.FirstListAfterVotes ? [] : base.MayHaveVotes(knownNVals);

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
@@ -55,7 +56,7 @@ public sealed class StoryTests
     [InlineData(false, false, false)]
     [InlineData(false, true, true)]
     [InlineData(true, true, false)]
-    public void An_old_copy_of_a_disk_sells_again_only_while_a_fellow_is_away(bool hasOlderVoters, bool isFellowAway, bool sellsTwice)
+    public void An_old_copy_of_a_disk_sells_again_only_while_a_fellow_is_away(bool hasOlderVoters, bool isPeerAway, bool sellsTwice)
     {
         var s = new Story(change: plan => plan with { HasLimits = true, HasOlderVoters = hasOlderVoters });
         s.A.Backup = s.A.Disk.Copy();
@@ -63,7 +64,7 @@ public sealed class StoryTests
         Assert.True(SellsTheOnlyOne());
 
         s.World.Restore(s.A);
-        s.CutOff(isFellowAway ? s.B : null);
+        s.CutOff(isPeerAway ? s.B : null);
         s.Restart(s.A);
 
         Assert.Equal(sellsTwice, SellsTheOnlyOne());

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using Record = GossipCluster.Core.Data.Items.Record;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
@@ -8,13 +9,13 @@ namespace GossipCluster.Simulation.Tests.Decisions;
 /// <summary>Records which nodes were the voters, and which nodes each node could not reach.</summary>
 internal sealed class VoterHistory(Simulation world)
 {
-    private readonly List<(TimeSpan ChosenAt, VoterList List)> _lists = [];
+    private readonly List<(TimeSpan ChosenAt, Configuration List)> _lists = [];
     private readonly List<(TimeSpan At, NodeName Judge, NodeName[] Away)> _absences = [];
 
     public void NoteDurable(Record record)
     {
         if (record.Kind != RecordKind.Voters || !VoterState.Form.TryRead(record.Bytes.Span, out var voters, out _)) return;
-        var list = voters.GroupOf(VoterGroup.Common).List;
+        var list = voters.GroupOf(VoterGroup.Common).Configuration;
         if (_lists.Count == 0 || list.Number > _lists[^1].List.Number) _lists.Add((world.Now, list));
     }
 
@@ -40,7 +41,7 @@ internal sealed class VoterHistory(Simulation world)
     }
 
     /// <summary>True if a majority of the primaries is absent, and shares no node with some majority of the voters.</summary>
-    private static bool HidesQuorum(NodeName[] away, NodeName[] primaries, VoterList list)
+    private static bool HidesQuorum(NodeName[] away, NodeName[] primaries, Configuration list)
     {
         var absent = primaries.Intersect(away).ToList();
         var voters = absent.Count(list.Names.Contains);

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Audit;
@@ -101,7 +102,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
         var role = hosted.Protocol.Role;
         if (!role.IsPrimary) return !hosted.HoldsData || !isWhole;
         var hasMajority = role.Primaries.Count(primary => !_cluster[primary].IsAway) > role.Primaries.Count / 2;
-        var hasVoters = hosted.Replica.Voters.GroupOf(VoterGroup.Common).List.Consists([.. role.Primaries]);
+        var hasVoters = hosted.Replica.Voters.GroupOf(VoterGroup.Common).Configuration.Consists([.. role.Primaries]);
         return (!isWhole || !role.IsNew) && (!hasMajority || (role.HasSynced && hasVoters));
     });
 
@@ -138,7 +139,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     public void Send(NodeName to, ReplicaAddress replica, PeerMessage message) =>
         Links.Send(to, message, node => node.Take(replica, shard => shard.Receive(Name, replica, message, bytes: 100)));
 
-    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message) => Links.Send(
+    public void Send(NodeName to, ReplicaAddress replica, CallMessage message) => Links.Send(
         to, message, node => node.Take(replica, shard => shard.Receive(Name, replica, message, TimeSpan.Zero, trace: null)));
 
     public int Send(NodeName to, ReplicaAddress replica, AuditProtocol.Message message)
@@ -189,7 +190,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     private Replica FoundedReplica(Ring ring, int partition)
     {
         var primaries = ring.PreferenceList(partition).Members.Take(LargeCluster.N);
-        var list = new VoterList(Number: 1, Id: 1, [.. primaries.Select(node => new Voter(node, (ulong)_cluster[node].Index + 1))]);
+        var list = new Configuration(Number: 1, Id: 1, [.. primaries.Select(node => new Voter(node, (ulong)_cluster[node].Index + 1))]);
         var replica = new Replica(_identity, Options.Replica);
         replica.Pending.StageVoters(new VoterState((ulong)Index + 1, [new VoterGroup(VoterGroup.Common, list)]));
         replica.Commit(replica.Seal());

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
@@ -30,7 +31,7 @@ internal sealed class Traffic
         .Select(ofType => $"{ofType.Sum()} {ofType.Key}"));
 
     private static bool IsOfRequest(Type type) =>
-        (type.IsAssignableTo(typeof(CoordinationMessage)) && type != typeof(InventoryRequest) && type != typeof(InventoryReply))
+        (type.IsAssignableTo(typeof(CallMessage)) && type != typeof(InventoryRequest) && type != typeof(InventoryReply))
         || type.IsAssignableTo(typeof(PeerMessage.Copies))
         || type == typeof(PeerMessage.Replicated) || type == typeof(PeerMessage.ReplicatedAll);
 }

@@ -38,10 +38,10 @@ public enum RecordKind : byte
     /// <summary>Several writes to one key: <see cref="Core.Data.Items.JoinedDelta"/>.</summary>
     JoinedDelta = 11,
 
-    /// <summary>What this replica has voted for: <see cref="Core.Data.Replicas.Ballot"/>. Never accepted from peers.</summary>
+    /// <summary>What this replica has voted for: <see cref="Paxos.Ballot"/>. Never accepted from peers.</summary>
     Ballot = 12,
 
-    /// <summary>What this replica knows about voters: <see cref="Core.Data.Replicas.VoterState"/>. Never accepted from peers.</summary>
+    /// <summary>What this replica knows about voters: <see cref="Paxos.VoterState"/>. Never accepted from peers.</summary>
     Voters = 13,
 
     /// <summary>In a snapshot, if there are any: the dots of <see cref="Core.Data.Replicas.DeltaLog.Unconfirmed"/>.</summary>

@@ -1,12 +1,18 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Stages the ballots of a replica, and says what must wait for proposals that may still be written.</summary>
-internal sealed class Ballots(DurableState durable, PendingChanges pending)
+internal sealed class Ballots(DurableState durable, PendingChanges pending) : IReplicaReader
 {
+    /// <summary>The invariant of decisions that was found broken; null if none. The replica then stops voting until a restart.</summary>
+    public string? BrokenInvariant { get; set; }
+
+    DotSet IReplicaReader.Clock => durable.Clock.ToSet();
+
     /// <summary>The durable ballots.</summary>
     public Dictionary<string, Ballot>.ValueCollection All => durable.Ballots.Values;
 
@@ -22,7 +28,15 @@ internal sealed class Ballots(DurableState durable, PendingChanges pending)
     public Ballot? Of(string type) => pending.BallotOf(type);
 
     /// <summary>True if the replica lacks the changes of a proposal.</summary>
-    public bool IsUnwritten(Proposal? slot) => slot is not null && !durable.Clock.Dominates(durable.Table.Resolve(slot.Dots));
+    public bool IsUnwritten(Proposal? slot) => slot is not null && !Has(slot.Dots);
+
+    public bool Has(DotSet changes) => durable.Clock.Dominates(durable.Table.Resolve(changes));
+
+    public bool HasStaged(DotSet changes) => pending.Clock.Dominates(durable.Table.Resolve(changes));
+
+    bool IReplicaReader.Includes(DotSet clock, DotSet other) => durable.Table.Resolve(clock).Dominates(durable.Table.Resolve(other));
+
+    Ballot? IReplicaReader.BallotOf(string type) => Of(type);
 
     /// <summary>True if a retired id of this node may still get more dots, through a proposal that no later term has ended.</summary>
     public bool KeepsIdOpen(Ballot ballot) => ballot.Slot is { Term.Proposer: var proposer } slot

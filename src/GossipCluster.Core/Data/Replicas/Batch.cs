@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;

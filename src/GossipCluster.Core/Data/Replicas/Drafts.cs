@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;

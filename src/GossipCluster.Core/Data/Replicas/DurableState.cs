@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Paxos;
 
 namespace GossipCluster.Core.Data.Replicas;
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 

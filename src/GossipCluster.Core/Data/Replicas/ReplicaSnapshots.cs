@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;

@@ -1,5 +1,5 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -11,7 +11,7 @@ namespace GossipCluster.Core.Shards.Consensus;
 
 /// <summary>After its <see cref="Census"/>, a primary adopts the ballots of all members. Then it knows which ids are still open.</summary>
 /// <remarks>
-/// Where there are no lists of voters, this also makes it an acceptor. The fact <c>voter/N-PARTITION</c> has the version of the ring in
+/// Where there are no configurations, this also makes it an acceptor. The fact <c>voter/N-PARTITION</c> has the version of the ring in
 /// which that last happened, as a varint.
 /// </remarks>
 internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas, Census census, Voting voting, DecidingRules rules)
@@ -70,7 +70,7 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     /// <summary>Asks all members again. A primary outside the home region learns of later proposals in no other way.</summary>
     public void Repeat(HostedReplica hosted) => Want(hosted)?.Round ??= NewRound(hosted);
 
-    /// <summary>With lists of voters, a change of the ring is no reason to ask all members.</summary>
+    /// <summary>With configurations, a change of the ring is no reason to ask all members.</summary>
     private void ContinueIfWanted(HostedReplica hosted)
     {
         if (!voting.UsesLists || StandingOf(hosted) is { IsWanted: true }) Continue(hosted);

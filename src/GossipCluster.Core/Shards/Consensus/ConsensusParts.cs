@@ -16,12 +16,12 @@ internal sealed record ConsensusParts(
     public bool IsAwaited(ClientCommand command) => Running[command.Request] is not null;
 
     /// <summary>What votes carry, so that only those of the same acceptors count together.</summary>
-    public long ElectorateIdOf(HostedReplica hosted, string type) =>
-        Voting.UsesLists ? Voting.ElectorateIdOf(hosted, type) : Shard.View.Ring.Version;
+    public long QuorumIdOf(HostedReplica hosted, string type) =>
+        Voting.UsesLists ? Voting.QuorumIdOf(hosted, type) : Shard.View.Ring.Version;
 
     /// <summary>True if a replica that answers in rounds has no vote, because it is a new primary.</summary>
     public bool IsLearner(HostedReplica hosted, string type) =>
-        Voting.UsesLists && hosted.Replica.Voters.GroupOf(type).List.DiskOf(Shard.Self) == 0;
+        Voting.UsesLists && hosted.Replica.Voters.GroupOf(type).Configuration.DiskOf(Shard.Self) == 0;
 
     /// <summary>Null for a replica that answers in rounds, <see cref="RefusalReason.NotSynced"/> for one that may soon do so.</summary>
     public RefusalReason? WhyNoAnswer(HostedReplica hosted, string type) => WhyNot(hosted, type, leads: false);
@@ -31,6 +31,7 @@ internal sealed record ConsensusParts(
 
     private RefusalReason? WhyNot(HostedReplica hosted, string type, bool leads)
     {
+        if (!hosted.MayDecide) return RefusalReason.NotSynced;
         if (!Voting.UsesLists) return Census.Continue(hosted);
         if (!Shard.DiskTakesWrites) return RefusalReason.StorageUnavailable;
         return Voting.StandingOf(hosted, type) switch

@@ -3,6 +3,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -11,7 +12,7 @@ using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
-/// <summary>Keeps a <see cref="Proposer"/> and an <see cref="Acceptor"/> for each replica and bucket type that has decisions.</summary>
+/// <summary>Keeps a proposer and an acceptor for each replica and bucket type that has decisions.</summary>
 internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) : Admission
 {
     // A proposer clears its slot at the second check. If it has not done so after this many, another node does.
@@ -19,7 +20,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     private readonly ShardContext _shard = parts.Shard;
     private readonly Dictionary<HostedReplica, List<Seat>> _seats = [];
-    private readonly HashSet<Proposer> _busy = [];
+    private readonly HashSet<LocalProposer> _busy = [];
     private readonly KeyWaits _waits = new();
 
     public override bool IsBusy => _busy.Count > 0;
@@ -100,7 +101,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override void ViewChanged(ShardView before) => Review(_seats.Values.SelectMany(seats => seats));
 
     public override void ReachabilityChanged(NodeName node, bool isReachable) =>
-        Review(_seats.Values.SelectMany(seats => seats).Where(seat => seat.Acceptors.Includes(node)));
+        Review(_seats.Values.SelectMany(seats => seats).Where(seat => seat.Acceptors.Quorum.Nodes.Contains(node)));
 
     public override void Tick()
     {
@@ -146,7 +147,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         {
             if (seat.Acceptors.Update()) seat.Proposer.StartOver();
             else if (!seat.Acceptors.HasMajority) seat.Proposer.EndTerm(RefusalReason.NotAPrimary);
-            else if (!seat.Acceptors.IsMetBy(_shard.Reaches)) seat.Proposer.EndTerm(RefusalReason.NotSynced);
+            else if (!seat.Acceptors.Quorum.IsMetBy(_shard.Reaches)) seat.Proposer.EndTerm(RefusalReason.NotSynced);
         }
     }
 
@@ -185,11 +186,11 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         }
 
         var acceptors = new Electorate(parts, hosted, type);
-        seats.Add(new Seat(type, acceptors, new Proposer(parts, hosted, type, acceptors), new Acceptor(parts, hosted)));
+        seats.Add(new Seat(type, acceptors, new LocalProposer(parts, hosted, type, acceptors), new LocalAcceptor(parts, hosted, type)));
         return seats[^1];
     }
 
-    private sealed record Seat(string Type, Electorate Acceptors, Proposer Proposer, Acceptor Acceptor)
+    private sealed record Seat(string Type, Electorate Acceptors, LocalProposer Proposer, LocalAcceptor Acceptor)
     {
         /// <summary>The ballot at the last check.</summary>
         public Ballot? Ballot { get; set; }

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
@@ -11,7 +12,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Shards.Consensus;
 
 /// <summary>Commands that have run on the drafts, and the proposal with their changes.</summary>
-internal sealed record DraftedBatch(List<ClientCommand> Commands, Proposal Proposal, bool HasChanges);
+internal sealed record DraftedBatch(List<ClientCommand> Commands, Proposal Proposal);
 
 /// <summary>Runs the commands of a <see cref="Proposer"/> on drafts, which no reader sees before they are chosen.</summary>
 /// <remarks>Its changes are named with <paramref name="id"/>, which is also the proposer's name in its terms.</remarks>
@@ -31,6 +32,9 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
     private long FreeBytes => _shard.Memory.LimitBytes - (_shard.Memory.LimitBytes / 16) - _shard.Memory.UsedBytes;
 
     public void ForgetIdle() => _drafts.ForgetIdle();
+
+    /// <summary>The last batch holds up settling no longer. If it may still be chosen, its slot does.</summary>
+    public void EndBatch() => hosted.Replica.Ballots.Proposers[id] = null;
 
     /// <summary>Runs the first commands, as many as fit into one batch.</summary>
     public async Sliced<DraftedBatch> Run(List<ClientCommand> commands, Term term, long sequence, Slicer slicer)
@@ -61,7 +65,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
 
         var (proposal, deltas) = _drafts.End(term, sequence, refusedUpTo);
         EndWaitsFor(deltas, commands);
-        return new DraftedBatch(commands[..count], proposal, HasChanges: deltas.Count > 0);
+        return new DraftedBatch(commands[..count], proposal);
     }
 
     private static long BytesOf(DraftResult result) =>

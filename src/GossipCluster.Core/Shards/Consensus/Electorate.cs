@@ -1,47 +1,49 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
-using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
-/// <summary>The acceptors of one bucket type in one partition: its primaries in the home region.</summary>
-internal sealed class Electorate(ConsensusParts parts, HostedReplica hosted, string type)
+/// <summary>The acceptors of one bucket type in one partition: its primaries in the home region, and former ones that vote.</summary>
+internal sealed class Electorate
 {
-    /// <inheritdoc cref="ConsensusParts.ElectorateIdOf"/>
-    public long Id { get; private set; } = parts.ElectorateIdOf(hosted, type);
+    private readonly ConsensusParts _parts;
+    private readonly HostedReplica _hosted;
+    private readonly string _type;
 
-    /// <summary>In the order in which they are asked to decide.</summary>
-    public NodeName[] Nodes { get; private set; } = Homes.PrimariesOf(parts.Shard.View, hosted.Address, type);
+    public Electorate(ConsensusParts parts, HostedReplica hosted, string type)
+    {
+        _parts = parts;
+        _hosted = hosted;
+        _type = type;
+        Update();
+    }
 
-    /// <summary>Null unless the voters differ from <see cref="Nodes"/>.</summary>
-    public JointQuorum? Joint { get; private set; } = JointOf(parts, hosted, type);
+    /// <inheritdoc cref="ConsensusParts.QuorumIdOf"/>
+    public long Id { get; private set; }
+
+    /// <summary>The primaries, in the order in which they are asked to decide.</summary>
+    public NodeName[] Nodes { get; private set; } = [];
+
+    public JointQuorum Quorum { get; private set; } = new([], []);
 
     public int Majority => (Nodes.Length / 2) + 1;
 
     /// <summary>Those of the nodes that this node can reach, including itself.</summary>
-    public IEnumerable<NodeName> Reachable => Nodes.Where(parts.Shard.Reaches);
+    public IEnumerable<NodeName> Reachable => Nodes.Where(_parts.Shard.Reaches);
 
     public bool HasMajority => Reachable.Count() >= Majority;
 
-    /// <summary>True for an acceptor, and for a former one that still votes.</summary>
-    public bool Includes(NodeName node) => (Joint?.Nodes ?? Nodes).Contains(node);
-
-    /// <summary>True if the answers of these nodes win a round.</summary>
-    public bool IsMetBy(Func<NodeName, bool> answers) => Joint?.IsMetBy(answers) ?? Nodes.Count(answers) >= Majority;
-
-    /// <summary>Follows the ring and the list of voters. Returns true if the acceptors have changed, and not only their order.</summary>
+    /// <summary>Follows the ring and the configuration. Returns true if the acceptors have changed, and not only their order.</summary>
     public bool Update()
     {
-        var id = parts.ElectorateIdOf(hosted, type);
-        var nodes = Homes.PrimariesOf(parts.Shard.View, hosted.Address, type);
+        var id = _parts.QuorumIdOf(_hosted, _type);
+        var nodes = Homes.PrimariesOf(_parts.Shard.View, _hosted.Address, _type);
         var hasChanged = id != Id || !nodes.ToHashSet().SetEquals(Nodes);
         Id = id;
         Nodes = nodes;
-        Joint = JointOf(parts, hosted, type);
+        Quorum = _parts.Voting.UsesLists ? _parts.Voting.QuorumOf(_hosted, _type) : new JointQuorum(nodes, nodes);
         return hasChanged;
     }
-
-    private static JointQuorum? JointOf(ConsensusParts parts, HostedReplica hosted, string type) =>
-        parts.Voting.UsesLists && parts.Voting.QuorumOf(hosted, type) is { IsJoint: true } quorum ? quorum : null;
 }

@@ -1,6 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Consensus;
@@ -14,14 +14,22 @@ internal sealed class PreferredAcceptors(ShardContext shard, Electorate acceptor
     public NodeName[]? Fastest { private get; set; }
 
     /// <summary>The acceptor that can check a draft for a whole majority; null if there is none.</summary>
-    public NodeName? Carrier => acceptors is { Majority: 2, Joint: null } && Fastest is [var fastest, ..]
+    public NodeName? Carrier => acceptors is { Majority: 2, Quorum.IsJoint: false } && Fastest is [var fastest, ..]
         && shard.Reaches(fastest) && shard.View.Can(fastest, Capability.SharedBarriers) ? fastest : null;
 
     /// <summary>Returns null if all acceptors are asked at once.</summary>
-    public NodeName[]? ForRound(bool isLeading) => isLeading && shard.Now < _askAllAt ? Fastest : null;
+    public NodeName[]? For(ProposerEffect.Ask ask, bool isLeading) => ask.Request.Step switch
+    {
+        VoteStep.Barrier when ask.Early is { } early => [early.Carrier],
+        VoteStep.Barrier => ForRound(isLeading),
+        VoteStep.Accept => BeginAccept(ask.Request.Ballot.Slot, isLeading),
+        _ => null,
+    };
+
+    private NodeName[]? ForRound(bool isLeading) => isLeading && shard.Now < _askAllAt ? Fastest : null;
 
     /// <summary>Each acceptor gets a proposal now and then, or it would begin a term of its own to clear its slot.</summary>
-    public NodeName[]? BeginAccept(Proposal? proposal, bool isLeading)
+    private NodeName[]? BeginAccept(Proposal? proposal, bool isLeading)
     {
         var preferred = ForRound(isLeading);
         if (preferred is null && proposal is { Sequence: > 0 }) _askAllAt = shard.Now + (shard.Options.Repair.SyncInterval / 2);

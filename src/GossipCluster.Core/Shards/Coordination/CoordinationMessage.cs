@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Coordination;
 
@@ -11,7 +12,7 @@ namespace GossipCluster.Core.Shards.Coordination;
 /// delayed.
 /// </summary>
 /// <param name="Call">The caller's number for the call. The answer has the same number.</param>
-public abstract record CoordinationMessage(ulong Call)
+public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
 {
     /// <summary>
     /// Coordinate this write in place of the sender. Answered by <see cref="Relayed"/>, <see cref="RelayedRefusal"/> or <see

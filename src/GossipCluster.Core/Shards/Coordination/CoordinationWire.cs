@@ -4,13 +4,14 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Shards.Coordination.CoordinationMessage;
 using static GossipCluster.Core.Wire.Forms;
 
 namespace GossipCluster.Core.Shards.Coordination;
 
-/// <summary>The binary form of <see cref="CoordinationMessage"/>.</summary>
+/// <summary>The binary form of <see cref="CallMessage"/>.</summary>
 public static class CoordinationWire
 {
     // Far longer than any sentence that a node sends. Protects against a faulty peer.
@@ -80,7 +81,7 @@ public static class CoordinationWire
         bits => (ReturnsState: (bits & 1) != 0, Decides: (bits & 2) != 0), flags => (flags.ReturnsState ? 1 : 0) | (flags.Decides ? 2 : 0));
 
     // The first field of each message is the caller's number for the call.
-    private static readonly Form<CoordinationMessage> Message = Versioned("a coordinator's message", 1, Union<CoordinationMessage>(
+    private static readonly Form<CallMessage> Message = Versioned("a coordinator's message", 1, Union<CallMessage>(
         "a coordinator's message",
         (1, Fields(
             Varint, Key.Form, Type, Operation, Quorum, Milliseconds(1, int.MaxValue), Microseconds, Clock, ForwardFlags, IdAndTime,
@@ -146,9 +147,9 @@ public static class CoordinationWire
         (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left)))));
 
     /// <summary>Appends the binary form of a message.</summary>
-    public static void Write(WireWriter writer, CoordinationMessage message) => Message.Write(writer, message);
+    public static void Write(WireWriter writer, CallMessage message) => Message.Write(writer, message);
 
     /// <summary>Reads exactly one message. The bytes need not be trusted: the method never throws.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out CoordinationMessage? message, out WireError error) =>
+    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out CallMessage? message, out WireError error) =>
         Message.TryRead(bytes, out message, out error);
 }

@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Rounds;
@@ -69,6 +70,9 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <summary>True if the shard's last write, or the running write of this replica, is too slow for a node that leads.</summary>
     public bool HasSlowDisk => _shard.Now < _shard.DiskSlowUntil || (Protocol.Commit.IsWriting && IsWriteSlow);
 
+    /// <summary>False after <see cref="StopDeciding"/>.</summary>
+    public bool MayDecide => Replica.Ballots.BrokenInvariant is null;
+
     /// <summary>True shortly after <see cref="Pull"/>, while a client may wait for changes of other nodes.</summary>
     public bool IsPulling => _shard.Now < _pullsUntil;
 
@@ -125,6 +129,14 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
         Protocol.Durable(batch);
     }
 
+    /// <summary>The replica takes part in no further decision, because its votes could be wrong.</summary>
+    public void StopDeciding(BrokenInvariantException cause)
+    {
+        if (!MayDecide) return;
+        Replica.Ballots.BrokenInvariant = cause.Message;
+        _shard.Enqueue(Address, new DecisionsStopped());
+    }
+
     /// <summary>The ring or the reachable nodes have changed.</summary>
     public void ForgetCandidates()
     {
@@ -163,6 +175,9 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     private Candidates FindCandidates(ImmutableArray<NodeName> members) =>
         Candidates.Of(_shard.Self, members, Address.N, members.Where(member => !_shard.Reaches(member)).ToHashSet());
 }
+
+/// <summary>A replica has found a broken invariant of decisions.</summary>
+internal sealed record DecisionsStopped : ShardEffect;
 
 /// <summary>Limits the rate at which replicas request repairs.</summary>
 internal interface IRepairRate

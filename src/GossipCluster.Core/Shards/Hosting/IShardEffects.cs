@@ -1,8 +1,8 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Audit;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
@@ -23,7 +23,7 @@ internal interface IShardEffects
     void Send(NodeName to, ReplicaAddress replica, PeerMessage message);
 
     /// <inheritdoc cref="Send(NodeName, ReplicaAddress, PeerMessage)"/>
-    void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message);
+    void Send(NodeName to, ReplicaAddress replica, CallMessage message);
 
     /// <inheritdoc cref="Send(NodeName, ReplicaAddress, PeerMessage)"/>
     /// <returns>The size of the message in bytes; 0 if messages have no size.</returns>

@@ -1,9 +1,9 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Rounds;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
@@ -163,17 +163,17 @@ internal sealed class ShardContext(
     public void Enqueue(ReplicaAddress replica, ShardEffect effect) => Queue.Enqueue((replica, effect));
 
     /// <summary>Sends a message to another node, or to this one.</summary>
-    public void Send(NodeName to, ReplicaAddress replica, CoordinationMessage message)
+    public void Send(NodeName to, ReplicaAddress replica, CallMessage message)
     {
         if (to == Self) Enqueue(replica, new OwnMessage(message));
         else Effects.Send(to, replica, message);
     }
 
-    /// <summary>Sends a <see cref="PeerMessage"/> or a <see cref="CoordinationMessage"/> to another node.</summary>
+    /// <summary>Sends a <see cref="PeerMessage"/> or a <see cref="CallMessage"/> to another node.</summary>
     public void SendAny(NodeName to, ReplicaAddress replica, object message)
     {
         if (message is PeerMessage ofPeer) Effects.Send(to, replica, ofPeer);
-        else Effects.Send(to, replica, (CoordinationMessage)message);
+        else Effects.Send(to, replica, (CallMessage)message);
     }
 
     /// <summary>Returns the nodes that were removed from the ring, and from which data may still arrive.</summary>
@@ -213,4 +213,4 @@ internal sealed class ShardContext(
 }
 
 /// <summary>A message that this node has sent to itself.</summary>
-internal sealed record OwnMessage(CoordinationMessage Message) : ShardEffect;
+internal sealed record OwnMessage(CallMessage Message) : ShardEffect;

@@ -46,6 +46,8 @@ internal sealed class InvariantCheck
         foreach (var peer in Peers) _counted[peer] = protocol.Watermarks.KnownTo(peer);
         for (var entry = Replica.Log.Newest; entry is not null && _logged.Count < LoggedMax; entry = entry.Older) _logged.Add(entry);
         if (Replica.Log.Holes > 0) Note(new Violation(KernelRule.LogIsWhole, DotSet.Empty));
+        if (Replica.Ballots.BrokenInvariant is { } broken)
+            Note(new Violation(KernelRule.VotesAreSound, DotSet.Empty) { Invariant = broken });
     }
 
     /// <summary>The other primaries of the partition.</summary>

@@ -31,4 +31,7 @@ public enum KernelRule
 
     /// <summary>For every dot of the clock, the log has the write or records that it does not.</summary>
     LogIsWhole,
+
+    /// <summary>The invariants that proposers, acceptors and reconfigurations state hold. Otherwise the replica stops voting.</summary>
+    VotesAreSound,
 }

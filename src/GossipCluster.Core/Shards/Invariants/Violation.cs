@@ -13,4 +13,7 @@ public sealed record Violation(KernelRule Rule, DotSet Dots)
 
     /// <summary>The node whose report shows the violation; null if the replica itself does.</summary>
     public NodeName? Peer { get; init; }
+
+    /// <summary>For <see cref="KernelRule.VotesAreSound"/>: what should have been true. Otherwise null.</summary>
+    public string? Invariant { get; init; }
 }

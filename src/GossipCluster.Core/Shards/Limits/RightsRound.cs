@@ -1,10 +1,10 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Rounds;
-using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Limits;
 

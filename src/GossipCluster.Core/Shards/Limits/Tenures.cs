@@ -1,7 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -33,23 +33,23 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
 
     public VoterStanding StandingOf(HostedReplica hosted)
     {
-        var ofList = voting.UsesLists ? voting.StandingOf(hosted, VoterGroup.Limits) : (VoterStanding?)null;
-        if (Of(hosted) is not null) return ofList ?? VoterStanding.Votes;
-        if (!hosted.Protocol.IsPrimary && ofList is { } former && former != VoterStanding.Out) return former;
+        var ofVoters = voting.UsesLists ? voting.StandingOf(hosted, VoterGroup.Limits) : (VoterStanding?)null;
+        if (Of(hosted) is not null) return ofVoters ?? VoterStanding.Votes;
+        if (!hosted.Protocol.IsPrimary && ofVoters is { } former && former != VoterStanding.Out) return former;
         return census.CanFinish ? VoterStanding.CatchingUp : VoterStanding.Out;
     }
 
     /// <summary>Null unless the replica may ask for rights.</summary>
     public Tenure? OfVoter(HostedReplica hosted) => StandingOf(hosted) == VoterStanding.Votes ? Of(hosted) : null;
 
-    /// <summary>What a confirmation of rights carries: the ring and the list of voters. Null if the replica may not confirm.</summary>
+    /// <summary>What a confirmation of rights carries: the ring and the configuration. Null if the replica may not confirm.</summary>
     public long? ElectorateIdOf(HostedReplica hosted)
     {
         if (StandingOf(hosted) is not (VoterStanding.Votes or VoterStanding.Follows or VoterStanding.Learns)) return null;
-        return shard.View.Ring.Version ^ (voting.UsesLists ? voting.ElectorateIdOf(hosted, VoterGroup.Limits) : 0);
+        return shard.View.Ring.Version ^ (voting.UsesLists ? voting.QuorumIdOf(hosted, VoterGroup.Limits) : 0);
     }
 
-    /// <summary>A confirmation has named another ring or list.</summary>
+    /// <summary>A confirmation has named another ring or configuration.</summary>
     public void CompareWith(HostedReplica hosted, NodeName node) => voting.CompareWith(hosted, node);
 
     /// <summary>The nodes that must confirm rights, including this one.</summary>
@@ -63,7 +63,7 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
     /// <summary>The voters that must all confirm rights if no majority can; null if nothing can stand for a majority.</summary>
     public NodeName[]? TieBreakersOf(HostedReplica hosted, Key key)
     {
-        if (!voting.UsesLists || !voting.HasHomesOfList(hosted)) return null;
+        if (!voting.UsesLists || !voting.HasHomesOfVoters(hosted)) return null;
         var home = Homes.TieBreakersOf(shard.View, QuorumOf(hosted).Voters, key.Type);
         return home?.Contains(shard.Self) == true ? home : null;
     }

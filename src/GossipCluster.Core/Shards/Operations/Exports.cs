@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Atomic;
 using GossipCluster.Core.Shards.Coordination;

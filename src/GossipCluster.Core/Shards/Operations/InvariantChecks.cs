@@ -37,15 +37,21 @@ internal sealed class InvariantChecks(ShardContext shard, HostedReplicas replica
     /// <summary>Checks a replica without a request and reports violations to the journal.</summary>
     public void Add(HostedReplica hosted) => _waiting.Enqueue(hosted);
 
-    public override void AddRoutes(Routes routes) => routes.On<PeerMessage.StampReply>((at, answer) =>
+    public override void AddRoutes(Routes routes)
     {
-        var running = _running.Find(running => running.Hosted.Address == at.Replica && running.Number == answer.Number);
-        if (running?.Stamps.Receive(at.From, DotSet.Empty) == true) running.Check.Receive(at.From, answer);
-    });
+        routes.On<PeerMessage.StampReply>(Receive);
+        routes.On<DecisionsStopped>((at, _) => Add(replicas[at.Replica]));
+    }
 
     public override void Tick()
     {
         if (IsBusy) Step(shard.IsLoaded);
+    }
+
+    private void Receive(Arrival at, PeerMessage.StampReply answer)
+    {
+        var running = _running.Find(running => running.Hosted.Address == at.Replica && running.Number == answer.Number);
+        if (running?.Stamps.Receive(at.From, DotSet.Empty) == true) running.Check.Receive(at.From, answer);
     }
 
     private void Step(bool isLoaded)

@@ -1,10 +1,10 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Paxos;
 
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>Decides when a voter compares a changing list with another node: at once if it has news, and otherwise seldom.</summary>
-/// <remarks>Each node sends its own news, so a repetition only replaces a lost message.</remarks>
+/// <summary>Decides when a voter compares its state with another node: at once after a change, and otherwise seldom.</summary>
+/// <remarks>Each node sends its own changes, so a repetition only replaces a lost message.</remarks>
 internal sealed class Comparisons(VoterReplica replica)
 {
     // Less than the time between two reviews, so that a timer that fires a little early does not cost a whole one.
@@ -13,7 +13,7 @@ internal sealed class Comparisons(VoterReplica replica)
 
     private readonly Dictionary<NodeName, (TimeSpan At, TimeSpan Pause)> _sent = [];
     private List<NodeName> _due = [];
-    private News _news;
+    private Summary _summary;
 
     /// <summary>True while a comparison waits for the backlog of its node.</summary>
     public bool IsBusy => _due.Count > 0;
@@ -23,9 +23,9 @@ internal sealed class Comparisons(VoterReplica replica)
     /// <summary>Names the nodes that may know more, and compares with those whose turn it is.</summary>
     public void Review(IReadOnlyCollection<NodeName> nodes)
     {
-        var news = new News(replica.Shard.View.Ring.Version, replica.ListChanges, replica.State.Disk, replica.OwnReadiness);
-        if (news != _news || nodes.Count == 0) _sent.Clear();
-        _news = news;
+        var summary = new Summary(replica.Shard.View.Ring.Version, replica.ChangeCount, replica.State.Disk, replica.OwnReadiness);
+        if (summary != _summary || nodes.Count == 0) _sent.Clear();
+        _summary = summary;
         _due = [.. nodes.Where(replica.Shard.Reachable.Contains).Where(IsDue)];
         Continue();
     }
@@ -53,5 +53,5 @@ internal sealed class Comparisons(VoterReplica replica)
         replica.CompareWith([node]);
     }
 
-    private readonly record struct News(long Ring, int ListChanges, ulong Disk, Readiness Readiness);
+    private readonly record struct Summary(long Ring, int ChangeCount, ulong Disk, Readiness Readiness);
 }

@@ -1,5 +1,5 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Core.Shards.Voters;
@@ -13,7 +13,7 @@ internal sealed class Handovers(VoterReplica replica, PlainWrites plainWrites)
     // Longer than a proposer repeats its request.
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromSeconds(10);
 
-    // For each call whose changes had not arrived, when it first came. Each subject has its own succession.
+    // For each call whose changes had not arrived, when it first came. Each subject has its own reconfiguration.
     private readonly Dictionary<ulong, TimeSpan> _lackedSince = [];
 
     private TimeSpan Now => replica.Shard.Now;

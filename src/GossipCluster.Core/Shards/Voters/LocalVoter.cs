@@ -1,7 +1,6 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.AntiEntropy;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Voters;
@@ -11,23 +10,23 @@ internal enum VoterStanding
 {
     Votes,
 
-    /// <summary>It votes in an old list, but cannot lead: it is a former primary, or may lack plain writes.</summary>
+    /// <summary>It votes in an old configuration, but cannot lead: it is a former primary, or may lack plain writes.</summary>
     Follows,
 
     /// <summary>It will vote when it has caught up. Other voters may be ready now.</summary>
     CatchingUp,
 
-    /// <summary>A new primary, while the old list still votes. It answers in rounds, but has no vote and does not lead.</summary>
+    /// <summary>A new primary, while the old voters go on. It answers in rounds, but has no vote and does not lead.</summary>
     Learns,
 
-    /// <summary>A successor of the list is being chosen.</summary>
+    /// <summary>A successor of the configuration is being chosen.</summary>
     Changing,
 
     /// <summary>Waiting does not help: this node is neither a primary nor a voter, or too few voters can be reached.</summary>
     Out,
 }
 
-/// <summary>One replica as a voter: says whether it may vote, answers other nodes, and drives its recovery and successions.</summary>
+/// <summary>One replica as a voter: says whether it may vote, answers others, and drives its recovery and reconfigurations.</summary>
 internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census census)
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(100);
@@ -37,7 +36,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     private readonly VoterRecovery _recovery = new(replica);
     private readonly PlainWrites _plainWrites = new(replica);
     private readonly Comparisons _comparisons = new(replica);
-    private readonly Dictionary<string, SuccessionSchedule> _schedules = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Reconfigurations> _schedules = new(StringComparer.Ordinal);
     private TimeSpan _ringSeenAt = replica.Shard.Now;
     private TimeSpan _compareAt;
 
@@ -53,7 +52,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     public bool IsBusy => _recovery.IsBusy || _comparisons.IsBusy || _schedules.Values.Any(schedule => schedule.IsBusy);
 
-    /// <summary>True if only a message, a new list or a new view can give the voter something to do. Most voters rest.</summary>
+    /// <summary>True if only a message, a new configuration or a new view can give the voter something to do. Most voters rest.</summary>
     public bool IsResting => _resting is { } resting && IsFilled
         && ReferenceEquals(resting.State, replica.State) && ReferenceEquals(resting.View, _shard.View);
 
@@ -61,31 +60,22 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     private Handovers Handovers => field ??= new Handovers(replica, _plainWrites);
 
+    /// <summary>The role of the replica, and whether it has the data for it. Speeds up the syncs for which a decision waits.</summary>
     public VoterStanding StandingIn(string subject)
     {
-        var group = replica.State.GroupOf(subject);
-        var hasPlace = replica.HasPlaceIn(group.List);
-        var isSealed = replica.Rules.IsSealed(group);
-        var isPrimary = replica.WishOf(subject).Contains(_shard.Self);
-        if (!isPrimary && !hasPlace) return VoterStanding.Out;
-        if (!isPrimary) return isSealed ? VoterStanding.Changing : StandingInOldList(mayLead: false);
+        var view = replica.ViewOf(subject);
 
-        if (replica.IsSettled(subject))
+        // Rights to limits may not need a majority, because the home breaks a tie.
+        var needsMajority = subject != VoterGroup.Limits || view.IsSettled || ScheduleOf(view.Group.Subject).CanSucceed;
+        return view.RoleOf(needsMajority) switch
         {
-            if (hasPlace) return StandingInList(group.List);
-        }
-        else if (!isSealed && OldListServes(subject))
-        {
-            if (hasPlace) return StandingInOldList(mayLead: true);
-            if (!group.List.Names.Contains(_shard.Self)) return StandingOfLearner(subject);
-
-            // The list names this node without its disk, so it can neither vote nor learn before the next list.
-            if (!HasMajorityWithoutSelf(replica.WishOf(subject))) _plainWrites.HastenCopy();
-        }
-
-        // At first, this node may not know the present list, or not reach its voters yet.
-        var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
-        return isEarly || ScheduleOf(group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
+            VoterRole.None => VoterStanding.Out,
+            VoterRole.Learner => StandingOfLearner(view),
+            VoterRole.Waiting => StandingBeforeChange(view),
+            _ when !_recovery.TryComplete() => VoterStanding.CatchingUp,
+            VoterRole.Follower => VoterStanding.Follows,
+            _ => StandingOfVoter(view),
+        };
     }
 
     public void RingChanged()
@@ -109,7 +99,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         _comparisons.Continue();
         if (_hosted.Protocol.Commit.MustDefer) return;
         _recovery.Continue();
-        if (!_shard.DiskTakesWrites)
+        if (!_shard.DiskTakesWrites || !_hosted.MayDecide)
         {
             EndAttempts();
             return;
@@ -126,21 +116,21 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     public void RestIfSettled()
     {
         var isSettled = _shard.DiskTakesWrites && IsFilled && _recovery.IsDone && !IsBusy && !founding.HasOpenNVals
-            && replica.Subjects.All(subject => replica.IsSettled(subject) && !replica.LacksPlace(subject))
+            && replica.Views.All(view => view.IsSettled && !view.LacksPlace)
             && !replica.State.Groups.Any(group => ScheduleOf(group.Subject).IsDue);
         _resting = isSettled ? (replica.State, _shard.View) : null;
     }
 
-    /// <summary>Compares lists with the nodes of each subject that is not as this node expects. They may know of a successor.</summary>
-    public void AskForLists()
+    /// <summary>Compares states with the nodes of each subject that is not as this node expects. They may know of a successor.</summary>
+    public void AskForSuccessors()
     {
         if (replica.State.Disk == 0) return;
-        var open = replica.Subjects.Where(subject => !replica.IsSettled(subject) || replica.LacksPlace(subject));
-        var nodes = open.SelectMany(subject => replica.WishOf(subject).Concat(replica.State.GroupOf(subject).List.Names));
+        var open = replica.Views.Where(view => !view.IsSettled || view.LacksPlace);
+        var nodes = open.SelectMany(view => view.Primaries.Concat(view.Configuration.Names));
         _comparisons.Review(nodes.ToHashSet());
     }
 
-    /// <summary>Asks nodes for their lists and their readiness, but not more often than a request is repeated.</summary>
+    /// <summary>Asks nodes for their states and their readiness, but not more often than a request is repeated.</summary>
     public void CompareWith(IEnumerable<NodeName> nodes)
     {
         if (_shard.Now < _compareAt) return;
@@ -178,33 +168,41 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         Continue();
     }
 
-    /// <summary>The members that can be reached stand for the handover. They have little, so it does not wait for the budget.</summary>
+    /// <summary>A new n_val has no earlier voters that could hand over. A sync with the reachable members replaces that.</summary>
+    /// <remarks>They have little data yet, so the sync ignores the repair budget.</remarks>
     private void SyncAsFirstVoter()
     {
         if (_plainWrites.TryCompleteInRing()) _hosted.Protocol.Role.NoteHandover();
         else _plainWrites.HastenCopy();
     }
 
-    private VoterStanding StandingInList(VoterList list)
+    /// <summary>A voter leads only with the plain writes of earlier rings.</summary>
+    private VoterStanding StandingOfVoter(GroupView view)
     {
-        if (!_recovery.TryComplete()) return VoterStanding.CatchingUp;
+        if (!view.IsSettled) return _plainWrites.TryCompleteInRing() ? VoterStanding.Votes : VoterStanding.Follows;
         if (_plainWrites.TryComplete()) return VoterStanding.Votes;
 
-        var fellows = list.Voters.Count(voter => voter.Name != _shard.Self && replica.MayVote(voter));
-        if (fellows < list.Majority) _plainWrites.HastenCopy();
+        var otherVoters = view.Configuration.Names.Count(node => node != _shard.Self && view.MayVote(node));
+        if (otherVoters < view.Configuration.Majority) _plainWrites.HastenCopy();
         return VoterStanding.CatchingUp;
     }
 
-    private VoterStanding StandingOfLearner(string subject)
+    private VoterStanding StandingOfLearner(GroupView view)
     {
-        if (replica.LeadersOf(subject).All(node => replica.ReadinessOf(node) is { MayLead: false })) _plainWrites.HastenCopy();
+        if (view.Leaders.All(node => replica.ReadinessOf(node) is { MayLead: false })) _plainWrites.HastenCopy();
         return VoterStanding.Learns;
     }
 
-    private VoterStanding StandingInOldList(bool mayLead)
+    private VoterStanding StandingBeforeChange(GroupView view)
     {
-        if (!_recovery.TryComplete()) return VoterStanding.CatchingUp;
-        return mayLead && _plainWrites.TryCompleteInRing() ? VoterStanding.Votes : VoterStanding.Follows;
+        if (!view.IsPrimary) return VoterStanding.Changing;
+
+        var hasOtherDisk = view.IsNamed(_shard.Self) && !view.HasPlace;
+        if (hasOtherDisk && !view.Group.IsSealed && !HasMajorityWithoutSelf(view.Primaries)) _plainWrites.HastenCopy();
+
+        // At first, this node may not know the present configuration, or not reach its voters yet.
+        var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
+        return isEarly || ScheduleOf(view.Group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
     }
 
     private bool HasMajorityWithoutSelf(NodeName[] primaries)
@@ -213,19 +211,11 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         return others.Count(node => replica.ReadinessOf(node) is not { MayLead: false }) > primaries.Length / 2;
     }
 
-    /// <summary>Limits may not need a majority, because the home breaks a tie.</summary>
-    private bool OldListServes(string subject)
-    {
-        if (!replica.LeadersOf(subject).Any()) return false;
-        if (replica.HasMajority(subject)) return true;
-        return subject == VoterGroup.Limits && !ScheduleOf(replica.State.GroupOf(subject).Subject).CanSucceed;
-    }
-
     private VotingRecord? RecordOf(WantedRecord wanted, VotingRecord[]? owed) => wanted switch
     {
         WantedRecord.None => null,
-        WantedRecord.Own => VotingRecord.Of(_hosted.Replica),
-        _ => VotingRecord.Join([VotingRecord.Of(_hosted.Replica), .. owed ?? []]),
+        WantedRecord.Own => replica.OwnRecord,
+        _ => VotingRecord.Join([replica.OwnRecord, .. owed ?? []]),
     };
 
     private void Learn(NodeName from, VoterState state, Readiness readiness)
@@ -236,11 +226,11 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         replica.NoteReadiness(from, readiness);
     }
 
-    private SuccessionSchedule ScheduleOf(string subject)
+    private Reconfigurations ScheduleOf(string subject)
     {
         if (!_schedules.TryGetValue(subject, out var schedule))
         {
-            schedule = new SuccessionSchedule(replica, founding, census, subject);
+            schedule = new Reconfigurations(replica, founding, census, subject);
             _schedules.Add(subject, schedule);
         }
 

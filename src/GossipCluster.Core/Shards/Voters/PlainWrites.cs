@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>Keeps a new primary from voting until it has the plain writes of earlier rings. Some rings never get a list.</summary>
+/// <summary>Keeps a new primary from voting until it has the plain writes of earlier rings. Some rings get no configuration.</summary>
 /// <remarks>
 /// It has them if it is up to date, or has synced with all members but too few for a write quorum. If more are away or slow, the others
 /// must do.
@@ -49,7 +49,7 @@ internal sealed class PlainWrites(VoterReplica replica)
         return replica.Rules.HasPlainWrites(_isComplete);
     }
 
-    /// <summary>For the leader of an old list. The new primaries cannot vouch for earlier rings, so it must have synced itself.</summary>
+    /// <summary>For a leader among old voters. The new primaries cannot vouch for earlier rings, so it must have synced itself.</summary>
     public bool TryCompleteInRing()
     {
         if (replica.Rules.HasPlainWrites(replica.HasSyncedEnough || replica.Shard.Now >= _patientUntil)) return true;

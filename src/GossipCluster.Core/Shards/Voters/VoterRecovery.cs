@@ -1,11 +1,11 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Rounds;
 
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>After a start, adopts the records of the fellow voters, because the own disk may be an old copy.</summary>
+/// <summary>After a start, adopts the records of the other voters, because the own disk may be an old copy.</summary>
 internal sealed class VoterRecovery(VoterReplica replica)
 {
     /// <summary>After a start, the links need this long to reach the nodes that are there. A slower node counts as away.</summary>
@@ -33,8 +33,8 @@ internal sealed class VoterRecovery(VoterReplica replica)
     private TimeSpan _pullAt;
     private bool _isComplete;
 
-    // The round holds only for these lists, because other lists have other fellows.
-    private int _listChanges = -1;
+    // The round holds only for these configurations, because others have other voters.
+    private int _changeCount = -1;
     private bool _hasAdopted;
 
     public bool IsDone => _isComplete || replica.State.Disk == replica.NewDisk || (IsCurrent && _hasAdopted);
@@ -45,9 +45,9 @@ internal sealed class VoterRecovery(VoterReplica replica)
     /// <remarks>A former primary runs no syncs, so it may never adopt them.</remarks>
     public VotingRecord[]? Owed => IsDone ? [] : IsCurrent && _round is { IsWon: true } ? [.. _records] : null;
 
-    private bool IsCurrent => _listChanges == replica.ListChanges;
+    private bool IsCurrent => _changeCount == replica.ChangeCount;
 
-    /// <summary>A vote is wanted. Returns <see cref="IsDone"/>, and fetches the fellows' changes if no sync has brought them.</summary>
+    /// <summary>A vote is wanted. Returns <see cref="IsDone"/>, and fetches the peers' changes if no sync has brought them.</summary>
     public bool TryComplete()
     {
         if (IsDone) return true;
@@ -55,7 +55,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
         if (awaitsSync || _shard.Now < _pullAt || _round is not { IsWon: true } round) return false;
 
         _pullAt = _shard.Now + PullInterval;
-        foreach (var fellow in round.Answered) replica.Hosted.Pull(fellow);
+        foreach (var peer in round.Answered) replica.Hosted.Pull(peer);
         return false;
     }
 
@@ -68,7 +68,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
         // While a successor is being chosen, this node may have voted in it already, and forgotten that.
         _hasAdopted = round.IsWon && replica.TryAdopt(VotingRecord.Join(_records));
         if (_hasAdopted) _isComplete = !replica.State.Groups.Any(group => group.IsSealed);
-        else _isComplete = replica.Rules.TrustsDisk(IsFellowAway(round));
+        else _isComplete = replica.Rules.TrustsDisk(IsPeerAway(round));
 
         if (IsDone) _records.Clear();
         else round.Continue();
@@ -80,23 +80,23 @@ internal sealed class VoterRecovery(VoterReplica replica)
         if (_round?.Receive(from, record.Clock) == true) _records.Add(record);
     }
 
-    private bool IsFellowAway(Round round) =>
+    private bool IsPeerAway(Round round) =>
         _shard.Now >= _patientUntil && (!round.IsWon || !round.Answered.All(_shard.Reaches));
 
-    /// <summary>There is no round while no list names this disk.</summary>
+    /// <summary>There is no round while no configuration names this disk.</summary>
     private void Begin()
     {
-        _listChanges = replica.ListChanges;
+        _changeCount = replica.ChangeCount;
         _hasAdopted = false;
         _round = null;
         _records.Clear();
-        var lists = replica.State.Groups.Select(group => group.List).Where(replica.HasPlaceIn).ToList();
-        if (lists.Count == 0) return;
+        var views = replica.Views.Where(view => view.HasPlace).ToList();
+        if (views.Count == 0) return;
 
         if (_patientUntil < _shard.Now + PatienceOfLaterRound) _patientUntil = _shard.Now + PatienceOfLaterRound;
         _call = _shard.NextNumber();
-        var fellows = lists.SelectMany(list => list.Names).Distinct().Where(node => node != _shard.Self);
+        var peers = views.SelectMany(view => view.Configuration.Names).Distinct().Where(node => node != _shard.Self);
         var terms = Terms with { MayRepeat = replica.Backlogs.MayRepeat };
-        _round = new Round(_shard, fellows, terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantedRecord.Own)));
+        _round = new Round(_shard, peers, terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantedRecord.Own)));
     }
 }

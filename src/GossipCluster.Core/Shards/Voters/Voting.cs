@@ -1,13 +1,13 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.AntiEntropy;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>Keeps the lists of voters in step with the ring, for decisions and for rights to limits (docs/design.md#0057).</summary>
+/// <summary>Keeps the configurations in step with the ring, for decisions and for rights to limits (docs/deciding.md).</summary>
 internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census census, VoterRules rules) : ShardPart
 {
     private readonly Dictionary<HostedReplica, LocalVoter> _voters = [];
@@ -17,7 +17,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     public override bool IsBusy => _busy.Count > 0;
 
     /// <summary>False if the primaries vote after a census instead: beside older nodes, and on a node that has always been alone.</summary>
-    /// <remarks>Such a node may have lost its disk. A list of its own could then replace the list of its cluster.</remarks>
+    /// <remarks>Such a node may have lost its disk. A configuration of its own could then replace that of its cluster.</remarks>
     public bool UsesLists =>
         !shard.LacksSuccessions && shard.View.HasRing && shard.View.Ring.Members.Length + shard.View.Departed.Length > 1;
 
@@ -26,29 +26,29 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         routes.On<VotersRequest>((at, request) => Receive(replicas[at.Replica], voter => voter.Answer(at.From, request)));
         routes.On<VotersReply>((at, _) => _backlogs.NoteAnswer(at.From));
         routes.On<VotersReply>((at, reply) => Receive(replicas[at.Replica], voter => voter.Receive(at.From, reply)));
-        routes.On<VotersChanged>((at, _) => ListChanged(replicas[at.Replica]));
+        routes.On<VotersChanged>((at, _) => ConfigurationChanged(replicas[at.Replica]));
         routes.On<CensusFinished>((at, _) => Review(replicas[at.Replica]));
         routes.On<ReplicaEffect.Synced>((at, _) => Synced(replicas[at.Replica]));
     }
 
     public VoterStanding StandingOf(HostedReplica hosted, string subject) => VoterOf(hosted).StandingIn(subject);
 
-    /// <inheritdoc cref="VoterReplica.QuorumOf"/>
-    public JointQuorum QuorumOf(HostedReplica hosted, string subject) => VoterOf(hosted).Replica.QuorumOf(subject);
+    /// <inheritdoc cref="GroupView.Quorum"/>
+    public JointQuorum QuorumOf(HostedReplica hosted, string subject) => VoterOf(hosted).Replica.ViewOf(subject).Quorum;
 
-    /// <inheritdoc cref="VoterReplica.ElectorateIdOf"/>
-    public long ElectorateIdOf(HostedReplica hosted, string subject) => VoterOf(hosted).Replica.ElectorateIdOf(subject);
+    /// <inheritdoc cref="GroupView.QuorumId"/>
+    public long QuorumIdOf(HostedReplica hosted, string subject) => VoterOf(hosted).Replica.ViewOf(subject).QuorumId;
 
     /// <summary>True if the homes that this node sees are those with which the voters for limits were chosen.</summary>
-    public bool HasHomesOfList(HostedReplica hosted) =>
-        hosted.Replica.Voters.GroupOf(VoterGroup.Limits).List.Homes == VoterOf(hosted).Replica.HomesOf(VoterGroup.Limits);
+    public bool HasHomesOfVoters(HostedReplica hosted) =>
+        hosted.Replica.Voters.GroupOf(VoterGroup.Limits).Configuration.Homes == VoterOf(hosted).Replica.HomesOf(VoterGroup.Limits);
 
-    /// <summary>True if a replica votes on every subject on which it should, in the lists of this ring.</summary>
+    /// <summary>True if a replica votes on every subject on which it should, and no reconfiguration is due.</summary>
     public bool VotesOnAll(HostedReplica hosted)
     {
         var voter = VoterOf(hosted);
-        var subjects = voter.Replica.Subjects.Where(subject => voter.Replica.WishOf(subject).Contains(shard.Self));
-        return subjects.All(subject => voter.Replica.IsSettled(subject) && voter.StandingIn(subject) == VoterStanding.Votes);
+        var views = voter.Replica.Views.Where(view => view.IsPrimary);
+        return hosted.MayDecide && views.All(view => !view.NeedsSuccessor && voter.StandingIn(view.Subject) == VoterStanding.Votes);
     }
 
     /// <inheritdoc cref="LocalVoter.CompareWith"/>
@@ -65,7 +65,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         var hasNewRing = before.Ring.Version != shard.View.Ring.Version;
         foreach (var voter in _voters.Values)
         {
-            voter.Replica.ForgetWishes();
+            voter.Replica.ForgetPrimaries();
             if (hasNewRing) voter.RingChanged();
         }
 
@@ -88,8 +88,8 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (!_voters.TryGetValue(hosted, out var voter)) return;
         if (_busy.Contains(voter)) Continue(voter);
 
-        // New primaries fetch their data at full speed while the only leader of the old list gives way.
-        if (UsesLists && hosted.HasSlowDisk) AskForLists(voter);
+        // New primaries fetch their data at full speed while the only leader among the old voters gives way.
+        if (UsesLists && hosted.HasSlowDisk) AskForSuccessors(voter);
     }
 
     public override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
@@ -109,8 +109,8 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         foreach (var hosted in replicas.All) Review(hosted);
     }
 
-    /// <summary>A list of the founders may hold the first lists of other n_vals.</summary>
-    private void ListChanged(HostedReplica hosted)
+    /// <summary>A configuration of the founders may hold the first ones of other n_vals.</summary>
+    private void ConfigurationChanged(HostedReplica hosted)
     {
         Review(hosted);
         if (hosted.Address.N != Founding.FoundersN) return;
@@ -124,7 +124,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     private void Synced(HostedReplica hosted)
     {
         if (!hosted.Protocol.IsPrimary || !_voters.TryGetValue(hosted, out var voter)) return;
-        if (voter.AwaitsFirstSync || voter.Replica.Subjects.Any(voter.Replica.LacksPlace)) Review(hosted);
+        if (voter.AwaitsFirstSync || voter.Replica.Views.Any(view => view.LacksPlace)) Review(hosted);
     }
 
     private void Review(HostedReplica hosted)
@@ -137,24 +137,24 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     private void ReviewNow(HostedReplica hosted)
     {
         var voter = VoterOf(hosted);
-        if (shard.LacksSuccessions && shard.DiskTakesWrites) voter.Replica.EndLists();
+        if (shard.LacksSuccessions && shard.DiskTakesWrites) voter.Replica.EndConfigurations();
         Continue(voter);
         WakeFounder(voter);
         if (!UsesLists) return;
 
-        AskForLists(voter);
+        AskForSuccessors(voter);
         voter.RestIfSettled();
     }
 
-    private void AskForLists(LocalVoter voter)
+    private void AskForSuccessors(LocalVoter voter)
     {
-        voter.AskForLists();
+        voter.AskForSuccessors();
         if (voter.IsBusy) _busy.Add(voter);
     }
 
     private void Receive(HostedReplica hosted, Action<LocalVoter> handle)
     {
-        if (!UsesLists || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
+        if (!UsesLists || !hosted.MayDecide || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
         var voter = VoterOf(hosted);
         handle(voter);
         if (voter.IsBusy) _busy.Add(voter);

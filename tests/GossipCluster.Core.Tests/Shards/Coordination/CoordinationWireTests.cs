@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Wire;
 
@@ -15,9 +16,9 @@ public sealed class CoordinationWireTests
     private static readonly DotSet Clock = DotSet.Of(TestReplicas.Id(0), 1, 7);
     private static readonly Record State = StateOf();
     private static readonly Term Term = new(2, TestReplicas.Id(0));
-    private static readonly VoterState Voters = Data.Replicas.VoterStateTests.Example;
+    private static readonly VoterState Voters = Paxos.VoterStateTests.Example;
 
-    private static readonly CoordinationMessage[] Messages =
+    private static readonly CallMessage[] Messages =
     [
         new CoordinationMessage.Forward(1, Key, DataType.Counter, new Operation.Increment(3), new WriteQuorum(3, 2, 2, 0, 1), TimeSpan.FromSeconds(5), TimeSpan.FromDays(400), null, false, null, null),
         new CoordinationMessage.Forward(ulong.MaxValue, Key, DataType.Set, Operation.RemoveFromSet("a"), new WriteQuorum(16, 16, 0, 16, 0), TimeSpan.FromMilliseconds(1), TimeSpan.Zero, Clock, true, new WriteId(1_700_000_000_000, (1UL << 48) - 1), new TimeToLive(TimeToLive.Never, TimeSpan.FromSeconds(1))),
@@ -93,7 +94,7 @@ public sealed class CoordinationWireTests
     [Fact]
     public void Every_message_has_a_binary_form() =>
         Assert.Equal(
-            typeof(CoordinationMessage).Assembly.GetTypes().Count(type => type.BaseType == typeof(CoordinationMessage)),
+            typeof(CallMessage).Assembly.GetTypes().Count(type => !type.IsAbstract && type.IsSubclassOf(typeof(CallMessage))),
             Messages.Select(message => message.GetType()).Distinct().Count());
 
     [Fact(DisplayName = "Truncated, changed or random bytes are either a message or refused with a reason; nothing throws")]
@@ -128,7 +129,7 @@ public sealed class CoordinationWireTests
         return replica.StateOf(Key);
     }
 
-    private static byte[] Bytes(CoordinationMessage message)
+    private static byte[] Bytes(CallMessage message)
     {
         var writer = new WireWriter();
         CoordinationWire.Write(writer, message);

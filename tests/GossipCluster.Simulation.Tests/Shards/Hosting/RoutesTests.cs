@@ -4,6 +4,7 @@ using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Simulation.Tests.Shards.Hosting;
 
@@ -13,7 +14,7 @@ public sealed class RoutesTests
 
     [Theory]
     [InlineData(typeof(PeerMessage))]
-    [InlineData(typeof(CoordinationMessage))]
+    [InlineData(typeof(CallMessage))]
     [InlineData(typeof(AuditProtocol.Message))]
     [InlineData(typeof(ShardEffect))]
     [InlineData(typeof(RepairOrder))]

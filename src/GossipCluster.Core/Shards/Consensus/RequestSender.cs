@@ -1,13 +1,13 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Rounds;
-using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
-/// <summary>Where votes are counted: brings one request of a proposer to a majority of the acceptors, including the own one.</summary>
-internal sealed class VoteRound : IRoundReplica
+/// <summary>Sends one request of a proposer, repeats it, fetches the changes that votes report, and says when to give up.</summary>
+internal sealed class RequestSender
 {
     // Slow rates for network and disk, and for joining. Repeating a large proposal sooner would only delay the first copy.
     private const double BytesPerSecondMin = 2 << 20;
@@ -19,44 +19,38 @@ internal sealed class VoteRound : IRoundReplica
     // Changes that an acceptor has reported may have been lost with its disk.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    private readonly ConsensusParts _parts;
+    private readonly ShardContext _shard;
     private readonly HostedReplica _hosted;
-    private readonly Electorate _acceptors;
-    private readonly JointQuorum? _joint;
+    private readonly JointQuorum _quorum;
     private readonly Round _others;
-    private readonly Dictionary<NodeName, Vote> _votes = [];
     private Dictionary<NodeName, RefusalReason>? _refusals;
     private EarlyDraft? _early;
 
-    /// <param name="parts">The parts of the shard.</param>
+    /// <param name="shard">The shard.</param>
     /// <param name="hosted">The replica.</param>
     /// <param name="acceptors">The acceptors.</param>
-    /// <param name="request">The request.</param>
+    /// <param name="ask">The request.</param>
     /// <param name="preferred">The acceptors to ask at first; null for all. The others are asked if these do not answer soon.</param>
-    /// <param name="early">For a barrier: the draft that travels with it. For an accept: the draft that its carrier is storing.</param>
-    public VoteRound(
-        ConsensusParts parts, HostedReplica hosted, Electorate acceptors, VoteRequest request, NodeName[]? preferred, EarlyDraft? early)
+    public RequestSender(ShardContext shard, HostedReplica hosted, Electorate acceptors, ProposerEffect.Ask ask, NodeName[]? preferred)
     {
-        _early = early;
-        _parts = parts;
+        _shard = shard;
         _hosted = hosted;
-        _acceptors = acceptors;
-        _joint = acceptors.Joint;
-        Request = request;
+        _quorum = acceptors.Quorum;
+        _early = ask.Early;
+        Request = ask.Request;
 
-        var shard = parts.Shard;
-        var transferTime = TransferTimeOf(early?.Request ?? request, hosted);
+        var transferTime = TransferTimeOf(_early?.Request ?? Request, hosted);
         IsLarge = transferTime >= LargeFrom;
         var terms = new RoundTerms
         {
-            Needed = _joint is not null ? null : parts.Rules.VotesNeeded(request, acceptors.Majority) - 1,
+            Needed = _quorum.IsJoint ? null : acceptors.Majority - 1,
             HedgeAfter = preferred is null ? TimeSpan.Zero : ResendAfterMin + transferTime,
             ResendAfter = ResendAfterMin + transferTime,
             BacksOff = true,
             Patience = Patience + transferTime,
-            FetchesInto = request.Step is VoteStep.Prepare or VoteStep.Barrier ? this : null,
+            FetchesInto = Request.Step is VoteStep.Prepare or VoteStep.Barrier ? hosted : null,
         };
-        var others = (preferred ?? []).Union(_joint?.Nodes ?? acceptors.Nodes).Where(node => node != shard.Self);
+        var others = (preferred ?? []).Union(_quorum.Nodes).Where(node => node != shard.Self);
         _others = new Round(shard, others, terms, Ask);
     }
 
@@ -68,14 +62,6 @@ internal sealed class VoteRound : IRoundReplica
     /// <summary>The other acceptors that have voted, the fastest first.</summary>
     public NodeName[] Fastest => [.. _others.Answered];
 
-    /// <summary>The votes that count.</summary>
-    public IEnumerable<Vote> Votes => _votes.Where(vote => Counts(vote.Key)).Select(vote => vote.Value);
-
-    /// <summary>The votes of other nodes that count.</summary>
-    public IEnumerable<Vote> OtherVotes => _votes.Where(vote => _others.Counts(vote.Key)).Select(vote => vote.Value);
-
-    public bool IsWon => Counts(Self) && (_joint?.IsMetBy(Counts) ?? _others.IsWon);
-
     /// <summary>Why the round cannot be won; null while it can.</summary>
     public RefusalReason? Failure
     {
@@ -86,26 +72,19 @@ internal sealed class VoteRound : IRoundReplica
         }
     }
 
-    private NodeName Self => _parts.Shard.Self;
-
     /// <summary>The own acceptor is asked once and first, so a node that has lost its vote with its disk finds it here.</summary>
     public void Begin()
     {
-        _parts.Shard.Send(Self, _hosted.Address, Request);
+        var early = _early;
+        _shard.Send(_shard.Self, _hosted.Address, Request);
         _others.Continue();
+        if (early is { Acceptance: { } vote }) Received(early.Carrier, vote);
     }
 
     /// <summary>Asks the acceptors that have not answered, and fetches what the others have, if it is time for that.</summary>
     public void Continue() => _others.Continue();
 
-    /// <summary>The first vote of a node, whether it counts or not; null if there is none.</summary>
-    public Vote? VoteOf(NodeName node) => _votes.GetValueOrDefault(node);
-
-    public void Receive(NodeName from, Vote vote)
-    {
-        _votes.TryAdd(from, vote);
-        _others.Receive(from, vote.Clock);
-    }
+    public void Received(NodeName from, Vote vote) => _others.Receive(from, vote.Clock);
 
     public void Refused(NodeName from, RefusalReason reason)
     {
@@ -113,10 +92,6 @@ internal sealed class VoteRound : IRoundReplica
         _refusals[from] = reason;
         if (reason == RefusalReason.NotSynced) _others.AskSoon();
     }
-
-    bool IRoundReplica.HasAll(DotSet clock) => _parts.Rules.CountsClock(Request.Step, _hosted.HasAll(clock));
-
-    void IRoundReplica.Pull(NodeName peer) => _hosted.Pull(peer);
 
     /// <summary>The time for the proposal that travels. To a prepare, the acceptors probably answer with the own slot.</summary>
     private static TimeSpan TransferTimeOf(VoteRequest request, HostedReplica hosted)
@@ -131,13 +106,11 @@ internal sealed class VoteRound : IRoundReplica
 
     private void Ask(NodeName node)
     {
-        if (node != _early?.Carrier) _parts.Shard.Send(node, _hosted.Address, Request);
-        else if (Request.Step == VoteStep.Barrier) _parts.Shard.Send(node, _hosted.Address, _early.Request);
+        if (node != _early?.Carrier) _shard.Send(node, _hosted.Address, Request);
+        else if (Request.Step == VoteStep.Barrier) _shard.Send(node, _hosted.Address, _early.Request);
         else _early = null; // The carrier is asked only if its vote is lost.
     }
 
-    private bool Counts(NodeName node) => node == Self ? _votes.ContainsKey(node) : _others.Counts(node);
-
     private bool IsLostBy(Dictionary<NodeName, RefusalReason> refusals) =>
-        refusals.ContainsKey(Self) || !_acceptors.IsMetBy(node => _parts.Shard.Reaches(node) && !refusals.ContainsKey(node));
+        refusals.ContainsKey(_shard.Self) || !_quorum.IsMetBy(node => _shard.Reaches(node) && !refusals.ContainsKey(node));
 }

@@ -1,13 +1,15 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
 
-namespace GossipCluster.Core.Tests.Data.Replicas;
+namespace GossipCluster.Core.Tests.Paxos;
 
 public sealed class VoterStateTests
 {
     private static readonly ReplicaId Proposer = new(NodeName.Of("p"), 1);
-    private static readonly VoterList First = new(Number: 1, Id: 7, [new Voter(NodeName.Of("a"), Disk: 5)]);
-    private static readonly VoterList Second = new(Number: 2, Id: 3, [], Homes: 9) { FirstLists = [new FirstList(N: 5, Id: 6, [])] };
+    private static readonly Configuration First = new(Number: 1, Id: 7, [new Voter(NodeName.Of("a"), Disk: 5)]);
+    private static readonly Configuration Second =
+        new(Number: 2, Id: 3, [], Homes: 9) { Founded = [new FirstConfiguration(N: 5, Id: 6, [])] };
 
     /// <summary>A state in which every field has a value.</summary>
     internal static VoterState Example =>

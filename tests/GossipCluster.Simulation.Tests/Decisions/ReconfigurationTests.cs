@@ -1,12 +1,13 @@
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>Voters choose their successors (docs/design.md#0057). A, B and C vote at first; D, E and F are the other members.</summary>
-public sealed class SuccessionTests
+/// <summary>Voters choose their successors (docs/deciding.md). A, B and C vote at first; D, E and F are the other members.</summary>
+public sealed class ReconfigurationTests
 {
     /// <summary>Each returns true if the promise was kept.</summary>
     internal static readonly Dictionary<DecidingMutant, Func<Story, bool>> Stories = new()
@@ -65,7 +66,7 @@ public sealed class SuccessionTests
         s.Split(s.A, s.B);
         s.Split();
 
-        // The held succession stops decisions, and the excuse depends only on when a read ends.
+        // The held reconfiguration stops decisions, and the excuse depends only on when a read ends.
         var read = s.Run(s.A, "GET", Deciding.Never);
 
         Assert.Equal("plain", read.Text);
@@ -116,7 +117,7 @@ public sealed class SuccessionTests
     }
 
     [Fact]
-    public void A_pop_does_not_become_plain_because_a_succession_is_slow()
+    public void A_pop_does_not_become_plain_because_a_reconfiguration_is_slow()
     {
         var s = new Story(change: Story.SixMembers);
         s.Run(s.A, "RPUSH job");
@@ -260,12 +261,12 @@ public sealed class SuccessionTests
         s.Prefer(Others(s), s.World.Nodes);
         s.Wait(5);
         Assert.Equal("2", s.Run(s.A, "INCR").Text);
-        Assert.All(s.World.Nodes, node => Assert.Empty(node.ReplicaOf(0).Voters.Groups[0].List.Voters));
+        Assert.All(s.World.Nodes, node => Assert.Empty(node.ReplicaOf(0).Voters.Groups[0].Configuration.Voters));
 
         s.World.SetOlderVoters(false);
         s.Wait(1);
         Assert.Equal("3", s.Run(s.A, "INCR").Text);
-        Assert.True(s.Member(3).ReplicaOf(0).Voters.Groups[0].List.Consists([.. Others(s).Select(node => node.Name)]));
+        Assert.True(s.Member(3).ReplicaOf(0).Voters.Groups[0].Configuration.Consists([.. Others(s).Select(node => node.Name)]));
     }
 
     [Fact]
@@ -352,7 +353,7 @@ public sealed class SuccessionTests
         s.Wait(3);
         return s.Run(s.A, "INCR").IsAnswered && s.Run(s.B, "INCR").IsRefused;
 
-        static long NumberOfList(Core.Data.Replicas.VoterState state) => state.Groups[0].List.Number;
+        static long NumberOfList(VoterState state) => state.Groups[0].Configuration.Number;
     }
 
     /// <summary>The data is handed off, but no successor is chosen. Then the ring returns to the old voters.</summary>

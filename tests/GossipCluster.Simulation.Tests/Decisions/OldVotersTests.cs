@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
@@ -9,8 +10,8 @@ using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>The old list votes while new primaries get their data (docs/design.md#0057). A, B and C vote; D replaces B.</summary>
-public sealed class OldListTests
+/// <summary>The old voters go on while new primaries get their data (docs/deciding.md). A, B and C vote; D replaces B.</summary>
+public sealed class OldVotersTests
 {
     /// <summary>Each returns true if the promise was kept.</summary>
     internal static readonly Dictionary<DecidingMutant, Func<Story, bool>> Stories = new()

@@ -4,17 +4,17 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
 
-namespace GossipCluster.Core.Data.Replicas;
+namespace GossipCluster.Core.Paxos;
 
-/// <summary>What a replica knows about the voters of its partition (docs/design.md#0057).</summary>
+/// <summary>What a replica knows about the voters of its partition (docs/deciding.md#configurations).</summary>
 /// <param name="Disk">
 /// A random id for this copy of the replica; 0 while it is no voter. A replica that has one deletes no data, so an empty replica never has
 /// the id of a voter.
 /// </param>
-/// <param name="Groups">They always travel together, so a node that knows a list also knows the groups that forked before it.</param>
+/// <param name="Groups">They travel together, so a node that knows a configuration also knows the groups that forked before.</param>
 internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
 {
-    public static readonly VoterState None = new(0, [new VoterGroup(VoterGroup.Common, VoterList.None)]);
+    public static readonly VoterState None = new(0, [new VoterGroup(VoterGroup.Common, Configuration.None)]);
 
     public static readonly Form<VoterState> Form = Versioned("a state of voters", 2, Fields(
         Fixed64, ArrayOf(VoterGroup.Form), (disk, groups) => new VoterState(disk, groups), state => (state.Disk, state.Groups))
@@ -25,8 +25,8 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
 
     public bool HasGroup(string subject) => IndexOf(subject) >= 0;
 
-    /// <summary>True if any list names a node with this disk.</summary>
-    public bool IsListed(NodeName node) => Disk != 0 && Groups.Any(group => group.List.DiskOf(node) == Disk);
+    /// <summary>True if any configuration names a node with this disk.</summary>
+    public bool IsListed(NodeName node) => Disk != 0 && Groups.Any(group => group.Configuration.DiskOf(node) == Disk);
 
     /// <summary>Returns this object if the groups contain nothing new.</summary>
     public VoterState Join(IEnumerable<VoterGroup> groups) => groups.Aggregate(this, (state, group) => state.Join(group));

@@ -1,9 +1,8 @@
 using System.Collections;
 using System.IO.Compression;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 
-namespace GossipCluster.Core.Data.Replicas;
+namespace GossipCluster.Core.Data.Items;
 
 /// <summary>The records of a large proposal, with the shorter form in which they are sent and stored (docs/design.md#0066).</summary>
 /// <remarks>

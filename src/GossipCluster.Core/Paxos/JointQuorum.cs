@@ -2,9 +2,9 @@ using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 
-namespace GossipCluster.Core.Shards.Voters;
+namespace GossipCluster.Core.Paxos;
 
-/// <summary>The answers that a round needs: a majority of the voters, and a majority of the primaries (docs/design.md#0057).</summary>
+/// <summary>The answers that a round needs: a majority of the voters, and a majority of the primaries.</summary>
 /// <remarks>
 /// The two differ while new primaries get their data. The voters make a round exclusive. The primaries have the plain writes, and
 /// readers ask them.

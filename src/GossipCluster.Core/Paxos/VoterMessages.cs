@@ -1,18 +1,15 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
 
-namespace GossipCluster.Core.Shards.Coordination;
+namespace GossipCluster.Core.Paxos;
 
 /// <summary>All that voters have voted for: their ballots, and the changes that they have joined.</summary>
 internal sealed record VotingRecord(IReadOnlyList<Ballot> Ballots, DotSet Clock)
 {
     public static readonly Form<VotingRecord?> Form = Optional(Fields(
         ListOf(Ballot.Form), DotSet.Form, (ballots, clock) => new VotingRecord(ballots, clock), record => (record.Ballots, record.Clock)));
-
-    public static VotingRecord Of(Replica replica) => new([.. replica.Ballots.All], replica.Clock);
 
     public static VotingRecord Join(IReadOnlyList<VotingRecord> records)
     {
@@ -31,7 +28,7 @@ internal enum WantedRecord
     /// <summary>For a recovery. If two restarted voters reported what they owe, each would wait for a lost change forever.</summary>
     Own = 1,
 
-    /// <summary>For a succession: also the records that a restarted voter has received, but not adopted yet.</summary>
+    /// <summary>For a reconfiguration: also the records that a restarted voter has received, but not adopted yet.</summary>
     WithOwed = 2,
 }
 
@@ -50,7 +47,7 @@ internal readonly record struct Readiness(bool IsFilled, bool MayLead)
 /// <param name="Wanted">The record that the reply shall have.</param>
 /// <param name="Handover">What a future voter must adopt; null in other requests.</param>
 internal sealed record VotersRequest(ulong Call, VoterState State, WantedRecord Wanted = WantedRecord.None, VotingRecord? Handover = null)
-    : CoordinationMessage(Call)
+    : CallMessage(Call)
 {
     public static readonly Form<VotersRequest> Form = Fields(
         Varint, VoterState.Form, Number(0, (int)WantedRecord.WithOwed, "the kind of a record"), VotingRecord.Form, Readiness.Form,
@@ -65,13 +62,13 @@ internal sealed record VotersRequest(ulong Call, VoterState State, WantedRecord 
 /// <param name="State">The state.</param>
 /// <param name="Ring">The version of the ring that its node sees.</param>
 /// <param name="Record">Null unless the request wants it.</param>
-internal sealed record VotersReply(ulong Call, VoterState State, long Ring, VotingRecord? Record) : CoordinationMessage(Call)
+internal sealed record VotersReply(ulong Call, VoterState State, long Ring, VotingRecord? Record) : CallMessage(Call)
 {
     private static readonly Form<(bool IsRecovered, bool HasHandover)> Flags =
         Fields(Flag, Flag, (isRecovered, hasHandover) => (isRecovered, hasHandover), flags => flags);
 
     public static readonly Form<VotersReply> Form = Fields(
-        Varint, VoterState.Form, Long, VotingRecord.Form, Flags, Readiness.Form, ArrayOf(FirstList.NForm),
+        Varint, VoterState.Form, Long, VotingRecord.Form, Flags, Readiness.Form, ArrayOf(FirstConfiguration.NForm),
         (call, state, ring, record, flags, ready, nVals) => new VotersReply(call, state, ring, record)
         {
             IsRecovered = flags.IsRecovered,

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
 
-namespace GossipCluster.Core.Data.Replicas;
+namespace GossipCluster.Core.Paxos;
 
 /// <summary>A time in which one node decides. A higher term ends all lower ones.</summary>
 /// <param name="Number">From 1.</param>
@@ -34,10 +34,12 @@ internal sealed record Proposal(Term Term, long Sequence, IReadOnlyList<Record> 
 
     public (long, ReplicaId, long) Rank => (Term.Number, Term.Proposer, Sequence);
 
+    public bool HasChanges => !Dots.IsEmpty;
+
     public static Proposal Empty(Term term, long sequence) => new(term, sequence, [], DotSet.Empty, 0);
 }
 
-/// <summary>What a replica has voted for in one bucket type (docs/design.md#0048). Reads, syncs and feeds never see it.</summary>
+/// <summary>What a replica has voted for in one bucket type (docs/deciding.md#a-decision). Reads and syncs never see it.</summary>
 /// <param name="Type">The bucket type.</param>
 /// <param name="Promise">The replica votes in no lower term.</param>
 /// <param name="Slot">The highest proposal that it knows; null before the first.</param>

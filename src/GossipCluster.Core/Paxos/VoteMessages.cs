@@ -1,9 +1,8 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
 
-namespace GossipCluster.Core.Shards.Coordination;
+namespace GossipCluster.Core.Paxos;
 
 /// <summary>What a proposer asks of the acceptors. The numbers are on the wire.</summary>
 internal enum VoteStep
@@ -27,48 +26,30 @@ internal enum VoteStep
 
 /// <summary>From a proposer. Answered by <see cref="Vote"/> when its effect is durable, or by a refusal.</summary>
 /// <param name="Call">The proposer's number for the round.</param>
-/// <param name="Ring">The id of its voters and primaries; beside older nodes, the version of its ring.</param>
+/// <param name="QuorumId">Its <see cref="GroupView.QuorumId"/>. Only an acceptor with the same one answers.</param>
 /// <param name="Step">What it asks for.</param>
 /// <param name="Ballot">The bucket type, its term and its proposal.</param>
-/// <param name="Basis">The changes on which the commands have run. An acceptor must have them first.</param>
-internal sealed record VoteRequest(ulong Call, long Ring, VoteStep Step, Ballot Ballot, DotSet Basis) : CoordinationMessage(Call)
+/// <param name="Basis">The clock of the data on which the commands have run. An acceptor must have these changes first.</param>
+internal sealed record VoteRequest(ulong Call, long QuorumId, VoteStep Step, Ballot Ballot, DotSet Basis) : CallMessage(Call)
 {
     /// <summary>The call of a barrier that needs no answer. It says that the proposer is working on a large change.</summary>
     public const ulong StillWorking = 0;
 
     public static readonly Form<VoteRequest> Form = Fields(
         Varint, Long, Number(0, (int)VoteStep.Commit, "the step of a decision"), Ballot.Form, DotSet.Form,
-        (call, ring, step, ballot, basis) => new VoteRequest(call, ring, (VoteStep)step, ballot, basis),
-        m => (m.Call, m.Ring, (int)m.Step, m.Ballot, m.Basis));
+        (call, quorum, step, ballot, basis) => new VoteRequest(call, quorum, (VoteStep)step, ballot, basis),
+        m => (m.Call, m.QuorumId, (int)m.Step, m.Ballot, m.Basis));
 
     /// <summary>The request to accept the proposal of a barrier. The proposer has reserved its number.</summary>
     public VoteRequest AcceptAfter() => this with { Call = Call + 1, Step = VoteStep.Accept };
-
-    /// <summary>The same barrier alone.</summary>
-    public VoteRequest WithoutProposal() => this with { Ballot = Ballot with { Slot = null }, Basis = DotSet.Empty };
 }
 
 /// <summary>An acceptor's answer. It agrees unless its promise is above the proposer's term.</summary>
 /// <param name="Call">From the request.</param>
 /// <param name="Ballot">Its promise, and for <see cref="VoteStep.Prepare"/> its slot.</param>
 /// <param name="Clock">Its durable clock.</param>
-internal sealed record Vote(ulong Call, Ballot Ballot, DotSet Clock) : CoordinationMessage(Call)
+internal sealed record Vote(ulong Call, Ballot Ballot, DotSet Clock) : CallMessage(Call)
 {
     public static readonly Form<Vote> Form =
         Fields(Varint, Ballot.Form, DotSet.Form, (call, ballot, clock) => new Vote(call, ballot, clock), m => (m.Call, m.Ballot, m.Clock));
-}
-
-/// <summary>From a primary in its census. A node with the same ring answers with <see cref="BallotsReply"/>.</summary>
-internal sealed record BallotsRequest(ulong Call, long Ring) : CoordinationMessage(Call)
-{
-    public static readonly Form<BallotsRequest> Form =
-        Fields(Varint, Long, (call, ring) => new BallotsRequest(call, ring), m => (m.Call, m.Ring));
-}
-
-/// <summary>The durable ballots and the clock of a replica.</summary>
-internal sealed record BallotsReply(ulong Call, IReadOnlyList<Ballot> Ballots, DotSet Clock) : CoordinationMessage(Call)
-{
-    public static readonly Form<BallotsReply> Form = Fields(
-        Varint, ListOf(Ballot.Form), DotSet.Form,
-        (call, ballots, clock) => new BallotsReply(call, ballots, clock), m => (m.Call, m.Ballots, m.Clock));
 }

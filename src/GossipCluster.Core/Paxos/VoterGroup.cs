@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+using static GossipCluster.Core.Wire.Forms;
+
+namespace GossipCluster.Core.Paxos;
+
+/// <summary>A configuration that is proposed to follow another one.</summary>
+/// <param name="Term">The term of its proposer.</param>
+/// <param name="Configuration">The configuration.</param>
+/// <param name="Forks">The subjects that become groups of their own. Each begins with this configuration.</param>
+internal sealed record Successor(Term Term, Configuration Configuration, ImmutableArray<string> Forks)
+{
+    public static readonly Form<Successor?> Form = Optional(Fields(
+        Term.Form, Configuration.Form, ArrayOf(Text(Key.TypeBytesMax)),
+        (term, next, forks) => new Successor(term, next, forks), successor => (successor.Term, successor.Configuration, successor.Forks)));
+}
+
+/// <summary>The newest known configuration of a subject, and the acceptor's state in the Paxos instance for its successor.</summary>
+/// <param name="Subject">What the voters vote on: a bucket type, <see cref="Limits"/> or <see cref="Common"/>.</param>
+/// <param name="Configuration">The voters.</param>
+/// <param name="Promise">The highest term for a successor; null if nobody has asked.</param>
+/// <param name="Accepted">The successor with the highest term; null if none was proposed.</param>
+internal sealed record VoterGroup(string Subject, Configuration Configuration, Term? Promise = null, Successor? Accepted = null)
+{
+    /// <summary>The subject of all that has no group of its own.</summary>
+    public const string Common = "";
+
+    /// <summary>The subject of rights to limits. No bucket type can have this name.</summary>
+    public const string Limits = "*";
+
+    public static readonly Form<VoterGroup> Form = Fields(
+        Text(Key.TypeBytesMax), Configuration.Form, OptionalValue(Term.Form), Successor.Form,
+        (subject, configuration, promise, accepted) => new VoterGroup(subject, configuration, promise, accepted),
+        group => (group.Subject, group.Configuration, group.Promise, group.Accepted));
+
+    /// <summary>After its first promise, a voter of this configuration votes on nothing but the successor.</summary>
+    public bool IsSealed => Promise is not null;
+
+    /// <summary>The newer configuration; for the same one, the higher promise and successor. Returns this object if it has them.</summary>
+    /// <remarks>This is all that an acceptor does in a reconfiguration. The proposer sees in its answer whether it has agreed.</remarks>
+    public VoterGroup Join(VoterGroup other)
+    {
+        var order = other.Configuration.Rank.CompareTo(Configuration.Rank);
+        if (order != 0) return order > 0 ? other : this;
+
+        var joined = IsAbove(other.Promise, Promise) ? this with { Promise = other.Promise } : this;
+        return IsAbove(other.Accepted?.Term, Accepted?.Term) ? joined with { Accepted = other.Accepted } : joined;
+    }
+
+    private static bool IsAbove(Term? one, Term? other) => one is { } term && (other is null || term.IsAbove(other.Value));
+}

@@ -1,0 +1,253 @@
+using System.Diagnostics;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Replication;
+
+namespace GossipCluster.Core.Shards.Consensus;
+
+/// <summary>Connects a <see cref="Proposer"/> to its replica: decides when it leads or gives up, and carries out effects.</summary>
+internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, string type, Electorate acceptors) : ITurnEnd
+{
+    private const int PauseMillisecondsMax = 50;
+
+    private readonly ShardContext _shard = parts.Shard;
+    private readonly CommandQueue _commands = new(parts, hosted);
+    private readonly PreferredAcceptors _preferred = new(parts.Shard, acceptors);
+
+    private readonly Proposer _proposer =
+        new(parts.Shard.Self, type, parts.Rules, hosted.Replica.Ballots, new ProposerState(LastCall: parts.Shard.Random() >> 2));
+
+    private Drafter? _drafter;
+
+    // Not null while the proposer waits for votes.
+    private RequestSender? _sender;
+    private TimeSpan _campaignAt;
+
+    public bool IsBusy => !IsIdle || !_commands.IsEmpty;
+
+    /// <inheritdoc cref="ProposerState.IsLeading"/>
+    public bool IsLeading => _proposer.State.IsLeading;
+
+    private bool IsIdle => _proposer.State.Phase is ProposerPhase.Idle;
+
+    /// <summary>A node with a slow disk leaves the decisions to the others. The last one takes them if no other may lead.</summary>
+    private bool GivesWay => hosted.HasSlowDisk
+        && (acceptors.Reachable.LastOrDefault() != _shard.Self || acceptors.Reachable.Any(node => parts.Voting.MayLead(hosted, node)));
+
+    private Ballots Ballots => hosted.Replica.Ballots;
+
+    public void Add(ClientCommand command)
+    {
+        if (hosted.HasSlowDisk) parts.Voting.CompareWith(hosted, acceptors.Nodes.Where(node => node != _shard.Self));
+        if (!IsBusy) _shard.AtEndOfTurn.Enqueue(this);
+        _commands.Add(command);
+    }
+
+    public void EndTurn() => Continue();
+
+    /// <summary>Takes the next step, if an answer, the disk or the time has made it possible.</summary>
+    public void Continue()
+    {
+        if (_sender is { } sender) ContinueRound(sender);
+        if (!IsIdle && GivesWay) GiveWay();
+        if (!IsIdle) return;
+
+        _commands.DropAbandoned();
+        if (_commands.IsBatchAbandoned) ForgetBatch();
+        if (_commands.IsEmpty) return;
+
+        if (WhyNot() is { } reason) EndTerm(reason);
+        else if (IsLeading) BeginBatch();
+        else if (_shard.Now >= _campaignAt) Campaign();
+    }
+
+    /// <summary>Without a command: replaces the slot by an empty proposal, or begins the term that it needs.</summary>
+    public void ClearSlot()
+    {
+        if (IsBusy || WhyNot() is not null) return;
+        if (IsLeading) Step(new ProposerInput.ClearSlots());
+        else Campaign();
+    }
+
+    /// <summary>Keeps the other acceptors from clearing their slots during a large change. That would end this term.</summary>
+    public void ReportLongBatch()
+    {
+        var isLong = !IsIdle && (hosted.Protocol.Commit.IsPaused || _sender?.IsLarge == true);
+        if (!isLong) return;
+
+        var ballot = new Ballot(type, _proposer.State.Term, Slot: null);
+        var sign = new VoteRequest(VoteRequest.StillWorking, acceptors.Id, VoteStep.Barrier, ballot, DotSet.Empty);
+        foreach (var node in acceptors.Reachable.Where(node => node != _shard.Self)) _shard.Send(node, hosted.Address, sign);
+    }
+
+    public void ForgetIdle() => _drafter?.ForgetIdle();
+
+    public void Received(NodeName from, Vote vote)
+    {
+        var isOfRound = _sender?.Request.Call == vote.Call;
+        if (isOfRound) _sender!.Received(from, vote);
+        Step(new ProposerInput.Voted(from, vote));
+        if (isOfRound) Continue();
+    }
+
+    public void Refused(NodeName from, CoordinationMessage.NotTaken refusal)
+    {
+        if (_sender?.Request.Call != refusal.Call) return;
+        _sender.Refused(from, refusal.Reason);
+        Continue();
+    }
+
+    /// <summary>The acceptors have changed.</summary>
+    public void StartOver()
+    {
+        // Nodes that were removed by force may still commit a proposal, so its dots must not be declared void.
+        Ballots.Proposers.Remove(_proposer.State.Term.Proposer);
+        _drafter = null;
+        _preferred.Fastest = null;
+        EndTerm(RefusalReason.NotSynced);
+    }
+
+    /// <summary>Returns the waiting commands.</summary>
+    public void EndTerm(RefusalReason reason)
+    {
+        Step(new ProposerInput.StepDown());
+        TermEnded(reason);
+    }
+
+    /// <summary>The random pause keeps two proposers from ending each other's terms forever.</summary>
+    private void TermEnded(RefusalReason reason)
+    {
+        _campaignAt = _shard.Now + TimeSpan.FromMilliseconds(_shard.Random() % PauseMillisecondsMax);
+        if (_commands.Batch is null || !Refusals.IsBrief(reason)) ForgetBatch();
+        _commands.ReturnWaiting(reason);
+    }
+
+    private void ForgetBatch()
+    {
+        Step(new ProposerInput.ForgetBatch());
+        _commands.ReportInDoubt();
+        _drafter?.EndBatch();
+    }
+
+    /// <summary>A batch that may be chosen stays, because only this node can tell its clients.</summary>
+    private void GiveWay()
+    {
+        if (_commands.Batch is { Proposal.HasChanges: true }) _commands.ReturnWaiting(RefusalReason.NotSynced);
+        else EndTerm(RefusalReason.NotSynced);
+    }
+
+    /// <summary>A node that has just come back leaves the decisions to the next one until it has caught up.</summary>
+    private RefusalReason? WhyNot()
+    {
+        if (!acceptors.Nodes.Contains(_shard.Self) || !acceptors.HasMajority) return RefusalReason.NotAPrimary;
+        if (parts.WhyNoLead(hosted, type) is { } reason) return reason;
+        if (GivesWay && _commands.Batch is null) return RefusalReason.NotSynced;
+        if (IsLeading || acceptors.Quorum.IsJoint) return null;
+
+        var caughtUp = acceptors.Reachable.Count(node => node == _shard.Self || !parts.Syncs.Of(hosted, node).IsCatchingUp);
+        return caughtUp >= acceptors.Majority ? null : RefusalReason.NotSynced;
+    }
+
+    private void ContinueRound(RequestSender sender)
+    {
+        if (_proposer.HasWonRound(acceptors.Quorum))
+        {
+            _preferred.Fastest = sender.Fastest;
+            Step(new ProposerInput.Advance());
+        }
+        else if (sender.Failure is { } failure)
+        {
+            EndTerm(failure);
+        }
+        else
+        {
+            sender.Continue();
+        }
+    }
+
+    private void Campaign()
+    {
+        _drafter ??= new Drafter(parts, hosted, new ReplicaId(_shard.Self, _shard.Random() | 1));
+        Ballots.Proposers.TryAdd(_drafter.Id, null);
+        Step(new ProposerInput.Campaign(_drafter.Id, acceptors.Id));
+    }
+
+    private void BeginBatch()
+    {
+        _commands.BeginBarrier();
+        Step(new ProposerInput.BeginBatch(_preferred.Carrier));
+    }
+
+    private void Step(ProposerInput input)
+    {
+        try
+        {
+            foreach (var effect in _proposer.Step(input)) Carry(effect);
+        }
+        catch (BrokenInvariantException broken)
+        {
+            hosted.StopDeciding(broken);
+            EndTerm(RefusalReason.NotSynced);
+        }
+
+        if (_proposer.State.Phase is not ProposerPhase.Asking) _sender = null;
+    }
+
+    private void Carry(ProposerEffect effect)
+    {
+        switch (effect)
+        {
+            case ProposerEffect.Ask ask:
+                _sender = new RequestSender(parts.Shard, hosted, acceptors, ask, _preferred.For(ask, IsLeading));
+                _sender.Begin();
+                break;
+
+            case ProposerEffect.Draft draft:
+                Draft(draft, _proposer.State.Phase);
+                break;
+
+            case ProposerEffect.Chosen:
+                _commands.ReportChosen(acceptors.Majority);
+                _drafter?.EndBatch();
+                break;
+
+            case ProposerEffect.Discarded:
+                _commands.RunBatchAgain();
+                _drafter?.EndBatch();
+                break;
+
+            case ProposerEffect.Deposed:
+                TermEnded(RefusalReason.Busy);
+                break;
+
+            default:
+                throw new UnreachableException($"No shell for effect {effect.GetType().Name}.");
+        }
+    }
+
+    /// <summary>The commands may wait, and run in slices. Meanwhile the proposer can leave the phase that wants them.</summary>
+    private void Draft(ProposerEffect.Draft draft, ProposerPhase phase)
+    {
+        if (!ReferenceEquals(phase, _proposer.State.Phase)) return;
+        var commit = hosted.Protocol.Commit;
+        if (commit.MustDefer)
+        {
+            if (!commit.TryDefer(() => Draft(draft, phase))) EndTerm(RefusalReason.Busy);
+            return;
+        }
+
+        var drafting = _drafter!.Run(_commands.BeforeBarrier, draft.Term, draft.Sequence, commit.StartSlices());
+        commit.Then(drafting, batch => Drafted(batch, phase));
+    }
+
+    private void Drafted(DraftedBatch batch, ProposerPhase phase)
+    {
+        if (!ReferenceEquals(phase, _proposer.State.Phase)) return;
+        var isAdopted = _commands.TryAdopt(batch);
+        if (!isAdopted) _drafter!.EndBatch();
+        Step(new ProposerInput.Drafted(isAdopted ? batch.Proposal : null));
+    }
+}
