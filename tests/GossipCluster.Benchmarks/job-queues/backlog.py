@@ -2,7 +2,7 @@
 """backlog.py NODE_FOLDER CLI_FOLDER list|zset|stream|bullmq [FIRST_PORT]: times what is done with a backlog, on three new nodes.
 
 One node is away while a key gets a million jobs of 500 bytes. The key is then used, renamed, synced, backed up, restored and trimmed.
-"bullmq" adds the jobs with that library, and times its pause, clean and drain. It needs node and npm; WORK names a folder for packages.
+"bullmq" fills a queue of that library, and times its pause, clean and drain. It needs node and npm; WORK names a folder for packages.
 JOBS, DATABASE (16) and HEAP_MB (3072) change the sizes. Needs redis-py.
 """
 import contextlib

@@ -4,6 +4,7 @@ import assert from 'node:assert';
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';
+import Redis from 'ioredis';
 
 const [mode, port, db, argument] = process.argv.slice(2);
 const connection = { host: '127.0.0.1', port: Number(port), db: Number(db) };
@@ -43,12 +44,25 @@ async function timed(what, action) {
   console.log(`${what}: ${((performance.now() - start) / 1000).toFixed(1)} s`);
 }
 
+// Copies the first job. BullMQ's own script would add the same keys, but take half an hour for a million jobs.
+const copyJobs = `
+  local fields = redis.call('HGETALL', KEYS[1] .. '1')
+  local last = redis.call('INCRBY', KEYS[1] .. 'id', ARGV[1])
+  local ids = {}
+  for id = last - ARGV[1] + 1, last do
+    redis.call('HSET', KEYS[1] .. id, unpack(fields))
+    ids[#ids + 1] = id
+  end
+  redis.call('LPUSH', KEYS[1] .. 'wait', unpack(ids))`;
+
 async function backlog(count) {
   const queue = new Queue('backlog', { connection });
   const jobs = Array.from({ length: 1000 }, () => ({ name: 'note', data: 'x'.repeat(500) }));
   const expect = async left => assert.equal(await queue.count(), left);
+  const client = new Redis(connection);
   await timed(`add ${count} jobs`, async () => {
-    for (let added = 0; added < count; added += jobs.length) await queue.addBulk(jobs);
+    await queue.addBulk(jobs);
+    for (let added = jobs.length; added < count; added += jobs.length) await client.eval(copyJobs, 1, 'bull:backlog:', jobs.length);
   });
   await timed('pause and resume', () => queue.pause().then(() => queue.resume()));
   await expect(count);
