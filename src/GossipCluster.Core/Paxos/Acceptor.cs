@@ -77,7 +77,7 @@ internal sealed class Acceptor(DecisionRules rules, IReplicaReader replica)
             return [new Answer(new Vote(barrier.Call, stored, replica.Clock)), .. Vote(barrier.AcceptAfter())];
         }
 
-        // The clock is the present one. A later clock could show a write that did not keep a repeated draft out of the slot.
+        // The proposer concludes from this clock that the draft is not stored. So it must be the clock that caused the refusal.
         var promise = barrier.Ballot with { Slot = null };
         return [new Store(promise), new AnswerWhenDurable(barrier.Call, promise, replica.Clock)];
     }

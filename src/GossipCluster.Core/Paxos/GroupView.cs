@@ -44,7 +44,7 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
     /// <summary>True if the voters are the primaries, and nobody has asked for others.</summary>
     public bool IsSettled => Has(Primaries);
 
-    /// <summary>True if a former voter may give up its disk id, and then delete its data.</summary>
+    /// <summary>True if this node is no longer needed. It may then give up its disk id, and delete its data.</summary>
     public bool MayRetire => IsSettled && !IsPrimary;
 
     /// <summary>The answers that a round needs.</summary>
@@ -70,7 +70,7 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
 
     public bool IsNamed(NodeName voter) => Configuration.Includes(voter);
 
-    /// <summary>The role of this node. Without <paramref name="needsMajority"/>, a minority of old voters goes on too.</summary>
+    /// <summary>The role of this node. If <paramref name="needsMajority"/> is false, old voters go on although most are away.</summary>
     public VoterRole RoleOf(bool needsMajority = true)
     {
         if (!IsPrimary && !HasPlace) return VoterRole.None;
@@ -86,16 +86,19 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
     }
 
     /// <summary>The primaries. In the place of each new one that has not reported its disk, a former primary stays.</summary>
-    /// <remarks>Without its disk, a node could not vote. The partition would then stop at the first failure of another voter.</remarks>
+    /// <remarks>Otherwise that primary would get a vacant place, and could vote only after a further reconfiguration.</remarks>
     /// <param name="informed">The primaries that have taken the handover.</param>
     public NodeName[] NextVoters(NodeName[] informed)
     {
+        // A home breaks ties only if it has exactly half of the places.
+        if (node.HomesOf(subject) != 0) return Primaries;
+
         var ready = Primaries.Where(primary => informed.Contains(primary) || MayBeNamed(primary));
         var former = Configuration.Names.Except(Primaries).OrderByDescending(MayVote);
         return [.. ready.Concat(former).Take(Primaries.Length)];
     }
 
-    /// <summary>True while new primaries get their data, and the old voters can bear more faults than the next ones could.</summary>
+    /// <summary>True if a reconfiguration should wait, because it would replace a working voter by one that has no data yet.</summary>
     public bool AwaitsCopies()
     {
         if (Group.IsSealed || !Leaders.Any()) return false;

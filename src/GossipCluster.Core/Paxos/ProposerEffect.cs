@@ -17,6 +17,6 @@ internal abstract record ProposerEffect
     /// <summary>The batch has changed nothing, and never will. Its commands may run again.</summary>
     public sealed record Discarded : ProposerEffect;
 
-    /// <summary>The proposer has stepped down, because another one is at work.</summary>
+    /// <summary>The proposer has ended its term. It has met a higher one, or only a new term can tell the fate of its batch.</summary>
     public sealed record Deposed : ProposerEffect;
 }

@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Paxos;
 ///   Preparing ----------------> Accepting -> Announce     if an earlier attempt has proposed a successor
 /// </code>
 /// Requests and replies carry the whole <see cref="VoterState"/>, and each receiver joins it with its own. So a prepare is a state with a
-/// higher promise, and an accept is one with a successor. After the replies, the own state has the highest successor that they had.
+/// higher promise, and an accept is one with a successor. The proposer finds an earlier successor in its own joined state.
 /// </remarks>
 internal sealed class Reconfiguration(
     string subject, ReconfigurationRules rules, IVoterReader node, IReplicaReader replica, ReconfigurationState state)

@@ -12,8 +12,8 @@ internal enum VoteStep
 
     /// <summary>Confirm the term, and report the clock.</summary>
     /// <remarks>
-    /// With a proposal: if the clock is the basis, also store the proposal. Say so with an empty slot in the vote, and vote again as if the
-    /// <see cref="VoteRequest.AcceptAfter"/> had arrived.
+    /// A barrier can carry an early draft. An acceptor whose clock equals the basis stores the draft. It then votes twice: at once on the
+    /// barrier, and on <see cref="VoteRequest.AcceptAfter"/> when the draft is on disk.
     /// </remarks>
     Barrier = 1,
 
@@ -24,7 +24,7 @@ internal enum VoteStep
     Commit = 3,
 }
 
-/// <summary>From a proposer. Answered by <see cref="Vote"/> when its effect is durable, or by a refusal.</summary>
+/// <summary>From a proposer. Answered by <see cref="Vote"/>, or by a refusal.</summary>
 /// <param name="Call">The proposer's number for the round.</param>
 /// <param name="QuorumId">Its <see cref="GroupView.QuorumId"/>. Only an acceptor with the same one answers.</param>
 /// <param name="Step">What it asks for.</param>
@@ -46,8 +46,8 @@ internal sealed record VoteRequest(ulong Call, long QuorumId, VoteStep Step, Bal
 
 /// <summary>An acceptor's answer. It agrees unless its promise is above the proposer's term.</summary>
 /// <param name="Call">From the request.</param>
-/// <param name="Ballot">Its promise, and for <see cref="VoteStep.Prepare"/> its slot.</param>
-/// <param name="Clock">Its durable clock.</param>
+/// <param name="Ballot">Its promise. For a prepare also its slot, and for an early draft that it stores an empty slot.</param>
+/// <param name="Clock">Its durable clock; empty if it does not agree.</param>
 internal sealed record Vote(ulong Call, Ballot Ballot, DotSet Clock) : CallMessage(Call)
 {
     public static readonly Form<Vote> Form =

@@ -25,7 +25,7 @@ internal enum WantedRecord
 {
     None = 0,
 
-    /// <summary>For a recovery. If two restarted voters reported what they owe, each would wait for a lost change forever.</summary>
+    /// <summary>For a recovery: only the own record. With more, two restarted voters could wait for a lost change forever.</summary>
     Own = 1,
 
     /// <summary>For a reconfiguration: also the records that a restarted voter has received, but not adopted yet.</summary>

@@ -63,6 +63,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     /// <summary>The role of the replica, and whether it has the data for it. Speeds up the syncs for which a decision waits.</summary>
     public VoterStanding StandingIn(string subject)
     {
+        if (!_hosted.MayDecide) return VoterStanding.Out;
         var view = replica.ViewOf(subject);
 
         // Rights to limits may not need a majority, because the home breaks a tie.
@@ -198,7 +199,8 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         if (!view.IsPrimary) return VoterStanding.Changing;
 
         var hasOtherDisk = view.IsNamed(_shard.Self) && !view.HasPlace;
-        if (hasOtherDisk && !view.Group.IsSealed && !HasMajorityWithoutSelf(view.Primaries)) _plainWrites.HastenCopy();
+        var oldVotersGoOn = view is { IsSettled: false, Group.IsSealed: false, HasMajority: true } && view.Leaders.Any();
+        if (hasOtherDisk && oldVotersGoOn && !HasMajorityWithoutSelf(view.Primaries)) _plainWrites.HastenCopy();
 
         // At first, this node may not know the present configuration, or not reach its voters yet.
         var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
