@@ -50,7 +50,8 @@ public sealed class FullClusterSpec : LimitedMemorySpec
         await Eventually.EqualAsync(true, _ => IsRefillingAsync(replaced), LongPatience, Cancel);
         await NoteAsync("replaced", cluster);
 
-        using var client = await ConnectAsync(cluster[0]);
+        // While one primary of a key is empty and another is full, a delete takes effect but cannot be confirmed.
+        using var client = await RedisClient.ConnectAsync(cluster[0].RedisPort);
         var kept = _acknowledged.Where(key => key % 2 == 0).ToList();
         await RunUntilAsync(client, Enumerable.Sequence(1, _lastKey, 2), key => $"DEL key:{key}", reply => reply is ":0" or ":1");
         await NoteAsync("deleted", cluster);
@@ -75,22 +76,24 @@ public sealed class FullClusterSpec : LimitedMemorySpec
     /// <summary>Most values have a 16,000th of the memory, and some 1 MB. Deleted and kept keys have the same sizes.</summary>
     private static string ValueOf(int key) => Invariant($"{key}").PadRight(key / 2 % 200 == 199 ? 1_000_000 : 64 * HeapMiB, 'x');
 
-    /// <summary>Repeats each command until its reply is the wanted one.</summary>
+    /// <summary>Sends all commands, and then repeats those with another reply than the wanted one.</summary>
     private static async Task RunUntilAsync(
         RedisClient client, IEnumerable<int> keys, Func<int, FormattableString> command, Func<string, bool> isDone)
     {
-        foreach (var some in keys.Chunk(10 * Pipeline))
-        {
-            var left = some;
-            await Eventually.EqualAsync(string.Empty, _ => TryAsync(), LongPatience, Cancel);
+        var left = keys.ToList();
+        await Eventually.EqualAsync(string.Empty, _ => TryAsync(), LongPatience, Cancel);
 
-            async Task<string> TryAsync()
+        async Task<string> TryAsync()
+        {
+            List<(int Key, string Reply)> failed = [];
+            foreach (var some in left.Chunk(10 * Pipeline))
             {
-                var replies = await RunAllAsync(client, left.Select(key => Invariant(command(key))));
-                var failed = left.Zip(replies, (key, reply) => (Key: key, Reply: reply)).Where(pair => !isDone(pair.Reply)).ToList();
-                left = [.. failed.Select(pair => pair.Key)];
-                return failed.Select(pair => pair.Reply).FirstOrDefault(string.Empty);
+                var replies = await RunAllAsync(client, some.Select(key => Invariant(command(key))));
+                failed.AddRange(some.Zip(replies).Where(pair => !isDone(pair.Second)));
             }
+
+            left = failed.ConvertAll(pair => pair.Key);
+            return failed.Select(pair => pair.Reply).FirstOrDefault(string.Empty);
         }
     }
 

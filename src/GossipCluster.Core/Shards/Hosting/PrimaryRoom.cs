@@ -34,6 +34,10 @@ internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) :
     /// <summary>True if there is no majority without a primary that has used its reserve.</summary>
     public bool NeedsExhausted(HostedReplica hosted) => HasAnyFull && Needs(hosted, node => IsExhausted(hosted, node));
 
+    /// <summary>True if a primary has used its reserve, so that it takes only removes.</summary>
+    public bool IsExhausted(HostedReplica hosted, NodeName node) =>
+        node == shard.Self ? shard.Memory.IsExhausted : _notices.GetValueOrDefault((hosted.Address, node)).IsExhausted;
+
     /// <summary>True if this node is full, and still takes the parts of a sync.</summary>
     /// <remarks>A replica that has been full for long would only use up the reserve. It tries that only if a vote waits for it.</remarks>
     public bool UsesReserve(HostedReplica hosted) => shard.Rules.UsesReserve && !shard.Memory.IsExhausted
@@ -89,9 +93,6 @@ internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) :
 
     private bool IsFull(HostedReplica hosted, NodeName node) =>
         node == shard.Self ? shard.Memory.IsFull : _notices.ContainsKey((hosted.Address, node));
-
-    private bool IsExhausted(HostedReplica hosted, NodeName node) =>
-        node == shard.Self ? shard.Memory.IsExhausted : _notices.GetValueOrDefault((hosted.Address, node)).IsExhausted;
 
     private bool Needs(HostedReplica hosted, Func<NodeName, bool> isTight) =>
         PrimariesOf(hosted).Any(isTight) && !IsMajority(hosted, node => shard.Reaches(node) && !isTight(node));

@@ -207,8 +207,11 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         Advance(WriteInput.Acked(peer, counts, isContested));
     }
 
+    /// <summary>A primary without free memory cannot catch up, so the write would wait for it until its timeout.</summary>
     private bool WaitsFor(NodeName lagging, Stamp stamp)
     {
+        if (Parts.Room.IsExhausted(Hosted, lagging)) return false;
+
         _lagging ??= new LaggingPeers(Shard, Hosted, Key, Parts.CatchUpOffers);
         return _lagging.TryAdd(lagging, stamp);
     }

@@ -1,29 +1,27 @@
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Shards.Regions;
 
 public sealed class LaggingPeersTests
 {
-    [Theory]
-    [InlineData(1000, 100_000)] // The gateway gets the state of the key.
-    [InlineData(100_000, 20)] // It gets the whole partition.
-    public void Writes_succeed_while_only_the_gateway_has_what_a_long_cut_held_back(int logBytes, int logEntries)
+    [Fact]
+    public void A_delete_does_not_wait_for_a_primary_that_has_no_memory_to_catch_up()
     {
-        var world = new RegionScenario(replica: new ReplicaOptions { LogDeltaBytesMax = logBytes, LogEntriesMax = logEntries });
-        world.World.CutRegion(0);
-        world.Pass(1);
-        for (var i = 0; i < 50; i++) world.Add(world[1, 0], $"remote{i}");
-        world.Pass(5);
+        var s = new Story(change: plan => plan with { Replica = new ReplicaOptions { LogEntriesMax = 4 } });
+        s.Run(s.A, "SET mine", Deciding.Never);
+        s.C.Do(shard => shard.SeeMemory(new MemoryUse(UsedBytes: 93 << 20, LimitBytes: 100 << 20)));
+        for (var key = 0; key < 10; key++) s.Await(new Call(s.World, $"key{key}", "SET missed", Deciding.Never).SendTo(s.A));
+        s.B.Crash("is killed");
+        s.Wait(.1);
 
-        world.World.Net.HealAll();
+        var start = s.World.Now;
+        s.Run(s.A, "DEL", Deciding.Never, new(N: 3, W: 2, Dw: 2, Pw: 0, NodeConfirms: 0));
 
-        for (var i = 0; i < 100; i++)
-        {
-            Assert.False(Assert.IsType<WriteReply.Written>(world.Add(world[0, 0], $"own{i}")).IsShort);
-            world.Pass(.05);
-        }
-
-        Assert.All(world.PrimariesOf(0), node => Assert.Contains("remote49", world.ValueAt(node), StringComparison.Ordinal));
+        Assert.InRange(s.World.Now - start, TimeSpan.Zero, TimeSpan.FromSeconds(.5));
+        s.Wait(.1);
+        Assert.Equal((10, 0), (s.A.ReplicaOf(0).KeyCount, s.C.ReplicaOf(0).KeyCount));
     }
 }
