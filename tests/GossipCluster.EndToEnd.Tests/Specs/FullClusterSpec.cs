@@ -89,7 +89,7 @@ public sealed class FullClusterSpec : LimitedMemorySpec
             foreach (var some in left.Chunk(10 * Pipeline))
             {
                 var replies = await RunAllAsync(client, some.Select(key => Invariant(command(key))));
-                failed.AddRange(some.Zip(replies).Where(pair => !isDone(pair.Second)));
+                failed.AddRange(some.Zip(replies, (key, reply) => (Key: key, Reply: reply)).Where(pair => !isDone(pair.Reply)));
             }
 
             left = failed.ConvertAll(pair => pair.Key);
