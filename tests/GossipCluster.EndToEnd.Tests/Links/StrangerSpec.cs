@@ -58,10 +58,8 @@ public sealed class StrangerSpec : ClusterTest
         var node = new Address("akka.ssl.tcp", "gossip-cluster", "127.0.0.1", new Uri($"tcp://{cluster[0].Remote}").Port);
 
         // The connection works, and actors that nodes need are reachable.
-        // If a handshake takes too long, Akka.Remote answers that there is no such actor, and connects again later.
         var daemon = member.ActorSelection($"{node}/system/cluster/core/daemon");
-        await Eventually.EqualAsync(
-            true, async token => (await daemon.Ask<ActorIdentity>(new Identify(1), Patience, token)).Subject is not null, Patience, Cancel);
+        await Eventually.EqualAsync(true, token => AnswersAsync(daemon, token), Patience, Cancel);
         foreach (var path in (string[])["gossip", "gossip/storage", "gossip/shard-0", "gossip/metadata"])
         {
             member.ActorSelection($"{node}/user/{path}").Tell(PoisonPill.Instance);
@@ -87,6 +85,20 @@ public sealed class StrangerSpec : ClusterTest
         });
         Assert.Equal(3, await cluster[1].Exited.WaitAsync(Patience, Cancel));
         Assert.Contains("All seeds have another cluster secret", await cluster[1].LogAsync(Cancel), StringComparison.Ordinal);
+    }
+
+    /// <summary>If a handshake takes too long, Akka.Remote drops the question or finds no actor, and connects again later.</summary>
+    private static async Task<bool> AnswersAsync(ActorSelection actor, CancellationToken cancel)
+    {
+        try
+        {
+            var identity = await actor.Ask<ActorIdentity>(new Identify(1), TimeSpan.FromSeconds(5), cancel);
+            return identity.Subject is not null;
+        }
+        catch (AskTimeoutException)
+        {
+            return false;
+        }
     }
 
     /// <summary>TLS as a node with this secret would use it, but with Akka's own transport.</summary>
