@@ -54,12 +54,10 @@ public sealed class StrangerSpec : ClusterTest
     {
         TakesLong();
         var cluster = await StartCompleteAsync(2, new ClusterPlan { EnvironmentOf = _ => new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = _secret } });
-        using var member = Stranger("enable-ssl = on", SslOf(_secret));
         var node = new Address("akka.ssl.tcp", "gossip-cluster", "127.0.0.1", new Uri($"tcp://{cluster[0].Remote}").Port);
 
         // The connection works, and actors that nodes need are reachable.
-        var daemon = member.ActorSelection($"{node}/system/cluster/core/daemon");
-        await Eventually.EqualAsync(true, token => AnswersAsync(daemon, token), Patience, Cancel);
+        using var member = await ConnectMemberAsync(node);
         foreach (var path in (string[])["gossip", "gossip/storage", "gossip/shard-0", "gossip/metadata"])
         {
             member.ActorSelection($"{node}/user/{path}").Tell(PoisonPill.Instance);
@@ -87,7 +85,21 @@ public sealed class StrangerSpec : ClusterTest
         Assert.Contains("All seeds have another cluster secret", await cluster[1].LogAsync(Cancel), StringComparison.Ordinal);
     }
 
-    /// <summary>If a handshake takes too long, Akka.Remote drops the question or finds no actor, and connects again later.</summary>
+    /// <summary>Each attempt needs a new system: Akka's own transport ends its system if a TLS handshake times out.</summary>
+    private async Task<ActorSystem> ConnectMemberAsync(Address node)
+    {
+        ActorSystem? member = null;
+        await Eventually.EqualAsync(true, TryAsync, Patience, Cancel);
+        return member!;
+
+        async Task<bool> TryAsync(CancellationToken cancel)
+        {
+            if (member is not null) await member.Terminate();
+            member = Stranger("enable-ssl = on", SslOf(_secret));
+            return await AnswersAsync(member.ActorSelection($"{node}/system/cluster/core/daemon"), cancel);
+        }
+    }
+
     private static async Task<bool> AnswersAsync(ActorSelection actor, CancellationToken cancel)
     {
         try
