@@ -111,7 +111,7 @@ Task("Healing")
     .Does(() => Run("dotnet", "run -c Release --project tests/GossipCluster.EndToEnd.Tests -- -explicit only -diagnostics -class *.HealingFigures"));
 
 Task("Upgrade")
-    .Description("Upgrades a cluster of the real program of a release to this tree, node by node under load: --from=0.3, or a commit.")
+    .Description("Upgrades a cluster of the real program of a release to this tree, or checks its refusal if it is too old: --from=0.4, or a commit.")
     .Does(() => WithSourceOf(Argument<string>("from"), source =>
     {
         Run("dotnet", $"publish \"{source}/src/GossipCluster.Node\" -c Release -p:RunAnalyzers=false -o \"{source}/node\"");

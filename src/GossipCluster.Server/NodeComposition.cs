@@ -5,9 +5,7 @@ using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
@@ -43,13 +41,12 @@ internal static class NodeComposition
         {
             Storage = settings.Storage,
             Links = HoconOptions.Read<Actors.Links.LinkOptions>(settings.Config, []),
-            Frames = node.Capabilities.Has(Capability.DirectLinks) ? system.Settings.Setup.Get<Network.TransportSetup>().Value.Frames : null,
+            Frames = system.Settings.Setup.Get<Network.TransportSetup>().Value.Frames,
             Shards = HoconOptions.Read<ShardOptions>(settings.Config, []) with
             {
                 Replica = new() { Scripts = Actors.Scripts.LuaEngine.Shared },
                 Repair = settings.Repair,
                 Audit = HoconOptions.Read<AuditOptions>(settings.Config, []),
-                Replication = ReplicationOptions.Default with { JoinsDeltas = node.Capabilities.Has(Capability.JoinedDeltas) },
                 Feeds = services.GetRequiredService<Actors.Feeds.WatchOptions>().Limits,
             },
             Metadata = metadata,
@@ -64,8 +61,8 @@ internal static class NodeComposition
             Health = services.GetRequiredService<PartHealth>(),
         };
         cluster.Attach(system);
-        services.GetService<Redis.Channels>()?.Attach(system, parts);
-        Redis.ScriptCache.Attach(system, parts, services.GetService<Redis.RedisListener>()?.Scripts);
+        services.GetService<Redis.Channels>()?.Attach(parts.Broadcasts);
+        services.GetService<Redis.RedisListener>()?.Scripts.Attach(parts.Broadcasts);
         services.GetRequiredService<Actors.Runtime.NodeRuntimeView>().Attach(system);
         system.ActorOf(Props.Create<UndeliveredActor>(), "gossip-undelivered");
         var root = system.ActorOf(NodeActor.CreateProps(parts), "gossip");

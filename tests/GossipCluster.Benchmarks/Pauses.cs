@@ -91,7 +91,7 @@ internal static class Pauses
 
     private static async Sliced Sync(Replica from, Replica to, Slicer slicer)
     {
-        foreach (var record in (await from.Missing(to.Clock, int.MaxValue, joins: true, slicer)).Records) await Apply(to, record, slicer);
+        foreach (var record in (await from.Missing(to.Clock, int.MaxValue, slicer)).Records) await Apply(to, record, slicer);
     }
 
     private static async Sliced Transfer(Replica from, Replica to, Slicer slicer)

@@ -25,10 +25,11 @@ internal static class TestReplicas
         return result.Delta;
     }
 
-    /// <summary>Like <see cref="Write"/>, in a cluster with members that cannot read shares with chains.</summary>
+    /// <summary>Like <see cref="Write"/>, with shares as 0.3 stored them.</summary>
     public static Delta? WriteOldForm(this Replica replica, DataType type, Key key, Operation operation)
     {
-        var result = replica.Stage(type, key, operation, Now with { HasOlderMembers = true });
+        var context = Now with { StageOldShare = type == DataType.SortedSet ? OldShares.StageScore : OldShares.StageCount };
+        var result = replica.Stage(type, key, operation, context);
         Assert.True(result.Error is null, result.Error?.Sentence);
         replica.CommitAll();
         return result.Delta;

@@ -16,6 +16,7 @@ internal static partial class DirectedChains
     {
         var world = WithSet(mutant, nodes: 4);
         var (a, b, newcomer) = (world[0], world[1], world[3]);
+        world.PauseVoters();
         world.Unheard(() => world.Add(a, "p"), by: b);
         See(world, world.PreferredFromHereOn(newcomer), from: 0);
         world.Sync(newcomer, b);
@@ -32,6 +33,7 @@ internal static partial class DirectedChains
     {
         var world = WithSet(mutant, nodes: 4);
         var (a, b, c, newcomer) = (world[0], world[1], world[2], world[3]);
+        world.PauseVoters();
         See(world, world.PreferredFromHereOn(newcomer), from: 1);
         world.Sync(newcomer, b);
         world.Sync(newcomer, c);

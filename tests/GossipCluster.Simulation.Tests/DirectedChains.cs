@@ -44,6 +44,8 @@ internal static partial class DirectedChains
         [Mutant.ExpiredAccepted] = new(AddThatIsRepeatedTooLate, "was removed, but"),
         [Mutant.FeedGapsIgnored] = new(ChangeThatAWatcherMissed, "but the watcher received"),
         [Mutant.FullQueueIsUnsynced] = new(WriteAtAFullQueue, "as if it had not"),
+        [Mutant.OneChainForEachId] = new(IncrementsOfAnEmptiedFallback, "increments"),
+        [Mutant.NewChainAfterReset] = new(IncrementBetweenTwoResets, "is 2 at"),
         [Mutant.PeerStarved] = new(WriteThatOnlyASyncCanSpread, "no quiescence"),
     };
 
@@ -168,9 +170,12 @@ internal static partial class DirectedChains
     /// </summary>
     private static void TwoRingsAtOdds(Mutant mutant)
     {
-        var world = new Scenario(mutant, nodes: 2, n: 1);
-        var (a, b) = (world[0], world[1]);
+        // A primary would be a voter, and keep its data.
+        var world = new Scenario(mutant, nodes: 3, n: 1);
+        var (a, b) = (world[1], world[2]);
+        world.Crash(world[0]);
         world.Add(a, "p");
+        b.See(world.PreferredFromHereOn(a));
         a.See(world.PreferredFromHereOn(b));
         var word = world.Hold<PeerMessage.Know>(b, a);
         world.Offer(a, to: b);

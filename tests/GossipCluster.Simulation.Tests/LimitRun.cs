@@ -34,7 +34,6 @@ internal sealed class LimitRun : ISeededRun
             Nodes = 5,
             Partitions = 1,
             HasLimits = true,
-            HasOlderVoters = seed % 8 == 7,
             IsAutomatic = true,
             IsScheduleFast = true,
             IsEncoded = seed % 4 == 0,
@@ -128,7 +127,6 @@ internal sealed class LimitRun : ISeededRun
                 foreach (var each in _world.Nodes) each.Run(0, protocol => protocol.Settling.StartRound());
                 break;
             case 9:
-                if (_random.Next(3) == 0) _world.SetOlderVoters(false);
                 foreach (var each in _world.Nodes) each.See(_world.Rings.Count - 1);
                 break;
             case > 9:

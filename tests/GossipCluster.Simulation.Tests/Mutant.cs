@@ -147,9 +147,6 @@ public enum Mutant
     /// <summary>Rule 3 (join): joined deltas omit the event dots of the joined writes.</summary>
     JoinedWithoutEvents,
 
-    /// <summary>Capabilities: joined deltas are sent to peers that do not know them.</summary>
-    JoinsForAll,
-
     /// <summary>Rule 3 (join): a receiver that already has some of the joined writes keeps items that the others superseded.</summary>
     JoinedWithoutPlaces,
 

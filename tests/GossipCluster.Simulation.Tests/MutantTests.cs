@@ -39,7 +39,6 @@ public sealed class MutantTests(ITestOutputHelper output)
         [Mutant.SupersededForgotten] = 0,
         [Mutant.JoinedWithoutSuperseded] = 1,
         [Mutant.JoinedWithoutEvents] = 1,
-        [Mutant.JoinsForAll] = 23,
         [Mutant.JoinedWithoutPlaces] = 1,
         [Mutant.FeedResumesAtPresent] = 41,
         [Mutant.PaceForgets] = 60,
@@ -54,7 +53,6 @@ public sealed class MutantTests(ITestOutputHelper output)
         [Mutant.CoversOnlyItsWrite] = 199,
         [Mutant.CoversLaterWrites] = 199,
         [Mutant.AllSharesCount] = 0,
-        [Mutant.OneChainForEachId] = 0,
         [Mutant.ResetWithoutNote] = 0,
     };
 
@@ -85,7 +83,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         [
             Mutant.None, Mutant.NoBarrier, Mutant.OldBarrier, Mutant.ExpiredByOwnClock, Mutant.LoneSeedIsTheCluster,
             Mutant.ResetIgnoresFolds, Mutant.FallbacksUnlisted, Mutant.ClocksAlike, Mutant.RefusedDiskCounts,
-            Mutant.EarlyIsElsewhere, Mutant.ReadsWhatItHas, Mutant.NewChainAfterReset,
+            Mutant.EarlyIsElsewhere, Mutant.ReadsWhatItHas,
             .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants, .. RegionTests.Mutants,
             .. Shards.Hosting.PrimaryRoomTests.Mutants, Mutant.ReplacedIsRemoved,
         ];

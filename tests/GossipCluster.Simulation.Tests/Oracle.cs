@@ -248,6 +248,9 @@ internal sealed record Write(ReplicaId Writer, long First, Key Key, ReadOnlyMemo
     /// <summary>True if a node has lost the write because it got an older copy of its disk, and not an empty one.</summary>
     public bool WasRolledBack { get; set; }
 
+    /// <summary>True if a node has got the write back with an older copy of its disk.</summary>
+    public bool HasReturned { get; set; }
+
     /// <summary>True if every copy was lost at some time. A late message may have brought the write back.</summary>
     public bool HadNoCopy { get; set; }
 

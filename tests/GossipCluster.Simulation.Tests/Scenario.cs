@@ -15,6 +15,7 @@ namespace GossipCluster.Simulation.Tests;
 internal sealed partial class Scenario
 {
     private readonly Simulation _world;
+    private HeldMessages? _ofVoters;
 
     /// <summary>Creates a cluster of one partition in which all nodes are up and every primary has synced.</summary>
     /// <remarks>The ring has the first <c>members</c> of the <see cref="Nodes"/>, by default all of them.</remarks>
@@ -58,7 +59,14 @@ internal sealed partial class Scenario
     public void SettleUntil(Func<bool> isSo) => _world.AdvanceUntil(isSo);
 
     /// <summary>Ends all faults and checks everything.</summary>
-    public void End() => _world.End();
+    public void End()
+    {
+        _ofVoters?.Close();
+        _world.End();
+    }
+
+    /// <summary>Delays reconfigurations until the end. Their handovers would bring nodes the data that they shall lack.</summary>
+    public void PauseVoters() => _ofVoters = Hold<Core.Paxos.VotersRequest>();
 
     public ClientOp Add(SimNode at, string element, Key? to = null)
     {
@@ -130,9 +138,13 @@ internal sealed partial class Scenario
         return op;
     }
 
-    public ClientOp Delete(SimNode at)
+    public ClientOp Delete(SimNode at) => Delete(at, Set, DataType.Set);
+
+    public ClientOp Reset(SimNode at) => Delete(at, Counter, DataType.Counter);
+
+    public ClientOp Delete(SimNode at, Key key, DataType type)
     {
-        var op = _world.Write(at, Set, DataType.Set, Operation.Delete.Instance);
+        var op = _world.Write(at, key, type, Operation.Delete.Instance);
         Settle();
         return op;
     }

@@ -39,7 +39,6 @@ internal sealed partial class SimNode : ISyncEffects
 
     void ISyncEffects.Send(NodeName to, SummaryMessage message)
     {
-        Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld || message is SummaryReply, $"{to} cannot read summaries");
         if (message is Summary) world.Count(SummarySent);
         var sent = Encoded<SummaryMessage>(message, SummaryMessage.Form.Write, SummaryMessage.Form.TryRead).Message;
         world.Net.Send(new SimMessage(Name, to, sent, node => node.Post(() => node._schedule.Receive(Name, sent, world.Now))));

@@ -41,8 +41,6 @@ internal sealed partial class SimNode : IShardEffects
 
     private void SendWatched(NodeName to, ReplicaAddress replica, PeerMessage message)
     {
-        if (message is PeerMessage.ReplicateAll)
-            Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} cannot read joined copies");
         if (message is PeerMessage.Copies early && IsEarly(replica, early)) RegisterEarly(replica, early);
         if (message is PeerMessage.TransferNeeded) world.Count(TransferNeeded);
         if (message is PeerMessage.Replicated { Counts: true } copy) world.CheckCopy(this, replica.Partition, copy.Op);
@@ -59,11 +57,8 @@ internal sealed partial class SimNode : IShardEffects
     {
         if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState or CoordinationMessage.ReadValue)
             PretendLateIsGone(to, Mutant.SlowIsGone);
-        if (message is InventoryRequest) Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} cannot report inventories");
         if (message is MemoryIsFull or RemovedRequest or CoordinationMessage.NotTaken { Reason: RefusalReason.MemoryFull })
             Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} knows nothing of full memory");
-        if (message is BarriersRequest or VoteRequest { Step: VoteStep.Barrier, Ballot.Slot: not null })
-            Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} cannot share barriers");
         var origin = message is CoordinationMessage.Forward ? world.Attempts.GetValueOrDefault(message.Call) : null;
         var asked = origin is null ? 0 : ++origin.TimesAsked;
         var (incarnation, isDelivered) = (world.Node(to).Incarnation, false);

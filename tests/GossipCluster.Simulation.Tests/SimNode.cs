@@ -101,7 +101,6 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
             Priorities = world.Plan.Priorities,
             RetryWindow = world.Plan.RetryWindow ?? TimeSpan.FromMinutes(5),
         };
-        if (!world.HasOlderVoters) seen = seen with { DepartedWithLists = seen.Departed };
         if (world.Homes.TryGetValue(View, out var home)) seen = seen with { Homes = seen.Homes.Add("redis", home) };
         Do(shard => shard.See(seen));
     }
@@ -282,15 +281,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
     private sealed record SimView(Simulation World, NodeName Self, Ring Ring) : ShardView(Self, Ring)
     {
-        private readonly bool _hasLists = !World.HasOlderVoters && (World.Plan.Deciding is not null || World.Plan.HasLimits);
-
-        public override bool Can(NodeName peer, Capability capability) =>
-            capability == Capability.Decisions ? World.Plan.Deciding is not null
-            : capability == Capability.Successions ? _hasLists && Ring.Contains(peer)
-            : capability is Capability.Summaries or Capability.Inventories or Capability.SharedBarriers or Capability.MemoryReports
-                ? !World.Plan.IsUpgrade || !World.Node(peer).IsOld
-            : capability == Capability.ExactCounts ? !World.Plan.HasOlderCounters
-            : capability is not (Capability.JoinedDeltas or Capability.JoinedCopies) || !World.Plan.IsUpgrade || !World.Node(peer).IsOld;
+        public override bool Can(NodeName peer, Capability capability) => !World.Plan.IsUpgrade || !World.Node(peer).IsOld;
     }
 }
 

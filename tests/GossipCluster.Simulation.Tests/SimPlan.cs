@@ -55,7 +55,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// </summary>
     public bool StartsSynced { get; init; }
 
-    /// <summary>True if every other node starts with a version that does not know joined deltas, and is upgraded later.</summary>
+    /// <summary>True if every other node starts with the previous release, and is upgraded later.</summary>
     public bool IsUpgrade { get; init; }
 
     /// <summary>True if the shard's own schedule starts repairs. Otherwise the run starts each conversation until the faults end.</summary>
@@ -124,7 +124,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The data type that gets half of the writes; null if all keys get the same share.</summary>
     public DataType? BusyType { get; init; }
 
-    /// <summary>True if the nodes take each other for a version whose shares have no chains.</summary>
+    /// <summary>True if the nodes write shares without chains, as 0.3 did.</summary>
     public bool HasOlderCounters { get; init; }
 
     /// <summary>See <see cref="WithBusyCounters"/>.</summary>
@@ -136,11 +136,8 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if replicas that seem equal are compared often. Otherwise as rarely as on real nodes.</summary>
     public bool ComparesOften { get; init; }
 
-    /// <summary>The rule of decisions that is broken, or none. Null if the nodes have a version that does not decide.</summary>
+    /// <summary>The rule of decisions that is broken, or none. Null in runs that do not check decisions.</summary>
     public Decisions.DecidingMutant? Deciding { get; init; }
-
-    /// <summary>True if the run begins with a version that has no lists of voters.</summary>
-    public bool HasOlderVoters { get; init; }
 
     /// <summary>Nodes begin with the n_val 3, as real ones do. The run creates the bucket types with <see cref="N"/>.</summary>
     public bool HasFounders { get; init; }

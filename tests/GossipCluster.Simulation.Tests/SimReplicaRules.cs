@@ -23,8 +23,6 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
 
     public override bool Vouches(bool isLocal) => isLocal || world.Mutant == Mutant.RemoteVouches;
 
-    public override bool JoinsFor(NodeName peer, bool canRead) => world.Mutant == Mutant.JoinsForAll || (base.JoinsFor(peer, canRead) && !(world.Plan.IsUpgrade && world.Node(peer).IsOld));
-
     public override bool MayBeOnlyHere(bool isOwn) => base.MayBeOnlyHere(isOwn) && world.Mutant != Mutant.OwnIsElsewhere;
 
     public override DotSet MayBeEarlyCopies(DeltaLog log) => world.Mutant switch
@@ -56,11 +54,11 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
         return true;
     }
 
-    public override bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, bool joins, PastLimit? limit) =>
-        world.Mutant == Mutant.NoPast || base.TryPast(replica, delta, known, past, joins, limit) || world.Mutant == Mutant.PastUnsure;
+    public override bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, PastLimit? limit) =>
+        world.Mutant == Mutant.NoPast || base.TryPast(replica, delta, known, past, limit) || world.Mutant == Mutant.PastUnsure;
 
-    public override bool TryPast(Replica replica, Key key, DotSet known, List<Record> past, bool joins, PastLimit? limit) =>
-        world.Mutant == Mutant.NoPast || base.TryPast(replica, key, known, past, joins, limit) || world.Mutant == Mutant.PastUnsure;
+    public override bool TryPast(Replica replica, Key key, DotSet known, List<Record> past, PastLimit? limit) =>
+        world.Mutant == Mutant.NoPast || base.TryPast(replica, key, known, past, limit) || world.Mutant == Mutant.PastUnsure;
 
     public override bool RetiresId(bool hasSentDots) => base.RetiresId(hasSentDots) && world.Mutant != Mutant.KeptIdAfterRefusal;
 

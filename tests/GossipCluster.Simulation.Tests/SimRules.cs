@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
@@ -12,13 +13,13 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>The shard's rules, with one broken if the run asks for it.</summary>
 internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 {
+    public override Action<OperationStager, double>? StageOldShare => world.Plan.HasOlderCounters ? OldShares.StageCount : null;
+
     public override ReplicaProtocol ProtocolFor(
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options)
     {
         if (world.Mutant == Mutant.NothingExpires) replica = replica.WithTime(() => 0);
-        return new ReplicaProtocol(
-            self, replica, host, random, options with { JoinsDeltas = !(world.Plan.IsUpgrade && node.IsOld) },
-            new SimReplicaRules(world, node, replica));
+        return new ReplicaProtocol(self, replica, host, random, options, new SimReplicaRules(world, node, replica));
     }
 
     public override IEnumerable<ImmutableArray<NodeName>> RegionsFor(NodeName self, PreferenceList list) =>

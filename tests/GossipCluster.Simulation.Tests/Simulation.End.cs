@@ -229,7 +229,7 @@ internal sealed partial class Simulation
         var writes = oracle.WritesOf(key, replica.Clock).ToList();
         var elements = replica.Read(key) is DataValue.Elements set ? set.Texts.ToHashSet() : [];
         var lastRemove = Attempts.Values.Where(attempt => attempt.Op.Key == key && attempt.Op.Operation.Removes && attempt.IsStaged)
-            .Select(attempt => attempt.StagedAt).Append(Expires(key) ? _evictedAt : default).Max();
+            .Select(attempt => attempt.Observed is null ? attempt.RanBy : attempt.StagedAt).Append(Expires(key) ? _evictedAt : default).Max();
         foreach (var element in (string[])["p", "q", "r"])
         {
             var (path, isThere) = (PathOf(DataType.Set, element, IsTimed(key)), elements.Contains(element));
@@ -244,7 +244,7 @@ internal sealed partial class Simulation
             {
                 // An add that has certainly expired must be missing, which is checked above.
                 if (!MayExist(key, item, replica, now)) continue;
-                if (Checks.Excuses(Promise.LastAddsStay, write.HadNoCopy || !IsAlive(item, adds) || IsRemovedLate(item))) continue;
+                if (Checks.Excuses(Promise.LastAddsStay, write.HadNoCopy || !IsAlive(item, adds))) continue;
                 Checks.That(Promise.LastAddsStay, isThere, $"'{element}' of {key} was added after the last remove, but is missing");
             }
         }
@@ -259,10 +259,6 @@ internal sealed partial class Simulation
             if (!copies.All(add => MustExist(key, add.Item, replica, now))) return false;
             return IsTimed(key) || adds.Where(add => oracle.KillersOf(item.Dot).Contains(add.Write)).All(add => IsAlive(add.Item, adds));
         }
-
-        // A busy replica defers a remove. Without a context, the remove then takes what has arrived meanwhile.
-        bool IsRemovedLate(Oracle.LiveItem item) => oracle.KillersOf(item.Dot, replica.Clock)
-            .Any(killer => killer.Attempt is { Op.Operation.Removes: true, Observed: null });
     }
 
     /// <summary>

@@ -4,11 +4,6 @@ namespace GossipCluster.Simulation.Tests;
 
 internal sealed partial class Simulation
 {
-    private bool? _hasOlderVoters;
-
-    /// <summary>True while a member has a version without lists of voters.</summary>
-    public bool HasOlderVoters => _hasOlderVoters ?? Plan.HasOlderVoters;
-
     private int _restores;
     private int _ringChanges;
 
@@ -143,15 +138,6 @@ internal sealed partial class Simulation
         node.Crash("loses its disk");
         Trace($"{node.Name} has an empty disk");
         Lost.ReplaceDisk(node, new SimDisk(Plan.Partitions));
-    }
-
-    /// <summary>An older node has come, or the last one is upgraded. Each node learns that a little later.</summary>
-    public void SetOlderVoters(bool areThere)
-    {
-        if (HasOlderVoters == areThere) return;
-        Trace(areThere ? "a node keeps no lists of voters" : "all nodes keep lists of voters");
-        _hasOlderVoters = areThere;
-        foreach (var node in _nodes) After(Delay(200), () => node.See(node.View));
     }
 
     /// <summary>Restores an older copy of the disk.</summary>

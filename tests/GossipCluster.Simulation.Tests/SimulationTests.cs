@@ -20,11 +20,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void Busy_counters_stay_exact_while_they_are_reset_and_folded() => Seeds.Run(
         Seeds.AreLong ? 400 : 100, Promise.OfCounters, (seed, trace) => new Simulation(SimPlan.Of(seed).WithBusyCounters(), trace));
 
-    [Theory]
-    [InlineData(Mutant.ResetIgnoresFolds)]
-    [InlineData(Mutant.NewChainAfterReset)]
-    public void Busy_counters_show_a_broken_rule_of_resets(Mutant mutant) => Seeds.AssertAny(
-        known: 40, seed => Simulation.BrokenBy(SimPlan.Of(seed, mutant).WithBusyCounters()) is InvariantException);
+    [Fact]
+    public void Busy_counters_show_a_reset_that_ignores_folds() => Seeds.AssertAny(
+        known: 40, seed => Simulation.BrokenBy(SimPlan.Of(seed, Mutant.ResetIgnoresFolds).WithBusyCounters()) is InvariantException);
 
     [Fact]
     public void A_restarted_node_needs_no_full_transfer()

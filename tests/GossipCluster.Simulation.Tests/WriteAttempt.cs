@@ -85,6 +85,9 @@ internal sealed class WriteAttempt : IWriteTrace
     /// <summary>When that was.</summary>
     public TimeSpan StagedAt { get; private set; }
 
+    /// <summary>When the write had run at the latest. A deferred one runs at some moment before it is durable.</summary>
+    public TimeSpan RanBy { get; private set; }
+
     /// <summary>True once the write is durable on the node.</summary>
     public bool IsCommitted { get; private set; }
 
@@ -131,6 +134,7 @@ internal sealed class WriteAttempt : IWriteTrace
         _timeout = write.Command.Timeout;
         WasDeferred = write.Hosted.Protocol.Commit.MustDefer;
         (Before, Observed, IsStaged, StagedAt) = (write.Hosted.Replica.Pending.Clock.ToSet(), write.Prerequisite.Clock, true, _world.Now);
+        RanBy = StagedAt;
     }
 
     public void Call(string name, NodeName node, ulong number)
@@ -156,6 +160,7 @@ internal sealed class WriteAttempt : IWriteTrace
     {
         var replica = At.ReplicaOf(Op.Partition);
         (IsCommitted, Delta, Found) = (true, delta, replica.Clock);
+        if (WasDeferred) RanBy = _world.Now;
         PatientUntil = _world.Now + WriteOptions.PatienceOf(_timeout);
         if (delta is null) return;
         Write = _world.Oracles[Op.Partition].Of(replica.Table[delta.WriterSlot], delta.First);

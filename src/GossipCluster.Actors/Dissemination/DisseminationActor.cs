@@ -6,7 +6,6 @@ using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Dissemination;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Dissemination;
@@ -122,7 +121,7 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     private void Learn(ClusterView view)
     {
         _members = MemberList.Of(view.Peers.Select(peer => new PeerId(peer.Key, (ulong)peer.Value.Start)).Append(_disseminator.Self));
-        Carry(_disseminator.Learn(_members, NodeClock.Now, view.HasMemberWithout(Capability.Probes)));
+        Carry(_disseminator.Learn(_members, NodeClock.Now));
     }
 
     private void Tick()

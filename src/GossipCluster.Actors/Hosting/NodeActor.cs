@@ -155,9 +155,8 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         var links = LinksActor.CreateProps(_self, incarnation, _parts.Links, _parts.Frames, _parts.Store.Traffic, lineage, _parts.Clock);
         _links = StartPart(links, "links", loop: 0);
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.None, Self));
-        var directory = _parts.Directory;
-        if (_parts.Node.Capabilities.Has(Capability.Probes)) directory.MeshMembersMax = _parts.Links.MeshMembersMax;
-        StartPart(BroadcastActor.CreateProps(_links, _parts.Broadcasts, () => directory.View), "broadcasts");
+        _parts.Directory.MeshMembersMax = _parts.Links.MeshMembersMax;
+        StartPart(BroadcastActor.CreateProps(_links, _parts.Broadcasts), "broadcasts");
         BeginMetadata(recovered, incarnation);
         BeginShards(recovered);
     }
@@ -186,7 +185,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         StartPart(
             MembershipActor.CreateProps(_parts.Node, _parts.Membership, _metadata, _links, _parts.History, TimeProvider.System),
             "membership");
-        if (_parts.Node.Capabilities.Has(Capability.Removals)) BeginRemovals();
+        BeginRemovals();
     }
 
     private void BeginRemovals()

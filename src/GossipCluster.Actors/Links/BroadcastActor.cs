@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Actor;
-using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Links;
 
@@ -21,16 +19,14 @@ internal sealed class BroadcastActor : ReceiveActor
 
     private readonly IActorRef _links;
     private readonly Broadcasts _broadcasts;
-    private readonly Func<ClusterView> _view;
     private readonly HashSet<NodeName> _reachable = [];
     private readonly List<Waiting> _waiting = [];
     private long _lastNumber;
 
-    public BroadcastActor(IActorRef links, Broadcasts broadcasts, Func<ClusterView> view)
+    public BroadcastActor(IActorRef links, Broadcasts broadcasts)
     {
         _links = links;
         _broadcasts = broadcasts;
-        _view = view;
 
         Receive<Send>(send => SendToAll(send.Message));
         Receive<Confirm>(confirm => AskAll(confirm.Done));
@@ -38,8 +34,7 @@ internal sealed class BroadcastActor : ReceiveActor
         Receive<LinkProtocol.ReachabilityChanged>(SetReachable);
     }
 
-    public static Props CreateProps(IActorRef links, Broadcasts broadcasts, Func<ClusterView> view) =>
-        Props.Create(() => new BroadcastActor(links, broadcasts, view));
+    public static Props CreateProps(IActorRef links, Broadcasts broadcasts) => Props.Create(() => new BroadcastActor(links, broadcasts));
 
     protected override void PreStart()
     {
@@ -58,8 +53,7 @@ internal sealed class BroadcastActor : ReceiveActor
 
     private void AskAll(TaskCompletionSource done)
     {
-        var view = _view();
-        var waiting = new Waiting(++_lastNumber, [.. _reachable.Where(peer => view.Can(peer, Capability.Broadcasts))], done);
+        var waiting = new Waiting(++_lastNumber, [.. _reachable], done);
         _waiting.Add(waiting);
 
         var request = new byte[1 + sizeof(long)];

@@ -23,7 +23,7 @@ public sealed class Broadcasts
     /// <summary>Sets who gets the broadcasts of other nodes. The listener must not block.</summary>
     public void Listen(BroadcastTopic topic, Action<ReadOnlyMemory<byte>> listener) => _listeners[topic] = listener;
 
-    /// <summary>Nodes without <see cref="Core.Cluster.Metadata.Capability.Broadcasts"/> ignore it.</summary>
+    /// <summary>Sends bytes to the listeners of a topic on the other nodes.</summary>
     public void Send(BroadcastTopic topic, ReadOnlySpan<byte> body) => _actor?.Tell(new BroadcastActor.Send([(byte)topic, .. body]));
 
     /// <summary>Ends when the reachable members have handled all that was sent before, or after a time.</summary>

@@ -72,13 +72,21 @@ internal sealed class IncomingFrames(
         }
 
         var link = links.To(head.From);
-        if (head.Incarnation != link.Link.PeerIncarnation && !state.Lineage.Admits(OriginIn(messages))) return null;
+        if (head.Incarnation != link.Link.PeerIncarnation && !AdmitsProcess(head.From, OriginIn(messages))) return null;
         if (!link.IsOfSecondProcess(head)) return link;
 
         // Behind a closed link, the first process may have died unnoticed. The sender repeats its frame until that is known.
         if (link.IsOpen) delivery.Report(new LinkProtocol.SecondProcess(head.From, head.Address, link.Address!));
         links.KeepOpen(link);
         return null;
+    }
+
+    /// <summary>A node names its origin until its link is open. Nodes before 0.4 never do.</summary>
+    private bool AdmitsProcess(NodeName from, ClusterOrigin? origin)
+    {
+        if (origin is not null || state.Lineage.Own is null) return state.Lineage.Admits(origin);
+        if (state.View?.Peers.GetValueOrDefault(from) is { Capabilities.IsTooOld: true }) delivery.Report(new LinkProtocol.OldMember(from));
+        return false;
     }
 
     /// <summary>A node is ready once it reaches its peers. By then it must know whether its clock is wrong.</summary>

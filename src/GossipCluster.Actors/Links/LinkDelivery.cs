@@ -59,10 +59,9 @@ internal sealed class LinkDelivery(LinkState state)
         }
     }
 
-    public void Report(LinkProtocol.SecondProcess second)
-    {
-        foreach (var subscriber in state.Subscribers.GetValueOrDefault(MessageKind.Metadata, [])) subscriber.Tell(second);
-    }
+    public void Report(LinkProtocol.SecondProcess second) => TellMetadata(second);
+
+    public void Report(LinkProtocol.OldMember old) => TellMetadata(old);
 
     public void Report(LinkProtocol.Spread spread)
     {
@@ -78,6 +77,11 @@ internal sealed class LinkDelivery(LinkState state)
     private static void TellReachable(IActorRef subscriber, IEnumerable<NodeName> reachable)
     {
         foreach (var peer in reachable) subscriber.Tell(new LinkProtocol.ReachabilityChanged(peer, true));
+    }
+
+    private void TellMetadata(object message)
+    {
+        foreach (var subscriber in state.Subscribers.GetValueOrDefault(MessageKind.Metadata, [])) subscriber.Tell(message);
     }
 
     private void KeepForShard(MessageKind kind, ReadOnlyMemory<byte> body)

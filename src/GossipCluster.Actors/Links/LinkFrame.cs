@@ -6,8 +6,3 @@ public sealed record LinkFrame(byte[] Bytes);
 
 /// <summary>A metadata update or load report that DistributedPubSub carries to all nodes: the bytes of a <see cref="Core.Cluster.Dissemination.DisseminationEnvelope"/>.</summary>
 public sealed record UpdateBroadcast(byte[] Bytes);
-
-/// <summary>A message that a Redis client has published, with its channel.</summary>
-/// <param name="Bytes">The binary form.</param>
-/// <param name="IsOwn">True on the node where it was published. Not on the wire.</param>
-public sealed record ChannelBroadcast(byte[] Bytes, bool IsOwn = false);

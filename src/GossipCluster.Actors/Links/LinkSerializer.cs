@@ -4,25 +4,23 @@ using Akka.Serialization;
 
 namespace GossipCluster.Actors.Links;
 
-/// <summary>Sends <see cref="LinkFrame"/>, <see cref="UpdateBroadcast"/> and <see cref="ChannelBroadcast"/> as the bytes that they hold.</summary>
+/// <summary>Sends <see cref="LinkFrame"/> and <see cref="UpdateBroadcast"/> as the bytes that they hold.</summary>
 public sealed class LinkSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string FrameManifest = "f1";
     private const string UpdateManifest = "n1";
-    private const string ChannelManifest = "c1";
 
     /// <summary>On the wire, like the manifests: never changes. akka.conf binds the types to this class.</summary>
     public override int Identifier => 7_401;
 
     /// <inheritdoc/>
-    public override string Manifest(object o) => o is UpdateBroadcast ? UpdateManifest : o is ChannelBroadcast ? ChannelManifest : FrameManifest;
+    public override string Manifest(object o) => o is UpdateBroadcast ? UpdateManifest : FrameManifest;
 
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj) => obj switch
     {
         LinkFrame frame => frame.Bytes,
         UpdateBroadcast update => update.Bytes,
-        ChannelBroadcast message => message.Bytes,
         _ => throw new ArgumentException($"{obj.GetType().Name} is not a frame.", nameof(obj)),
     };
 
@@ -31,7 +29,6 @@ public sealed class LinkSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         FrameManifest => new LinkFrame(bytes),
         UpdateManifest => new UpdateBroadcast(bytes),
-        ChannelManifest => new ChannelBroadcast(bytes),
         _ => throw new SerializationException($"Unknown manifest '{manifest}' for a frame. A newer node may have sent it."),
     };
 }

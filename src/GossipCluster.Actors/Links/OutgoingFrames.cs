@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Links;
@@ -41,10 +40,9 @@ internal sealed class OutgoingFrames(
         }
     }
 
-    /// <summary>A ring has several regions only if all members have <see cref="Capability.Regions"/>.</summary>
     private bool IsInOtherRegion(NodeName peer) =>
         state.View?.Ring is { Regions.Length: > 1 } ring
         && ring.Find(peer) is { } other && ring.Find(self) is { } own && other.Region != own.Region;
 
-    private bool MayConnect(PeerLink link) => direct.HasTransport && state.View?.Can(link.Peer, Capability.DirectLinks) == true;
+    private bool MayConnect(PeerLink link) => direct.HasTransport && state.View?.HasReported(link.Peer) == true;
 }

@@ -3,7 +3,6 @@ using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Detection;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Links;
@@ -103,7 +102,7 @@ internal sealed class PeerLinks : IDetectorEffects
         var members = view.Ring.Members.Select(member => member.Name).ToList();
         _members = [.. members];
         var isOnDemand = view is { IsLarge: true, IsRingKnown: true };
-        _detector.Learn(isOnDemand ? members.FindAll(member => member == _self || view.Can(member, Capability.Probes)) : [], Now);
+        _detector.Learn(isOnDemand ? members.FindAll(member => member == _self || view.HasReported(member)) : [], Now);
         if (isOnDemand) _detector.Fellows = view.Ring.FellowsOf(_self, view.NVals.Max());
         foreach (var (name, facts) in view.Peers)
         {

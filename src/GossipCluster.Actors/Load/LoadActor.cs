@@ -106,9 +106,8 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
 
     private void Send(MessageKind overLinks, UpdateKind toAll, byte[] report)
     {
-        var view = _parts.Directory.View;
-        if (view.IsLarge) _parts.Links.Tell(new LinkProtocol.Post(overLinks, report));
-        if (!view.AllProbe) _parts.Disseminator.Tell(new DisseminationProtocol.Publish(toAll, report));
+        if (_parts.Directory.View.IsLarge) _parts.Links.Tell(new LinkProtocol.Post(overLinks, report));
+        else _parts.Disseminator.Tell(new DisseminationProtocol.Publish(toAll, report));
     }
 
     private void KeepMemory(NodeName origin, ReadOnlyMemory<byte> bytes)

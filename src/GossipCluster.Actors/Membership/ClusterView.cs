@@ -19,18 +19,11 @@ public sealed record ClusterView(NodeName Self, Ring Ring, ImmutableDictionary<N
     /// <summary>True if the ring has too many members for permanent links. Periodic messages must then not go to all of them.</summary>
     public bool IsLarge { get; init; }
 
-    /// <summary>True for a large ring in which no member is too old for links on demand.</summary>
-    public bool AllProbe => IsLarge && !HasMemberWithout(Capability.Probes);
-
     /// <inheritdoc/>
     public override bool Can(NodeName peer, Capability capability) => Peers.TryGetValue(peer, out var facts) && facts.Capabilities.Has(capability);
 
     /// <inheritdoc/>
     public override bool HasReported(NodeName peer) => Peers.ContainsKey(peer);
-
-    /// <summary>The addresses of the other members that have reported that they lack a capability.</summary>
-    public IEnumerable<Address> AddressesWithout(Capability capability) =>
-        Peers.Values.Where(peer => !peer.Capabilities.Has(capability)).Select(peer => peer.Remote);
 }
 
 /// <summary>The facts that a node last published about itself. Only that node writes them; the greatest incarnation wins.</summary>

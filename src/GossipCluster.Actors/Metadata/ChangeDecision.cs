@@ -12,7 +12,7 @@ internal static class ChangeDecision
     /// <summary>The entry that makes the change, or why it is refused. Neither if nothing would change.</summary>
     /// <param name="table">The table with all changes before this one.</param>
     /// <param name="command">The change.</param>
-    /// <param name="view">Names this node, which is the author, and lists what the other nodes support.</param>
+    /// <param name="view">Names this node, which is the author.</param>
     public static (MetadataEntry? Entry, MetadataError? Error) Decide(MetadataTable table, MetadataProtocol.ICommand command, ClusterView view)
     {
         if (table.Find(MetadataName.Cluster) is null) return (null, new MetadataError.NoRing());
@@ -31,22 +31,19 @@ internal static class ChangeDecision
                 table.TryReturn(back.Node, view.Self, out entry, out error);
                 return (entry, error);
             case MetadataProtocol.MoveHome move:
-                return view.Lacking(Capability.Decisions) is { IsEmpty: false } older
-                    ? (null, new MetadataError.OlderNodes(Capability.Decisions, older))
-                    : Replace(table, move.EntryName, Encoding.UTF8.GetBytes(move.Region), view.Self);
+                return Replace(table, move.EntryName, Encoding.UTF8.GetBytes(move.Region), view.Self);
             case MetadataProtocol.PutType put:
-                error = Schema.Of(table).Refuse(put.Type) ?? RefuseForOlderNodes(SchemaValue.NeedOf(put.Type), view);
+                error = Schema.Of(table).Refuse(put.Type);
                 return error is null ? Replace(table, put.EntryName, SchemaValue.Of(put.Type), view.Self) : (null, error);
             case MetadataProtocol.PutBucket put:
-                error = Schema.Of(table).Refuse(put.Type, put.Properties) ?? RefuseForOlderNodes(SchemaValue.NeedOf(put.Properties), view);
+                error = Schema.Of(table).Refuse(put.Type, put.Properties);
                 if (error is not null) return (null, error);
                 return put.Properties is null && table.Find(put.EntryName) is null ? (null, null) : Replace(table, put.EntryName, SchemaValue.Of(put.Properties), view.Self);
             case MetadataProtocol.PutToken put:
                 error = RefuseToken(table, put);
                 return error is null ? Replace(table, put.EntryName, put.Token.ToValue(), view.Self) : (null, error);
             case MetadataProtocol.NoteLoad load:
-                error = RefuseForOlderNodes(Capability.Origins, view);
-                return error is null ? (EntryOf(load, table, view.Self), null) : (null, error);
+                return (EntryOf(load, table, view.Self), null);
             default:
                 throw new UnreachableException($"No decision for command {command.GetType().Name}.");
         }
@@ -66,13 +63,6 @@ internal static class ChangeDecision
         return AccessToken.FromValue(entry.Value.Span) is { IsRevoked: false } known && known.Expires > put.Token.Created && !known.SecretHash.Span.SequenceEqual(put.Token.SecretHash.Span)
             ? new MetadataError.Token($"Another token got the id '{put.Id}' at the same moment. Try again.")
             : null;
-    }
-
-    /// <summary>Null if every member of the ring supports what a type or bucket needs.</summary>
-    private static MetadataError.OlderNodes? RefuseForOlderNodes(Capability? needed, ClusterView view)
-    {
-        if (needed is not { } need) return null;
-        return view.Lacking(need) is { IsEmpty: false } older ? new MetadataError.OlderNodes(need, older) : null;
     }
 
     private static (MetadataEntry? Entry, MetadataError? Error) Replace(MetadataTable table, string name, byte[] value, NodeName author)

@@ -201,21 +201,18 @@ public sealed class ClusterDirectory : ISchema
         var peers = ImmutableDictionary.CreateBuilder<NodeName, PeerFacts>();
         foreach (var member in ring.Members)
         {
-            if (member.Name != View.Self && FactsOf(table, member.Name) is { } facts) peers.Add(member.Name, facts);
+            if (member.Name != View.Self && PeerFactsValue.In(table, member.Name) is { } facts) peers.Add(member.Name, facts);
         }
 
-        // Eviction waits until all members are upgraded, because only then can an operator turn it off.
-        var mayEvict = peers.Count + 1 >= ring.Members.Length && peers.Values.All(peer => peer.Capabilities.Has(Capability.Eviction));
         return new ClusterView(View.Self, ring, peers.ToImmutable())
         {
             Lineage = table.Lineage,
             IsLarge = ring.Members.Length > MeshMembersMax,
             Departed = [.. table.Departed()],
-            DepartedWithLists = [.. table.Departed().Where(node => FactsOf(table, node)?.Capabilities.Has(Capability.Successions) == true)],
             Homes = table.Homes(),
             FirstRegion = table.DefaultHome(),
             HasOtherSeeds = HasOtherSeeds,
-            EvictingTypes = [.. schema.All.Where(type => mayEvict && type.Properties.Evict).Select(type => type.Name)],
+            EvictingTypes = [.. schema.All.Where(type => type.Properties.Evict).Select(type => type.Name)],
             AtomicTypes = [.. schema.All.Where(type => type.IsAtomic).Select(type => (type.Name, type.N))],
             HasLeft = table.StandingOf(View.Self) == RingStanding.Left,
             NVals = [.. schema.All.Select(type => type.N).Distinct().Order()],
@@ -227,9 +224,6 @@ public sealed class ClusterDirectory : ISchema
 
     private static bool IsInView(MetadataEntry entry) =>
         Array.Exists(PrefixesOfView, prefix => entry.Name.StartsWith(prefix, StringComparison.Ordinal));
-
-    private static PeerFacts? FactsOf(MetadataTable table, NodeName node) =>
-        table.Find(MetadataName.Node(node)) is { } entry ? PeerFactsValue.Read(entry.Value.Span) : null;
 
     private sealed record Attachment(IActorRef Actor)
     {

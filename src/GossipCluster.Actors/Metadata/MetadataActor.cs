@@ -81,7 +81,8 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
         };
         _changes = new LocalChanges(_parts, options.SpreadWait);
         _start = new StartRunner(_parts, Context.System.EventStream);
-        var receiver = new MetadataReceiver(_parts, _changes, _start);
+        var oldNodes = new OldNodes(_parts, _start);
+        var receiver = new MetadataReceiver(_parts, _changes, _start, oldNodes);
 
         Receive<MetadataProtocol.ICommand>(command => _changes.Change(command, Sender));
         Receive<MetadataProtocol.PutIfUnchanged>(_changes.Put);
@@ -93,6 +94,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
 
         Receive<LinkProtocol.Delivered>(receiver.ReceiveOverLink);
         Receive<LinkProtocol.SecondProcess>(_parts.Sender.TellNameInUse);
+        Receive<LinkProtocol.OldMember>(old => oldNodes.RefuseMember(old.Node));
         Receive<DisseminationProtocol.Received>(receiver.ReceiveUpdate);
         Receive<MetadataContact>(contact => receiver.ReceiveContact(contact, Sender));
         Receive<MetadataProtocol.Learned>(learned => receiver.Learn(learned.Entries));
@@ -275,7 +277,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     {
         _peers.OwnSide = side;
         _parts.Sender.PostSide();
-        if (!_directory.View.AllProbe) _parts.Timers.ExchangeDigestsSoon();
+        if (!_directory.View.IsLarge) _parts.Timers.ExchangeDigestsSoon();
     }
 
     private void Subscribe(MembershipProtocol.Subscribe subscribe)

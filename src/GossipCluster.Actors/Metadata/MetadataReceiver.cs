@@ -9,7 +9,7 @@ using GossipCluster.Core.Cluster.Metadata;
 namespace GossipCluster.Actors.Metadata;
 
 /// <summary>Checks and answers the metadata messages of other nodes, and stages the entries that this node lacks.</summary>
-internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes, StartRunner start)
+internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes, StartRunner start, OldNodes oldNodes)
 {
     private readonly LocalNode _node = parts.Node;
     private readonly EntryAdmission _admission = new(parts.Cluster, parts.Table, parts.Log);
@@ -35,10 +35,11 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
         if (Read(contact.Bytes) is not { } envelope) return;
 
         AdoptPartitionsOf(envelope);
+        if (address is not null) oldNodes.NoteContact(address, envelope);
         if (_otherClusters.AdmitsContact(envelope)) Receive(envelope, Answer, address);
         else if (_otherClusters.TurnAway(envelope) is { } refusal) Answer(refusal);
 
-        void Answer(MetadataMessage answer) => parts.Sender.Answer(sender, envelope, answer);
+        void Answer(MetadataMessage answer) => parts.Sender.Answer(sender, answer);
     }
 
     public void Learn(IEnumerable<MetadataEntry> entries)

@@ -26,7 +26,7 @@ internal sealed class MetadataSender(
     /// <summary>In a large ring, each digest opens a link. One is enough there, because dissemination repairs its own losses.</summary>
     public void SendDigests(int peerCount)
     {
-        foreach (var peer in peers.NextForDigest(directory.View.AllProbe ? 1 : peerCount)) SendDigest(peer, wantsAnswer: false);
+        foreach (var peer in peers.NextForDigest(directory.View.IsLarge ? 1 : peerCount)) SendDigest(peer, wantsAnswer: false);
     }
 
     /// <summary>A peer has become reachable. Returns true if its digest follows with the next exchange.</summary>
@@ -36,7 +36,7 @@ internal sealed class MetadataSender(
     /// </remarks>
     public bool Greet(NodeName self, NodeName peer)
     {
-        if (!directory.View.IsLarge || !directory.View.IsRingKnown || !directory.View.Can(peer, Capability.Probes))
+        if (!directory.View.IsLarge || !directory.View.IsRingKnown || !directory.View.HasReported(peer))
         {
             SendDigest(peer, wantsAnswer: true);
             return false;
@@ -76,12 +76,18 @@ internal sealed class MetadataSender(
     }
 
     /// <summary>Answers a message that came without a link.</summary>
-    public void Answer(IActorRef sender, MetadataEnvelope contact, MetadataMessage answer) =>
-        sender.Tell(new MetadataContact(peers.Write(table.Durable, answer, withOrigin: contact.Origin is not null)), context.Self);
+    public void Answer(IActorRef sender, MetadataMessage answer) =>
+        sender.Tell(new MetadataContact(peers.Write(table.Durable, answer)), context.Self);
 
-    private void Contact(Address address, MetadataMessage message)
+    /// <summary>Sends a sentence in the form that nodes before 0.4 can read. They write it to their log.</summary>
+    public void TellOldNode(Address address, string sentence)
     {
-        var contact = new MetadataContact(peers.Write(table.Durable, message));
-        context.ActorSelection(new RootActorPath(address) / context.Self.Path.Elements).Tell(contact, context.Self);
+        var refusal = peers.EnvelopeOf(table.Durable, new MetadataMessage.Refused(sentence));
+        Contact(address, (refusal with { Origin = null }).ToBytes());
     }
+
+    private void Contact(Address address, MetadataMessage message) => Contact(address, peers.Write(table.Durable, message));
+
+    private void Contact(Address address, byte[] bytes) =>
+        context.ActorSelection(new RootActorPath(address) / context.Self.Path.Elements).Tell(new MetadataContact(bytes), context.Self);
 }

@@ -17,6 +17,9 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
     /// <summary>Peers that links reach.</summary>
     public IReadOnlySet<NodeName> Reachable => _reachable;
 
+    /// <summary>True once a link has reached any peer.</summary>
+    public bool HasReachedAny { get; private set; }
+
     /// <summary>This node's side in Akka.Cluster. Every message carries it.</summary>
     public ClusterSide OwnSide { get; set; }
 
@@ -27,7 +30,11 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
     public MembershipProtocol.PeerState StateOf(NodeName peer) => new(peer, _reachable.Contains(peer), _sides.GetValueOrDefault(peer));
 
     /// <summary>True if this changes the peer's state.</summary>
-    public bool SetReachable(NodeName peer, bool isReachable) => isReachable ? _reachable.Add(peer) : _reachable.Remove(peer);
+    public bool SetReachable(NodeName peer, bool isReachable)
+    {
+        HasReachedAny |= isReachable;
+        return isReachable ? _reachable.Add(peer) : _reachable.Remove(peer);
+    }
 
     /// <summary>True if this changes the peer's state.</summary>
     public bool SetSide(NodeName peer, ClusterSide side)
@@ -58,14 +65,10 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
         for (; count > 0; count--) yield return peers[_nextPeer++ % peers.Count];
     }
 
-    /// <summary>The binary form of a message, with the facts about its sender that every message carries.</summary>
-    /// <param name="table">What is on this node's disk.</param>
-    /// <param name="message">The message.</param>
-    /// <param name="withOrigin">True if the receiver is known to read an origin. A cluster that has loaded data always sends it.</param>
-    public byte[] Write(MetadataTable table, MetadataMessage message, bool withOrigin = false)
-    {
-        var lineage = table.Lineage;
-        var envelope = new MetadataEnvelope(self, cluster.Identity, table.Find(MetadataName.Cluster) is not null, OwnSide, message);
-        return (withOrigin || lineage.IsLoaded ? envelope with { Origin = lineage.Own } : envelope).ToBytes();
-    }
+    /// <summary>A message with the facts about its sender that every message carries.</summary>
+    public MetadataEnvelope EnvelopeOf(MetadataTable table, MetadataMessage message) =>
+        new(self, cluster.Identity, table.Find(MetadataName.Cluster) is not null, OwnSide, message) { Origin = table.Lineage.Own };
+
+    /// <summary>The binary form of <see cref="EnvelopeOf"/>.</summary>
+    public byte[] Write(MetadataTable table, MetadataMessage message) => EnvelopeOf(table, message).ToBytes();
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using GossipCluster.Actors.Membership;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Wire;
 
@@ -29,6 +30,10 @@ internal static class PeerFactsValue
         writer.WriteVarint(facts.Capabilities.Bits);
         return writer.ToArray();
     }
+
+    /// <summary>The facts of a node in a table; null if it has published none.</summary>
+    public static PeerFacts? In(MetadataTable table, NodeName node) =>
+        table.Find(MetadataName.Node(node)) is { } entry ? Read(entry.Value.Span) : null;
 
     /// <summary>Reads the binary form; null if the bytes are anything else.</summary>
     public static PeerFacts? Read(ReadOnlySpan<byte> value)

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Actor;
 using GossipCluster.Actors.Membership;
-using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
@@ -32,27 +31,20 @@ internal static class RegionStart
     {
         var members = RingOf(table, node).Members;
         var others = members.Where(member => member.Name != node.Name)
-            .Select(member => FactsOf(table, member.Name)?.Remote).OfType<Address>().ToList();
+            .Select(member => PeerFactsValue.In(table, member.Name)?.Remote).OfType<Address>().ToList();
         return 1 + others.Count(level.Contains) > members.Length / 2 ? null : [.. others.Except(level)];
     }
 
     /// <summary>What the members lack before this node can join: a region, or an upgrade. Null if they lack nothing.</summary>
     public static MetadataError? WhyWait(MetadataTable table, LocalNode node)
     {
-        if (RingOf(table, node).RefuseRegion(node.Region) is { } unnamed) return unnamed;
-        if (!table.IsNewToOlderNodes(node.Region)) return null;
-        var older = RingOf(table, node).Members.Select(member => member.Name).Where(name => !KnowsRegions(table, name)).ToList();
-        return older.Count == 0 ? null : new MetadataError.OlderNodes(Capability.Regions, [.. older]);
+        var ring = RingOf(table, node);
+        var others = ring.Members.Select(member => member.Name).Where(name => name != node.Name);
+        return OldNodes.Among(table, others) ?? ring.RefuseRegion(node.Region);
     }
 
     private static (MetadataEntry? Entry, MetadataError? Error) StartAsMember(MetadataTable table, LocalNode node) =>
         node.Region.Length > 0 && RingOf(table, node).Find(node.Name) is { } member ? table.StartIn(member, node.Region) : default;
-
-    private static bool KnowsRegions(MetadataTable table, NodeName name) =>
-        FactsOf(table, name)?.Capabilities.Has(Capability.Regions) == true;
-
-    private static PeerFacts? FactsOf(MetadataTable table, NodeName name) =>
-        table.Find(MetadataName.Node(name)) is { } facts ? PeerFactsValue.Read(facts.Value.Span) : null;
 
     private static Ring RingOf(MetadataTable table, LocalNode node) => table.Ring(node.Cluster.PartitionCount);
 }

@@ -1,6 +1,5 @@
 using System.Text;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -21,7 +20,7 @@ internal static class SchemaValue
 {
     private const byte Version = 1;
 
-    // A later version is written only where the type needs it, so that older nodes can read all other types.
+    // A later version is written only where the type needs it. Equal types then have equal bytes in every release.
     private const byte PriorityVersion = 2;
     private const byte RetiredVersion = 3;
     private const byte RetryVersion = 4;
@@ -37,7 +36,7 @@ internal static class SchemaValue
     {
         var (priority, retired, retryWindow) = (type.Properties.Priority, type.Properties.Retired, type.Properties.RetryWindow);
         var version = type.IsAtomic ? AtomicVersion
-            : NeedOf(type.Properties) is not null ? DecisionsVersion
+            : HasDecisionFlags(type.Properties) ? DecisionsVersion
             : type.Properties.WaitsForRegions ? RegionsVersion
             : NamesEvict(type) ? EvictVersion
             : type.Properties.TimeToLive is not null ? ExpiryVersion
@@ -60,29 +59,9 @@ internal static class SchemaValue
         return writer.ToArray();
     }
 
-    /// <summary>What every node must support before such a type may exist. Nodes that do not would lose the type.</summary>
-    public static Capability? NeedOf(BucketType type) =>
-        type.IsAtomic ? Capability.AtomicBuckets
-        : NeedOf(type.Properties) is { } need ? need
-        : type.Properties.WaitsForRegions ? Capability.Regions
-        : NamesEvict(type) ? Capability.Eviction
-        : type.IsRedis || type.DataType is DataType.List or DataType.SortedSet ? Capability.Redis
-        : type.DataType == DataType.Limit ? Capability.Limits
-        : type.Properties.TimeToLive is not null ? Capability.Expiry
-        : type.Properties.RetryWindow != BucketProperties.RetryWindowDefault ? Capability.RetryWindows
-        : type.Properties.Retired ? Capability.RetiredTypes
-        : type.Properties.Priority != 0 ? Capability.TypePriorities
-        : null;
-
-    /// <summary>The same for the properties of a bucket.</summary>
-    public static Capability? NeedOf(BucketProperties? properties) =>
-        properties is { DecidesAll: true } or { RefusesMultiKey: true } or { OverridesDecide: true } or { OverridesMulti: true }
-            ? Capability.Decisions
-            : null;
-
     public static byte[] Of(BucketProperties? properties)
     {
-        var version = NeedOf(properties) is null ? Version : DecisionsVersion;
+        var version = HasDecisionFlags(properties) ? DecisionsVersion : Version;
         var writer = Begin(version);
         writer.WriteByte(properties is null ? (byte)0 : (byte)1);
         if (properties is not null) Write(writer, properties);
@@ -131,6 +110,9 @@ internal static class SchemaValue
     }
 
     private static bool NamesEvict(BucketType type) => type.Properties.Evict != IsCaches(type.Name, type.DataType, type.Properties);
+
+    private static bool HasDecisionFlags(BucketProperties? properties) =>
+        properties is { DecidesAll: true } or { RefusesMultiKey: true } or { OverridesDecide: true } or { OverridesMulti: true };
 
     /// <summary>A cluster that is older than the built-in type can have another type with its name.</summary>
     private static bool IsCaches(string name, DataType type, BucketProperties properties) =>

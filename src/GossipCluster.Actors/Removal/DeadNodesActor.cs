@@ -68,7 +68,6 @@ internal sealed class DeadNodesActor : ReceiveActor, IWithTimers
         var memory = _parts.Memory.Current;
         var view = new RemovalView(table, cluster.Ring, cluster.NVals, _reachable)
         {
-            Older = cluster.Lacking(Capability.Removals),
             IsMoving = _handoff is not { Moving: 0, Unsynced: 0 } || _handoff.RingVersion != cluster.Ring.Version,
             DiskTakesWrites = _parts.Directory.DiskTakesWrites,
             IsLarge = cluster.IsLarge,

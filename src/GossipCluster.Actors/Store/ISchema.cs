@@ -79,7 +79,7 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     public static BucketType? OfferedToRedis(string name) => name == Redis.Name ? Redis : name == RedisAtomic.Name ? RedisAtomic : null;
 
     /// <summary>The type that its first write creates, if there is none with this name; null for other names.</summary>
-    /// <remarks>Not built in, because users may want other types with these names, and older nodes must learn them.</remarks>
+    /// <remarks>Not built in, because users may want other types with these names.</remarks>
     public static BucketType? Offered(string name) => name switch
     {
         "lists" => new(name, DataType.List, 3, BucketProperties.Standard),

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
@@ -38,9 +37,6 @@ public interface IStore
 
     /// <summary>What this node knows about itself and the cluster.</summary>
     NodeStatus Status { get; }
-
-    /// <inheritdoc cref="ShardView.HasOlderCounters"/>
-    bool HasOlderCounters => false;
 }
 
 /// <summary>What a node knows about itself and the cluster.</summary>

@@ -33,9 +33,6 @@ public sealed class NodeStore : IStore
     /// <inheritdoc/>
     public NodeStatus Status => _shards.Current.Status;
 
-    /// <inheritdoc/>
-    public bool HasOlderCounters => _shards.Current.View?.HasOlderCounters() != false;
-
     /// <summary>The change feed.</summary>
     public IFeeds Feeds => _feeds;
 

@@ -30,9 +30,6 @@ public sealed class MutantStore(IStore inner, Mutant mutant, TimeProvider clock)
     public NodeStatus Status => inner.Status;
 
     /// <inheritdoc/>
-    public bool HasOlderCounters => inner.HasOlderCounters;
-
-    /// <inheritdoc/>
     public async ValueTask<WriteReply> WriteAsync(WriteCommand command)
     {
         ArgumentNullException.ThrowIfNull(command);

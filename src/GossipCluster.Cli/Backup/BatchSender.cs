@@ -57,7 +57,7 @@ internal sealed class BatchSender(GossipClusterClient cluster, RetryTimes times,
     {
         (< 400, _) => null,
         (_, "bad-batch-operation") => throw new CommandException("The node is too old for this command. Upgrade the cluster."),
-        (401 or 403, _) or (_, OlderWrites.Refusal) => throw new CommandException(result.TextOf("error")),
+        (401 or 403, _) or (_, LoadNotice.OlderNodes) => throw new CommandException(result.TextOf("error")),
         _ => result.TextOf("error"),
     };
 

@@ -8,7 +8,7 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Writes values into a cluster. Calls for different keys may run at the same time, and then share requests.</summary>
 /// <param name="cluster">One or more nodes.</param>
 /// <param name="times">How long a write is repeated.</param>
-/// <param name="progress">Receives a sentence for each key that is too large for one write, and one about older nodes.</param>
+/// <param name="progress">Receives a sentence for each key that is too large for one write.</param>
 internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, Action<string> progress) : IDisposable
 {
     // A full batch needs more than the default timeout. The client waits for 30 s.
@@ -17,16 +17,11 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     private readonly BatchSender _writes = new(cluster, times, Query);
     private readonly BatchSender _decisions = new(cluster, times, $"{Query}&w=decide");
     private readonly LargeWrites _large = new(cluster, times);
-    private readonly Lock _gate = new();
-    private volatile OlderWrites? _older;
     private volatile bool _hasParts;
 
-    /// <summary>True if keys are deleted and then written, and get their expiry only in whole seconds.</summary>
-    public bool HasOlderNodes => _older is not null;
-
     /// <summary>What an interruption leaves of the keys that are not done.</summary>
-    public string OtherKeys => HasOlderNodes ? "Some of the others may be missing."
-        : _hasParts ? "A key that was too large for one write may have a part of its new value. The others have their old or their new one."
+    public string OtherKeys => _hasParts
+        ? "A key that was too large for one write may have a part of its new value. The others have their old or their new one."
         : "The others have their old or their new value.";
 
     /// <summary>True if an ordinary write can hold the value, so that the key never has a part of it.</summary>
@@ -34,18 +29,6 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         key.Parts is null && Rebuild.OperationsOf(key).All(new JoinedOperation(OperationLimits.Default).TryAdd);
 
     public static string NameOf(DataKey key) => $"{key.BucketType}/{key.Bucket}/{key.Key}";
-
-    /// <summary>Replaces keys with <see cref="OlderWrites"/> from now on, and says so once.</summary>
-    /// <param name="isEmpty">True if the cluster has none of the keys.</param>
-    public void UseOlderWrites(bool isEmpty = false)
-    {
-        lock (_gate)
-        {
-            if (_older is not null) return;
-            _older = new OlderWrites(cluster, _writes, times, isEmpty);
-            progress(_older.Warning);
-        }
-    }
 
     /// <summary>Gives a key a value and an expiry, whatever it had before. So it can be repeated.</summary>
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
@@ -70,16 +53,11 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     public async Task<string?> TryReplaceAsync(
         DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
     {
-        if (_older is { } older) return await older.TryReplaceAsync(key, expires, steps, cancel);
-
         var whole = await WriteWholeAsync(key, expires, steps, cancel);
         if (whole.Obstacle is { } obstacle) AnnounceParts(key, obstacle);
 
         var result = whole.Result ?? await WritePartsAsync(key, expires, steps, cancel);
-        if (result.TextOf("title") != OlderWrites.Refusal) return BatchSender.RefusalOf(result);
-
-        UseOlderWrites();
-        return await TryReplaceAsync(key, expires, steps, cancel);
+        return BatchSender.RefusalOf(result);
     }
 
     /// <summary>Adds a value to what the key has. Counts and lists are added, too. An expired key is left out.</summary>
@@ -99,7 +77,6 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
 
     public void Dispose()
     {
-        _older?.Dispose();
         _writes.Dispose();
         _decisions.Dispose();
         _large.Dispose();

@@ -6,17 +6,20 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Tells a cluster that it gets a copy of data, so that it never merges with the original (docs/design.md#0053).</summary>
 internal static class LoadNotice
 {
-    /// <summary>Call it before the first write. Returns false if the cluster has older nodes, which cannot note that.</summary>
-    public static async Task<bool> TrySendAsync(GossipClusterClient node, CancellationToken cancel)
+    /// <summary>The title with which a node refuses what older members cannot do.</summary>
+    public const string OlderNodes = "older-nodes";
+
+    /// <summary>Call it before the first write.</summary>
+    /// <exception cref="CommandException">The cluster has nodes from before 0.4, which cannot replace a key in one write.</exception>
+    public static async Task SendAsync(GossipClusterClient node, CancellationToken cancel)
     {
         try
         {
             using var answer = await node.SendAsync(HttpMethod.Post, "/cluster/loads", null, cancel: cancel);
-            return true;
         }
-        catch (GossipClusterException refused) when (refused.Title == OlderWrites.Refusal || refused.Status == HttpStatusCode.NotFound)
+        catch (GossipClusterException refused) when (refused.Title == OlderNodes || refused.Status == HttpStatusCode.NotFound)
         {
-            return false;
+            throw new CommandException("Nothing was written, because this cluster has nodes of version 0.3 or older. Upgrade them first.");
         }
     }
 }

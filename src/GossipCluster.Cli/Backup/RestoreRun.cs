@@ -15,7 +15,6 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 
     private readonly KeyProgress _restored = new("restored", progress);
     private bool _hasBegun;
-    private bool _hasOlderNodes;
     private long _expired;
 
     /// <summary>How long a write is repeated. The cluster may be new, and still be forming.</summary>
@@ -23,8 +22,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 
     /// <summary>What is done and what to do, if the run ends now; null before the first write.</summary>
     public string? State => !_hasBegun ? null : $"The restore is incomplete: at least {KeyProgress.KeysAre(_restored.Count)} restored. "
-        + "Keep clients away from this cluster, and "
-        + (_hasOlderNodes ? "start again with empty data directories." : "run the same command again to continue.");
+        + "Keep clients away from this cluster, and run the same command again to continue.";
 
     /// <summary>Restores a backup. Returns how many keys the cluster has of it, and how many had expired.</summary>
     /// <param name="chain">From <see cref="BackupFolder.ChainOf"/>.</param>
@@ -40,8 +38,8 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             .Select(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))
             .Select(keys => keys.Where(key => key.Name != RestoreTarget.Marker));
         await target.CheckAsync(partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
-        _hasOlderNodes = !await LoadNotice.TrySendAsync(node, cancel);
-        await target.ClaimAsync(isExclusive: _hasOlderNodes, cancel);
+        await LoadNotice.SendAsync(node, cancel);
+        await target.ClaimAsync(cancel);
 
         _hasBegun = true;
         await CreateTypesAsync(chain[0], cancel);
@@ -78,7 +76,6 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     {
         using var cluster = await WholeClusterAsync(cancel);
         using var writer = new KeyWriter(cluster, Times, progress);
-        if (_hasOlderNodes) writer.UseOlderWrites(isEmpty: !target.IsContinued);
         var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
         await Parallel.ForEachAsync(partitions, options, async (keys, stop) =>
         {

@@ -14,6 +14,7 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     /// <summary>A set that exists from before the first key of a restore until its end. Its element names the backup.</summary>
     public static readonly DataKey Marker = new("sets", "gossip-restore", "running");
 
+    // Begins the claim of a restore that the CLI of 0.4 has run beside older nodes.
     private const string Exclusive = "exclusive ";
 
     // The restored properties of the type may ask for more nodes than this cluster has.
@@ -64,16 +65,13 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     }
 
     /// <summary>Two restores at once would mix their backups. Each one adds itself to the marker, and ends if it is not alone.</summary>
-    /// <param name="isExclusive">True to keep out all other runs, also of the same backup. With older nodes, they would add up.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    public async Task ClaimAsync(bool isExclusive, CancellationToken cancel)
+    public async Task ClaimAsync(CancellationToken cancel)
     {
         // An interrupted restore may have retired the type of the marker.
         if (IsContinued) return;
-        var own = isExclusive ? $"{Exclusive}{Guid.NewGuid()}" : Claim;
-        await node.Sets.AddAsync(Marker.Bucket, Marker.Key, own, Writes, cancel);
-        if ((await ClaimsAsync(cancel)).FirstOrDefault(claim => claim != own) is not { } other) return;
-        await node.Sets.RemoveAsync(Marker.Bucket, Marker.Key!, own, Writes, cancel);
+        await node.Sets.AddAsync(Marker.Bucket, Marker.Key, Claim, Writes, cancel);
+        if ((await ClaimsAsync(cancel)).FirstOrDefault(claim => claim != Claim) is not { } other) return;
+        await node.Sets.RemoveAsync(Marker.Bucket, Marker.Key!, Claim, Writes, cancel);
         throw OtherRestore(other);
     }
 

@@ -48,7 +48,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
         await using var redis = file.HasRedisKeys ? await RedisTarget.ConnectAsync(node, writer, RedisAddress, Times, cancel) : null;
         if (IsDryRun) return (checkedKeys.Count - expired, expired);
 
-        if (!await LoadNotice.TrySendAsync(node, cancel)) writer.UseOlderWrites();
+        await LoadNotice.SendAsync(node, cancel);
         foreach (var type in file.NewTypes.Where(NeedsCreation)) await type.CreateAsync(node, cancel);
         _written.Total = checkedKeys.Count - expired;
         var replacer = new KeyReplacer(node, writer, Times, _written);

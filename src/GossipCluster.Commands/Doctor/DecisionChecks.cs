@@ -6,7 +6,8 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Checks whether requests that decide can be served, and whether Redis clients send commands that never are.</summary>
 internal static class DecisionChecks
 {
-    private const string Capability = "decisions";
+    // The last capability that 0.4 has added.
+    private const string Capability = "atomic-buckets";
     private const string Refused =
         "Locks, leases, conditional writes, scripts, and all requests to atomic buckets or buckets with decide=all are refused";
 
@@ -15,7 +16,7 @@ internal static class DecisionChecks
 
     public static ImmutableArray<Check> All { get; } =
     [
-        new("decisions-off", "All members support decisions.", Off),
+        new("decisions-off", "All members have version 0.4 or later, which decisions need.", Off),
         new("no-majority", "Every node reaches a majority of each partition's primaries in the home region.", ByHome(NoMajority)),
         new("too-few-voters", "A majority of each partition's primaries can vote on decisions.", ByHome(TooFewVoters)),
         new("commands-refused", "Redis clients do not keep sending commands that are refused.", CommandsRefused),
@@ -26,7 +27,8 @@ internal static class DecisionChecks
         if (OlderOf(snapshot) is not { IsEmpty: false } older) yield break;
         yield return new Finding(
             "decisions-off", Gravity.Care, older, $"Decisions are unavailable, because of the older version of {List(older)}.",
-            Refused + ".", "Upgrade these nodes, or remove them from the ring.")
+            $"{Refused}. Nodes from before 0.4 are kept out of the cluster.",
+            "Start these nodes with the version of the others, or remove them from the ring.")
         {
             Impact = Impact.Refusals,
             Headline = new("no-decisions", "Locks and other decisions are refused."),

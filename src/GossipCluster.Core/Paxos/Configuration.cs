@@ -15,9 +15,9 @@ internal readonly record struct Voter(NodeName Name, ulong Disk)
 }
 
 /// <summary>The nodes whose majority decides (docs/deciding.md#configurations).</summary>
-/// <param name="Number">One more than that of the configuration before.</param>
+/// <param name="Number">One more than that of the configuration before; 0 for that of a lone node.</param>
 /// <param name="Id">A random number that votes carry; 0 without voters.</param>
-/// <param name="Voters">Empty before the first configuration, and while the cluster has older nodes.</param>
+/// <param name="Voters">Empty before the first configuration.</param>
 /// <param name="Homes">A hash of the homes if they break ties among these voters; otherwise 0.</param>
 internal sealed record Configuration(long Number, long Id, ImmutableArray<Voter> Voters, ulong Homes = 0)
 {

@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Hosting;
@@ -88,7 +87,6 @@ internal sealed class Shard
     public void Write(IReply<WriteReply> client, WriteCommand command, ReplicaAddress replica, IWriteTrace? trace)
     {
         if (ReasonToRefuse() is { } reason) client.Send(new WriteReply.Unavailable(reason, WriteReplies.RetryAfter));
-        else if (command.Operation is Operation.RunInBucket { OnlyReads: false }) Parts.Repeats.Begin(client, command, replica, trace);
         else if (!Parts.DirectReads.TryBegin(client, command, replica, trace)) Parts.Requests.Begin(client, command, replica, trace);
     }
 

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Shards.AntiEntropy;
-using GossipCluster.Core.Shards.Atomic;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -43,8 +42,8 @@ internal sealed class ShardParts
         Running = Add(new RunningRequests());
         var tenures = Add(new Tenures(shard, census, voting));
         Escrow = Add(new Escrow(shard, Replicas, tenures, relay));
-        var acceptors = Add(new AcceptorCensus(shard, Replicas, census, voting, deciding));
-        var consensusParts = new ConsensusParts(shard, deciding, Running, acceptors, voting, Syncs, regionWaits, Room);
+        var ballots = Add(new BallotCensus(shard, Replicas, census, deciding));
+        var consensusParts = new ConsensusParts(shard, deciding, Running, ballots, voting, Syncs, regionWaits, Room);
         var decisions = Add(new Decisions(consensusParts, Replicas));
         var barriers = Add(new ReadBarriers(shard, latency));
         var comparisons = Add(new KeyComparisons(shard, Room));
@@ -58,7 +57,6 @@ internal sealed class ShardParts
         Add(new LongWork(requestParts));
         Requests = Add(new KeyRequests(shard, Replicas, requestParts));
         DirectReads = Add(new DirectReads(shard, Replicas, barriers, Requests, pacing));
-        Repeats = Add(new Repeats(shard, Requests));
         Waits = Add(new ConvergenceWaits(shard, Replicas));
         Reads = Add(new Reads(shard, Replicas, Waits, pacing, Work));
         Add(new ReadAnswers(shard, Replicas, Work));
@@ -67,7 +65,7 @@ internal sealed class ShardParts
         FeedSources = Add(new FeedSources(shard, Replicas, Work));
         Subscriptions = Add(new FeedSubscriptions(shard, Replicas));
 
-        Add(new IdUpkeep(shard, Replicas, acceptors));
+        Add(new IdUpkeep(shard, Replicas, ballots));
         Reclaiming = Add(new Reclaiming(shard, Replicas, Syncs));
         Add(new MissedRemoves(shard, Replicas));
         Add(new StalledTransfers(shard, Replicas));
@@ -76,7 +74,7 @@ internal sealed class ShardParts
         Invariants = Add(new InvariantChecks(shard, Replicas, journal));
         Audits = Add(new Audits(shard, Replicas, Work, Invariants, journal));
         Exports = Add(new Exports(shard, Replicas, Work, Syncs, Requests, deciding.Buckets));
-        Divergence = new Divergence(shard, Replicas, Syncs, pacing, Hints, acceptors, Audits, droppedIds);
+        Divergence = new Divergence(shard, Replicas, Syncs, pacing, Hints, voting, Audits, droppedIds);
 
         // All other parts see a peer's message before the replica does.
         Add(new PeerMessages(shard, Replicas, hintRoom, Room));
@@ -112,8 +110,6 @@ internal sealed class ShardParts
     public KeyRequests Requests { get; }
 
     public DirectReads DirectReads { get; }
-
-    public Repeats Repeats { get; }
 
     public ConvergenceWaits Waits { get; }
 

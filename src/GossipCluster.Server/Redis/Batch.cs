@@ -6,7 +6,7 @@ namespace GossipCluster.Node.Redis;
 
 /// <summary>The commands that a connection has read and not answered. It reserves memory for replies before it asks for them.</summary>
 /// <remarks>
-/// First all commands run at once, each with a little <see cref="ReplyRoom"/>. A command that needs more reports its size, and it runs
+/// First all commands run at once, each with a little room for its reply. A command that needs more reports its size, and it runs
 /// again when its reply is next and the memory is free. The later commands of its key wait with it.
 /// </remarks>
 internal sealed class Batch(RedisListener server, ReplyBuffer output)

@@ -43,7 +43,7 @@ internal static class BlockingCommands
         question.Patience = patience;
         question.Room = ReplyMemory.SmallBytes;
         var timeout = patience + client.Server.TimeoutDefault;
-        Task asking = client.Server.Keyspace.RunAsync(client.Bucket, KeyGroup.ByKey([question]), timeout, retriesDecisions: true).AsTask();
+        Task asking = client.Server.Keyspace.RunAsync(client.Bucket, KeyGroup.ByKey([question]), timeout, waitsForMajority: true).AsTask();
         await asking.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (end.IsCancellationRequested) return null;
 

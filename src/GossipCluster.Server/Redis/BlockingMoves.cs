@@ -88,7 +88,7 @@ internal sealed class BlockingMoves(NodeOptions options)
     private static void WithdrawLater(RedisConnection client, PendingMove pending)
     {
         var withdrawal = KeyGroup.ByKey([KeyCall.Atomic(pending.Withdrawal)]);
-        _ = client.Server.Keyspace.RunAsync(client.Bucket, withdrawal, 2 * PendingMove.Lease, retriesDecisions: true).AsTask();
+        _ = client.Server.Keyspace.RunAsync(client.Bucket, withdrawal, 2 * PendingMove.Lease, waitsForMajority: true).AsTask();
     }
 
     private static bool IsUncertain(RedisCommandException error) => error.Message.StartsWith("UNCERTAIN", StringComparison.Ordinal);

@@ -1,9 +1,5 @@
 using System.Text;
-using Akka.Actor;
-using Akka.Cluster.Tools.PublishSubscribe;
-using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Links;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Wire;
 
@@ -31,19 +27,15 @@ internal sealed class Subscriber(ReplyBuffer output)
 }
 
 /// <summary>Delivers published messages to the subscribers of this node, and to all other nodes. Thread-safe.</summary>
-/// <remarks>Every message goes to every node, so a new subscription works at once. Older nodes use DistributedPubSub.</remarks>
+/// <remarks>Every message goes to every node, so a new subscription works at once.</remarks>
 internal sealed class Channels(RedisMemory memory)
 {
-    private const string AkkaTopic = "redis";
-    private const string ActorName = "gossip-channels";
-
     // Beyond this, publishers wait for the other nodes, because mailboxes have no limit. Each message counts with 1 KiB more.
     private const int UnconfirmedBytesMax = 1 << 20;
     private const int MessageOverhead = 1024;
 
     // Short, so that a slow node does not stop the channels of the others.
     private static readonly TimeSpan PeerPatience = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan MediatorPatience = TimeSpan.FromSeconds(2);
 
     private static readonly Form<(ReadOnlyMemory<byte> Channel, ReadOnlyMemory<byte> Message)> Form =
         Forms.Fields(Forms.Bytes(RedisLimits.NameBytesMax), Forms.Bytes(RedisLimits.MessageBytesMax), (channel, message) => (channel, message), both => both);
@@ -52,18 +44,15 @@ internal sealed class Channels(RedisMemory memory)
     private readonly Lock _gate = new();
     private readonly Dictionary<Topic, HashSet<Subscriber>> _subscribers = [];
     private readonly Dictionary<Topic, Glob> _patterns = [];
-    private volatile Routes? _routes;
+    private volatile Broadcasts? _broadcasts;
     private long _unconfirmed;
     private long _subscriptionBytes;
 
     /// <summary>Call it for each new ActorSystem of the node.</summary>
-    public void Attach(ActorSystem system, NodeParts parts)
+    public void Attach(Broadcasts broadcasts)
     {
-        var receiver = system.ActorOf(Props.Create(() => new Receiver(this)), ActorName);
-        var mediator = DistributedPubSub.Get(system).Mediator;
-        mediator.Tell(new Subscribe(AkkaTopic, receiver), receiver);
-        parts.Broadcasts.Listen(BroadcastTopic.Channels, Receive);
-        _routes = new Routes(parts, mediator, receiver);
+        broadcasts.Listen(BroadcastTopic.Channels, Receive);
+        _broadcasts = broadcasts;
     }
 
     public void Subscribe(Subscriber subscriber, Topic[] topics)
@@ -114,13 +103,13 @@ internal sealed class Channels(RedisMemory memory)
     /// <summary>Returns the number of subscribers on this node.</summary>
     public async ValueTask<int> PublishAsync(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
     {
-        if (_routes is not { } routes) return Deliver(channel, message);
+        if (_broadcasts is not { } broadcasts) return Deliver(channel, message);
         var writer = new WireWriter();
         Form.Write(writer, (channel, message));
-        routes.Send(writer);
+        broadcasts.Send(BroadcastTopic.Channels, writer.Written);
         if (Interlocked.Add(ref _unconfirmed, writer.Length + MessageOverhead) > UnconfirmedBytesMax)
         {
-            await routes.WaitAsync();
+            await broadcasts.WaitForPeersAsync(PeerPatience);
             Volatile.Write(ref _unconfirmed, 0);
         }
 
@@ -187,37 +176,6 @@ internal sealed class Channels(RedisMemory memory)
                 if (!isFull) output.AddMessage(push, shared);
                 (isFull ? slow : reached).Add(output);
             }
-        }
-    }
-
-    /// <summary>The ways to other nodes. Through the mediator, the receiver is the sender, so that newer nodes skip that copy.</summary>
-    private sealed record Routes(NodeParts Parts, IActorRef Mediator, IActorRef Receiver)
-    {
-        private bool HasOlderMembers => Parts.Directory.View.AddressesWithout(Capability.Broadcasts).Any();
-
-        public void Send(WireWriter published)
-        {
-            Parts.Broadcasts.Send(BroadcastTopic.Channels, published.Written);
-            if (HasOlderMembers) Mediator.Tell(new Publish(AkkaTopic, new ChannelBroadcast(published.ToArray(), IsOwn: true)), Receiver);
-        }
-
-        public async Task WaitAsync()
-        {
-            await Parts.Broadcasts.WaitForPeersAsync(PeerPatience);
-            if (!HasOlderMembers) return;
-            await ((Task)Mediator.Ask(GetTopics.Instance, MediatorPatience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    private sealed class Receiver : ReceiveActor
-    {
-        public Receiver(Channels channels)
-        {
-            Receive<SubscribeAck>(_ => { });
-            Receive<ChannelBroadcast>(broadcast =>
-            {
-                if (!broadcast.IsOwn && Sender.Path.Name != ActorName) channels.Receive(broadcast.Bytes);
-            });
         }
     }
 }

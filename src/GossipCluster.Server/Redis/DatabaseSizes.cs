@@ -84,7 +84,7 @@ internal sealed class DatabaseSizes(Keyspace keyspace, HttpOptions http, TimePro
             count += keys.Count;
         }
 
-        await keyspace.RunAsync(bucket, KeyGroup.ByKey(sample), http.TimeoutDefault, retriesDecisions: false);
+        await keyspace.RunAsync(bucket, KeyGroup.ByKey(sample), http.TimeoutDefault, waitsForMajority: false);
 
         // PTTL is -2 for a key that was listed but no longer exists, and -1 for one that does not expire.
         var times = sample.Select(call => call.Reply).OfType<RedisReply.Whole>().Select(time => time.Value).ToList();

@@ -78,7 +78,7 @@ internal sealed class KeyCall
     /// <summary>True if its reply can be large.</summary>
     public bool NeedsRoom => Use != KeyUse.Write || IsAtomic;
 
-    /// <summary>The bytes that it may use in its next request; 0 for no limit. See <see cref="ReplyRoom"/>.</summary>
+    /// <summary>The bytes that it may use in its next request; 0 for no limit. See <see cref="RedisReply.RoomNeeded"/>.</summary>
     public long Room { get; set; }
 
     /// <summary>The bytes that it has asked for; 0 if it has not.</summary>

@@ -66,7 +66,7 @@ internal struct KeyGroup(KeyCall first)
             case WriteReply.Written { Replies: { } replies } written: Distribute(replies, written.Copies); break;
 
             // A transaction reports only its first command that did not fit, so its room doubles.
-            case WriteReply.Refused refused when ReplyRoom.NeededBy(refused.Error.Sentence) is { } needed:
+            case WriteReply.Refused { Error.RoomNeeded: { } needed }:
                 first.Room += _room + needed;
                 first.Needed = Math.Max(_room, needed);
                 break;
@@ -110,7 +110,7 @@ internal struct KeyGroup(KeyCall first)
         var firstReply = _room > 0 && !IsAtomic ? 1 : 0;
         for (var (call, i) = (first, firstReply); call is not null && i < replies.Count; call = call.Next, i++)
         {
-            if (replies[i] is RedisReply.Failure failure && ReplyRoom.NeededBy(failure.Text) is { } needed) Enlarge(call, needed);
+            if (replies[i] is RedisReply.RoomNeeded needed) Enlarge(call, needed.Bytes);
             else call.Complete(replies[i], copies);
         }
     }

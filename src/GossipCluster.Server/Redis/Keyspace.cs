@@ -44,7 +44,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
 
     /// <summary>Runs the calls of different keys at the same time, and gives them their replies.</summary>
     /// <returns>Whether a decision was refused; null if no group had to decide.</returns>
-    public async ValueTask<bool?> RunAsync(string bucket, KeyGroup[] groups, TimeSpan timeout, bool retriesDecisions)
+    public async ValueTask<bool?> RunAsync(string bucket, KeyGroup[] groups, TimeSpan timeout, bool waitsForMajority)
     {
         var (startedAt, isRefused) = (clock.GetTimestamp(), default(bool?));
         while (true)
@@ -54,13 +54,14 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             var replies = directory.Find(offered.Name) is null && await CreateTypeAsync(offered, Left()) is { } noType
                 ? Enumerable.Repeat(noType, groups.Length).ToArray()
                 : await new OnLoop<WriteReply[]>(
-                    store.WriteAllAsync(commands = Admit(offered, bucket, ref groups, Left())), options.AnswersOnLoop);
+                    store.WriteAllAsync(commands = Admit(offered, bucket, ref groups, Left(), waitsForMajority)), options.AnswersOnLoop);
             List<KeyGroup>? again = null;
             for (var i = 0; i < groups.Length; i++)
             {
-                // Nothing was applied, so the node tries again for the client, while there is enough time for a certain result.
+                // A plain request, or one that no shard has begun, is offered again while there is time for a certain result.
                 var (isUnavailable, decides) = (IsWorthRetry(replies[i]), commands?[i].Deciding == Deciding.Always);
-                if (isUnavailable && (retriesDecisions || !decides) && Left() >= (timeout / 8) + RetryPause)
+                var isUndecided = replies[i] is WriteReply.Unavailable { IsUndecided: true };
+                if (isUnavailable && !isUndecided && (waitsForMajority || !decides) && Left() >= (timeout / 8) + RetryPause)
                 {
                     (again ??= []).Add(groups[i]);
                     continue;
@@ -108,7 +109,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
     private static BucketType TypeOf(bool isAtomic) => isAtomic ? BucketType.RedisAtomic : BucketType.Redis;
 
     /// <summary>Makes a command for the store of each group. Those that must not run fail, and are removed.</summary>
-    private WriteCommand[] Admit(BucketType offered, string bucket, ref KeyGroup[] groups, TimeSpan timeout)
+    private WriteCommand[] Admit(BucketType offered, string bucket, ref KeyGroup[] groups, TimeSpan timeout, bool waitsForMajority)
     {
         var type = directory.Find(offered.Name)!;
         var properties = directory.PropertiesOf(type, bucket);
@@ -132,6 +133,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             {
                 Timeout = timeout,
                 Deciding = properties.DecidesAll ? Deciding.Always : group.Deciding,
+                WaitsForMajority = waitsForMajority || (group.Deciding == Deciding.IfPossible && !properties.DecidesAll),
                 TimeToLive = new TimeToLive(type.Properties.TimeToLive),
             };
     }
@@ -150,7 +152,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             + $"Redis clients need it to have the data type map and the property ttl{atomic}.";
     }
 
-    /// <summary>The type is not built in, because it must not exist while a member cannot read it.</summary>
+    /// <summary>The type is not built in, because a cluster without Redis clients may have another one with its name.</summary>
     /// <returns>Null if the type exists now.</returns>
     private async Task<WriteReply?> CreateTypeAsync(BucketType type, TimeSpan timeout)
     {

@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using Akka.Actor;
-using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Scripts;
-using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Node.Redis;
 
@@ -14,7 +11,6 @@ internal sealed class ScriptCache
 
     private const int BytesMax = 8 << 20;
     private const int EntryBytes = 256;
-    private const string ActorName = "gossip-scripts";
 
     // The first byte of a message to another node.
     private const byte Flush = 0;
@@ -25,18 +21,16 @@ internal sealed class ScriptCache
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.OrdinalIgnoreCase);
     private readonly Queue<Entry> _oldestFirst = [];
-    private volatile Peers? _peers;
+    private volatile Broadcasts? _broadcasts;
     private int _bytes;
 
     public int Count => _entries.Count;
 
-    /// <summary>Call it for each new ActorSystem. A node without Redis clients has no cache, but answers so that nobody waits.</summary>
-    public static void Attach(ActorSystem system, NodeParts parts, ScriptCache? cache)
+    /// <summary>Call it for each new ActorSystem of the node.</summary>
+    public void Attach(Broadcasts broadcasts)
     {
-        system.ActorOf(Props.Create(() => new Receiver(cache)), ActorName);
-        if (cache is null) return;
-        parts.Broadcasts.Listen(BroadcastTopic.Scripts, change => cache.Apply(change.Span));
-        cache._peers = new Peers(system, parts);
+        broadcasts.Listen(BroadcastTopic.Scripts, change => Apply(change.Span));
+        _broadcasts = broadcasts;
     }
 
     public byte[]? Find(string sha1)
@@ -75,14 +69,9 @@ internal sealed class ScriptCache
     private async Task ApplyEverywhereAsync(byte[] change)
     {
         Apply(change);
-        if (_peers is not var (system, parts)) return;
-        parts.Broadcasts.Send(BroadcastTopic.Scripts, change);
-        var older = parts.Directory.View.AddressesWithout(Capability.Broadcasts).Select(SendAsync);
-        await Task.WhenAll([parts.Broadcasts.WaitForPeersAsync(PeerPatience), .. older])
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        async Task SendAsync(Address peer) =>
-            await system.ActorSelection(new RootActorPath(peer) / "user" / ActorName).Ask(new ChannelBroadcast(change), PeerPatience);
+        if (_broadcasts is not { } broadcasts) return;
+        broadcasts.Send(BroadcastTopic.Scripts, change);
+        await broadcasts.WaitForPeersAsync(PeerPatience);
     }
 
     private void Apply(ReadOnlySpan<byte> change)
@@ -100,17 +89,5 @@ internal sealed class ScriptCache
     private sealed record Entry(string Sha1, byte[] Script)
     {
         public bool WasUsed { get; set; }
-    }
-
-    private sealed record Peers(ActorSystem System, NodeParts Parts);
-
-    /// <summary>Receives the changes of older nodes.</summary>
-    private sealed class Receiver : ReceiveActor
-    {
-        public Receiver(ScriptCache? cache) => Receive<ChannelBroadcast>(change =>
-        {
-            cache?.Apply(change.Bytes);
-            Sender.Tell(new ChannelBroadcast([]));
-        });
     }
 }

@@ -64,7 +64,7 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
         if (settings.Testing.Without.Length > 0 && environment[TestingOptions.Variable] as string != "1")
             errors.Add($"gossip-cluster.testing.without is for tests of GossipCluster itself: this node would behave like an earlier version. To use it in tests, set {TestingOptions.Variable}=1.");
         if (settings.Testing.UnknownCapabilities.FirstOrDefault() is { } unknown)
-            errors.Add($"'{unknown}' in gossip-cluster.testing.without is not a capability. Capabilities: {string.Join(", ", Core.Cluster.Metadata.Capabilities.All.ToNames())}.");
+            errors.Add($"'{unknown}' in gossip-cluster.testing.without is not a capability that the previous release lacks.");
         if (settings.Testing.LogPagesMax > 0 && environment[TestingOptions.Variable] as string != "1")
             errors.Add($"gossip-cluster.testing.log-pages-max is for tests of GossipCluster itself: this node would accept no more writes when its log reaches this size. To use it in tests, set {TestingOptions.Variable}=1.");
         if (settings.Testing.LogPagesMax > 0 && settings.Storage.Provider != StorageProvider.Sqlite)

@@ -525,6 +525,39 @@ public sealed class MetadataActorTests : TestKit
 
     private void NobodyListensAt(Address address) => Fail(address, $"{new SocketException((int)SocketError.ConnectionRefused).Message} {address}");
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_running_member_that_is_too_old_ends_only_a_node_that_has_reached_no_other(bool hasReachedOther)
+    {
+        var metadata = await StartInRingAsync();
+        var facts = PeerFactsValue.Of(new PeerFacts(1, Address(2), "http://n2", "0.1.0"));
+        var member = RingOf(N2).Find(MetadataName.Ring(N2))!;
+        metadata.Tell(new MetadataProtocol.Learned([member, MetadataEntry.Of(MetadataName.Node(N2), 1, N2, facts)]));
+        await SaveAllAsync(2);
+        if (hasReachedOther) await ReachAsync(metadata, N3);
+        var events = CreateTestProbe();
+        Sys.EventStream.Subscribe(events, typeof(MetadataProtocol.ClusterMismatch));
+        Sys.EventStream.Subscribe(events, typeof(Error));
+
+        metadata.Tell(new LinkProtocol.OldMember(N2));
+
+        var reaction = await events.ExpectMsgAsync<object>();
+        Assert.IsType(hasReachedOther ? typeof(Error) : typeof(MetadataProtocol.ClusterMismatch), reaction);
+        Assert.Contains("upgrade all nodes to 0.4 first", reaction.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Every_answer_has_the_origin_so_that_a_node_that_is_too_old_learns_nothing()
+    {
+        var metadata = await StartInRingAsync();
+        var question = new MetadataEnvelope(N2, Cluster, KnowsCluster: false, default, new MetadataMessage.Digest(0, WantsAnswer: true));
+
+        metadata.Tell(new MetadataContact(question.ToBytes()), TestActor);
+
+        Assert.NotNull(Read((await ExpectMsgAsync<MetadataContact>()).Bytes).Origin);
+    }
+
     private void Fail(Address address, string cause) =>
         Sys.EventStream.Publish(new AssociationErrorEvent(new InvalidOperationException("Invalid address.", new InvalidOperationException(cause)), Address(1), address, false, LogLevel.WarningLevel));
 

@@ -34,7 +34,8 @@ public sealed class CheckTests
         ("node-down", "keys-away", "n1 and n2 cannot reach any node that stores them",
             Away(Voting with { Types = [new("single", NVal: 1)] }, "n3", isHanging: false)),
         ("version-differs", "decisions-off", "older version of n1 and n3",
-            Change(CannotVote(Voting, "n2"), "n2", node => node with { Member = node.Member with { Capabilities = ["decisions"] } })),
+            Change(CannotVote(Voting, "n2"), "n2",
+                node => node with { Member = node.Member with { Capabilities = ["atomic-buckets"] } })),
     ];
 
     /// <summary>Changes that cause a problem, by the id of its finding.</summary>

@@ -1,13 +1,14 @@
-using System.Diagnostics;
+using System.Reflection;
 using GossipCluster.Commands.Security;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>Runs with the real program of an earlier release or commit: <c>dotnet cake --target=Upgrade --from=0.3</c>.</summary>
+/// <summary>Runs with the real program of an earlier release or commit: <c>dotnet cake --target=Upgrade --from=0.4</c>.</summary>
 public sealed class OldProgramSpec : ClusterTest
 {
     private const string Variable = "GOSSIPCLUSTER_OLD_NODE";
+    private const string CannotMix = "This version cannot run beside the old one.";
     private const int Counters = 100;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -15,11 +16,11 @@ public sealed class OldProgramSpec : ClusterTest
     public async Task A_cluster_of_the_old_program_is_upgraded_node_by_node_under_load()
     {
         var program = OldProgram();
-        var hasRedis = await HasRedisAsync(program);
+        Assert.SkipWhen(IsTooOld(program), CannotMix);
         var cluster = Start(3, new ClusterPlan
         {
             Later = ["n1", "n2", "n3"],
-            Redis = hasRedis,
+            Redis = true,
             Environment = new Dictionary<string, string>
             {
                 ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create(),
@@ -33,7 +34,7 @@ public sealed class OldProgramSpec : ClusterTest
         }
 
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
-        var data = new SampleData(cluster, hasRedis);
+        var data = new SampleData(cluster, hasRedis: true);
         await data.CreateTypesAsync();
         await data.WriteAsync("old");
         await data.DeleteAsync();
@@ -48,6 +49,7 @@ public sealed class OldProgramSpec : ClusterTest
     [Fact(Explicit = true)]
     public async Task The_first_region_is_named_beside_an_old_node_and_a_second_one_joins_after_the_upgrade()
     {
+        Assert.SkipWhen(IsTooOld(OldProgram()), CannotMix);
         var regions = new Dictionary<string, string>(StringComparer.Ordinal);
         var cluster = Start(2, new ClusterPlan
         {
@@ -81,19 +83,56 @@ public sealed class OldProgramSpec : ClusterTest
         foreach (var node in cluster) await Healing.AssertCountersAsync(node, Counters, 5, Cancel);
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_program_that_is_too_old_is_refused_and_its_cluster_is_upgraded_after_a_stop()
+    {
+        var program = OldProgram();
+        Assert.SkipUnless(IsTooOld(program), "This version runs beside the old one.");
+        var cluster = Start(4, new ClusterPlan { Later = ["n1", "n2", "n3", "n4"], Seeds = 3 });
+        ClusterNode[] members = [.. cluster.Take(3)];
+        foreach (var node in cluster) node.Install(program);
+        foreach (var node in members) await node.RestartAsync();
+        foreach (var node in members) await WaitForMembersAsync(node);
+        await Healing.IncrementAsync(members[0], Counters, 1, Cancel);
+
+        await UpgradeAsync(members[0]);
+        Assert.Equal(3, await members[0].Exited.WaitAsync(Patience, Cancel));
+        await WaitForLogAsync(members[0], "These members have version 0.3 or older");
+
+        await members[1].StopAsync();
+        await members[2].StopAsync();
+        members[1].Install(null);
+        foreach (var node in members[..2]) await node.RestartAsync();
+        await WaitForMembersAsync(members[0], reachable: 2);
+        await WaitForMembersAsync(members[1], reachable: 2);
+        foreach (var old in cluster.Skip(2)) await old.RestartAsync();
+        foreach (var old in cluster.Skip(2)) await WaitForLogAsync(old, $"refuses node '{old.Name}', which has version 0.3 or older");
+
+        await UpgradeAsync(members[2]);
+        foreach (var node in members) await WaitForMembersAsync(node);
+        foreach (var node in members) await Healing.AssertCountersAsync(node, Counters, 1, Cancel);
+        Assert.Equal(3, (await members[0].Client.MembersAsync(Cancel)).Count);
+    }
+
+    private static bool IsTooOld(string program) => AssemblyName.GetAssemblyName(program).Version < new Version(0, 4);
+
+    private static async Task UpgradeAsync(ClusterNode node)
+    {
+        await node.StopAsync();
+        node.Install(null);
+        await node.RestartAsync();
+    }
+
+    private static Task WaitForMembersAsync(ClusterNode node, int reachable = 3) => Eventually.EqualAsync(
+        reachable, async cancel => (await node.Client.MembersAsync(cancel)).Count(member => member.Reachable), Patience, Cancel);
+
+    private static Task WaitForLogAsync(ClusterNode node, string text) => Eventually.EqualAsync(
+        true, async cancel => (await node.LogAsync(cancel)).Contains(text, StringComparison.Ordinal), Patience, Cancel);
+
     private static string OldProgram()
     {
         var program = Environment.GetEnvironmentVariable(Variable);
         Assert.True(File.Exists(program), $"Set {Variable} to the GossipCluster.Node.dll of the old version.");
         return program;
-    }
-
-    private static async Task<bool> HasRedisAsync(string program)
-    {
-        var start = new ProcessStartInfo("dotnet", [program, "--help"]) { UseShellExecute = false, RedirectStandardOutput = true };
-        using var help = Platform.Start(start);
-        var text = await help.StandardOutput.ReadToEndAsync(Cancel);
-        Assert.Contains("--seeds", text, StringComparison.Ordinal);
-        return text.Contains("--redis", StringComparison.Ordinal);
     }
 }

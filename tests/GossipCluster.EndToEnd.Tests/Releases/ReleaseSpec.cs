@@ -1,12 +1,18 @@
+using System.Text;
+using GossipCluster.Actors.Links;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Wire;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Node.Network;
+using GossipCluster.Node.Settings;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>This version reads the data and the messages of each release.</summary>
+/// <summary>This version reads the data of each release, and the messages of the latest one.</summary>
 public sealed class ReleaseSpec : ClusterTest
 {
-    /// <summary>The first format. Its data is promised to open, but not its messages and contexts.</summary>
+    /// <summary>The first format. Its data is promised to open, but not its contexts.</summary>
     private const string First = "6db27b2";
 
     /// <summary>Release 0.3, cab719bd, has the same formats and capabilities as this recording.</summary>
@@ -14,18 +20,21 @@ public sealed class ReleaseSpec : ClusterTest
 
     private const string Latest = "0.4";
 
+    private const string DecidingRead = "/types/sets/buckets/b/datatypes/early?r=decide";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private PostgresDatabase? _database;
 
     public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, Latest];
 
+    public static TheoryData<string> ReleasesBeforeLatest => [First, "0.1", "3072a2a", WithRegions];
+
     public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, Latest];
 
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void Its_messages_can_be_read(string release) => Assert.All(
-        File.ReadLines(Recording.Of(release).PathOf("frames.txt")).Select(line => line.Split(' ')),
+    [Fact]
+    public void The_messages_of_the_latest_release_can_be_read() => Assert.All(
+        File.ReadLines(Recording.Of(Latest).PathOf("frames.txt")).Select(line => line.Split(' ')),
         row => Assert.Equal(row[0].Split(','), RecordedFrame.KindsIn(Convert.FromHexString(row[1]))));
 
     /// <summary>When a node writes snapshots depends on timing, so a recording could lack them.</summary>
@@ -93,18 +102,40 @@ public sealed class ReleaseSpec : ClusterTest
         await AssertWritesBuildOnTheDataAsync(node, paths: []);
     }
 
-    [Fact]
-    public async Task A_cluster_of_the_first_format_starts_and_its_copies_are_equal()
+    [Theory]
+    [MemberData(nameof(ReleasesBeforeLatest))]
+    public async Task Its_cluster_starts_after_a_stop_of_all_nodes_and_decides(string release)
     {
-        TakesLong();
-        var recording = Recording.Of(First);
-        var cluster = Start(3, new ClusterPlan { Later = ["n1", "n2", "n3"], Extra = Recording.Arguments });
+        TakesLong(inEveryFifth: release == WithRegions);
+        var recording = Recording.Of(release);
+        var cluster = Start(3, PlanOf(recording, isOpen: true));
 
         foreach (var node in cluster) await RestoreAsync(recording, node);
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
 
         await RollingUpgrade.AssertCopiesAreEqualAsync(cluster, Cancel);
-        foreach (var node in cluster) await recording.AssertAnswersAsync(node, withContexts: false);
+        foreach (var node in cluster) await recording.AssertAnswersAsync(node, withContexts: release != First);
+        await Eventually.EqualAsync(200, async _ => (await cluster[0].GetAsync(DecidingRead)).Status, Patience, Cancel);
+    }
+
+    /// <summary>The test plays a member that still runs the release. Its frames name no origin.</summary>
+    [Fact]
+    public async Task A_node_that_skips_a_release_beside_running_members_ends_and_says_what_to_do()
+    {
+        var recording = Recording.Of("0.1");
+        var node = await OpenAsync(recording);
+        var port = new NodePort(identity: null, messageBytesMax: 1 << 20, Patience);
+        var frame = new WireWriter();
+        new FrameHead(NodeName.Of("n2"), NodeName.Of("n1"), Incarnation: 1, 0, 0, 0, TimeSpan.Zero, TimeSpan.Zero, "").Write(frame);
+
+        var link = await port.ConnectAsync(new HostPort("127.0.0.1", new Uri($"tcp://{node.Remote}").Port));
+        link.TrySend(Encoding.ASCII.GetBytes($"\0frames 1 127.0.0.1:1 {node.Remote}"));
+        link.TrySend(frame.Written);
+
+        Assert.Equal(3, await node.Exited.WaitAsync(Patience, Cancel));
+        link.Abort();
+        var log = await node.LogAsync(Cancel);
+        Assert.Contains("These members have version 0.3 or older: n2. Version 0.5 runs only beside 0.4", log, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -144,12 +175,11 @@ public sealed class ReleaseSpec : ClusterTest
     }
 
     /// <summary>This version plays the release: it uses only the capabilities that the release had.</summary>
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task Its_cluster_is_upgraded_node_by_node_under_load(string release)
+    [Fact]
+    public async Task A_cluster_of_the_latest_release_is_upgraded_node_by_node_under_load()
     {
-        TakesLong(inEveryFifth: release is WithRegions or Latest);
-        var recording = Recording.Of(release);
+        TakesLong(inEveryFifth: true);
+        var recording = Recording.Of(Latest);
         var newer = string.Join(',', Capabilities.All.ToNames().Except(recording.Lines("capabilities.txt")));
         Dictionary<string, string> asOld = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = newer };
         HashSet<string> old = ["n1", "n2", "n3"];

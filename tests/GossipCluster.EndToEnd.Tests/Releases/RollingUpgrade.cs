@@ -5,7 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>The steps of docs/upgrading.md, while HTTP and Redis clients write.</summary>
+/// <summary>The steps of docs/upgrading.md, while HTTP and Redis clients write and locks are held.</summary>
 internal static class RollingUpgrade
 {
     private const int RequestsBetweenSteps = 200;
@@ -23,11 +23,13 @@ internal static class RollingUpgrade
     {
         using var load = new RetryingLoad([.. cluster], cancel);
         using var gate = new LoadGate(clients: 2);
-        var redis = recording.HasRedis ? new RedisClients(gate, () => cluster) : null;
+        var redis = new RedisClients(gate, () => cluster);
         using var counters = new BusyCounters(cluster, recording.HasRedis, cancel);
+        var locks = new HeldLocks(cluster, cancel);
+        await locks.TakeAsync();
 
         var steps = StepsAsync();
-        await Task.WhenAll(steps, counters.RunAsync(steps), redis?.RunAsync(steps, cancel) ?? Task.CompletedTask);
+        await Task.WhenAll(steps, counters.RunAsync(steps), redis.RunAsync(steps, cancel), locks.CompeteAsync(steps));
         await load.StopAsync();
 
         Assert.Empty(load.Failures);
@@ -39,9 +41,10 @@ internal static class RollingUpgrade
             await recording.AssertAtomicAnswersAsync(node);
         }
 
-        var ofRedis = redis is null ? "Redis: not served" : await redis.CheckAsync(cluster, Patience, cancel);
+        var ofRedis = await redis.CheckAsync(cluster, Patience, cancel);
         var ofCounters = await counters.CheckAsync();
-        return $"HTTP: {load.Done} requests were answered. {ofRedis}.\n{ofCounters}";
+        var ofLocks = await locks.CheckAsync();
+        return $"HTTP: {load.Done} requests were answered. {ofRedis}. {ofLocks}\n{ofCounters}";
 
         async Task StepsAsync()
         {

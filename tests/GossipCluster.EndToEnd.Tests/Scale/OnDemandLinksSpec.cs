@@ -46,23 +46,6 @@ public sealed class OnDemandLinksSpec : ClusterTest
         await Eventually.EqualAsync(4, _ => LoadReportsAsync(cluster[0]), Patience, Cancel);
     }
 
-    [Fact]
-    public async Task Links_to_an_older_node_stay_open()
-    {
-        TakesLong();
-        var older = new Dictionary<string, string>(StringComparer.Ordinal)
-        {
-            ["GOSSIPCLUSTER_TESTING"] = "1",
-            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "probes",
-        };
-        var cluster = await StartCompleteAsync(4, PlanWith() with { EnvironmentOf = name => name == "n4" ? older : [] });
-
-        await Eventually.EqualAsync(1, _ => OpenLinksAsync(cluster[0]), Patience, Cancel);
-
-        await Eventually.EqualAsync(3, _ => OpenLinksAsync(cluster[3]), Patience, Cancel);
-        await Eventually.EqualAsync(4, _ => LoadReportsAsync(cluster[3]), Patience, Cancel);
-    }
-
     private static ClusterPlan PlanWith(params (string Name, string Value)[] settings) => new()
     {
         Extra = ["--partitions", "16"],

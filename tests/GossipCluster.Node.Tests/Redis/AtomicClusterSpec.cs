@@ -35,6 +35,26 @@ public sealed class AtomicClusterSpec : ClusterTest
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16)]
+    public async Task Large_replies_and_errors_that_look_like_a_request_for_room_arrive_through_every_node(int database)
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(2, Plan);
+        var value = new string('x', 500_000);
+        foreach (var node in cluster)
+        {
+            using var client = await RedisClient.ConnectAsync(node.RedisPort);
+            await Eventually.EqualAsync("+OK; +OK", _ => client.RunAsync($"SELECT {database}; SET k {value}"), Patience, Cancel);
+
+            Assert.Equal(value, await client.CallAsync("EVAL", "return redis.call('GET', KEYS[1])", "1", "k"));
+            Assert.Equal("-LARGE 5", await client.CallAsync("EVAL", "return {err='LARGE 5'}", "1", "k"));
+            Assert.Equal("-LARGE order", await client.CallAsync("EVAL", "return {err='LARGE order'}", "1", "k"));
+            Assert.EndsWith($"*[{value} {value}]", await client.RunAsync("MULTI; GET k; GET k; EXEC"), StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public async Task A_move_that_begins_as_the_majority_falls_silent_is_refused_for_certain_or_goes_on_waiting()
     {
@@ -53,26 +73,6 @@ public sealed class AtomicClusterSpec : ClusterTest
         Assert.Matches(@"^(job \*\[job\]|-TRYAGAIN .* \*\[\])$", $"{await move} {await producer.RunAsync("LRANGE doing 0 -1")}");
 
         async Task<bool> IsAnsweredOrBlockedAsync() => move.IsCompleted || await RedisNode.InfoAsync(producer, "blocked_clients") == "1";
-    }
-
-    [Fact]
-    public async Task Atomic_databases_begin_when_the_last_node_is_upgraded()
-    {
-        TakesLong();
-        Dictionary<string, string> older = new(StringComparer.Ordinal)
-        {
-            ["GOSSIPCLUSTER_TESTING"] = "1",
-            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "atomic-buckets",
-        };
-        var cluster = await StartCompleteAsync(2, Plan with { EnvironmentOf = name => name == "n2" ? older : [] });
-        using var client = await RedisClient.ConnectAsync(cluster[0].RedisPort);
-        Assert.Matches(@"^\+OK; \+OK; -\w+ .*n2", await client.RunAsync("SET plain 1; SELECT 16; SET k 1"));
-
-        older.Clear();
-        await cluster[1].StopAsync();
-        await cluster[1].RestartAsync();
-
-        await Eventually.EqualAsync("+OK", _ => client.RunAsync("SET k 1"), Patience, Cancel);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class KeyGroupTests
     {
         List<KeyCall> calls = [Call("INCR", "a"), Call("GET", "a"), Call("DEL", "a")];
         calls[1].Room = 256;
-        RedisReply[] replies = [RedisReply.Ok, RedisReply.Of(1), new RedisReply.Failure("LARGE 800")];
+        RedisReply[] replies = [RedisReply.Ok, RedisReply.Of(1), new RedisReply.RoomNeeded(800)];
 
         KeyGroup.ByKey(calls)[0].Complete(new WriteReply.Written(2, DotSet.Empty, null) { Replies = replies });
 

@@ -44,7 +44,7 @@ public sealed class BucketTests
     {
         var s = StoryOf(mutant);
         Change(s, s.A, "RPUSH todo one two").Await();
-        s.World.Net.Hold(message => message.Content is CoordinationMessage.RelayedReplies && message.From == s.A.Name);
+        s.World.Net.Hold(message => message.Content is CoordinationMessage.TypedReplies && message.From == s.A.Name);
 
         var take = Change(s, s.C, Take);
         s.Wait(.1);

@@ -18,6 +18,7 @@ internal sealed class CounterChecks(Simulation world, Key key)
         if (value is DataValue.Map map) value = map.Fields.Select(field => field.Value).OfType<DataValue.Counter>().SingleOrDefault();
         var sum = (value as DataValue.Counter)?.Sum ?? 0;
 
+        var hasDiskFault = _oracle.WritesOf(key).Any(CounterHistory.HadDiskFault);
         var hasGap = _history.HasGap(clock);
         var certain = hasGap ? _history.LiveAt(clock) : _history.KnownAt(clock);
         var possible = _history.KnownAt(clock);
@@ -34,7 +35,7 @@ internal sealed class CounterChecks(Simulation world, Key key)
             var seen = _history.SeenBy(reset);
             certain.ExceptWith(seen);
             if (!reset.Write.IsIn(clock, _oracle) || world.Checks.Excuses(Promise.ResetsHold, hasGap)) continue;
-            if (world.Lost.DiskCount > 0) seen.RemoveWhere(op => world.Checks.Excuses(Promise.ResetsHold, IsFoldedPast(op, reset)));
+            if (hasDiskFault) seen.RemoveWhere(op => world.Checks.Excuses(Promise.ResetsHold, IsFoldedPast(op, reset)));
             possible.ExceptWith(seen);
             world.Checks.Count(Promise.ResetsHold, 1);
         }
@@ -47,7 +48,7 @@ internal sealed class CounterChecks(Simulation world, Key key)
             $"{key} is {sum} at {clock}, but the sum of the increments is {least} and some of {string.Join(' ', optional)}");
     }
 
-    /// <summary>True if only the older disk of a fallback can have shown an increment to the client: others had folded it before.</summary>
+    /// <summary>True if a reset on a fallback has seen only a part of a fold, because of a lost or older disk.</summary>
     private bool IsFoldedPast(ClientOp increment, WriteAttempt reset) =>
         reset.Op.Observed is { } context && !reset.Primaries.Contains(reset.At.Name) && _history.IsInFoldBeyond(increment, context);
 

@@ -54,10 +54,13 @@ internal sealed class CounterHistory
         ? LiveAt(context)
         : [.. SupersededBy(reset.Write!).SelectMany(ContentsOf)];
 
-    /// <summary>True if a subtotal has the increment, and also dots that a context lacks.</summary>
+    public static bool HadDiskFault(Write write) => write.LostOn.Count > 0 || write.HasReturned;
+
+    /// <summary>True if a subtotal has the increment, dots that a context lacks, and a write that a node has lost or got back.</summary>
     public bool IsInFoldBeyond(ClientOp increment, DotSet context) => _oracle.WritesOf(_key).SelectMany(write => write.Items)
         .Where(item => IsAmount(item) && KindOf(item) == Kind.Subtotal && ContentsOf(item).Contains(increment))
-        .Any(item => !_oracle.Present(context).Dominates(_oracle.Present(Subtotal.ClockOf(item.Payload))));
+        .Select(item => _oracle.Present(Subtotal.ClockOf(item.Payload)))
+        .Any(folded => !_oracle.Present(context).Dominates(folded) && _oracle.WritesOf(_key, folded).Any(HadDiskFault));
 
     /// <summary>True if a clock has a write of the key without an earlier one that its coordinator or client may have known.</summary>
     public bool HasGap(DotSet clock)

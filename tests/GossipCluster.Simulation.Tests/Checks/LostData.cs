@@ -27,6 +27,9 @@ internal sealed class LostData(Simulation world)
                 write.WasRolledBack |= disk.Id is not null;
             }
 
+            var back = oracle.Present(node.ClockOf(partition)).Except(oracle.Present(before[partition]));
+            foreach (var write in oracle.Writes.Where(write => back.Overlaps(oracle.Present(write)))) write.HasReturned = true;
+
             oracle.LoseNames([.. world.Nodes.Select(each => each.ReplicaOf(partition))]);
             FindLostWrites(partition);
         }

@@ -40,21 +40,6 @@ public sealed class AvailabilityTests
         Assert.Equal("mine", s.Run(s.B, "GET").Text);
     }
 
-    [Fact]
-    public void Beside_older_voters_decisions_in_a_new_ring_wait_until_an_absent_member_is_removed()
-    {
-        var s = new Story(change: plan => plan with { HasOlderVoters = true });
-        s.Run(s.A, "RPUSH one two");
-        s.C.Crash("is killed");
-
-        Show(s, s.World.Rings[^1].With(s.World.MemberOf(s.World.NodeAt(3).Name)));
-        Assert.True(s.Run(s.A, "LPOP").IsRefused);
-        Assert.Equal("one", s.Run(s.A, "LPOP", Deciding.IfPossible).Text);
-
-        Show(s, s.World.Rings[^1].Without(s.C.Name));
-        Assert.Equal("two", s.Run(s.A, "LPOP").Text);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -66,18 +51,6 @@ public sealed class AvailabilityTests
         s.A.See(0);
 
         Assert.Equal(hasOtherSeeds, s.Run(s.A, "SET mine NX").IsRefused);
-    }
-
-    [Fact]
-    public void Beside_older_nodes_conditions_are_refused_and_pops_are_plain()
-    {
-        var s = new Story(mutant: null);
-        var votes = s.World.Net.Hold(message => message.Content is VoteRequest or BallotsRequest);
-        s.Run(s.A, "RPUSH job", Deciding.Never);
-
-        Assert.Equal(OperationProblem.OlderNodes, Assert.IsType<WriteReply.Refused>(s.Run(s.A, "LPOP").Reply).Error.Problem);
-        Assert.Equal("job", s.Run(s.A, "LPOP", Deciding.IfPossible).Text);
-        Assert.Equal(0, votes.Count);
     }
 
     [Fact]
@@ -115,13 +88,13 @@ public sealed class AvailabilityTests
     }
 
     [Fact]
-    public void A_pop_does_not_become_plain_because_a_census_is_slow()
+    public void A_pop_does_not_become_plain_because_a_reconfiguration_is_slow()
     {
-        var s = new Story(change: plan => plan with { HasOlderVoters = true });
+        var s = new Story(change: Story.SixMembers);
         s.Run(s.A, "RPUSH job");
-        s.World.Net.Hold(message => message.Content is BallotsReply);
+        s.World.Net.Hold(message => message.Content is VotersReply);
 
-        Show(s, s.World.Rings[0].WithWeight(s.A.Name, 101));
+        s.Prefer([s.Member(3), s.Member(4), s.Member(5)], s.World.Nodes);
 
         Assert.True(s.Run(s.A, "LPOP", Deciding.IfPossible).IsRefused);
     }

@@ -34,8 +34,6 @@ internal sealed class DecidingFaults
     {
         if (_random.Next(12) == 0) (_random.Next(3) == 0 ? _frequent : Pick(_kinds))(PickNode());
         if (_random.Next(3) == 0) SetClock(PickNode());
-        if (_world.Plan is { HasOlderVoters: true, Deciding: DecidingMutant.None } && _random.Next(50) == 0)
-            _world.SetOlderVoters(!_world.HasOlderVoters);
         if (_random.Next(400) == 0) RestartBesideAbsentMember();
         if (_random.Next(7) != 0) return;
 

@@ -48,18 +48,6 @@ public enum DecidingMutant
     /// <summary>A restart forgets a promise for which no proposal has come.</summary>
     PromiseInMemory,
 
-    /// <summary>A census adopts data and promises, but no slot.</summary>
-    CensusWithoutSlot,
-
-    /// <summary>A node with an empty disk votes without a census.</summary>
-    LostDiskVotes,
-
-    /// <summary>The primaries of a new ring vote at once.</summary>
-    RingWithoutCensus,
-
-    /// <summary>A restarted node trusts its disk although all members are there.</summary>
-    OldCopyTrusted,
-
     /// <summary>A node compacts an id to which a proposal can still add.</summary>
     CompactsOpenId,
 
@@ -108,7 +96,7 @@ public enum DecidingMutant
     /// <summary>The successors of the founders forget a first list, and choose another.</summary>
     FirstListForgotten,
 
-    /// <summary>The founders choose a first list for an n_val that has had votes without a list.</summary>
+    /// <summary>The founders choose a first list for an n_val that has had votes.</summary>
     FirstListAfterVotes,
 
     /// <summary>An acceptor stores the proposal of a barrier although the draft has missed one of its writes.</summary>
@@ -156,10 +144,6 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
 
     public override bool DeletesExpired => mutant != DecidingMutant.ExpiredStays;
 
-    /// <summary>True for a rule that holds only beside older nodes.</summary>
-    public static bool IsOfCensus(DecidingMutant mutant) => mutant is DecidingMutant.CensusWithoutSlot or DecidingMutant.LostDiskVotes
-        or DecidingMutant.RingWithoutCensus or DecidingMutant.OldCopyTrusted;
-
     public override bool IsQuorum(VoteRequest request, JointQuorum quorum, List<NodeName> agreed) => (mutant, request) switch
     {
         (DecidingMutant.JoinsAtOnce, { Step: VoteStep.Accept, Ballot.Slot.Sequence: > 0 }) => true,
@@ -188,14 +172,6 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
     public override bool MayKeepDraft(bool hasSeenAll) => base.MayKeepDraft(hasSeenAll) || mutant == DecidingMutant.KeepsAnyDraft;
 
     public override bool MayDropDraft(bool isStoredNowhere) => base.MayDropDraft(isStoredNowhere) || mutant == DecidingMutant.DropsAnyDraft;
-
-    public override Ballot Adopted(Ballot ballot) =>
-        mutant == DecidingMutant.CensusWithoutSlot ? ballot with { Slot = null } : base.Adopted(ballot);
-
-    public override bool VotesWithoutCensus(long ring, long? ringOnDisk, bool isMemberAway) =>
-        base.VotesWithoutCensus(ring, ringOnDisk, isMemberAway || mutant == DecidingMutant.OldCopyTrusted)
-        || (mutant == DecidingMutant.LostDiskVotes && ringOnDisk is null && ring == 1)
-        || (mutant == DecidingMutant.RingWithoutCensus && ringOnDisk != ring && ring > 1);
 
     public override bool MayCompact(bool areIdsClosed) => base.MayCompact(areIdsClosed) || mutant == DecidingMutant.CompactsOpenId;
 

@@ -10,7 +10,6 @@ public sealed class DecidingTests
     {
         [DecidingMutant.NoCatchUp] = 19,
         [DecidingMutant.PromiseIgnored] = 358,
-        [DecidingMutant.RingWithoutCensus] = 28,
     };
 
     public static TheoryData<DecidingMutant> Mutants =>

@@ -13,7 +13,7 @@ public sealed class FoundingTests
     internal static readonly Dictionary<DecidingMutant, Func<Story, bool>> Stories = new()
     {
         [DecidingMutant.FirstListForgotten] = CountOfAbsentVoterStays,
-        [DecidingMutant.FirstListAfterVotes] = CountOfTimeWithoutListsStays,
+        [DecidingMutant.FirstListAfterVotes] = CountOfLoneNodeStays,
     };
 
     public static TheoryData<DecidingMutant> Mutants => [.. Stories.Keys];
@@ -22,8 +22,10 @@ public sealed class FoundingTests
     [MemberData(nameof(Mutants))]
     public void A_story_ends_well_only_with_its_rule(DecidingMutant mutant)
     {
-        Assert.True(Stories[mutant](StoryWith(n: 1)));
-        Assert.False(Stories[mutant](StoryWith(n: 1, mutant)));
+        var members = mutant == DecidingMutant.FirstListAfterVotes ? 1 : 6;
+
+        Assert.True(Stories[mutant](StoryWith(n: 1, members: members)));
+        Assert.False(Stories[mutant](StoryWith(n: 1, mutant, members)));
     }
 
     [Theory]
@@ -124,8 +126,8 @@ public sealed class FoundingTests
         Assert.True(s.Run(s.B, "INCR").IsRefused);
     }
 
-    private static Story StoryWith(int n, DecidingMutant mutant = DecidingMutant.None) =>
-        new(mutant, plan => Story.SixMembers(plan) with { N = n, W = (n / 2) + 1, HasFounders = true });
+    private static Story StoryWith(int n, DecidingMutant mutant = DecidingMutant.None, int members = 6) =>
+        new(mutant, plan => Story.SixMembers(plan) with { FirstMembers = members, N = n, W = (n / 2) + 1, HasFounders = true });
 
     private static void CreateTypes(IEnumerable<SimNode> nodes)
     {
@@ -146,23 +148,23 @@ public sealed class FoundingTests
         return s.Run(s.Member(3), "INCR").Text != "1";
     }
 
-    /// <summary>A decides beside older nodes. B takes its place, but has no copy when the nodes are upgraded and A is cut off.</summary>
-    private static bool CountOfTimeWithoutListsStays(Story s)
+    /// <summary>A decides alone. Then others join, and one of them takes its place, but has neither its copy nor its configuration.</summary>
+    private static bool CountOfLoneNodeStays(Story s)
     {
-        s.World.SetOlderVoters(true);
-        s.Wait(1);
         CreateTypes(s.World.Nodes);
-        s.Wait(3);
         Assert.Equal("1", s.Run(s.A, "INCR").Text);
 
+        var ofLoneNode = s.A.ReplicaOf(0).Voters.Groups[0].Configuration.Id;
         s.World.Net.Hold(message => message.Content is PeerMessage.SyncPart { Records.Count: > 0 } or PeerMessage.TransferPart);
-        s.World.AddRing(s.World.Rings[0].WithWeight(s.B.Name, RingMember.WeightMax));
-        foreach (var node in s.World.Nodes) node.See(1);
-        s.World.SetOlderVoters(false);
+        s.World.Net.Hold(message => message.Content is VotersRequest { State.Groups: [var ofA, ..] } && ofA.Configuration.Id == ofLoneNode);
+        s.World.Net.Hold(message => message.Content is VotersReply { State.Groups: [var ofA, ..] } && ofA.Configuration.Id == ofLoneNode);
+        var joiners = s.World.Nodes.Except([s.A]).Take(2).ToList();
+        s.Join(joiners);
+        s.Prefer([joiners[0]], s.World.Nodes, n: 1);
         s.Wait(3);
         s.CutOff(s.A);
         s.Wait(3);
 
-        return s.Run(s.B, "INCR").Text != "1";
+        return s.Run(joiners[0], "INCR").Text != "1";
     }
 }

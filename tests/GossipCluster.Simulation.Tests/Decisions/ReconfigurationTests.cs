@@ -252,21 +252,26 @@ public sealed class ReconfigurationTests
     }
 
     [Fact]
-    public void An_older_node_ends_the_lists_and_its_upgrade_begins_new_ones()
+    public void A_cluster_of_a_release_without_configurations_keeps_an_open_proposal_when_all_its_nodes_are_upgraded()
     {
         var s = new Story(change: Story.SixMembers);
         s.Run(s.A, "INCR");
+        var commit = s.Hold(s.A, VoteStep.Commit);
+        s.Begin(s.A, "INCR");
+        foreach (var node in s.World.Nodes) node.Crash("is stopped");
+        commit.Close();
 
-        s.World.SetOlderVoters(true);
-        s.Prefer(Others(s), s.World.Nodes);
-        s.Wait(5);
-        Assert.Equal("2", s.Run(s.A, "INCR").Text);
-        Assert.All(s.World.Nodes, node => Assert.Empty(node.ReplicaOf(0).Voters.Groups[0].Configuration.Voters));
+        foreach (var node in s.World.Nodes)
+        {
+            var log = node.Disk.Log[0];
+            for (var i = 0; i < log.Count; i++) log[i] = [.. log[i].Where(record => record.Kind != Core.Data.Items.RecordKind.Voters)];
+            Assert.Same(VoterState.None, node.ReplicaOf(0).Voters);
+            node.Start();
+        }
 
-        s.World.SetOlderVoters(false);
-        s.Wait(1);
-        Assert.Equal("3", s.Run(s.A, "INCR").Text);
-        Assert.True(s.Member(3).ReplicaOf(0).Voters.Groups[0].Configuration.Consists([.. Others(s).Select(node => node.Name)]));
+        s.Wait(3);
+        s.CutOff(s.A);
+        Assert.Equal("3", s.Run(s.B, "INCR").Text);
     }
 
     [Fact]

@@ -44,15 +44,22 @@ internal sealed class Story
     public static SimPlan SixMembers(SimPlan plan) => plan with { Nodes = 6, FirstMembers = 6 };
 
     /// <summary>Creates a ring with the same members and other primaries, and shows it to some nodes.</summary>
-    public void Prefer(SimNode[] primaries, IEnumerable<SimNode> seenBy)
+    public void Prefer(SimNode[] primaries, IEnumerable<SimNode> seenBy, int n = 3)
     {
         var ring = World.Rings[^1];
         foreach (var member in ring.Members)
             ring = ring.WithWeight(member.Name, primaries.Contains(World.Node(member.Name)) ? RingMember.WeightMax : RingMember.WeightMin);
 
-        Assert.Equal(primaries.Select(node => node.Name).Order(), ring.PreferenceList(0).Primaries(3).ToArray().Order());
+        Assert.Equal(primaries.Select(node => node.Name).Order(), ring.PreferenceList(0).Primaries(n).ToArray().Order());
         World.AddRing(ring);
         foreach (var node in seenBy) node.See(World.Rings.Count - 1);
+    }
+
+    /// <summary>Creates a ring with more members, and shows it to all.</summary>
+    public void Join(IEnumerable<SimNode> joiners)
+    {
+        World.AddRing(joiners.Aggregate(World.Rings[^1], (ring, node) => ring.With(World.MemberOf(node.Name))));
+        foreach (var node in World.Nodes) node.See(World.Rings.Count - 1);
     }
 
     /// <summary>Creates a ring without a node, and shows it to all.</summary>

@@ -22,11 +22,8 @@ public sealed class StoryTests
         [DecidingMutant.NoOpening] = OldProposalStaysEnded,
         [DecidingMutant.SlotInMemory] = SlotOutlastsRestart,
         [DecidingMutant.PromiseInMemory] = PromiseOutlastsRestart,
-        [DecidingMutant.CensusWithoutSlot] = VoteOutlastsItsDisk,
-        [DecidingMutant.LostDiskVotes] = EmptyDiskDoesNotVote,
-        [DecidingMutant.OldCopyTrusted] = OldCopyWaitsForItsCensus,
         [DecidingMutant.EmptyDiskKeepsPlace] = EmptyDiskDoesNotVote,
-        [DecidingMutant.RestartWithoutRecovery] = OldCopyWaitsForItsCensus,
+        [DecidingMutant.RestartWithoutRecovery] = OldCopyWaitsForItsPeers,
         [DecidingMutant.CompactsOpenId] = LateIncrementCountsOnce,
         [DecidingMutant.SettlesOpenSlot] = SlowRenewalKeepsItsKey,
         [DecidingMutant.NoRegionClock] = s => WriteOutsideHomeIsSeen(s, Deciding.Never, Deciding.Always),
@@ -47,18 +44,17 @@ public sealed class StoryTests
         {
             DecidingMutant.NoRegionClock or DecidingMutant.AnswerOvertakesChange => Story.TwoRegions(plan),
             DecidingMutant.CompactsOpenId => plan with { HasOlderCounters = true },
-            _ => plan with { HasOlderVoters = SimDecidingRules.IsOfCensus(mutant) },
+            _ => plan,
         };
     }
 
     /// <summary>The exception in docs/guarantees.md: A has forgotten its vote, and only B could tell it.</summary>
     [Theory]
-    [InlineData(false, false, false)]
-    [InlineData(false, true, true)]
-    [InlineData(true, true, false)]
-    public void An_old_copy_of_a_disk_sells_again_only_while_a_fellow_is_away(bool hasOlderVoters, bool isPeerAway, bool sellsTwice)
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public void An_old_copy_of_a_disk_sells_again_only_while_a_peer_is_away(bool isPeerAway, bool sellsTwice)
     {
-        var s = new Story(change: plan => plan with { HasLimits = true, HasOlderVoters = hasOlderVoters });
+        var s = new Story(change: plan => plan with { HasLimits = true });
         s.A.Backup = s.A.Disk.Copy();
         s.CutOff(s.C);
         Assert.True(SellsTheOnlyOne());
@@ -76,6 +72,9 @@ public sealed class StoryTests
             return sale.IsAcknowledged;
         }
     }
+
+    [Fact]
+    public void A_vote_that_arrives_after_the_loss_of_its_disk_still_holds() => Assert.True(VoteOutlastsItsDisk(new Story()));
 
     /// <summary>A deletes a key in vain, while B renews it.</summary>
     private static bool LostVoteRemovesNothing(Story s)
@@ -190,7 +189,7 @@ public sealed class StoryTests
         return opening.Count > 0 && s.Run(s.A, "GET", Deciding.Never).Text == "1";
     }
 
-    /// <summary>The vote of B reaches A after B has lost its disk and finished its census.</summary>
+    /// <summary>The vote of B reaches A after B has lost its disk and become a voter again.</summary>
     private static bool VoteOutlastsItsDisk(Story s)
     {
         s.Run(s.A, "SET 1");
@@ -221,7 +220,7 @@ public sealed class StoryTests
     }
 
     /// <summary>B is reachable but slow, and only it still has the lock.</summary>
-    private static bool OldCopyWaitsForItsCensus(Story s)
+    private static bool OldCopyWaitsForItsPeers(Story s)
     {
         s.A.Backup = s.A.Disk.Copy();
         s.CutOff(s.C);

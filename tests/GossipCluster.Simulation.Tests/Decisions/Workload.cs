@@ -93,12 +93,14 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
         if (missing > pops.Count(pop => !pop.IsAnswered)) yield return "an element is lost";
     }
 
-    /// <summary>With a lost disk, plain increments can be lost.</summary>
+    /// <summary>A plain increment is missing only if all its copies were on a lost disk.</summary>
     private static IEnumerable<string> OfSum(Simulation world, List<Call> calls)
     {
         var increments = calls.FindAll(call => Has(call, "INCR"));
-        var (sum, hasAllDisks) = (NumberOf(calls[^1].Text), world.Lost.DiskCount == 0);
-        if (sum < increments.Count(call => call.IsAnswered && (call.Decides || hasAllDisks))) yield return "an increment is lost";
+        var sum = NumberOf(calls[^1].Text);
+        var plain = increments.Count(call => call is { IsAnswered: true, Decides: false });
+        var lost = world.Oracles[0].WritesOf(Core.Data.Items.Key.Of("redis", "0", "sum")).Count(write => write.HadNoCopy);
+        if (sum < increments.Count(call => call.IsAnswered) - Math.Min(lost, plain)) yield return "an increment is lost";
         if (sum > increments.Count) yield return "an increment counts twice";
     }
 

@@ -62,9 +62,6 @@ internal sealed class LargeCluster
 
     public DateTimeOffset WallClock => DateTimeOffset.UnixEpoch + TimeSpan.FromDays(1) + Now;
 
-    /// <summary>The nodes that report no inventories.</summary>
-    public HashSet<NodeName> Older { get; } = [];
-
     /// <summary>The share of frames that is lost.</summary>
     public double Loss { get; set; }
 

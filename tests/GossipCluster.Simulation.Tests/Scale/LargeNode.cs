@@ -85,7 +85,7 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
         _membership = membership;
         Links.Learn(membership.Names);
         Gossip.Learn(membership.Peers);
-        DoAll(shard => shard.See(new View(_cluster, Name, membership.Ring) { LimitNVals = [LargeCluster.N] }));
+        DoAll(shard => shard.See(new View(Name, membership.Ring) { LimitNVals = [LargeCluster.N] }));
     }
 
     public void SeeReachability(NodeName peer, bool isReachable)
@@ -235,9 +235,8 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
         public override bool NeedsFirstCensus => false;
     }
 
-    private sealed record View(LargeCluster Cluster, NodeName Self, Ring Ring) : ShardView(Self, Ring)
+    private sealed record View(NodeName Self, Ring Ring) : ShardView(Self, Ring)
     {
-        public override bool Can(NodeName peer, Capability capability) =>
-            capability != Capability.Inventories || !Cluster.Older.Contains(peer);
+        public override bool Can(NodeName peer, Capability capability) => true;
     }
 }

@@ -44,21 +44,6 @@ public sealed class ScaleTests
     }
 
     [Fact]
-    public void The_questions_of_an_older_node_create_no_replicas()
-    {
-        var cluster = Filled();
-        var older = cluster.Nodes[5];
-        var replicasBefore = older.Replicas.Count();
-        cluster.Older.Add(older.Name);
-
-        var traffic = cluster.Count(() => cluster.Join());
-
-        Assert.True(traffic.Of<PeerMessage.SyncPart>(older) > older.Replicas.Count(hosted => hosted.Protocol.IsPrimary) / 2, $"{traffic}");
-        Assert.Equal(0, traffic.Of<InventoryReply>(older));
-        Assert.Equal(replicasBefore, older.Replicas.Count());
-    }
-
-    [Fact]
     public void A_new_node_asks_each_member_a_few_times_for_all_its_partitions()
     {
         var cluster = Filled();

@@ -82,7 +82,7 @@ internal static class RedisImportCommand
         var lag = $"The source {address} is a replica, so it may lack the last writes.";
         if (source.IsReplica && scope.Deletes) throw new CommandException($"{lag} Nothing was imported. With --delete, name its primary.");
         if (source.IsReplica) run.Output.Progress($"{lag} Before you switch, import from its primary.");
-        if (!scope.IsDryRun && !await LoadNotice.TrySendAsync(run.Node, cancel)) writer.UseOlderWrites();
+        if (!scope.IsDryRun) await LoadNotice.SendAsync(run.Node, cancel);
         source.Keys.ReadsStreams = run.Has(Atomic);
         using var import = new RedisImport(source, run.Has(Atomic) ? target.Atomic : target, scope, report);
         try

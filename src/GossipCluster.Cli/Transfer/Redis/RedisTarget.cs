@@ -277,12 +277,7 @@ internal sealed class RedisTarget : IAsyncDisposable
         var key = new DataKey(type, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
         var refusal = await _writer.TryReplaceAsync(key, expires, entry.PartsAsync().Select(RedisOperations.Of), cancel);
-        if (refusal is not null) return $"The cluster refuses it: {refusal}";
-
-        // Older nodes take an exact time only from Redis clients.
-        if (_writer.HasOlderNodes && ExpiryOf(entry) is { } exact)
-            await LinkOf(entry.Name).AskAsync(NumberOf(entry.Database), "PEXPIREAT", [(RedisKey)entry.Name, exact], cancel);
-        return null;
+        return refusal is null ? null : $"The cluster refuses it: {refusal}";
     }
 
     private List<(string Command, object[] Args)> CommandsOf(RedisEntry text)

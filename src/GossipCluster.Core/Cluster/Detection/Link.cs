@@ -35,7 +35,6 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
     private TimeSpan _sentAt = TimeSpan.MinValue;
     private TimeSpan _phaseSince;
     private TimeSpan _busyUntil;
-    private TimeSpan _metAt;
     private LinkSignal _peerSignal = LinkSignal.Closed;
     private bool _needsAck;
     private bool _isResuming;
@@ -212,9 +211,7 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
 
     private LinkSignal SignalAt(TimeSpan now)
     {
-        // The peer may have been downgraded. It can then read no other signal, and needs a link to say so.
-        var mayBeOlder = _peerSignal == LinkSignal.Permanent && now - _metAt < terms.DisconnectAfter;
-        if (IsPermanent || mayBeOlder) return LinkSignal.Permanent;
+        if (IsPermanent) return LinkSignal.Permanent;
         if (Phase == LinkPhase.Opening || IsSlow(now)) return LinkSignal.Asking;
         return now < _busyUntil ? LinkSignal.Busy : LinkSignal.Idle;
     }
@@ -245,7 +242,6 @@ internal sealed class Link(NodeName peer, long incarnation, LinkTerms terms, Loc
     private void MeetNewIncarnation(long peerIncarnation, TimeSpan now)
     {
         PeerIncarnation = peerIncarnation;
-        _metAt = now;
         _received = 0;
         _receivedAcked = 0;
         _acked = _sent;

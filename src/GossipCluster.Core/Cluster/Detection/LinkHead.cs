@@ -3,7 +3,7 @@ namespace GossipCluster.Core.Cluster.Detection;
 /// <summary>What the sender of a frame wants of its link. The numbers are the first byte of a frame, and never change.</summary>
 public enum LinkSignal : byte
 {
-    /// <summary>The link stays open. Nodes without <c>Capability.Probes</c> send and read only this.</summary>
+    /// <summary>The link stays open.</summary>
     Permanent = 2,
 
     /// <summary>The sender needs an acknowledgement at once, because it opens the link or has missed heartbeats.</summary>

@@ -62,15 +62,12 @@ public sealed class Disseminator
     internal Plumtree Tree { get; }
 
     /// <summary>Takes a new member list. The first one connects this node to the others.</summary>
-    /// <param name="members">All members.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="hasOlder">True if a member does not know <see cref="DisseminationRoute.Auto"/>. No tree would reach it.</param>
-    public IReadOnlyList<DisseminationEffect> Learn(MemberList members, TimeSpan now, bool hasOlder = false)
+    public IReadOnlyList<DisseminationEffect> Learn(MemberList members, TimeSpan now)
     {
         _members = members;
         _exchange.Start(now);
         var outbox = new Outbox();
-        if (_route == DisseminationRoute.Auto) ChooseRoute(hasOlder, outbox);
+        if (_route == DisseminationRoute.Auto) ChooseRoute(outbox);
         if (IsCooperative) Views.Learn(members, now, outbox);
         return Done(now, outbox);
     }
@@ -138,9 +135,9 @@ public sealed class Disseminator
         return Done(now, outbox);
     }
 
-    private void ChooseRoute(bool hasOlder, Outbox outbox)
+    private void ChooseRoute(Outbox outbox)
     {
-        var usesTree = !hasOlder && _members.Count > DirectMembersMax;
+        var usesTree = _members.Count > DirectMembersMax;
         if (IsCooperative && !usesTree) Views.Leave(outbox);
         IsCooperative = usesTree;
     }

@@ -87,7 +87,7 @@ public sealed class DeadNodeRemoval
         if (reportsAbsence || !guards.Candidates.IsEmpty || returning.Count > 0 || own.WasDead)
         {
             var report = new RemovalReport(view.Ring.Version, view.IsMoving, Confirmed(view, guards, missed));
-            effects.Add(new RemovalEffect.Send([.. guards.Peers.Except(view.Older), .. returning.Order()], report));
+            effects.Add(new RemovalEffect.Send([.. guards.Peers, .. returning.Order()], report));
         }
 
         var entry = own.WasDead ? Return(view, guards) : Refute(view, guards) ?? VoteOrRemove(view, guards);

@@ -83,9 +83,6 @@ internal sealed class RemovalGuards
 
     private IEnumerable<RemovalHold> LastingHolds(NodeName dead)
     {
-        if (!_view.Older.IsEmpty)
-            yield return new(RemovalGuard.OlderNodes, $"some members run an older version: {string.Join(", ", _view.Older)}");
-
         if (!ReachesMajority) yield return new(RemovalGuard.Minority, $"{_self} does not reach a majority of the members");
 
         var copies = _view.NVals.Max();

@@ -6,9 +6,6 @@ namespace GossipCluster.Core.Cluster.Membership;
 /// <summary>A condition that must hold before the cluster removes a dead member.</summary>
 public enum RemovalGuard
 {
-    /// <summary>All members have the capability.</summary>
-    OlderNodes,
-
     /// <summary>This node reaches a majority of its region's members.</summary>
     Minority,
 

@@ -12,9 +12,6 @@ namespace GossipCluster.Core.Cluster.Membership;
 /// <param name="Reachable">The other nodes that its links reach.</param>
 public sealed record RemovalView(MetadataTable Table, Ring Ring, ImmutableArray<int> NVals, IReadOnlySet<NodeName> Reachable)
 {
-    /// <summary>The members that have not reported <see cref="Capability.Removals"/>.</summary>
-    public ImmutableArray<NodeName> Older { get; init; } = [];
-
     /// <summary>True unless this node is known to have finished receiving and handing off data for this ring.</summary>
     public bool IsMoving { get; init; }
 

@@ -26,11 +26,11 @@ public static class HomeMetadata
     /// <summary>Why a home cannot move now; null if it can.</summary>
     /// <param name="ring">The ring.</param>
     /// <param name="isReachable">Whether this node reaches a member.</param>
-    /// <param name="nVals">The n_vals in use. Null beside older nodes, which need every member.</param>
-    public static MetadataError? RefuseMove(this Ring ring, Func<NodeName, bool> isReachable, IEnumerable<int>? nVals = null)
+    /// <param name="nVals">The n_vals in use.</param>
+    public static MetadataError? RefuseMove(this Ring ring, Func<NodeName, bool> isReachable, IEnumerable<int> nVals)
     {
         ArgumentNullException.ThrowIfNull(ring);
-        if (nVals?.All(n => HasMajorities(ring, n, isReachable)) == true) return null;
+        if (nVals.All(n => HasMajorities(ring, n, isReachable))) return null;
 
         var away = ring.Members.Select(member => member.Name).Where(name => !isReachable(name)).ToList();
         return away.Count == 0 ? null : new MetadataError.Region(

@@ -59,11 +59,15 @@ public abstract record MetadataError
         public override string Sentence => $"'{Name}' can no longer be changed: it has reached the greatest epoch.";
     }
 
-    /// <summary>Some members run an older version that does not understand the change.</summary>
-    public sealed record OlderNodes(Capability Need, ImmutableArray<NodeName> Nodes) : MetadataError
+    /// <summary>Some members have last run a version that cannot run beside this one.</summary>
+    public sealed record TooOld(ImmutableArray<NodeName> Nodes) : MetadataError
     {
+        /// <summary>What an operator must do.</summary>
+        public const string Advice = "Version 0.5 runs only beside 0.4 or later. "
+            + "Either upgrade all nodes to 0.4 first, one at a time, or stop all nodes and then start them with 0.5.";
+
         /// <inheritdoc/>
-        public override string Sentence => $"Some nodes do not support '{Capabilities.NameOf(Need)}', or have not reported it yet: {string.Join(", ", Nodes)}. Upgrade all nodes first.";
+        public override string Sentence => $"These members have version 0.3 or older: {string.Join(", ", Nodes)}. {Advice}";
     }
 
     /// <summary>The region of a node does not fit the ring.</summary>

@@ -97,7 +97,7 @@ public sealed record MetadataEnvelope(NodeName From, ClusterIdentity Cluster, bo
     private static readonly Form<MetadataEnvelope> FormWithOrigin = Versioned("a metadata message", WithOrigin, Fields(
         ClusterOrigin.Form, Form, (origin, envelope) => envelope with { Origin = origin }, envelope => (envelope.Origin!.Value, envelope)));
 
-    /// <summary>The origin of the sender's cluster. Older nodes cannot read a message that has one.</summary>
+    /// <summary>The origin of the sender's cluster. Nodes before 0.4 cannot read a message that has one.</summary>
     public ClusterOrigin? Origin { get; init; }
 
     /// <summary>Encodes the message.</summary>

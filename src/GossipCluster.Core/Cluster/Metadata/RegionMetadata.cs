@@ -40,9 +40,6 @@ public static class RegionMetadata
             : null;
     }
 
-    /// <summary>True if only nodes with <see cref="Capability.Regions"/> can read the entry of a member of this region.</summary>
-    public static bool IsNewToOlderNodes(this MetadataTable table, string region) => region != FirstRegion(table);
-
     /// <summary>A member starts with a region. Returns the entry that names the first region, or an error, or neither.</summary>
     public static (MetadataEntry? Entry, MetadataError? Error) StartIn(this MetadataTable table, RingMember member, string region)
     {
@@ -55,8 +52,9 @@ public static class RegionMetadata
             + "remove it from the ring, and start it with a new name and an empty data directory."));
     }
 
+    /// <summary>The entries of the first region do not name it.</summary>
     internal static RingEntry EntryOf(this MetadataTable table, RingMember member, RingStanding standing) =>
-        new(standing, member.Weight, member.Zone, table.IsNewToOlderNodes(member.Region) ? member.Region : string.Empty);
+        new(standing, member.Weight, member.Zone, member.Region == FirstRegion(table) ? string.Empty : member.Region);
 
     private static string FirstRegion(MetadataTable table) =>
         table.Find(MetadataName.FirstRegion) is { } entry ? Encoding.UTF8.GetString(entry.Value.Span) : string.Empty;

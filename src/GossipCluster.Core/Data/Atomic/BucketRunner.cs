@@ -54,7 +54,7 @@ internal static class BucketRunner
                 var reply = await Answer(bucket, run.Commands[replies.Count], run.OnlyReads);
                 replyBytes += reply.Size;
                 if (replyBytes > BucketBudget.WorkMax) throw BucketBudget.TooMuchWork;
-                if (reply.Size > room) throw new ScriptAbortedException(ReplyRoom.ErrorFor(reply.Size));
+                if (reply.Size > room) throw ReplyRoom.Exceeded(reply.Size);
 
                 room -= reply.Size;
                 var isWatchFailed = ReferenceEquals(reply, KeyVersion.Changed);
@@ -64,10 +64,7 @@ internal static class BucketRunner
             catch (ScriptAbortedException stop)
             {
                 await bucket.RollBack(run.IsTransaction ? start : before);
-                var sentence = stop.Message.Replace("ERR ", string.Empty, StringComparison.Ordinal);
-                return run.IsTransaction
-                    ? new CommandResult(null, OperationError.TooLarge(sentence, DataType.Map))
-                    : new CommandResult([.. replies, new RedisReply.Failure(stop.Message)], null);
+                return run.IsTransaction ? new(null, stop.OfTransaction) : new([.. replies, stop.Reply], null);
             }
         }
 

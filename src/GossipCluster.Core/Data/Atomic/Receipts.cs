@@ -27,7 +27,8 @@ internal static class Receipts
         if (!bucket.Rules.FindsReceipts || await Load(bucket, KeyOf(bucket, id)) is not { } receipt || receipt.Number < id.Number)
             return null;
 
-        return receipt.Number == id.Number ? receipt.Replies : [];
+        if (receipt.Number > id.Number) return [];
+        return bucket.Context.LacksLargeKeys ? RoomAsText.Read(receipt.Replies) : receipt.Replies;
     }
 
     public static async Sliced Keep(BucketDraft bucket, RequestId id, IReadOnlyList<RedisReply> replies)
@@ -36,6 +37,7 @@ internal static class Receipts
         if (replies.Sum(reply => reply.Size) > ReplyBytesMax)
             replies = [.. replies.Select(reply => reply.Size <= shareBytes ? reply : Lost)];
 
+        if (bucket.Context.LacksLargeKeys) replies = RoomAsText.Write(replies);
         await Store(bucket, KeyOf(bucket, id), id.Number, replies, SessionTime);
     }
 

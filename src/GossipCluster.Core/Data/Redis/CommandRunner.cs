@@ -85,7 +85,7 @@ internal sealed class CommandRunner(
                 }
                 catch (RedisCommandException failure)
                 {
-                    reply = new RedisReply.Failure(failure.Message);
+                    reply = failure.Reply;
                 }
 
                 if (!run.IsAtomic) key.Guard?.End([reply]);
@@ -93,11 +93,11 @@ internal sealed class CommandRunner(
             }
             catch (ScriptAbortedException failure)
             {
-                return await Undo(key, run, count, failure.Message);
+                return await Undo(key, run, count, failure);
             }
 
             replies[count++] = reply;
-            if (NeedsRoom(reply)) break;
+            if (reply is RedisReply.RoomNeeded) break;
             while (ReferenceEquals(reply, KeyVersion.Changed) && count < replies.Length) replies[count++] = reply;
         }
 
@@ -109,16 +109,16 @@ internal sealed class CommandRunner(
     }
 
     /// <summary>Discards what a script has changed. A transaction is refused; a pipeline runs again, and ends at the script.</summary>
-    private Sliced<CommandResult> Undo(KeyDraft key, Operation.RunCommands run, int place, string error)
+    private Sliced<CommandResult> Undo(KeyDraft key, Operation.RunCommands run, int place, ScriptAbortedException stop)
     {
         if (run.IsAtomic)
         {
             _idle = key.Release();
-            return new CommandResult(null, OperationError.TooLarge(error.Replace("ERR ", "", StringComparison.Ordinal), DataType.Map));
+            return new CommandResult(null, stop.OfTransaction);
         }
 
         if (key.IsStaged) _steps.Start(key.Key, _start, _self, key.Slicer);
-        return Run(key.Restart(key.IsStaged ? _start : key.View.Tree, run), run, (place, new RedisReply.Failure(error)));
+        return Run(key.Restart(key.IsStaged ? _start : key.View.Tree, run), run, (place, stop.Reply));
     }
 
     private static Sliced<RedisReply> Run(KeyDraft key, IReadOnlyList<ReadOnlyMemory<byte>> words, bool onlyReads)
@@ -129,12 +129,10 @@ internal sealed class CommandRunner(
             : throw new RedisCommandException($"ERR The node that has this key does not know '{key.Args.Name}'. {KeyCommand.Upgrade}");
     }
 
-    private static bool NeedsRoom(RedisReply reply) => reply is RedisReply.Failure failure && ReplyRoom.NeededBy(failure.Text) is not null;
-
     private static OperationError? RefuseTransaction(KeyDraft key, ReadOnlySpan<RedisReply> replies, bool isWhole)
     {
         if (key.IsIncomplete) return new OperationError(OperationProblem.NeedsState, KeyDraft.Unreachable, DataType.Map);
-        if (replies is [.., RedisReply.Failure last] && NeedsRoom(last)) return OperationError.TooLarge(last.Text, DataType.Map);
+        if (replies is [.., RedisReply.RoomNeeded last]) return ReplyRoom.RefusalFor(last.Bytes);
         return isWhole ? null : OperationError.TooLarge(
             $"The transaction reads or writes more than {KeyCommand.ReplyBytesMax} bytes. Nothing was changed.", DataType.Map);
     }

@@ -1,3 +1,6 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+
 namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>An interpreter for the scripts of Redis clients. Any thread may use it.</summary>
@@ -35,6 +38,14 @@ public readonly record struct ScriptStep(ReadOnlyMemory<byte>[]? Command = null,
 /// <param name="message">The error for the client, beginning with its code.</param>
 public sealed class ScriptAbortedException(string message) : Exception(message)
 {
+    /// <summary>The reply to the command, if it is no part of a transaction.</summary>
+    public RedisReply Reply { get; init; } = new RedisReply.Failure(message);
+
+    /// <summary>The refusal of a transaction that has the command.</summary>
+    internal OperationError OfTransaction => Reply is RedisReply.RoomNeeded needed
+        ? ReplyRoom.RefusalFor(needed.Bytes)
+        : OperationError.TooLarge(Message.Replace("ERR ", string.Empty, StringComparison.Ordinal), DataType.Map);
+
     /// <summary>The script has used too much of something.</summary>
     public static ScriptAbortedException Exceeded(string budget) => new($"ERR The script exceeded {budget}. Nothing was changed.");
 

@@ -18,8 +18,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     private DateTimeOffset _time;
     private bool _isWhole;
     private bool _isAtomic;
-    private bool _hasOlderMembers;
-    private bool _lacksTimedCovers;
+    private Action<OperationStager, double>? _stageOldShare;
     private bool _lacksLargeKeys;
     private ulong _random;
 
@@ -74,8 +73,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     {
         (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
         _isAtomic = key.IsAtomic;
-        _hasOlderMembers = context.HasOlderMembers;
-        _lacksTimedCovers = context.LacksTimedCovers;
+        _stageOldShare = context.StageOldShare;
         _lacksLargeKeys = context.LacksLargeKeys;
         ReplyBytesMax = run.ReplyBytesMax;
         Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
@@ -159,8 +157,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         var step = new WriteContext(_time, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive))
         {
             OmitsPresence = true,
-            HasOlderMembers = _hasOlderMembers,
-            LacksTimedCovers = _lacksTimedCovers,
+            StageOldShare = _stageOldShare,
             LacksLargeKeys = _lacksLargeKeys,
         };
         if (await _steps!.Add(operation, step, _view?.Notes) is { } error)

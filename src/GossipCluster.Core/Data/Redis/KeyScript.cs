@@ -37,7 +37,7 @@ internal sealed class KeyScript(KeyDraft key, bool mayWrite) : ScriptCall(key, m
             key.Room = room;
         }
 
-        return reply.Size <= room ? reply : throw new ScriptAbortedException(ReplyRoom.ErrorFor(reply.Size));
+        return reply.Size <= room ? reply : throw ReplyRoom.Exceeded(reply.Size);
     }
 
     private Sliced<RedisReply> OnKey(string name, ReadOnlyMemory<byte>[] words, int keyStep)

@@ -94,7 +94,8 @@ public abstract record RedisReply
         (7, Forms.Fields(
             Forms.ListOf(inner ?? Forms.Always(Nil), inner is null ? 0 : int.MaxValue),
             Forms.Number(0, (int)ReplyShape.MapOfPairs, ShapeOfReply).Where(shape => shape != (int)ReplyShape.Push, ShapeOfReply),
-            (items, shape) => new Aggregate(items, (ReplyShape)shape), reply => (reply.Items, (int)reply.Shape))));
+            (items, shape) => new Aggregate(items, (ReplyShape)shape), reply => (reply.Items, (int)reply.Shape))),
+        (8, Forms.Long.As(bytes => new RoomNeeded(bytes), reply => reply.Bytes)));
 
     /// <summary>A short text.</summary>
     public sealed record Status(string Text) : RedisReply
@@ -109,6 +110,9 @@ public abstract record RedisReply
         /// <inheritdoc/>
         public override long Size => Math.Max(OverheadBytes, Text.Length);
     }
+
+    /// <summary>The command has not run, because its reply needs so many bytes. No client gets this: see <see cref="ReplyRoom"/>.</summary>
+    public sealed record RoomNeeded(long Bytes) : RedisReply;
 
     /// <summary>An integer.</summary>
     public sealed record Whole(long Value) : RedisReply;
@@ -156,6 +160,9 @@ public abstract record RedisReply
 /// <param name="message">The error, beginning with its code. Where Redis has the same error, it has the same text, because clients compare it.</param>
 public sealed class RedisCommandException(string message) : Exception(message)
 {
+    /// <summary>The reply to the command.</summary>
+    public RedisReply Reply { get; init; } = new RedisReply.Failure(message);
+
     /// <summary>The arguments do not fit together.</summary>
     public static RedisCommandException Syntax => new("ERR syntax error");
 

@@ -1,23 +1,18 @@
-using System.Globalization;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>Lets a node reserve memory for large replies before they are sent to it.</summary>
 /// <remarks>
-/// A command that needs more than the <see cref="Operation.RunCommands.Room"/> changes nothing, replies with its size, and ends the
-/// request. A transaction is then refused as a whole. Between nodes the room is a command. A node that does not know it replies with an
-/// error, and runs the others without a limit.
+/// A command that needs more than the <see cref="Operation.RunCommands.Room"/> changes nothing, and ends the request with
+/// <see cref="RedisReply.RoomNeeded"/>. A transaction is then refused as a whole. Between nodes the room is a command.
 /// </remarks>
-public static class ReplyRoom
+internal static class ReplyRoom
 {
     internal const string Name = Operation.RunCommands.RoomCommand;
 
-    private const string Code = "LARGE ";
-
-    /// <summary>The room that an error asks for; null for any other error.</summary>
-    public static long? NeededBy(string error) =>
-        error.StartsWith(Code, StringComparison.Ordinal) ? long.Parse(error.AsSpan(Code.Length), CultureInfo.InvariantCulture) : null;
+    private const string Sentence = "The reply needs more room. Nothing was changed.";
 
     internal static KeyCommand Command => new(Name, 3, KeyUse.Read, (key, args) =>
     {
@@ -35,9 +30,12 @@ public static class ReplyRoom
     /// <summary>Throws if there is no room for so many bytes.</summary>
     internal static void Require(this KeyDraft key, long bytes)
     {
-        if (bytes > key.Room) throw new RedisCommandException(ErrorFor(bytes));
+        if (bytes > key.Room) throw new RedisCommandException(Sentence) { Reply = new RedisReply.RoomNeeded(bytes) };
     }
 
-    /// <summary>The error that asks for so much room.</summary>
-    internal static string ErrorFor(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{Code}{bytes}");
+    /// <summary>Takes back a command that has run, because its reply needs so many bytes.</summary>
+    internal static ScriptAbortedException Exceeded(long bytes) => new(Sentence) { Reply = new RedisReply.RoomNeeded(bytes) };
+
+    /// <summary>The refusal of a transaction in which a reply needs so many bytes.</summary>
+    internal static OperationError RefusalFor(long bytes) => OperationError.TooLarge(Sentence, DataType.Map) with { RoomNeeded = bytes };
 }

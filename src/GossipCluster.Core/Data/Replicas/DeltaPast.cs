@@ -23,10 +23,9 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
     /// </param>
     /// <param name="known">The dots that the peer is known to have, or that were sent before on the same ordered link.</param>
     /// <param name="past">Receives the records, oldest first.</param>
-    /// <param name="joins">False for a peer that does not support <see cref="JoinedDelta"/>.</param>
     /// <param name="limit">How much to send. If there is more, none of it is sent.</param>
     /// <returns>False if the records may not be complete. The peer's answer then does not count as an acknowledgement.</returns>
-    public bool TryFind(Key key, Delta? delta, DotSet known, List<Record> past, bool joins, PastLimit? limit)
+    public bool TryFind(Key key, Delta? delta, DotSet known, List<Record> past, PastLimit? limit)
     {
         // The log may have removed the delta itself because every primary has it, and still have earlier ones that it builds on.
         var newest = EntryOf(delta) is { } own ? own.OlderOfKey : Log.NewestOf(key);
@@ -38,7 +37,7 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
             {
                 if (IsWorthChecking(walked) && AreAllOlderKnown(entry, known, 4 * walked)) break;
             }
-            else if (!entry.CanBeSent(joins)) isWhole = false;
+            else if (entry.Delta is null) isWhole = false;
             else _run.Add(entry);
 
             // None of a run is sent that is too long and cannot be joined.
@@ -47,7 +46,7 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
 
         _run.Reverse();
         compactions.AddUsedBy(_run, delta, past);
-        if (joins && _run.Count > 1 && Joined(known) is { } joined) past.Add(joined.ToRecord());
+        if (_run.Count > 1 && Joined(known) is { } joined) past.Add(joined.ToRecord());
         else if (Exceeds(limit)) isWhole = false;
         else foreach (var entry in _run) past.Add(entry.Delta!.ToRecord());
 
@@ -57,11 +56,11 @@ internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compac
     }
 
     /// <summary>Adds the deltas of one key that are not durable yet. As in a past, those before the newest may be joined.</summary>
-    public void AddPending(List<LogEntry> pending, List<Record> records, bool joins)
+    public void AddPending(List<LogEntry> pending, List<Record> records)
     {
         _run.Clear();
         _run.AddRange(CollectionsMarshal.AsSpan(pending)[..^1]);
-        if (joins && _run.Count > 1 && Joined(DotSet.Empty) is { } joined) records.Add(joined.ToRecord());
+        if (_run.Count > 1 && Joined(DotSet.Empty) is { } joined) records.Add(joined.ToRecord());
         else foreach (var entry in _run) records.Add(entry.Delta!.ToRecord());
         records.Add(pending[^1].Delta!.ToRecord());
         _run.Clear();

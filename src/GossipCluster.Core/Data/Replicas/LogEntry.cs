@@ -54,9 +54,6 @@ internal class LogEntry
         }
     }
 
-    /// <summary>False if the delta is gone, or has a form that the peer does not support.</summary>
-    public bool CanBeSent(bool joins) => Delta is not null && (joins || Delta is Delta);
-
     /// <summary>True if a clock has all dots of this entry.</summary>
     public bool IsIn(DotSet clock, ReplicaTable table)
     {

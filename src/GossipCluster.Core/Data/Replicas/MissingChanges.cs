@@ -15,17 +15,16 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     /// <summary>Returns what a peer lacks: as deltas if possible, otherwise as key states, otherwise a full transfer is needed.</summary>
     /// <param name="peer">The durable clock of the peer, plus the dots of earlier parts that are still on their way to it.</param>
     /// <param name="bytesMax">The size at which this part ends. The part may become twice as long, and one record longer.</param>
-    /// <param name="joins">False for a peer that does not support <see cref="JoinedDelta"/>. For a joined one it gets a key state.</param>
     /// <param name="readsDifferences">True for a peer that can get a large key as a <see cref="KeyDifference"/>.</param>
     /// <param name="slicer">Pauses only while the chosen key states are encoded.</param>
     /// <remarks>The cost depends on the difference only.</remarks>
-    public async Sliced<SyncAnswer> Of(DotSet peer, int bytesMax, bool joins, bool readsDifferences, Slicer slicer)
+    public async Sliced<SyncAnswer> Of(DotSet peer, int bytesMax, bool readsDifferences, Slicer slicer)
     {
         peer = durable.Table.Resolve(peer);
         var missing = durable.Clock.ToSet().Except(peer);
         if (missing.IsEmpty) return SyncAnswer.Nothing;
         if (Log.Unlogged.ToSet().Overlaps(missing)) return SyncAnswer.Full;
-        var part = new Part(peer, missing, joins, Log.NextMark()) { ReadsDifferences = readsDifferences };
+        var part = new Part(peer, missing, Log.NextMark()) { ReadsDifferences = readsDifferences };
         _runs.Start(bytesMax);
         AddCompactions(part);
         if (Build(part, bytesMax) is not { } isComplete) return SyncAnswer.Full;
@@ -95,7 +94,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
 
                 if (entry.Mark == part.Mark || entry.Priority != priority) continue;
                 entry.Mark = part.Mark;
-                if (entry.CanBeSent(part.Joins)) _runs.Add(entry);
+                if (entry.Delta is not null) _runs.Add(entry);
                 else if (!TryAddState(part, entry.Key)) return null;
             }
         }
@@ -138,7 +137,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
             if (!_runs.TryTake(i, _run)) continue;
             if (bytesLeft <= 0) return false;
             var first = part.Records.Count;
-            if (!part.Joins || _run is [{ Delta: Delta }]) part.Records.AddRange(_run.Select(entry => entry.Delta!.ToRecord()));
+            if (_run is [{ Delta: Delta single }]) part.Records.Add(single.ToRecord());
             else part.Records.Add((joiner.Join(_run, part.Peer) ?? _run[0].Delta!).ToRecord());
             for (; first < part.Records.Count; first++) bytesLeft -= part.Records[first].WireBytes;
             foreach (var entry in _run) entry.AddDotsTo(part.Covered, durable.Table);
@@ -148,7 +147,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     }
 
     /// <summary>One part of a sync, while it is built.</summary>
-    private sealed record Part(DotSet Peer, DotSet Missing, bool Joins, int Mark)
+    private sealed record Part(DotSet Peer, DotSet Missing, int Mark)
     {
         public List<Record> Records { get; } = [];
 

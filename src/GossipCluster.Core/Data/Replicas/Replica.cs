@@ -295,26 +295,25 @@ public sealed class Replica
     internal bool MaySkipShare(Record record) => ShareGaps.MaySkipShare(record, Table, Pending);
 
     /// <inheritdoc cref="MissingChanges.Of"/>
-    public SyncAnswer Missing(DotSet peer, int bytesMax, bool joins = true) =>
-        Missing(peer, bytesMax, joins, Slicer.Unlimited).GetResult();
+    public SyncAnswer Missing(DotSet peer, int bytesMax) => Missing(peer, bytesMax, Slicer.Unlimited).GetResult();
 
     /// <inheritdoc cref="MissingChanges.Of"/>
-    internal Sliced<SyncAnswer> Missing(DotSet peer, int bytesMax, bool joins, Slicer slicer, bool readsDifferences = true) =>
-        _missing.Of(peer, bytesMax, joins, readsDifferences, slicer);
+    internal Sliced<SyncAnswer> Missing(DotSet peer, int bytesMax, Slicer slicer, bool readsDifferences = true) =>
+        _missing.Of(peer, bytesMax, readsDifferences, slicer);
 
     /// <inheritdoc cref="MissingChanges.StateOf"/>
     public Record? RepairOf(Key key, DotSet peer) => _missing.StateOf(key, peer);
 
     /// <inheritdoc cref="DeltaPast.TryFind"/>
-    public bool TryPast(Delta delta, DotSet known, List<Record> past, bool joins = true, PastLimit? limit = null) =>
-        _past.TryFind(delta.Key, delta, known, past, joins, limit);
+    public bool TryPast(Delta delta, DotSet known, List<Record> past, PastLimit? limit = null) =>
+        _past.TryFind(delta.Key, delta, known, past, limit);
 
     /// <inheritdoc cref="DeltaPast.TryFind"/>
-    public bool TryPast(Key key, DotSet known, List<Record> past, bool joins = true, PastLimit? limit = null) =>
-        _past.TryFind(key, null, known, past, joins, limit);
+    public bool TryPast(Key key, DotSet known, List<Record> past, PastLimit? limit = null) =>
+        _past.TryFind(key, null, known, past, limit);
 
     /// <inheritdoc cref="DeltaPast.AddPending"/>
-    internal void AddPending(List<LogEntry> pending, List<Record> records, bool joins) => _past.AddPending(pending, records, joins);
+    internal void AddPending(List<LogEntry> pending, List<Record> records) => _past.AddPending(pending, records);
 
     /// <inheritdoc cref="DeltaPast.IsKnownTo"/>
     public bool HasWithPast(Key key, Delta? delta, DotSet peer, DotSet? elsewhere = null) => _past.IsKnownTo(key, delta, peer, elsewhere);

@@ -34,7 +34,7 @@ public abstract partial record Operation
 
             writer.Payload.WriteSigned(By);
             ids.Add();
-            if (!stager.Context.HasOlderMembers) stager.Subtotals.FoldSettled();
+            stager.Subtotals.FoldSettled();
             return null;
         }
 
@@ -46,11 +46,16 @@ public abstract partial record Operation
 
         private OperationError? StageWithoutId(OperationStager stager)
         {
-            if (!stager.Context.HasOlderMembers) stager.Subtotals.FoldSettled();
+            stager.Subtotals.FoldSettled();
             using var value = stager.Cursor.Enter(ItemPath.Value);
             if (By == 0 && stager.Cursor.Exists) return null;
-            var fits = stager.Context.HasOlderMembers ? TryAddWithoutChain(stager.Cursor, stager.Writer) : TryAddToChain(stager.Shares);
-            return fits ? null : new OperationError(
+            if (stager.Context.StageOldShare is { } stageOld)
+            {
+                stageOld(stager, By);
+                return null;
+            }
+
+            return TryAddToChain(stager.Shares) ? null : new OperationError(
                 OperationProblem.CounterOverflow,
                 $"Adding {By} would exceed the counter's 64 bits on this node. Nothing was added. Use smaller steps or another counter.",
                 DataType.Counter);
@@ -62,22 +67,6 @@ public abstract partial record Operation
             var total = share.Total.Whole + By;
             if (!Fits(total - share.Base.Whole)) return false;
             shares.Add(share with { Total = share.Total.WithWhole(total) });
-            return true;
-        }
-
-        /// <summary>The form that older versions read. These shares stay as they are once all members know chains.</summary>
-        private bool TryAddWithoutChain(KeyCursor cursor, ItemWriter writer)
-        {
-            var total = By;
-            foreach (ref readonly var item in cursor.Items)
-            {
-                if (!cursor.IsOwnShare(item) || Share.Is(item.Payload) || Subtotal.Is(item.Payload)) continue;
-                if (!cursor.IsRemoved(item) && !TryAdd(total, new WireReader(item.Payload).ReadSigned(), out total)) return false;
-                writer.Supersede(item);
-            }
-
-            writer.Payload.WriteSigned(total);
-            writer.Add();
             return true;
         }
 

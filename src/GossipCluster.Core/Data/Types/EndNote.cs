@@ -4,7 +4,7 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Says that the rights of an account are over. Any primary may write it, while only the owner writes the account.</summary>
-/// <remarks>Its name is that of the account after "!", so it sorts before all accounts. Older nodes read it as an empty account.</remarks>
+/// <remarks>Its name is that of the account after "!", so it sorts before all accounts.</remarks>
 /// <param name="Ring">The ring of the rights.</param>
 /// <param name="Taken">What the owner had taken in the end. A replica that knows of less must not hand out the rest.</param>
 internal readonly record struct EndNote(long Ring, long Taken)

@@ -51,7 +51,7 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         var isRecorded = _record is { } life && AddRecord(life);
         if (ItemPath.IsTimed(cursor.Root))
         {
-            if (isRecorded && _shortens && !context.LacksTimedCovers) CoverLateItems();
+            if (isRecorded && _shortens) CoverLateItems();
         }
         else if (isRecorded || (delta.HasItems && writer.Life.Until != Lifespan.Never))
         {

@@ -63,6 +63,9 @@ public enum OperationProblem
 /// <param name="Type">The innermost data type that caused the error.</param>
 public sealed record OperationError(OperationProblem Problem, string Sentence, DataType Type)
 {
+    /// <summary>For a Redis transaction: the bytes of the first reply that had no room. It can run again with more.</summary>
+    public long? RoomNeeded { get; init; }
+
     internal static OperationError TooLarge(string sentence, DataType type) => new(OperationProblem.TooLarge, sentence, type);
 
     internal static OperationError KeyTooLarge(int bytes, int bytesMax, DataType type) =>

@@ -143,7 +143,7 @@ internal sealed class ResetStaging(
         foreach (var (chain, seen) in rules.NotesChains ? number.Chains : []) NoteChain(notes, chain, seen, remaining);
 
         var mayBeFolded = number.HasFold || number.Increments >= Fold.IncrementsMin || number.RetiredShares >= Fold.SharesMin;
-        if (!mayBeFolded || context.HasOlderMembers || !rules.NotesFolds) return;
+        if (!mayBeFolded || !rules.NotesFolds) return;
 
         // Another node may be folding what the client saw together with what it did not see.
         if (number.HasOldUnseen) Refuse();

@@ -70,7 +70,7 @@ public abstract partial record Operation
             foreach (var (name, score) in Add.Count <= 1 ? Add : Add.Reverse().DistinctBy(member => member.Name, ElementList.ByContent))
             {
                 using var place = stager.Cursor.Enter(ItemPath.Element, name.Span);
-                if (IsIncrement && stager.Context.HasOlderMembers) StageShareWithoutChain(stager, score);
+                if (IsIncrement && stager.Context.StageOldShare is { } stageOld) stageOld(stager, score);
                 else if (IsIncrement) StageShare(stager, score);
                 else if (!stager.Ids.IsDone()) await StageScore(stager, score);
                 else if (RefuseOtherScore(stager, score) is { } reused) return reused;
@@ -119,27 +119,6 @@ public abstract partial record Operation
 
             var total = Increase([.. score.Terms(without: share.Chain), .. Score.TermsOfBase(share)], Score.TermsOf(share.Total), by);
             stager.Shares.Add(share with { Total = Score.TallyOf(position, total) });
-        }
-
-        /// <summary>The form that older versions read. These shares stay as they are once all members know chains.</summary>
-        private void StageShareWithoutChain(OperationStager stager, double by)
-        {
-            var (own, others) = (new List<double>(), new Score());
-            foreach (ref readonly var item in stager.Cursor.Items)
-            {
-                var counts = !stager.Cursor.IsRemoved(item);
-                var isOwn = stager.Cursor.IsOwnShare(item) && !Share.Is(item.Payload) && ScorePart.Of(item).Timestamp is null;
-                if (counts && isOwn) own.Add(ScorePart.Of(item).Number);
-                else if (counts) others.Add(item, stager.Cursor.Notes);
-                if (isOwn) stager.Writer.Supersede(item);
-            }
-
-            var (high, low) = Increase(others.Terms(), own, by);
-            foreach (var share in low == 0 ? [high] : (ReadOnlySpan<double>)[high, low])
-            {
-                stager.Writer.Payload.WriteBytes(new ScorePart(share, null).ToBytes());
-                stager.Writer.Add();
-            }
         }
 
         private (double High, double Low) Increase(List<double> others, List<double> own, double by) =>

@@ -13,7 +13,6 @@ public readonly record struct TimeToLive(TimeSpan? Default, TimeSpan? Renewed = 
     /// <summary>The key does not expire.</summary>
     public static readonly TimeSpan Never = TimeSpan.MaxValue;
 
-    // Only nodes with Capability.ExpiryInAllTypes read it.
     private const long NoDefault = Lifespan.Never + 1;
 
     private static readonly Form<TimeSpan> Time =

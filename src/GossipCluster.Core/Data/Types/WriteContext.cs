@@ -15,12 +15,6 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>For limits: the terms on which this replica may use rights; null if it may not.</summary>
     internal Tenure? Tenure { get; init; }
 
-    /// <summary>True while a member cannot read shares with chains. Shares then have the older form, and nothing is folded.</summary>
-    internal bool HasOlderMembers { get; init; }
-
-    /// <summary>True while a member cannot read covers in bucket types with a time to live.</summary>
-    internal bool LacksTimedCovers { get; init; }
-
     /// <summary>True while a member cannot receive a key in pieces, an alias or a packed proposal.</summary>
     internal bool LacksLargeKeys { get; init; }
 
@@ -35,6 +29,9 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
 
     /// <summary>Only for the simulator's mutants: changes the dots that the cover of the write names.</summary>
     internal Func<DotSet, DotSet>? BreakCover { get; init; }
+
+    /// <summary>Only for tests of stored data: stages an increment as a share without a chain, as 0.3 did.</summary>
+    internal Action<OperationStager, double>? StageOldShare { get; init; }
 
     /// <summary>True if a key or field shall exist only while it has content, as in Redis.</summary>
     internal bool OmitsPresence { get; init; }

@@ -49,7 +49,6 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
     public long? RingOf(HostedReplica hosted)
     {
         var protocol = hosted.Protocol;
-        if (!shard.CanDecide && !shard.View.LimitNVals.Contains(hosted.Address.N)) return null;
         if (shard.IsProvisional || !protocol.IsPrimary || !protocol.Ids.HasIdentity) return null;
 
         var ring = protocol.Watermarks.RingVersion;
@@ -63,11 +62,11 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
         return shard.Rules.MayUseRights(progress.Round is null) ? ring : null;
     }
 
-    /// <summary>Rights must not wait for a sale, because a member may be away by then. Older nodes vote only after a census.</summary>
+    /// <summary>Rights must not wait for a sale, because a member may be away by then.</summary>
     private void ContinueIfDue(HostedReplica hosted)
     {
         var hasBegun = _progress.GetValueOrDefault(hosted)?.Ring == shard.View.Ring.Version;
-        if (hasBegun || !HasEverFinished(hosted) || hosted.Replica.MayHaveLimits || shard.LacksSuccessions) RingOf(hosted);
+        if (hasBegun || !HasEverFinished(hosted) || hosted.Replica.MayHaveLimits) RingOf(hosted);
     }
 
     private void Received(HostedReplica hosted, NodeName from, PeerMessage.StampReply reply)

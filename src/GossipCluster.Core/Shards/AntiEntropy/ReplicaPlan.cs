@@ -72,7 +72,7 @@ internal sealed class SyncPair(ReplicaPlan replica)
     public bool Differs { get; set; }
 
     /// <summary>True if a summary would add nothing, so that a comparison must be a sync.</summary>
-    public bool NeedsSync => Differs || replica.NeedsSyncs || Peer.IsRequested || !Peer.ReadsSummaries;
+    public bool NeedsSync => Differs || replica.NeedsSyncs || Peer.IsRequested;
 
     /// <summary>Null if no comparison is due.</summary>
     public SyncRank? RankAt(TimeSpan now, TimeSpan interval)

@@ -190,12 +190,6 @@ internal sealed class SyncSchedule
     private void Summarize(PeerSurvey peer, List<SyncPair> shared, TimeSpan now)
     {
         _summarizedAt[peer.Node] = now;
-        if (!peer.ReadsSummaries)
-        {
-            foreach (var pair in shared) pair.Differs = true;
-            return;
-        }
-
         var seemEqual = shared.ToLookup(pair => pair.Peer.SeemsEqual && !pair.Differs, pair => pair.Replica.Survey);
         _exchanges.Begin(peer.Node, listed: [.. seemEqual[false]], rest: [.. seemEqual[true]], now);
     }

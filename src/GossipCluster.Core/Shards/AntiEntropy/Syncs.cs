@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
@@ -129,7 +128,6 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
             IsReachable = shard.Reachable.Contains(node),
             IsPrimary = role.Primaries.Contains(node),
             IsLocal = role.IsLocal(node),
-            ReadsSummaries = shard.View.Can(node, Capability.Summaries),
             SeemsEqual = role.Watermarks.KnownTo(node).Equals(hosted.Replica.Clock),
             IsUntried = peer.IsUntried,
             IsCaughtUp = peer.IsCaughtUp,

@@ -9,19 +9,14 @@ namespace GossipCluster.Core.Shards.Consensus;
 
 /// <summary>The parts of a shard that proposers, acceptors and deciding requests use.</summary>
 internal sealed record ConsensusParts(
-    ShardContext Shard, DecidingRules Rules, RunningRequests Running, AcceptorCensus Census, Voting Voting, Syncs Syncs,
+    ShardContext Shard, DecidingRules Rules, RunningRequests Running, BallotCensus Census, Voting Voting, Syncs Syncs,
     RegionWaits RegionWaits, PrimaryRoom Room)
 {
     /// <summary>False once the client of a command has got an answer, for example after its timeout.</summary>
     public bool IsAwaited(ClientCommand command) => Running[command.Request] is not null;
 
-    /// <summary>What votes carry, so that only those of the same acceptors count together.</summary>
-    public long QuorumIdOf(HostedReplica hosted, string type) =>
-        Voting.UsesLists ? Voting.QuorumIdOf(hosted, type) : Shard.View.Ring.Version;
-
     /// <summary>True if a replica that answers in rounds has no vote, because it is a new primary.</summary>
-    public bool IsLearner(HostedReplica hosted, string type) =>
-        Voting.UsesLists && hosted.Replica.Voters.GroupOf(type).Configuration.DiskOf(Shard.Self) == 0;
+    public bool IsLearner(HostedReplica hosted, string type) => hosted.Replica.Voters.GroupOf(type).Configuration.DiskOf(Shard.Self) == 0;
 
     /// <summary>Null for a replica that answers in rounds, <see cref="RefusalReason.NotSynced"/> for one that may soon do so.</summary>
     public RefusalReason? WhyNoAnswer(HostedReplica hosted, string type) => WhyNot(hosted, type, leads: false);
@@ -32,7 +27,6 @@ internal sealed record ConsensusParts(
     private RefusalReason? WhyNot(HostedReplica hosted, string type, bool leads)
     {
         if (!hosted.MayDecide) return RefusalReason.NotSynced;
-        if (!Voting.UsesLists) return Census.Continue(hosted);
         if (!Shard.DiskTakesWrites) return RefusalReason.StorageUnavailable;
         return Voting.StandingOf(hosted, type) switch
         {

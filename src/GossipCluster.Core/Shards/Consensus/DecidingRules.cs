@@ -16,12 +16,6 @@ internal class DecidingRules : DecisionRules
     /// <summary>A key that has expired for one command has expired for all later ones, whatever their clocks say.</summary>
     public virtual bool DeletesExpired => true;
 
-    /// <summary>A census adopts promises and slots, because this node may have lost its own, or replaces a former acceptor.</summary>
-    public virtual Ballot Adopted(Ballot ballot) => ballot;
-
-    /// <summary>A primary votes after its census. After a restart, an earlier census is enough while a member is away.</summary>
-    public virtual bool VotesWithoutCensus(long ring, long? ringOnDisk, bool isMemberAway) => ringOnDisk == ring && isMemberAway;
-
     /// <summary>An id is not compacted while a proposal may add to it. A share of a counter would count twice.</summary>
     public virtual bool MayCompact(bool areIdsClosed) => areIdsClosed;
 

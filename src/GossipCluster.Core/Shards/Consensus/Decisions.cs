@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -22,6 +21,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     private readonly Dictionary<HostedReplica, List<Seat>> _seats = [];
     private readonly HashSet<LocalProposer> _busy = [];
     private readonly KeyWaits _waits = new();
+    private readonly Stack<ulong> _freeSessions = [];
 
     public override bool IsBusy => _busy.Count > 0;
 
@@ -37,26 +37,19 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         routes.On<Chosen>((_, chosen) => Answer(chosen));
         routes.On<Returned>((_, returned) => RequestOf(returned.Command.Request)?.Continue(returned.Reason));
         routes.On<InDoubt>((_, doubt) => RequestOf(doubt.Command.Request)?.Abandon());
+        routes.On<AttemptLost>((_, lost) => lost.Request.Repeat());
         routes.On<RegionAnswered>((_, answer) => RequestOf(answer.Request)?.RegionAnswered(answer.Clock));
     }
 
-    public override WriteReply? Refuse(WriteCommand command)
-    {
-        if (command.Deciding == Deciding.Never) return null;
-        if (command.Type == DataType.Limit) return Refusal(OperationProblem.WrongType, "Limits take no conditions. They never oversell.");
-        if (_shard.CanDecide || command.Deciding == Deciding.IfPossible) return null;
-
-        var older = new MetadataError.OlderNodes(Capability.Decisions, _shard.View.Lacking(Capability.Decisions));
-        return Refusal(OperationProblem.OlderNodes, older.Sentence);
-
-        WriteReply Refusal(OperationProblem problem, string sentence) => new WriteReply.Refused(new(problem, sentence, command.Type));
-    }
+    public override WriteReply? Refuse(WriteCommand command) => command is { Deciding: not Deciding.Never, Type: DataType.Limit }
+        ? new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type))
+        : null;
 
     public override KeyRequest? Take(RequestParts requestParts, HostedReplica hosted, WriteCommand command)
     {
-        var decides = command.Deciding == Deciding.Always || (command.Deciding == Deciding.IfPossible && _shard.CanDecide);
-        if (!decides && !IsAtomicChange(command)) return null;
-        return new RunningDecision(requestParts, hosted, command, SeatOf(hosted, command.Key.Type).Acceptors, parts.RegionWaits);
+        if (command.Deciding == Deciding.Never && !IsAtomicChange(command)) return null;
+        var acceptors = SeatOf(hosted, command.Key.Type).Acceptors;
+        return new RunningDecision(requestParts, hosted, WithId(command), acceptors, parts.RegionWaits);
     }
 
     /// <summary>Keeps every request that decides, until its proposer reports what has become of it.</summary>
@@ -94,6 +87,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override void Ended(KeyRequest request)
     {
         if (request.MayWait) _waits.Remove(request);
+        if (request is { Origin: null, Operation: Operation.RunInBucket { Id: { } id } }) _freeSessions.Push(id.Session);
     }
 
     public override void Dropped(HostedReplica standIn) => _seats.Remove(standIn);
@@ -127,6 +121,14 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     {
         if (request.Call == VoteRequest.StillWorking) seat.Checks = 0;
         else seat.Acceptor.Answer(from, request);
+    }
+
+    /// <summary>Redis clients have no idempotency keys, and many workers exit at an error. With an id, a request can be repeated.</summary>
+    private WriteCommand WithId(WriteCommand command)
+    {
+        if (command.Operation is not Operation.RunInBucket { OnlyReads: false, Id: null } run) return command;
+        var session = _freeSessions.TryPop(out var free) ? free : _shard.Random();
+        return command with { Operation = run with { Id = new RequestId(session, _shard.NextNumber(), IsRepeat: false) } };
     }
 
     private void Answer(Chosen chosen)

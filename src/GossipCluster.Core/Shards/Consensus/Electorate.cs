@@ -20,7 +20,7 @@ internal sealed class Electorate
         Update();
     }
 
-    /// <inheritdoc cref="ConsensusParts.QuorumIdOf"/>
+    /// <inheritdoc cref="GroupView.QuorumId"/>
     public long Id { get; private set; }
 
     /// <summary>The primaries, in the order in which they are asked to decide.</summary>
@@ -38,12 +38,12 @@ internal sealed class Electorate
     /// <summary>Follows the ring and the configuration. Returns true if the acceptors have changed, and not only their order.</summary>
     public bool Update()
     {
-        var id = _parts.QuorumIdOf(_hosted, _type);
+        var id = _parts.Voting.QuorumIdOf(_hosted, _type);
         var nodes = Homes.PrimariesOf(_parts.Shard.View, _hosted.Address, _type);
         var hasChanged = id != Id || !nodes.ToHashSet().SetEquals(Nodes);
         Id = id;
         Nodes = nodes;
-        Quorum = _parts.Voting.UsesLists ? _parts.Voting.QuorumOf(_hosted, _type) : new JointQuorum(nodes, nodes);
+        Quorum = _parts.Voting.QuorumOf(_hosted, _type);
         return hasChanged;
     }
 }

@@ -41,7 +41,7 @@ internal sealed class LocalAcceptor(ConsensusParts parts, HostedReplica hosted, 
 
     private RefusalReason? WhyNoVote(NodeName from, VoteRequest request)
     {
-        if (request.QuorumId != parts.QuorumIdOf(hosted, type))
+        if (request.QuorumId != parts.Voting.QuorumIdOf(hosted, type))
         {
             parts.Voting.CompareWith(hosted, from);
             return RefusalReason.NotSynced;

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 
@@ -14,8 +13,8 @@ internal sealed class PreferredAcceptors(ShardContext shard, Electorate acceptor
     public NodeName[]? Fastest { private get; set; }
 
     /// <summary>The acceptor that can check a draft for a whole majority; null if there is none.</summary>
-    public NodeName? Carrier => acceptors is { Majority: 2, Quorum.IsJoint: false } && Fastest is [var fastest, ..]
-        && shard.Reaches(fastest) && shard.View.Can(fastest, Capability.SharedBarriers) ? fastest : null;
+    public NodeName? Carrier =>
+        acceptors is { Majority: 2, Quorum.IsJoint: false } && Fastest is [var fastest, ..] && shard.Reaches(fastest) ? fastest : null;
 
     /// <summary>Returns null if all acceptors are asked at once.</summary>
     public NodeName[]? For(ProposerEffect.Ask ask, bool isLeading) => ask.Request.Step switch

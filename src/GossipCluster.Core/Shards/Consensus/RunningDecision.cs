@@ -12,12 +12,12 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Shards.Consensus;
 
 /// <summary>A request that decides: find the first acceptor whose node can be the proposer, hand it the command, answer.</summary>
-/// <remarks>Only one node has the request at a time. It goes to another one only after a certain refusal.</remarks>
+/// <remarks>Only one node has the request at a time. It goes to another one after a certain refusal, or with a
+/// <see cref="RequestId"/>.</remarks>
 internal sealed class RunningDecision(
     RequestParts parts, HostedReplica hosted, WriteCommand command, Electorate acceptors, RegionWaits regionWaits)
     : KeyRequest(parts, hosted, command), IReply<WriteReply>
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
     private static readonly Operation Unchanged = new Operation.Conditional(null);
 
     private Dictionary<NodeName, RefusalReason>? _refusals;
@@ -27,6 +27,9 @@ internal sealed class RunningDecision(
     // Not null while the proposer of this node has the request.
     private ClientCommand? _submitted;
     private DraftResult _result;
+
+    // True once an attempt has ended that may have taken effect.
+    private bool _isInDoubt;
 
     // True while the result is held back, because one of its keys may change.
     private bool _isWaiting;
@@ -41,8 +44,9 @@ internal sealed class RunningDecision(
 
     public override TimeSpan NextDeadline => _awaitsRegion ? TimeSpan.MaxValue : _retryAt < EndsAt ? _retryAt : EndsAt;
 
-    /// <summary>True while another node has the request, or a proposal has its changes.</summary>
-    private bool MayBeApplied => _submitted is { IsProposed: true } || (_asked is { } node && node != Shard.Self && !OnlyReads);
+    /// <summary>True while another node has the request, a proposal has its changes, or an earlier attempt may have run.</summary>
+    private bool MayBeApplied =>
+        _isInDoubt || _submitted is { IsProposed: true } || (_asked is { } node && node != Shard.Self && !OnlyReads);
 
     private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true };
 
@@ -64,6 +68,7 @@ internal sealed class RunningDecision(
             case { Kind: WriteInputKind.Refused }: Refused(input.Reason); break;
             case { Outcome: WriteOutcome.NoCoordinator none }: Refused(none.LastRefusal ?? RefusalReason.Busy); break;
             case { Outcome: WriteOutcome.Written }: DecidedElsewhere(Relayed!); break;
+            case { Outcome: WriteOutcome.TimedOut }: Abandon(); break;
             case { Outcome: { } outcome }: Answer(outcome); break;
             case { Kind: WriteInputKind.ReachabilityChanged, Yes: false }: Abandon(); break;
         }
@@ -127,11 +132,26 @@ internal sealed class RunningDecision(
         Advance(WriteInput.Tick);
     }
 
-    /// <summary>Answers without a result.</summary>
+    /// <summary>Ends an attempt that has no result.</summary>
     public void Abandon()
     {
-        if (MayBeApplied) Answer(new WriteOutcome.TimedOut(0));
-        else GiveUp(RefusalReason.Busy);
+        _isInDoubt = MayBeApplied;
+        _asked = null;
+        _submitted = null;
+        var takesEffectOnce = Origin is null && Operation is Operation.RunInBucket { Id: not null };
+        if (!_isInDoubt) RetryLater(RefusalReason.Busy);
+        else if (takesEffectOnce && Attempts.AfterDoubt(Shard.Now, EndsAt) is not null) Shard.Enqueue(Hosted.Address, new AttemptLost(this));
+        else Answer(new WriteOutcome.TimedOut(0));
+    }
+
+    /// <summary>Prepares the attempt after a lost one. A late answer to that one must not count, because the next one may still run.</summary>
+    public void Repeat()
+    {
+        if (Phase == RequestPhase.Ended) return;
+        var run = (Operation.RunInBucket)Operation;
+        Renumber(Command with { Operation = run with { Id = run.Id!.Value with { IsRepeat = true } } });
+        _refusals = null;
+        _retryAt = Shard.Now;
     }
 
     void IReply<WriteReply>.Send(WriteReply reply)
@@ -189,7 +209,7 @@ internal sealed class RunningDecision(
     {
         var quorum = Command.Quorum;
         if (OnlyReads || (quorum is { Pw: 0, NodeConfirms: 0 } && !NeedsMoreThanMajority)) return null;
-        var options = new WriteOptions { HedgeDelay = RetryPause, RequestTimeout = RetryPause };
+        var options = new WriteOptions { HedgeDelay = Attempts.Pause, RequestTimeout = Attempts.Pause };
         return new WriteCoordination(Hosted.Candidates, quorum, options, RegionQuorums.RemoteCopiesOf(Hosted, quorum)).OutOfReach;
     }
 
@@ -199,7 +219,7 @@ internal sealed class RunningDecision(
         _asked = null;
         if (!acceptors.HasMajority)
         {
-            GiveUp(RefusalReason.NotAPrimary);
+            RetryLater(RefusalReason.NotAPrimary);
             return;
         }
 
@@ -217,18 +237,21 @@ internal sealed class RunningDecision(
         _refusals[_asked!.Value] = reason;
         _asked = null;
         _submitted = null;
-        if (reason == RefusalReason.MemoryFull) GiveUp(MemoryRefusal(forOlderNode: RefusalReason.NotSynced));
-        else if (Origin is not null) GiveUp(reason);
-        else if (reason == RefusalReason.Busy) RetryLater(reason);
+        if (reason == RefusalReason.MemoryFull) RetryLater(MemoryRefusal(forOlderNode: RefusalReason.NotSynced));
+        else if (Origin is not null || reason == RefusalReason.Busy) RetryLater(reason);
         else Route();
     }
 
-    /// <summary>The second half of the client's time is for the vote.</summary>
+    /// <summary>Only the client's node tries again.</summary>
     private void RetryLater(RefusalReason reason)
     {
         _refusals = null;
-        _retryAt = Shard.Now + RetryPause;
-        if (!Refusals.IsBrief(reason) || Shard.Now >= (StartedAt + EndsAt) / 2) GiveUp(reason);
+        var next = Origin is not null || (MayRunPlain && !Refusals.IsBrief(reason)) ? null
+            : _isInDoubt ? Attempts.AfterDoubt(Shard.Now, EndsAt)
+            : Attempts.AfterRefusal(reason, Command, Shard.Now, EndsAt);
+        if (next is { } time) _retryAt = time;
+        else if (_isInDoubt) Answer(new WriteOutcome.TimedOut(0));
+        else GiveUp(reason);
     }
 
     private void GiveUp(RefusalReason reason)
@@ -253,12 +276,13 @@ internal sealed class RunningDecision(
         };
         var where = Homes.PlaceOf(Shard.View, acceptors.Nodes);
         var majority = $"{acceptors.Majority} of {string.Join(", ", acceptors.Nodes)}";
-        return new($"Nothing was changed: this request needs a majority{where} ({majority}), but {cause}.", WriteReplies.RetryAfter);
+        var sentence = $"Nothing was changed: this request needs a majority{where} ({majority}), but {cause}.";
+        return new(sentence, WriteReplies.RetryAfter) { IsUndecided = true };
     }
 
     private void MakePlain(WriteCommand plain, IReply<WriteReply> client)
     {
-        var left = EndsAt - Shard.Now > RetryPause ? EndsAt - Shard.Now : RetryPause;
+        var left = EndsAt - Shard.Now > Attempts.Pause ? EndsAt - Shard.Now : Attempts.Pause;
         Shard.Enqueue(Hosted.Address, new MadePlain(plain with { Deciding = Deciding.Never, Timeout = left }, client));
     }
 
@@ -279,8 +303,8 @@ internal sealed class RunningDecision(
         End(result.Outcome);
         Relayed = result;
         var written = (WriteReply.Written)WriteReplies.For(this, result.Outcome, Shard);
-        if (Origin is not null)
-            Reply(Replies is null ? result : new CoordinationMessage.RelayedReplies(Origin.Call, result.Outcome, result.Clock, Replies));
+        if (Origin is not null && Replies is null) Reply(result);
+        else if (Origin is not null) RelayReplies(result.Outcome, result.Clock);
         else if (result.State is { } state) Parts.Work.StartRead(slicer => ReplyWithValue(written, state, slicer), state.Bytes.Length);
         else Reply(written);
     }

@@ -36,7 +36,7 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
         ulong Call, Key Key, DataType Type, Operation Operation, WriteQuorum Quorum, TimeSpan Timeout, TimeSpan BeginBy, DotSet? Observed, bool ReturnsState, WriteId? Id, TimeToLive? TimeToLive)
         : CoordinationMessage(Call)
     {
-        /// <summary>True if a majority must agree. Older nodes cannot read such a message.</summary>
+        /// <summary>True if a majority must agree.</summary>
         public bool Decides { get; init; }
     }
 
@@ -53,7 +53,7 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
                 ? unmet with { IsUnapplied = Clock.IsEmpty }
                 : Outcome;
 
-        /// <summary>A report without a state, which also older nodes can read. See <see cref="ReportedOutcome"/>.</summary>
+        /// <summary>A report without a state. See <see cref="ReportedOutcome"/>.</summary>
         internal static Relayed Of(ulong call, WriteOutcome outcome, DotSet clock) => outcome switch
         {
             WriteOutcome.Unsatisfied { IsUnapplied: true } unmet => new(call, unmet with { IsUnapplied = false }, DotSet.Empty, null),
@@ -67,6 +67,12 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
 
     /// <summary>The result of forwarded commands that have run.</summary>
     public sealed record RelayedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, IReadOnlyList<RedisReply> Replies) : CoordinationMessage(Call);
+
+    /// <summary>Replies in which every error is one for the client. Those of 0.4 use <see cref="RoomAsText"/> instead.</summary>
+    public sealed record TypedReplies(RelayedReplies Answer) : CoordinationMessage(Answer.Call);
+
+    /// <summary>A forwarded transaction has changed nothing, because one of its replies needs so many bytes.</summary>
+    public sealed record RoomRefusal(ulong Call, long Bytes) : CoordinationMessage(Call);
 
     /// <summary>Requests a primary's clock before commands run. Answered by <see cref="BarrierReply"/>.</summary>
     public sealed record BarrierRequest(ulong Call, long RingVersion) : CoordinationMessage(Call);

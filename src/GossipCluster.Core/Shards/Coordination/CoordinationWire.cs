@@ -17,7 +17,7 @@ public static class CoordinationWire
     // Far longer than any sentence that a node sends. Protects against a faulty peer.
     private const int SentenceBytesMax = 4096;
 
-    // A flag in the last number of a quorum. Only rings with regions may use it, because older nodes refuse it.
+    // A flag in the last number of a quorum.
     private const int InAllRegions = 0x80;
 
     private static readonly Form<Operation> Operation = new((ref reader) => OperationWire.Read(ref reader)!, OperationWire.Write);
@@ -74,6 +74,10 @@ public static class CoordinationWire
         (call, digest, hasDatum, behind, state, clock, ids) => new StateRead(call, digest, hasDatum, behind, state, clock, ids),
         m => (m.Call, m.Digest, m.HasDatum, m.Behind, m.State, m.Clock, m.IdCompactions));
 
+    private static readonly Form<RelayedReplies> Replies = Fields(
+        Varint, Outcome, DotSet.Form, ListOf(RedisReply.Form),
+        (call, outcome, clock, replies) => new RelayedReplies(call, outcome, clock, replies), m => (m.Call, m.Outcome, m.Clock, m.Replies));
+
     private static readonly Form<(WriteId? Id, TimeToLive? TimeToLive)> IdAndTime =
         Fields(OptionalValue(WriteId.Form), OptionalValue(TimeToLive.Form), (id, timeToLive) => (id, timeToLive), more => more);
 
@@ -122,8 +126,7 @@ public static class CoordinationWire
             m => (m.Call, m.Number, m.IsReset, m.IsLast, m.States, m.Clock, m.IsComplete))),
         (18, Fields(Varint, Key.Form, Flag, (call, key, recalls) => new RightsRequest(call, key, recalls), m => (m.Call, m.Key, m.Recalls))),
         (19, Fields(Varint, OptionalValue(Long), DotSet.Form, (call, ring, clock) => new RightsReply(call, ring, clock), m => (m.Call, m.Ring, m.Clock))),
-        (20, Fields(
-            Varint, Outcome, DotSet.Form, ListOf(RedisReply.Form), (call, outcome, clock, replies) => new RelayedReplies(call, outcome, clock, replies), m => (m.Call, m.Outcome, m.Clock, m.Replies))),
+        (20, Replies),
         (21, Fields(Varint, Long, (call, ring) => new BarrierRequest(call, ring), m => (m.Call, m.RingVersion))),
         (22, Fields(
             Varint, Flag, DotSet.Form, (call, behind, clock) => new BarrierReply(call, behind, clock), m => (m.Call, m.Behind, m.Clock))),
@@ -144,7 +147,9 @@ public static class CoordinationWire
         (35, MemoryIsFull.Form),
         (36, RemovedRequest.Form),
         (37, RemovedReply.Form),
-        (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left)))));
+        (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left))),
+        (39, Replies.As(answer => new TypedReplies(answer), m => m.Answer)),
+        (40, Fields(Varint, Long, (call, bytes) => new RoomRefusal(call, bytes), m => (m.Call, m.Bytes)))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CallMessage message) => Message.Write(writer, message);

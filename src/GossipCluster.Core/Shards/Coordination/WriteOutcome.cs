@@ -14,7 +14,7 @@ public abstract record WriteOutcome
     /// <param name="Short">There are fewer copies than the quorum asked for, because no more nodes were reachable.</param>
     public sealed record Written(int Copies, int Primaries, int Durable, bool Short) : WriteOutcome
     {
-        /// <summary>The key had no room for the id of the write. Older nodes cannot read such an outcome.</summary>
+        /// <summary>The key had no room for the id of the write.</summary>
         public bool IsIdDropped { get; init; }
     }
 

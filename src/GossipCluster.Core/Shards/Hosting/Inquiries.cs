@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 
@@ -25,10 +24,8 @@ internal sealed class Inquiries(ShardContext shard) : ShardPart
 
     public override bool IsBusy => _unsent.Count > 0;
 
-    /// <summary>True if a node need not be asked for each replica: it reports inventories, and is no primary of this one.</summary>
-    public bool MayBeEmpty(NodeName node, ReplicaAddress address) => CanAsk(node) && !shard.IsPrimary(address, node);
-
-    public bool CanAsk(NodeName node) => node != shard.Self && shard.View.Can(node, Capability.Inventories);
+    /// <summary>True if another node need not be asked for each replica, because it is no primary of this one.</summary>
+    public bool MayBeEmpty(NodeName node, ReplicaAddress address) => node != shard.Self && !shard.IsPrimary(address, node);
 
     /// <summary>Asks a node for its inventory now.</summary>
     public void Ask(NodeName node, Action<Inventory> then)

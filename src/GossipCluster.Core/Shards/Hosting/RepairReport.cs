@@ -64,9 +64,6 @@ internal readonly record struct PeerSurvey(NodeName Node)
     /// <summary>True for a member of this node's region.</summary>
     public bool IsLocal { get; init; }
 
-    /// <summary>False if the peer has a version that does not read summaries.</summary>
-    public bool ReadsSummaries { get; init; }
-
     /// <summary>True if the last clock that the peer has reported equals the replica's.</summary>
     public bool SeemsEqual { get; init; }
 

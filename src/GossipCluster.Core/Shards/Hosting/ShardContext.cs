@@ -91,25 +91,9 @@ internal sealed class ShardContext(
         set
         {
             field = value;
-            CanDecide = value.Lacking(Capability.Decisions).IsEmpty;
-            LacksSuccessions = value.HasMemberWithout(Capability.Successions);
-            HasOlderCounters = value.HasOlderCounters();
-            LacksTimedCovers = value.HasMemberWithout(Capability.TimedCovers);
             LacksLargeKeys = value.HasMemberWithout(Capability.LargeKeys);
         }
     } = new UnknownCluster(self);
-
-    /// <summary>False while a member has a version that does not vote.</summary>
-    public bool CanDecide { get; private set; }
-
-    /// <summary>True while a member lacks <see cref="Capability.Successions"/>.</summary>
-    public bool LacksSuccessions { get; private set; }
-
-    /// <inheritdoc cref="ShardView.HasOlderCounters"/>
-    public bool HasOlderCounters { get; private set; }
-
-    /// <summary>True while a member lacks <see cref="Capability.TimedCovers"/>.</summary>
-    public bool LacksTimedCovers { get; private set; }
 
     /// <summary>True while a member lacks <see cref="Capability.LargeKeys"/>.</summary>
     public bool LacksLargeKeys { get; private set; }
@@ -153,8 +137,7 @@ internal sealed class ShardContext(
         return context with
         {
             Now = now,
-            HasOlderMembers = HasOlderCounters,
-            LacksTimedCovers = LacksTimedCovers,
+            StageOldShare = Rules.StageOldShare,
             LacksLargeKeys = LacksLargeKeys,
             RefusedUpTo = RefusedUpToAt(now),
         };

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 
@@ -13,6 +14,9 @@ internal class ShardRules
 {
     /// <summary>The unbroken rules.</summary>
     public static readonly ShardRules Default = new();
+
+    /// <inheritdoc cref="WriteContext.StageOldShare"/>
+    public virtual Action<OperationStager, double>? StageOldShare => null;
 
     /// <summary>The protocol of a replica with its peers, which implements rules 1 to 8.</summary>
     public virtual ReplicaProtocol ProtocolFor(

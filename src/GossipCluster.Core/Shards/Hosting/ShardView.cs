@@ -33,9 +33,6 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>The nodes that operators removed from the ring. They may still have data that no member has.</summary>
     public ImmutableArray<NodeName> Departed { get; init; } = [];
 
-    /// <summary>Those of <see cref="Departed"/> that have reported <see cref="Capability.Successions"/>.</summary>
-    public ImmutableArray<NodeName> DepartedWithLists { get; init; } = [];
-
     /// <summary>The bucket types whose keys are deleted before they expire if memory is short.</summary>
     public ImmutableArray<string> EvictingTypes { get; init; } = [];
 
@@ -48,11 +45,14 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>The operator gave this node seeds other than itself.</summary>
     public bool HasOtherSeeds { get; init; }
 
+    /// <summary>True if no other node was ever in this ring.</summary>
+    public bool IsAlone => IsRingKnown && Ring.Members.Length == 1 && Departed.IsEmpty;
+
     /// <summary>
-    /// True if no other node was ever in this ring, although there are other seeds. This node may have lost its disk while they were
+    /// True if this node is alone, although there are other seeds. This node may have lost its disk while they were
     /// silent, so it cannot conclude anything from being the only member (docs/design.md#0013).
     /// </summary>
-    public bool IsProvisional => HasOtherSeeds && IsRingKnown && Ring.Members.Length == 1 && Departed.IsEmpty;
+    public bool IsProvisional => HasOtherSeeds && IsAlone;
 
     /// <summary>This node can handle requests, or forward them to members.</summary>
     public bool Serves => IsRingKnown || (HasLeft && HasRing);
@@ -63,16 +63,8 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>True if a ring that contains this node is known.</summary>
     public bool IsRingKnown => Ring.Contains(Self);
 
-    /// <summary>
-    /// True if a peer reported this capability. A peer that has not reported yet counts as having only what every version has.
-    /// </summary>
+    /// <summary>True if a peer reported this capability. One that has not reported yet counts as the previous release.</summary>
     public abstract bool Can(NodeName peer, Capability capability);
-
-    /// <summary>Like <see cref="Can"/>, but also for a node that has left the ring. It may still be a voter.</summary>
-    public bool KeepsLists(NodeName node) => Can(node, Capability.Successions) || DepartedWithLists.Contains(node);
-
-    /// <summary>True while a member cannot read shares with chains.</summary>
-    public bool HasOlderCounters() => HasMemberWithout(Capability.ExactCounts);
 
     /// <summary>True if a member has reported that it lacks a capability. A node that has not reported is taken for a new one.</summary>
     public bool HasMemberWithout(Capability capability)
@@ -87,10 +79,6 @@ public abstract record ShardView(NodeName Self, Ring Ring)
 
     /// <summary>False if nothing is known yet about the version of a peer.</summary>
     public virtual bool HasReported(NodeName peer) => true;
-
-    /// <summary>The other members that have not reported this capability.</summary>
-    public ImmutableArray<NodeName> Lacking(Capability capability) =>
-        [.. Ring.Members.Select(member => member.Name).Where(name => name != Self && !Can(name, capability))];
 }
 
 /// <summary>The view before anything is known about the cluster.</summary>

@@ -22,7 +22,7 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
     public Tenure? Of(HostedReplica hosted)
     {
         if (census.RingOf(hosted) is { } ring) return new Tenure(ring);
-        if (!voting.UsesLists || !hosted.Protocol.IsPrimary || !hosted.Protocol.Ids.HasIdentity) return null;
+        if (shard.IsProvisional || !hosted.Protocol.IsPrimary || !hosted.Protocol.Ids.HasIdentity) return null;
 
         var tenure = new Tenure(shard.View.Ring.Version) { IsBeforeCensus = true };
         if (shard.Rules.KnowsOwnSales(census.HasEverFinished(hosted))) return tenure;
@@ -33,9 +33,8 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
 
     public VoterStanding StandingOf(HostedReplica hosted)
     {
-        var ofVoters = voting.UsesLists ? voting.StandingOf(hosted, VoterGroup.Limits) : (VoterStanding?)null;
-        if (Of(hosted) is not null) return ofVoters ?? VoterStanding.Votes;
-        if (!hosted.Protocol.IsPrimary && ofVoters is { } former && former != VoterStanding.Out) return former;
+        var ofVoters = voting.StandingOf(hosted, VoterGroup.Limits);
+        if (Of(hosted) is not null || (!hosted.Protocol.IsPrimary && ofVoters != VoterStanding.Out)) return ofVoters;
         return census.CanFinish ? VoterStanding.CatchingUp : VoterStanding.Out;
     }
 
@@ -46,24 +45,19 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
     public long? ElectorateIdOf(HostedReplica hosted)
     {
         if (StandingOf(hosted) is not (VoterStanding.Votes or VoterStanding.Follows or VoterStanding.Learns)) return null;
-        return shard.View.Ring.Version ^ (voting.UsesLists ? voting.QuorumIdOf(hosted, VoterGroup.Limits) : 0);
+        return shard.View.Ring.Version ^ voting.QuorumIdOf(hosted, VoterGroup.Limits);
     }
 
     /// <summary>A confirmation has named another ring or configuration.</summary>
     public void CompareWith(HostedReplica hosted, NodeName node) => voting.CompareWith(hosted, node);
 
     /// <summary>The nodes that must confirm rights, including this one.</summary>
-    public JointQuorum QuorumOf(HostedReplica hosted)
-    {
-        if (voting.UsesLists) return voting.QuorumOf(hosted, VoterGroup.Limits);
-        NodeName[] primaries = [.. hosted.Protocol.Role.Primaries];
-        return new JointQuorum(primaries, primaries);
-    }
+    public JointQuorum QuorumOf(HostedReplica hosted) => voting.QuorumOf(hosted, VoterGroup.Limits);
 
     /// <summary>The voters that must all confirm rights if no majority can; null if nothing can stand for a majority.</summary>
     public NodeName[]? TieBreakersOf(HostedReplica hosted, Key key)
     {
-        if (!voting.UsesLists || !voting.HasHomesOfVoters(hosted)) return null;
+        if (!voting.HasHomesOfVoters(hosted)) return null;
         var home = Homes.TieBreakersOf(shard.View, QuorumOf(hosted).Voters, key.Type);
         return home?.Contains(shard.Self) == true ? home : null;
     }

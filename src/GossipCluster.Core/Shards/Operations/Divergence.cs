@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.AntiEntropy;
-using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Operations;
 
@@ -22,7 +22,7 @@ public sealed record ShardEntropy(ImmutableArray<ReplicaEntropy> Replicas, Repai
 /// Measures the divergence of replicas: what other primaries are not known to have, and what they have and this node lacks.
 /// </summary>
 internal sealed class Divergence(
-    ShardContext shard, HostedReplicas replicas, Syncs syncs, RepairPacing pacing, Hints hints, AcceptorCensus acceptors, Audits audits,
+    ShardContext shard, HostedReplicas replicas, Syncs syncs, RepairPacing pacing, Hints hints, Voting voting, Audits audits,
     DroppedIds droppedIds)
 {
     private readonly RegionDivergence _regions = new(shard, replicas);
@@ -57,7 +57,7 @@ internal sealed class Divergence(
             EntropyDots = dots,
             EntropyAgeSeconds = (long)age.TotalSeconds,
             Unsynced = Primaries.Count(hosted => !hosted.Protocol.Role.HasSynced),
-            NonVoters = Primaries.Count(hosted => !acceptors.IsVoter(hosted)),
+            NonVoters = Primaries.Count(hosted => !voting.VotesOnAll(hosted)),
             HeldBytes = replicas.HeldBytes,
             Keys = all.Sum(hosted => (long)hosted.Replica.KeyCount),
             IdsDropped = droppedIds.Count,
@@ -108,7 +108,7 @@ internal sealed class Divergence(
         var isPrimary = hosted.Protocol.IsPrimary;
         return new ReplicaEntropy(hosted.Address.N, hosted.Address.Partition, isPrimary, hosted.Protocol.Role.HasSynced)
         {
-            IsVoter = acceptors.IsVoter(hosted),
+            IsVoter = voting.VotesOnAll(hosted),
             Keys = replica.KeyCount,
             Bytes = replica.HeldBytes,
             KeyBytes = replica.KeyBytes,

@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Shards.Regions;
 /// <summary>What regions mean for the quorum of a write.</summary>
 internal static class RegionQuorums
 {
-    /// <summary>Without a second region, "all regions" asks for nothing more, and older nodes could not read it.</summary>
+    /// <summary>Without a second region, "all regions" asks for nothing more.</summary>
     public static WriteQuorum InRingOf(HostedReplica hosted, WriteQuorum quorum) =>
         quorum.InAllRegions && hosted.Regions.Length == 1 ? quorum with { InAllRegions = false } : quorum;
 

@@ -1,4 +1,3 @@
-using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
@@ -13,9 +12,6 @@ namespace GossipCluster.Core.Shards.Regions;
 /// <remarks>Nobody answers or waits. <see cref="RegionSync"/> brings what is lost.</remarks>
 internal sealed class RegionRelay(ShardContext shard) : ShardPart, ITurnEnd
 {
-    // The earlier writes of a key have been relayed already.
-    private static readonly PastLimit NoPast = new(0, 0);
-
     private readonly List<(HostedReplica Hosted, List<Delta> Deltas)> _batches = [];
     private readonly HashSet<Delta> _leftOut = new(ReferenceEqualityComparer.Instance);
 
@@ -55,13 +51,12 @@ internal sealed class RegionRelay(ShardContext shard) : ShardPart, ITurnEnd
 
     private IEnumerable<List<Record>> MessagesOf(HostedReplica hosted, List<Delta> deltas)
     {
-        // The gateway passes the same records on, so they must explain their names to every primary.
-        var known = hosted.Protocol.Watermarks.KnownToAll() ?? DotSet.Empty;
         var records = new List<Record>();
         var bytes = 0;
         foreach (var delta in deltas)
         {
-            hosted.Replica.TryPast(delta, known, records, joins: false, NoPast);
+            // The earlier writes of the key have been relayed already.
+            hosted.Replica.Compactions.AddUsedBy([delta], records);
             records.Add(delta.ToRecord());
             bytes += delta.Bytes.Length;
             if (bytes < shard.Options.Replication.PartBytesMax) continue;

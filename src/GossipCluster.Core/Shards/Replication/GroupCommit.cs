@@ -223,8 +223,8 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     }
 
     // Other kinds are written only by a replica for itself. From a peer, they could make this replica forget data.
-    private bool IsFromPeers(RecordKind kind) =>
-        kind is RecordKind.Delta or RecordKind.KeyStates or RecordKind.TransferChunk || (kind == RecordKind.JoinedDelta && options.JoinsDeltas);
+    private static bool IsFromPeers(RecordKind kind) =>
+        kind is RecordKind.Delta or RecordKind.KeyStates or RecordKind.TransferChunk or RecordKind.JoinedDelta;
 
     private bool TryEnqueue(Queue<Action> queue, Action input)
     {

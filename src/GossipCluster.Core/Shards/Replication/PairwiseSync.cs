@@ -71,12 +71,12 @@ internal sealed class PairwiseSync(
         if (compactions.Count > 0) host.Send(peer, new PeerMessage.IdCompactions(compactions));
     }
 
-    /// <summary>Answers with the next part of what a peer lacks. <paramref name="joins"/> says whether it can read joined deltas.</summary>
-    public void Answer(NodeName from, PeerMessage.SyncRequest request, bool joins)
+    /// <summary>Answers with the next part of what a peer lacks.</summary>
+    public void Answer(NodeName from, PeerMessage.SyncRequest request)
     {
         var stamp = commit.Stamp;
         var readsDifferences = host.Can(from, Capability.LargeKeys);
-        commit.Then(replica.Missing(request.Stamp.Clock, options.PartBytesMax, joins, commit.StartSlices(), readsDifferences), Send);
+        commit.Then(replica.Missing(request.Stamp.Clock, options.PartBytesMax, commit.StartSlices(), readsDifferences), Send);
 
         void Send(SyncAnswer missing) => host.Send(from, missing.Need == SyncNeed.FullTransfer
             ? new PeerMessage.TransferNeeded(stamp)

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -125,11 +124,8 @@ internal sealed class ReplicaProtocol
 
     /// <summary>Adds the earlier writes to a key that a peer may lack. False if they may be incomplete: rule 8 (causal order).</summary>
     public bool TryPast(NodeName peer, Key key, Delta? delta, PastLimit? limit, List<Record> past) => delta is null
-        ? _rules.TryPast(Replica, key, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit)
-        : _rules.TryPast(Replica, delta, Watermarks.KnownTo(peer), past, JoinsFor(peer), limit);
-
-    /// <summary>True if a peer may get several deltas as one.</summary>
-    public bool JoinsFor(NodeName peer) => _rules.JoinsFor(peer, _options.JoinsDeltas && _host.Can(peer, Capability.JoinedDeltas));
+        ? _rules.TryPast(Replica, key, Watermarks.KnownTo(peer), past, limit)
+        : _rules.TryPast(Replica, delta, Watermarks.KnownTo(peer), past, limit);
 
     /// <summary>The changes that are also on another disk: those that other nodes have reported, or else have written.</summary>
     /// <remarks>The result is valid only for changes whose deltas the log cannot send.</remarks>
@@ -253,7 +249,7 @@ internal sealed class ReplicaProtocol
             case PeerMessage.SyncRequest request:
                 if (DefersNewest(from, message)) return;
                 NoteStamp(from, request.Stamp);
-                Sync.Answer(from, request, JoinsFor(from));
+                Sync.Answer(from, request);
                 break;
             case PeerMessage.SyncPart part:
                 NoteStamp(from, part.Stamp);

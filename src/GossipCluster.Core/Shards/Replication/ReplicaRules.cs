@@ -27,15 +27,13 @@ internal class ReplicaRules
     public virtual bool Learn(Watermarks watermarks, Replica replica, NodeName from, Stamp stamp) =>
         watermarks.Learn(from, replica.Resolve(stamp.Clock), stamp.RingVersion, stamp.IsPrimary);
 
-    /// <summary>Several writes to one key are sent as one record only to a peer that can read it.</summary>
-    public virtual bool JoinsFor(NodeName peer, bool canRead) => canRead;
-
     /// <summary>Collects the earlier writes that must travel with a delta: rule 8 (causal order).</summary>
-    public virtual bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, bool joins, PastLimit? limit) => replica.TryPast(delta, known, past, joins, limit);
+    public virtual bool TryPast(Replica replica, Delta delta, DotSet known, List<Record> past, PastLimit? limit) =>
+        replica.TryPast(delta, known, past, limit);
 
     /// <summary>The same for a write that has no durable delta.</summary>
-    public virtual bool TryPast(Replica replica, Key key, DotSet known, List<Record> past, bool joins, PastLimit? limit) =>
-        replica.TryPast(key, known, past, joins, limit);
+    public virtual bool TryPast(Replica replica, Key key, DotSet known, List<Record> past, PastLimit? limit) =>
+        replica.TryPast(key, known, past, limit);
 
     /// <summary>A change of another node has come from another disk. An own change may have reached none: rule 8 (causal order).</summary>
     public virtual bool MayBeOnlyHere(bool isOwn) => isOwn;

@@ -24,9 +24,4 @@ public sealed record ReplicationOptions
     /// </summary>
     /// <value>Default: 16 writes, or more if they have at most 4 KiB together.</value>
     public PastLimit PastMax { get; init; } = new(16, 4 << 10);
-
-    /// <summary>
-    /// Whether several writes to one key are sent as one. If false, the replica behaves like a version without this feature.
-    /// </summary>
-    public bool JoinsDeltas { get; init; } = true;
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
@@ -49,8 +48,7 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
         var primaries = hosted.Protocol.Role.LocalPrimaries;
         for (var i = 0; i < primaries.Count; i++)
         {
-            if (!shard.Reachable.Contains(primaries[i]) || _refusing.Contains(primaries[i])) continue;
-            if (shard.View.Can(primaries[i], Capability.JoinedCopies)) _peers.Add(primaries[i]);
+            if (shard.Reachable.Contains(primaries[i]) && !_refusing.Contains(primaries[i])) _peers.Add(primaries[i]);
         }
     }
 
@@ -114,7 +112,7 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
         foreach (var change in changes) _pending.Add(change);
         _pending.Reverse();
         hosted.Replica.Compactions.AddUsedBy(_pending, null, _records);
-        hosted.Replica.AddPending(shard.Rules.SentEarly(_pending), _records, hosted.Protocol.JoinsFor(peer));
+        hosted.Replica.AddPending(shard.Rules.SentEarly(_pending), _records);
         return true;
     }
 

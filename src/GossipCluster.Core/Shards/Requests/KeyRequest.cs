@@ -62,15 +62,15 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     private bool _hasLeftRegion;
     private TimeSpan _extension;
 
-    public ulong Number { get; } = parts.Shard.NextNumber();
+    public ulong Number { get; private set; } = parts.Shard.NextNumber();
 
     public HostedReplica Hosted => hosted;
 
-    public WriteCommand Command => command;
+    public WriteCommand Command { get; private set; } = command;
 
-    public Key Key => command.Key;
+    public Key Key => Command.Key;
 
-    public Operation Operation => command.Operation;
+    public Operation Operation => Command.Operation;
 
     /// <summary>Gets the reply; null if the request has an <see cref="Origin"/>.</summary>
     public IReply<WriteReply>? Client { get; set; }
@@ -81,7 +81,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     public TimeSpan StartedAt { get; } = parts.Shard.Now;
 
-    public TimeSpan EndsAt => StartedAt + command.Timeout + _extension;
+    public TimeSpan EndsAt => StartedAt + Command.Timeout + _extension;
 
     /// <summary>The version of the ring from which its nodes were chosen.</summary>
     public long RingVersion { get; } = parts.Shard.View.Ring.Version;
@@ -111,10 +111,10 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     public CoordinationMessage.Relayed? Relayed { get; protected set; }
 
     /// <summary>True if a strict part of the quorum needs more copies than a decision has when it takes effect.</summary>
-    public bool NeedsMoreThanMajority => RegionQuorums.ExceedsMajority(command.Quorum);
+    public bool NeedsMoreThanMajority => RegionQuorums.ExceedsMajority(Command.Quorum);
 
     /// <summary>True if a strict part of the quorum needs more than the copy of the coordinator.</summary>
-    public bool NeedsOtherCopies => NeedsMoreThanMajority || Math.Max(command.Quorum.Pw, command.Quorum.NodeConfirms) > 1;
+    public bool NeedsOtherCopies => NeedsMoreThanMajority || Math.Max(Command.Quorum.Pw, Command.Quorum.NodeConfirms) > 1;
 
     /// <summary>The clock of a replica that has the effect of the request.</summary>
     public DotSet ClockAfter => Relayed?.Clock ?? hosted.Replica.Clock;
@@ -122,6 +122,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     protected RequestParts Parts => parts;
 
     protected ShardContext Shard => parts.Shard;
+
+    private bool OriginHasLargeKeys => Origin is not null && Shard.View.Can(Origin.Node, Capability.LargeKeys);
 
     public static TimeSpan AtLeastTimeoutMin(TimeSpan left) => left < TimeoutMin ? TimeoutMin : left;
 
@@ -138,8 +140,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
         _extension += by;
         Extended(by);
-        if (Origin is not null && Shard.View.Can(Origin.Node, Capability.LargeKeys))
-            Reply(new CoordinationMessage.Extended(Origin.Call, EndsAt - Shard.Now + AnswerTime));
+        if (OriginHasLargeKeys) Reply(new CoordinationMessage.Extended(Origin!.Call, EndsAt - Shard.Now + AnswerTime));
     }
 
     /// <summary>Lets the request go on after the current step. With a reason, another node must coordinate it.</summary>
@@ -199,7 +200,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         var refusal = new WriteReply.Refused(error);
         End(refusal);
         if (Origin is null) Reply(refusal);
-        else Reply(new CoordinationMessage.RelayedRefusal(Origin.Call, error with { Problem = ProblemFor(Origin.Node, error.Problem) }));
+        else if (error.RoomNeeded is { } bytes && OriginHasLargeKeys) Reply(new CoordinationMessage.RoomRefusal(Origin.Call, bytes));
+        else Reply(new CoordinationMessage.RelayedRefusal(Origin.Call, RoomAsText.Write(error)));
     }
 
     /// <summary>This node is the coordinator. Called again after each wait for an admission.</summary>
@@ -238,7 +240,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
             MayRemove = true,
             Id = Id,
             AcceptsUnseen = Prerequisite.IsWaived,
-            TimeToLive = command.TimeToLive,
+            TimeToLive = Command.TimeToLive,
             IsValidated = Origin is null,
             NeedsMoreThanMajority = NeedsMoreThanMajority,
         };
@@ -255,8 +257,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         _hasLeftRegion |= !hosted.Protocol.Role.IsLocal(to);
         Trace?.Call("forward", to, Number);
         Shard.Effects.Send(to, hosted.Address, new CoordinationMessage.Forward(
-            Number, Key, command.Type, Operation, command.Quorum, left, beginBy, Prerequisite.Clock, command.ReturnValue, Id,
-            command.TimeToLive)
+            Number, Key, Command.Type, Operation, Command.Quorum, left, beginBy, Prerequisite.Clock, Command.ReturnValue, Id,
+            Command.TimeToLive)
         {
             Decides = Decides,
         });
@@ -274,14 +276,28 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         End(outcome);
         if (Origin is null) Reply(WriteReplies.For(this, outcome, Shard));
         else if (Replies is null) Reply(CoordinationMessage.Relayed.Of(Origin.Call, outcome, ClockAfter));
-        else Reply(new CoordinationMessage.RelayedReplies(Origin.Call, outcome, ClockAfter, Replies));
+        else RelayReplies(outcome, ClockAfter);
     }
 
-    /// <summary>Adds to the outcome that the key had no room for the id, unless an older node waits for the outcome.</summary>
-    protected WriteOutcome WithDroppedId(WriteOutcome outcome) =>
-        outcome is WriteOutcome.Written written && (Origin is null || Shard.View.Can(Origin.Node, Capability.ExactCounts))
-            ? written with { IsIdDropped = true }
-            : outcome;
+    protected void RelayReplies(WriteOutcome outcome, DotSet clock)
+    {
+        var answer = new CoordinationMessage.RelayedReplies(Origin!.Call, outcome, clock, Replies!);
+        if (OriginHasLargeKeys) Reply(new CoordinationMessage.TypedReplies(answer));
+        else Reply(answer with { Replies = RoomAsText.Write(answer.Replies) });
+    }
+
+    /// <summary>Takes another number and Command. Answers to the earlier number then count for nothing.</summary>
+    protected void Renumber(WriteCommand next)
+    {
+        parts.Running.Remove(this);
+        Number = Shard.NextNumber();
+        Command = next;
+        parts.Running.Add(this);
+    }
+
+    /// <summary>Adds to the outcome that the key had no room for the id.</summary>
+    protected static WriteOutcome WithDroppedId(WriteOutcome outcome) =>
+        outcome is WriteOutcome.Written written ? written with { IsIdDropped = true } : outcome;
 
     /// <summary><see cref="RefusalReason.MemoryFull"/>, unless an older node waits for the reason.</summary>
     protected RefusalReason MemoryRefusal(RefusalReason forOlderNode) =>
@@ -307,11 +323,4 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         parts.Running.Remove(this);
         foreach (var admission in parts.Admissions) admission.Ended(this);
     }
-
-    private OperationProblem ProblemFor(NodeName node, OperationProblem problem) => problem switch
-    {
-        OperationProblem.IdReused when !Shard.View.Can(node, Capability.ReusedIds) => OperationProblem.WrongType,
-        OperationProblem.SoldOut when !Shard.View.Can(node, Capability.SoldOut) => OperationProblem.LimitReached,
-        _ => problem,
-    };
 }

@@ -1,6 +1,6 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -35,9 +35,10 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         var running = parts.Running;
         routes.On<CoordinationMessage.Forward>(Begin);
         routes.On<CoordinationMessage.Relayed>((at, answer) => running[answer.Call]?.Relay(at.From, answer, replies: null));
-        routes.On<CoordinationMessage.RelayedReplies>((at, answer) =>
-            running[answer.Call]?.Relay(at.From, new(answer.Call, answer.Outcome, answer.Clock, null), answer.Replies));
-        routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(answer.Error));
+        routes.On<CoordinationMessage.TypedReplies>((at, typed) => Relay(at.From, typed.Answer, typed.Answer.Replies));
+        routes.On<CoordinationMessage.RelayedReplies>((at, answer) => Relay(at.From, answer, RoomAsText.Read(answer.Replies)));
+        routes.On<CoordinationMessage.RoomRefusal>((_, answer) => running[answer.Call]?.Refuse(ReplyRoom.RefusalFor(answer.Bytes)));
+        routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(RoomAsText.Read(answer.Error)));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) => running[refusal.Call]?.RefusedBy(at.From, refusal.Reason));
         routes.On<ReplicaEffect.Committed>((_, committed) => running[committed.Op]?.Committed(committed));
         routes.On<ReplicaEffect.Refused>((_, refused) => RefusedHere(refused));
@@ -104,6 +105,9 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         var command = request.Command with { Timeout = request.EndsAt - shard.Now, Id = request.Id };
         Begin(command, request.Hosted, request.Client, origin: null, request.Trace, passed.Region);
     }
+
+    private void Relay(NodeName from, CoordinationMessage.RelayedReplies answer, IReadOnlyList<RedisReply> replies) =>
+        parts.Running[answer.Call]?.Relay(from, new(answer.Call, answer.Outcome, answer.Clock, null), replies);
 
     /// <summary>A read may have left for another node while the replica was busy.</summary>
     private void RefusedHere(ReplicaEffect.Refused refused)
@@ -172,7 +176,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
 
     private WriteReply? Refuse(WriteCommand command, ReplicaAddress address)
     {
-        var invalid = OperationValidator.Check(command.Type, command.Operation, shard.Options.Replica.Limits) ?? ForOlderNodes(command);
+        var invalid = OperationValidator.Check(command.Type, command.Operation, shard.Options.Replica.Limits);
         if (invalid is not null) return new WriteReply.Refused(invalid);
         foreach (var admission in parts.Admissions)
         {
@@ -184,20 +188,6 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
 
     private bool Overloads(WriteCommand command, ReplicaAddress address) =>
         command.ReturnValue && parts.Work.IsFull && replicas.Find(address)?.Replica.IsLarge(command.Key) == true;
-
-    /// <summary>A node that cannot read the expiry of a key would refuse every sync of its partition.</summary>
-    /// <remarks>And any member may have to coordinate a replacement.</remarks>
-    private OperationError? ForOlderNodes(WriteCommand command)
-    {
-        if (command.Operation.WithoutConditions() is Operation.Replace && Require(Capability.Replacing, command) is { } older) return older;
-        return command.TimeToLive is { Default: null } ? Require(Capability.ExpiryInAllTypes, command) : null;
-    }
-
-    private OperationError? Require(Capability need, WriteCommand command)
-    {
-        var older = shard.View.Lacking(need);
-        return older.IsEmpty ? null : new(OperationProblem.OlderNodes, new MetadataError.OlderNodes(need, older).Sentence, command.Type);
-    }
 
     /// <summary>True if a node outside the ring forwards a write whose id is older than the time for retries.</summary>
     /// <remarks><see cref="Settling"/> does not ask that node which of its writes still run, so it may have settled the id.</remarks>

@@ -106,7 +106,7 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
     {
         var call = list.Call;
         scope.StartOver(shard.View.Ring.Version, shard.Now);
-        list.Round = new Round(shard, members.Where(inquiries.CanAsk), InventoryTerms, node => inquiries.Ask(node, Receive));
+        list.Round = new Round(shard, members.Except([shard.Self]), InventoryTerms, node => inquiries.Ask(node, Receive));
         Continue(list);
 
         void Receive(Inventory inventory)

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
@@ -36,7 +35,7 @@ internal sealed class OutgoingCopies(ShardContext shard) : ShardPart
         while (_waiting is [var first, ..])
         {
             // The only primary of a partition keeps no log, so the past of a write cannot bring the others.
-            var joins = shard.View.Can(first.Peer, Capability.JoinedCopies) && first.Hosted.Protocol.Watermarks.OtherPrimaries.Count > 0;
+            var joins = first.Hosted.Protocol.Watermarks.OtherPrimaries.Count > 0;
             var bytesMax = joins ? shard.Options.Replication.PartBytesMax : 0;
             var kept = 0;
             for (var i = 0; i < _waiting.Count; i++)

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -127,7 +126,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
     {
         foreach (var peer in peers.Nodes)
         {
-            if (_withOtherShards.Contains(peer) || !shard.View.Can(peer, Capability.SharedBarriers)) return false;
+            if (_withOtherShards.Contains(peer)) return false;
         }
 
         return true;

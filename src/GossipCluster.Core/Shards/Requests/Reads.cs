@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.AntiEntropy;
@@ -112,7 +111,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
                     AnswerOwn(read);
                     break;
                 case ReadEffectKind.AskState:
-                    shard.Effects.Send(effect.Node, read.Hosted.Address, StateRequestFor(read, effect.Node));
+                    shard.Effects.Send(effect.Node, read.Hosted.Address, StateRequestFor(read));
                     break;
                 case ReadEffectKind.AskDigest:
                     shard.Effects.Send(effect.Node, read.Hosted.Address, new CoordinationMessage.ReadDigest(read.Request, read.Key, read.RingVersion));
@@ -160,8 +159,8 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         return read;
     }
 
-    private CoordinationMessage StateRequestFor(RunningRead read, NodeName peer) =>
-        read.NeedsStates || !shard.View.Can(peer, Capability.ExactCounts)
+    private CoordinationMessage StateRequestFor(RunningRead read) =>
+        read.NeedsStates
             ? new CoordinationMessage.ReadState(read.Request, read.Key, read.RingVersion)
             : new CoordinationMessage.ReadValue(read.Request, read.Key, read.RingVersion, AwaitedBy(read));
 

@@ -32,6 +32,9 @@ public sealed record WriteCommand(Key Key, DataType Type, Operation Operation, W
 
     /// <summary>Whether a majority of the key's primaries must agree first.</summary>
     public Deciding Deciding { get; init; }
+
+    /// <summary>True if a decision is repeated also while no majority can be reached, because its client would not do that.</summary>
+    public bool WaitsForMajority { get; init; }
 }
 
 /// <summary>Whether a request decides. The requests that decide on one key are linearizable and atomic.</summary>
@@ -96,5 +99,8 @@ public abstract record WriteReply
     {
         /// <summary>True if the memory of the key's nodes is full. Trying again at once does not help.</summary>
         public bool IsMemoryFull { get; init; }
+
+        /// <summary>True if the request was a decision, and has had all its attempts.</summary>
+        public bool IsUndecided { get; init; }
     }
 }

@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Hosting;
 namespace GossipCluster.Core.Shards.Upkeep;
 
 /// <summary>The upkeep of each primary: trims its log, settles the ids of writes, and compacts retired replica ids.</summary>
-internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, AcceptorCensus acceptors) : ShardPart
+internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, BallotCensus ballots) : ShardPart
 {
     // A compaction visits all keys and ids of a replica, once for each retired id. After this many visits, other replicas wait for the
     // next check.
@@ -60,7 +60,7 @@ internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, Acce
         var replica = hosted.Replica;
         if (shard.Now - _compactionTriedAt.GetValueOrDefault(hosted) < shard.Options.Repair.SyncInterval || !shard.HasIdentity) return 0;
         if (replica.Compactions.RetiredIds.Count == 0) return 0;
-        if (!acceptors.MayCompact(hosted))
+        if (!ballots.MayCompact(hosted))
         {
             hosted.Protocol.Ids.Postpone();
             return 0;

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>Gives a new n_val its first voters although members are away (docs/deciding.md#the-first-configuration).</summary>
+/// <summary>Gives a lone node and a new n_val their first voters (docs/deciding.md#the-first-configuration).</summary>
 /// <remarks>
 /// Every cluster has the n_val 3, and its voters are the <em>founders</em>. They choose the first configuration of another n_val as a part
 /// of their own next configuration, and each successor passes it on. So a partition never gets two first configurations.
@@ -25,7 +25,7 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     public bool HasOpenNVals => OpenNVals(replica.Shard.View.NVals).Any();
 
     /// <summary>True while this replica has no configuration, and the members may not choose one.</summary>
-    public bool AwaitsFounders => HasFounders && _common.Configuration.Number == 0 && Chosen is not { IsLeftToMembers: true };
+    public bool AwaitsFounders => HasFounders && _common.Configuration is { Number: 0, Voters: [] } && Chosen is not { IsLeftToMembers: true };
 
     /// <summary>True if this replica is in the first configuration of a new n_val.</summary>
     public bool HasFirstPlace => HasFounders && _common is { Configuration.Number: 1, HasPlace: true };
@@ -40,6 +40,15 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     private bool HasFounders => N != FoundersN && replica.Shard.View.NVals.Contains(FoundersN);
 
     private FirstConfiguration? Chosen => replicaOf(FoundersN) is { } founder ? FirstOf(founder, N) : null;
+
+    /// <summary>Makes a node that has always been alone the only voter.</summary>
+    /// <remarks>The node may have lost its disk. So the number is 0, and every configuration of its cluster replaces this one.</remarks>
+    public void BeginAlone()
+    {
+        if (replica.Shard.IsProvisional || _common.Configuration is not { Number: 0, Voters: [] }) return;
+        var alone = new Configuration(Number: 0, replica.NewConfigurationId(), [new Voter(replica.Self, replica.State.Disk)]);
+        replica.Learn([new VoterGroup(VoterGroup.Common, alone)]);
+    }
 
     /// <summary>Takes the configuration that the founders have chosen for this replica, and sends it to its voters.</summary>
     public void Adopt()
@@ -61,7 +70,7 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
         return founded;
     }
 
-    /// <summary>The first configurations in a successor that all members choose. The n_vals that they know may have had votes.</summary>
+    /// <summary>The first configurations in a successor of all members or of a lone node. Their n_vals may have had votes.</summary>
     public ImmutableArray<FirstConfiguration> ChosenByMembers(IEnumerable<int> knownNVals)
     {
         var used = OpenNVals(replica.Rules.MayHaveVotes(knownNVals));
@@ -71,8 +80,9 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     private static FirstConfiguration? FirstOf(VoterReplica founder, int n) =>
         founder.State.GroupOf(VoterGroup.Common).Configuration.Founded.FirstOrDefault(first => first.N == n);
 
-    private IEnumerable<int> OpenNVals(IEnumerable<int> nVals) =>
-        N != FoundersN ? [] : nVals.Distinct().Where(n => n != FoundersN && FirstOf(replica, n) is null);
+    private IEnumerable<int> OpenNVals(IEnumerable<int> nVals) => N != FoundersN || replica.Shard.View.IsAlone
+        ? []
+        : nVals.Distinct().Where(n => n != FoundersN && FirstOf(replica, n) is null);
 
     /// <summary>The primaries of an n_val; null until a majority has reported its disks. The places of the others stay vacant.</summary>
     private ImmutableArray<Voter>? VotersFor(int n)

@@ -63,7 +63,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     /// <summary>The role of the replica, and whether it has the data for it. Speeds up the syncs for which a decision waits.</summary>
     public VoterStanding StandingIn(string subject)
     {
-        if (!_hosted.MayDecide) return VoterStanding.Out;
+        if (!_hosted.MayDecide || _shard.IsProvisional) return VoterStanding.Out;
         var view = replica.ViewOf(subject);
 
         // Rights to limits may not need a majority, because the home breaks a tie.
@@ -107,7 +107,8 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         }
 
         replica.UpdateDisk();
-        founding.Adopt();
+        if (_shard.View.IsAlone) founding.BeginAlone();
+        else founding.Adopt();
         if (AwaitsFirstSync) SyncAsFirstVoter();
         if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
         foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
@@ -81,13 +80,12 @@ internal sealed class Reconfigurations(VoterReplica replica, Founding founding, 
 
     private bool MayFetch() => _view.Configuration.Names.Any(node => RegionQuorums.MayPull(replica.Hosted, _shard.View, node));
 
-    private bool CanAskAll() =>
-        !founding.AwaitsFounders && _shard.View.Lacking(Capability.Successions).IsEmpty && census.RingOf(replica.Hosted) is not null;
+    private bool CanAskAll() => !founding.AwaitsFounders && census.RingOf(replica.Hosted) is not null;
 
     /// <summary>A removed node that is unreachable counts as a lost disk.</summary>
     private NodeName[] AllNodes()
     {
-        var departed = _shard.View.DepartedWithLists.Where(_shard.Reaches);
+        var departed = _shard.View.Departed.Where(_shard.Reaches);
         return [.. _shard.View.Ring.Members.Select(member => member.Name).Union(departed)];
     }
 

@@ -126,5 +126,5 @@ internal sealed class RunningReconfiguration
     }
 
     private ImmutableArray<FirstConfiguration> Founded() =>
-        AsksVoters ? _founding.ChosenByVoters() : _founding.ChosenByMembers(_knownNVals.Order());
+        AsksVoters && _attempt.State.Old.Number > 0 ? _founding.ChosenByVoters() : _founding.ChosenByMembers(_knownNVals.Order());
 }

@@ -131,15 +131,6 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         }
     }
 
-    /// <summary>Ends all configurations, because older nodes vote without them. The next one needs all members.</summary>
-    public void EndConfigurations()
-    {
-        var inUse = State.Groups.Where(group => group.IsSealed || !group.Configuration.Voters.IsEmpty);
-        var empty = inUse.Select(group => new VoterGroup(group.Subject, new Configuration(group.Configuration.Number + 1, Id: 0, [])));
-        var ended = State.Join(empty);
-        Stage(ended.Disk == 0 ? ended : ended with { Disk = 0 });
-    }
-
     /// <summary>Adopts the ballots of other voters. Returns false if the changes on which they rest have not arrived.</summary>
     public bool TryAdopt(VotingRecord record)
     {
@@ -151,7 +142,6 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
 
     public void Send(NodeName to, VotersRequest request)
     {
-        if (to != shard.Self && !shard.View.KeepsLists(to)) return;
         backlogs.NoteQuestion(to);
         shard.Send(to, hosted.Address, request with { Readiness = OwnReadiness });
     }

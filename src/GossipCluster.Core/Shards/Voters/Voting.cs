@@ -16,11 +16,6 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     public override bool IsBusy => _busy.Count > 0;
 
-    /// <summary>False if the primaries vote after a census instead: beside older nodes, and on a node that has always been alone.</summary>
-    /// <remarks>Such a node may have lost its disk. A configuration of its own could then replace that of its cluster.</remarks>
-    public bool UsesLists =>
-        !shard.LacksSuccessions && shard.View.HasRing && shard.View.Ring.Members.Length + shard.View.Departed.Length > 1;
-
     public override void AddRoutes(Routes routes)
     {
         routes.On<VotersRequest>((at, request) => Receive(replicas[at.Replica], voter => voter.Answer(at.From, request)));
@@ -43,22 +38,20 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     public bool HasHomesOfVoters(HostedReplica hosted) =>
         hosted.Replica.Voters.GroupOf(VoterGroup.Limits).Configuration.Homes == VoterOf(hosted).Replica.HomesOf(VoterGroup.Limits);
 
-    /// <summary>True if a replica votes on every subject on which it should, and no reconfiguration is due.</summary>
+    /// <summary>True if a primary votes on every subject on which it should, and no reconfiguration is due.</summary>
     public bool VotesOnAll(HostedReplica hosted)
     {
+        if (!hosted.Protocol.IsPrimary || !hosted.MayDecide) return false;
         var voter = VoterOf(hosted);
         var views = voter.Replica.Views.Where(view => view.IsPrimary);
-        return hosted.MayDecide && views.All(view => !view.NeedsSuccessor && voter.StandingIn(view.Subject) == VoterStanding.Votes);
+        return views.All(view => !view.NeedsSuccessor && voter.StandingIn(view.Subject) == VoterStanding.Votes);
     }
 
     /// <inheritdoc cref="LocalVoter.CompareWith"/>
-    public void CompareWith(HostedReplica hosted, params IEnumerable<NodeName> nodes)
-    {
-        if (UsesLists) VoterOf(hosted).CompareWith(nodes);
-    }
+    public void CompareWith(HostedReplica hosted, params IEnumerable<NodeName> nodes) => VoterOf(hosted).CompareWith(nodes);
 
-    /// <summary>False if a node is known to have a slow or full disk, or cannot be asked.</summary>
-    public bool MayLead(HostedReplica hosted, NodeName node) => UsesLists && VoterOf(hosted).Replica.ReadinessOf(node)?.MayLead != false;
+    /// <summary>False if a node is known to have a slow or full disk.</summary>
+    public bool MayLead(HostedReplica hosted, NodeName node) => VoterOf(hosted).Replica.ReadinessOf(node)?.MayLead != false;
 
     public override void ViewChanged(ShardView before)
     {
@@ -69,7 +62,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
             if (hasNewRing) voter.RingChanged();
         }
 
-        // Capabilities and bucket types change without the ring.
+        // Bucket types change without the ring.
         if (!hasNewRing && shard.View.HasRing) Review();
     }
 
@@ -89,7 +82,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (_busy.Contains(voter)) Continue(voter);
 
         // New primaries fetch their data at full speed while the only leader among the old voters gives way.
-        if (UsesLists && hosted.HasSlowDisk) AskForSuccessors(voter);
+        if (hosted.HasSlowDisk) AskForSuccessors(voter);
     }
 
     public override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
@@ -130,18 +123,15 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     private void Review(HostedReplica hosted)
     {
         var concernsVoters = hosted.Protocol.IsPrimary || !ReferenceEquals(hosted.Replica.Voters, VoterState.None);
-        if (!concernsVoters || _voters.GetValueOrDefault(hosted) is { IsResting: true }) return;
+        if (!concernsVoters || !shard.View.HasRing || _voters.GetValueOrDefault(hosted) is { IsResting: true }) return;
         if (!hosted.Protocol.Commit.Defers(() => Review(hosted))) ReviewNow(hosted);
     }
 
     private void ReviewNow(HostedReplica hosted)
     {
         var voter = VoterOf(hosted);
-        if (shard.LacksSuccessions && shard.DiskTakesWrites) voter.Replica.EndConfigurations();
         Continue(voter);
         WakeFounder(voter);
-        if (!UsesLists) return;
-
         AskForSuccessors(voter);
         voter.RestIfSettled();
     }
@@ -154,7 +144,9 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     private void Receive(HostedReplica hosted, Action<LocalVoter> handle)
     {
-        if (!UsesLists || !hosted.MayDecide || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
+        // The sender is of a cluster whose ring has not arrived yet. Alone, this node could choose a successor for that cluster.
+        if (!shard.View.HasRing || shard.View.IsAlone) return;
+        if (!hosted.MayDecide || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
         var voter = VoterOf(hosted);
         handle(voter);
         if (voter.IsBusy) _busy.Add(voter);
@@ -169,8 +161,8 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     private void Continue(LocalVoter voter)
     {
-        if (UsesLists) voter.Continue();
-        if (UsesLists && voter.IsBusy) _busy.Add(voter);
+        if (shard.View.HasRing) voter.Continue();
+        if (shard.View.HasRing && voter.IsBusy) _busy.Add(voter);
         else _busy.Remove(voter);
     }
 

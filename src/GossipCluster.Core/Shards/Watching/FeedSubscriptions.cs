@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 
@@ -311,7 +310,6 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
 
         return null;
 
-        bool CanFollow(NodeName node) =>
-            shard.Reachable.Contains(node) && shard.View.Can(node, Capability.ChangeFeed) && !subscription.Avoids(node, shard.Now);
+        bool CanFollow(NodeName node) => shard.Reachable.Contains(node) && !subscription.Avoids(node, shard.Now);
     }
 }

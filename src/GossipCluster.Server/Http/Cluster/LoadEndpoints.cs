@@ -28,9 +28,7 @@ internal static class LoadEndpoints
         }
 
         var reply = await cluster.ChangeAsync(new MetadataProtocol.NoteLoad(clock.GetUtcNow()), http.RequestAborted);
-        var refusal = reply is ChangeReply.Refused { Error: MetadataError.OlderNodes older }
-            ? new Refusal(StatusCodes.Status409Conflict, "older-nodes", older.Sentence)
-            : MemberEndpoints.RefusalOf(reply);
+        var refusal = MemberEndpoints.RefusalOf(reply);
         log.Add(http, "the beginning of a restore or import", refusal?.Sentence ?? "done");
         return refusal ?? Results.NoContent();
     }

@@ -74,8 +74,7 @@ internal static class RegionEndpoints
         if ((store.Schema.Find(name) ?? BucketType.Offered(name) ?? BucketType.OfferedToRedis(name)) is null)
             return Refusal.UnknownType(name);
         if (RefuseUnknown(state.Ring, body.Region) is { } unknown) return unknown;
-        var hasLists = state.Ring.Members.All(member => state.Find(member.Name)?.Facts?.Capabilities.Has(Capability.Successions) == true);
-        var nVals = hasLists ? store.Schema.Types.Select(type => type.N).Distinct() : null;
+        var nVals = store.Schema.Types.Select(type => type.N).Distinct();
         var refusal = state.Ring.RefuseMove(node => state.Find(node) is { IsReachable: true }, nVals) is { } away
             ? Refusal.RingRefused(away.Sentence)
             : MemberEndpoints.RefusalOf(await cluster.ChangeAsync(new MetadataProtocol.MoveHome(name, body.Region), http.RequestAborted));

@@ -89,9 +89,8 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     /// <param name="value">The value that the client gets with the token; null if it gets none.</param>
     public string Encode(in Key key, int n, DotSet clock, DataValue? value)
     {
-        // Older members refuse a context that has more than a clock.
         var hasNumbers = value is DataValue.Counter or DataValue.Scores or DataValue.Map;
-        var seen = hasNumbers && !store.HasOlderCounters ? SeenShares.Of(value, Now) : null;
+        var seen = hasNumbers ? SeenShares.Of(value, Now) : null;
         return _tokens.Encode(new TokenPlace(TokenHashOf(key), n), clock, seen is null ? default : seen.Bytes.Span);
     }
 

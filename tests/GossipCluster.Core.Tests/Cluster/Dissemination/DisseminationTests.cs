@@ -94,16 +94,16 @@ public sealed class DisseminationTests
 
         int[] sizes = [50, 51, 50, 200];
 
-        Assert.Equal([false, true, false, true], sizes.Select(size => UsesTree(a, size, hasOlder: false)));
-        Assert.False(UsesTree(a, 100, hasOlder: true));
-        Assert.Equal(99, Sent<DisseminationMessage.Gossip>(a.Publish("x"u8.ToArray(), Seconds(0))).Count);
+        Assert.Equal([false, true, false, true], sizes.Select(size => UsesTree(a, size)));
+        Assert.False(UsesTree(a, 50));
+        Assert.Equal(49, Sent<DisseminationMessage.Gossip>(a.Publish("x"u8.ToArray(), Seconds(0))).Count);
     }
 
     [Fact]
     public void The_automatic_route_sends_directly_until_the_node_has_a_neighbour()
     {
         var a = Create(DisseminationRoute.Auto, A);
-        Assert.True(UsesTree(a, 60, hasOlder: false));
+        Assert.True(UsesTree(a, 60));
 
         Assert.Equal(59, Sent<DisseminationMessage.Gossip>(a.Publish("x"u8.ToArray(), Seconds(0))).Count);
     }
@@ -112,10 +112,10 @@ public sealed class DisseminationTests
     public void A_payload_above_the_bound_is_a_programming_error() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => Create(DisseminationRoute.Direct, A).Publish(new byte[DisseminationWire.PayloadBytesMax + 1], Seconds(0)));
 
-    private static bool UsesTree(Disseminator node, int members, bool hasOlder)
+    private static bool UsesTree(Disseminator node, int members)
     {
         var others = Enumerable.Range(1, members - 1).Select(number => new PeerId(NodeName.Of($"n{number}"), 1));
-        node.Learn(MemberList.Of(others.Append(node.Self)), TimeSpan.Zero, hasOlder);
+        node.Learn(MemberList.Of(others.Append(node.Self)), TimeSpan.Zero);
         return node.IsCooperative;
     }
 

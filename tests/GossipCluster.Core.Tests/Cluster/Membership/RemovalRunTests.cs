@@ -33,7 +33,6 @@ public sealed class RemovalRunTests
     }
 
     [Theory]
-    [InlineData(RemovalGuard.OlderNodes)]
     [InlineData(RemovalGuard.Minority)]
     [InlineData(RemovalGuard.TooFewMembers)]
     [InlineData(RemovalGuard.WholeZone)]
@@ -54,7 +53,6 @@ public sealed class RemovalRunTests
             HandoffMax = random.Next(2) * 30,
             PartitionBytes = seed % 5 == 4 ? 1_000 : 0,
         };
-        if (random.Next(10) == 0) world.Nodes[0].IsOlder = true;
 
         // The worst moment for a fault: only the author has the removal.
         world.OnRemoval = author =>
@@ -119,7 +117,6 @@ public sealed class RemovalRunTests
         world.Loss = 0;
         world.HandoffMax = 5;
         world.Cuts.Clear();
-        world.Nodes[0].IsOlder = false;
         foreach (var node in world.Nodes.Where(node => !node.IsRunning)) world.Start(node);
         if (seed % 2 == 0) world.Nodes[seed / 2 % world.Nodes.Count].Kill();
         world.Pass(CalmSeconds);

@@ -108,7 +108,7 @@ internal sealed class RemovalWorld
             Now++;
             foreach (var node in Nodes.Where(node => node.IsRunning)) Listen(node);
             DeliverReports();
-            foreach (var node in Nodes.Where(node => node is { IsRunning: true, IsOlder: false })) Check(node);
+            foreach (var node in Nodes.Where(node => node is { IsRunning: true })) Check(node);
         }
     }
 
@@ -117,7 +117,6 @@ internal sealed class RemovalWorld
     {
         var region = RegionOf(judge);
         var reached = region.Where(node => Reaches(judge, node)).ToList();
-        if (Nodes.Any(node => node.IsOlder && judge.Ring.Contains(node.Name))) yield return RemovalGuard.OlderNodes;
         if (reached.Count <= region.Count / 2) yield return RemovalGuard.Minority;
         if (region.Count - 1 < Copies) yield return RemovalGuard.TooFewMembers;
         if (!reached.Exists(node => node.Member.Zone == dead.Member.Zone)) yield return RemovalGuard.WholeZone;
@@ -189,7 +188,6 @@ internal sealed class RemovalWorld
         var reachable = Nodes.Where(peer => peer != node && Reaches(node, peer)).Select(peer => peer.Name).ToHashSet();
         var view = new RemovalView(node.Table, node.Ring, [Copies], reachable)
         {
-            Older = [.. Nodes.Where(peer => peer.IsOlder && node.Ring.Contains(peer.Name)).Select(peer => peer.Name)],
             IsMoving = Now < node.MovesUntil,
             DiskTakesWrites = node.DiskTakesWrites,
             IsLarge = IsLarge,
@@ -260,8 +258,6 @@ internal sealed class RemovalWorld
         public DeadNodeRemoval? Removal { get; set; }
 
         public bool IsRunning => Removal is not null;
-
-        public bool IsOlder { get; set; }
 
         /// <summary>True for a version that removes dead members, but has no memory reports.</summary>
         public bool IgnoresMemory { get; set; }

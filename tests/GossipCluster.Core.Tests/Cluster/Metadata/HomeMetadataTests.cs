@@ -7,17 +7,16 @@ namespace GossipCluster.Core.Tests.Cluster.Metadata;
 public sealed class HomeMetadataTests
 {
     [Theory]
-    [InlineData("", null, false)]
-    [InlineData("eu1", null, true)]
+    [InlineData("", 1, false)]
     [InlineData("eu1 us1", 3, false)]
     [InlineData("us1 us2", 3, true)]
     [InlineData("eu1", 1, true)]
-    public void A_home_moves_with_a_majority_in_each_region_and_beside_older_nodes_with_all(string away, int? nVal, bool isRefused)
+    public void A_home_moves_with_a_majority_in_each_region(string away, int nVal, bool isRefused)
     {
         var names = "eu1 eu2 eu3 us1 us2 us3".Split(' ');
         var ring = Ring.Of(names.Select(name => new RingMember(NodeName.Of(name), Region: name[..2])));
 
-        var refusal = ring.RefuseMove(node => !away.Split(' ').Contains(node.Text), nVal is { } n ? [n] : null);
+        var refusal = ring.RefuseMove(node => !away.Split(' ').Contains(node.Text), [nVal]);
 
         Assert.Equal(isRefused, refusal is not null);
     }

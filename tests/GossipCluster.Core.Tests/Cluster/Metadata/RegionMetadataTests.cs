@@ -37,7 +37,7 @@ public sealed class RegionMetadataTests
     }
 
     [Fact]
-    public void Members_of_the_first_region_keep_the_form_that_older_nodes_read()
+    public void Members_of_the_first_region_keep_the_form_without_a_region()
     {
         NameFirstRegion();
 

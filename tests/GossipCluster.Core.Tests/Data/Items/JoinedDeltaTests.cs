@@ -204,28 +204,6 @@ public sealed class JoinedDeltaTests
         Assert.All(past, record => Assert.Equal(RecordKind.Delta, record.Kind));
     }
 
-    [Fact(DisplayName = "A peer without support for joined deltas receives single ones, or the state of the key if the log has only joined ones")]
-    public void An_older_peer_gets_forms_that_it_supports()
-    {
-        var (source, middle, older) = (TestReplicas.New(0), TestReplicas.New(1), TestReplicas.New(2));
-        for (var i = 0; i < 20; i++) source.Write(DataType.Counter, Counter, new Operation.Increment(1));
-
-        var fromSource = source.Missing(DotSet.Empty, 64 << 10, joins: false);
-        TestReplicas.Sync(middle, source, bytesMax: 64 << 10);
-        var last = middle.Write(DataType.Counter, Counter, new Operation.Increment(1));
-        var fromMiddle = middle.Missing(DotSet.Empty, 64 << 10, joins: false);
-
-        Assert.Equal(20, fromSource.Records.Count(record => record.Kind == RecordKind.Delta));
-        Assert.Equal(RecordKind.KeyStates, Assert.Single(fromMiddle.Records).Kind);
-        TestReplicas.Feed(older, [.. fromSource.Records, .. fromMiddle.Records]);
-        TestReplicas.AssertSame(middle, older);
-
-        // The log has the past of the write only joined, so a peer that does not support that form does not get all of it.
-        Assert.False(middle.TryPast(last!, DotSet.Empty, [], joins: false));
-        Assert.True(middle.TryPast(last!, source.Clock, [], joins: false));
-        Assert.True(middle.TryPast(last!, DotSet.Empty, []));
-    }
-
     [Fact(DisplayName = "If the log has lost one delta of a key, only the state of the key is sent")]
     public void A_key_that_lost_a_delta_is_sent_as_its_state()
     {

@@ -105,7 +105,7 @@ public sealed class KeyPiecesTests
         for (var i = 0; i < 20; i++) source.Run($"RPUSH {NameOf(i)}");
 
         var difference = Assert.Single(source.Missing(basis, 1000).Records);
-        var forOlderPeer = source.Missing(basis, 1000, joins: true, Slicer.Unlimited, readsDifferences: false).GetResult();
+        var forOlderPeer = source.Missing(basis, 1000, Slicer.Unlimited, readsDifferences: false).GetResult();
 
         Assert.False(New(1, Small).Stage(difference, out _));
         Assert.Equal(SyncNeed.FullTransfer, forOlderPeer.Need);

@@ -53,6 +53,7 @@ internal static class RedisKey
     private static string Text(RedisReply reply) => reply switch
     {
         RedisReply.Status status => status.Text,
+        RedisReply.RoomNeeded => "LARGE",
         RedisReply.Failure failure => failure.Text.Split(' ')[0],
         RedisReply.Whole whole => $"{whole.Value}",
         RedisReply.Real real => RedisText.Format(real.Value),

@@ -78,16 +78,4 @@ public sealed class WrongClockTests
 
         Assert.Equal("0", replica.Run("EXISTS", at: 501));
     }
-
-    [Fact]
-    public void No_cover_is_written_while_a_member_cannot_read_it()
-    {
-        var replica = New(0);
-        replica.Run("SET v", at: Day);
-
-        replica.Stage(DataType.Map, RedisKey.Key, RedisKey.Parse("EXPIRE 2"), RedisKey.ContextOf(0) with { LacksTimedCovers = true });
-        replica.CommitAll();
-
-        Assert.Null(KeyNotes.Of(replica.Pending.TreeOf(RedisKey.Key), new ReplicaTable(), now: 0)!.Covers);
-    }
 }

@@ -73,7 +73,9 @@ public sealed class LargeChangeTests
         Write(DataType.Set, new Operation.UpdateSet(Names(900, 200), Names(2_000, 1_000)), Now);
         var frozen = peer.Freeze(1, dividesKeys: false);
 
-        IReadOnlyList<Record> records = isTransfer ? [Run(peer, slicer => frozen.Chunk(0, 1, slicer)).Chunk, frozen.End()] : Run(peer, slicer => peer.Missing(_sliced.Clock, 1, true, slicer)).Records;
+        IReadOnlyList<Record> records = isTransfer
+            ? [Run(peer, slicer => frozen.Chunk(0, 1, slicer)).Chunk, frozen.End()]
+            : Run(peer, slicer => peer.Missing(_sliced.Clock, 1, slicer)).Records;
         foreach (var record in records) Assert.Null(Run(_sliced, slicer => _sliced.Stage(record, slicer)));
 
         TestReplicas.Sync(_atOnce, peer);

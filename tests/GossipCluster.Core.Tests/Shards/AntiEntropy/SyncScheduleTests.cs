@@ -61,18 +61,6 @@ public sealed class SyncScheduleTests
     }
 
     [Fact]
-    public void A_peer_of_an_older_version_gets_syncs_and_no_summary()
-    {
-        _a.Peer = _a.Peer with { ReadsSummaries = false };
-        _b.Peer = _b.Peer with { IsReachable = false };
-
-        Pass(periods: 121);
-
-        Assert.Empty(_a.Sent);
-        Assert.Equal(Enumerable.Range(0, Partitions), _a.Started);
-    }
-
-    [Fact]
     public void Without_a_reply_the_replicas_sync_in_the_next_period()
     {
         _a.Peer = _a.Peer with { IsUntried = true };
@@ -167,7 +155,7 @@ public sealed class SyncScheduleTests
         public TestNode(NodeName self, NodeName peer, RepairOptions? options = null)
         {
             _self = self;
-            Peer = new PeerSurvey(peer) { IsReachable = true, IsPrimary = true, IsLocal = true, ReadsSummaries = true, SeemsEqual = true };
+            Peer = new PeerSurvey(peer) { IsReachable = true, IsPrimary = true, IsLocal = true, SeemsEqual = true };
             Schedule = new SyncSchedule(options ?? new(), 2, ShardRules.Default, this, () => DateTimeOffset.UnixEpoch, random: 0);
         }
 

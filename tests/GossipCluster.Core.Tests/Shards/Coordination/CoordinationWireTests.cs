@@ -55,6 +55,8 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.BarrierRequest(3, 17),
         new CoordinationMessage.BarrierReply(3, Behind: true, Clock),
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
+        new CoordinationMessage.TypedReplies(new(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [new RedisReply.RoomNeeded(800)])),
+        new CoordinationMessage.RoomRefusal(3, 800),
         new CoordinationMessage.Extended(4, TimeSpan.FromSeconds(7)),
         new CoordinationMessage.ReadState(5, Key, 17),
         new CoordinationMessage.ReadDigest(6, Key, long.MaxValue),

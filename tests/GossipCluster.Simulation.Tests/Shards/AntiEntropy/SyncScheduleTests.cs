@@ -14,6 +14,7 @@ public sealed class SyncScheduleTests
         var world = new Scenario(nodes: 6);
         var (away, primary) = (world[2], world[3]);
         world.WriteBy(primary, world.Set, Operation.AddToSet("p"));
+        world.PauseVoters();
         world.Crash(away);
         world.Change(ring => Enumerable.Range(0, 6).Aggregate(
             ring, (next, place) => next.WithWeight(world[place].Name, place < 3 ? RingMember.WeightMin : RingMember.WeightMax)));

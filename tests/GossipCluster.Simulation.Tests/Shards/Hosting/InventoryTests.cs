@@ -16,7 +16,7 @@ public sealed class InventoryTests
         var mutant = isBroken ? Mutant.FallbacksUnlisted : Mutant.None;
         var s = new Story(change: plan => Story.SixMembers(plan) with { Mutant = mutant, Deciding = null });
         s.Run(s.A, "SET plain", Deciding.Never);
-        s.World.Net.Hold(message => message.Content is PeerMessage.Offer);
+        s.World.Net.Hold(message => message.Content is PeerMessage.Offer or Core.Paxos.VotersRequest);
 
         s.Prefer([s.Member(3), s.Member(4), s.Member(5)], s.World.Nodes);
         s.Wait(.5);

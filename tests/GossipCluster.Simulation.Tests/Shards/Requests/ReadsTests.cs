@@ -11,6 +11,7 @@ public sealed class ReadsTests
     {
         var world = new Scenario(Mutant.None, nodes: 3, n: 3);
         var (reader, writer, behind) = (world[0], world[1], world[2]);
+        world.PauseVoters();
         world.Add(writer, "p");
         world.Crash(writer);
         world.Start(writer);

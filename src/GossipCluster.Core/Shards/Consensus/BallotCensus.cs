@@ -4,22 +4,12 @@ using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
-using GossipCluster.Core.Shards.Voters;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
 /// <summary>After its <see cref="Census"/>, a primary adopts the ballots of all members. Then it knows which ids are still open.</summary>
-/// <remarks>
-/// Where there are no configurations, this also makes it an acceptor. The fact <c>voter/N-PARTITION</c> has the version of the ring in
-/// which that last happened, as a varint.
-/// </remarks>
-internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas, Census census, Voting voting, DecidingRules rules)
-    : ShardPart
+internal sealed class BallotCensus(ShardContext shard, HostedReplicas replicas, Census census, DecidingRules rules) : ShardPart
 {
-    private const string Prefix = "voter/";
-
-    private readonly Dictionary<string, long> _onDisk = new(StringComparer.Ordinal);
     private readonly Dictionary<HostedReplica, Standing> _standings = [];
 
     public override void AddRoutes(Routes routes)
@@ -35,34 +25,6 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
         foreach (var hosted in replicas.All) ContinueIfWanted(hosted);
     }
 
-    public override void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
-    {
-        foreach (var (name, value) in facts)
-        {
-            if (name.StartsWith(Prefix, StringComparison.Ordinal) && Forms.Long.TryRead(value.Span, out var ring, out _))
-                _onDisk[name] = ring;
-        }
-    }
-
-    /// <summary>
-    /// Continues the census. Returns null for an acceptor, <see cref="RefusalReason.NotSynced"/> for a replica that may soon be one, and
-    /// otherwise why it cannot vote.
-    /// </summary>
-    public RefusalReason? Continue(HostedReplica hosted)
-    {
-        if (StandingOf(hosted) is not { } standing) return RefusalReason.NotAPrimary;
-        if (standing.Round is { } round && census.RingOf(hosted) is not null) Collect(hosted, standing, round);
-        if (!shard.DiskTakesWrites) return RefusalReason.StorageUnavailable;
-        if (standing.IsVoter) return null;
-
-        var isMemberAway = !census.CanFinish && shard.Now >= standing.Since + VoterRecovery.Patience;
-        standing.IsVoter = rules.VotesWithoutCensus(standing.Ring, RingOnDisk(hosted), isMemberAway);
-        return standing.IsVoter ? null : isMemberAway ? RefusalReason.NotAPrimary : RefusalReason.NotSynced;
-    }
-
-    public bool IsVoter(HostedReplica hosted) =>
-        StandingOf(hosted) is { } standing && (voting.UsesLists ? voting.VotesOnAll(hosted) : standing.IsVoter);
-
     /// <summary>False while a proposal, here or on any member, may add dots to a retired id of this node.</summary>
     public bool MayCompact(HostedReplica hosted) => rules.MayCompact(
         Want(hosted) is not { HasAllBallots: false } && !hosted.Replica.Ballots.All.Any(hosted.Replica.Ballots.KeepsIdOpen));
@@ -70,10 +32,15 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     /// <summary>Asks all members again. A primary outside the home region learns of later proposals in no other way.</summary>
     public void Repeat(HostedReplica hosted) => Want(hosted)?.Round ??= NewRound(hosted);
 
-    /// <summary>With configurations, a change of the ring is no reason to ask all members.</summary>
+    /// <summary>A change of the ring is no reason to ask all members.</summary>
     private void ContinueIfWanted(HostedReplica hosted)
     {
-        if (!voting.UsesLists || StandingOf(hosted) is { IsWanted: true }) Continue(hosted);
+        if (StandingOf(hosted) is { IsWanted: true }) Continue(hosted);
+    }
+
+    private void Continue(HostedReplica hosted)
+    {
+        if (StandingOf(hosted) is { Round: { } round } standing && census.RingOf(hosted) is not null) Collect(hosted, standing, round);
     }
 
     private Standing? Want(HostedReplica hosted)
@@ -94,7 +61,7 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
     private void Received(NodeName from, HostedReplica hosted, BallotsReply reply)
     {
         if (StandingOf(hosted) is not { Round: { } round } standing || !round.Receive(from, reply.Call, reply.Clock)) return;
-        standing.Ballots.AddRange(reply.Ballots.Select(rules.Adopted));
+        standing.Ballots.AddRange(reply.Ballots);
         if (round.IsNearEnd) Continue(hosted);
     }
 
@@ -122,37 +89,28 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
 
         foreach (var ballot in standing.Ballots) hosted.Replica.Ballots.Stage(ballot);
         hosted.Protocol.Commit.PersistSoon();
-        hosted.Protocol.Commit.WhenDurable(() => Finish(hosted, standing));
+        hosted.Protocol.Commit.WhenDurable(() => Finish(standing));
     }
 
-    private void Finish(HostedReplica hosted, Standing standing)
+    private static void Finish(Standing standing)
     {
         standing.Round = null;
         standing.Ballots.Clear();
         standing.HasAllBallots = true;
-        standing.IsVoter = true;
-        if (RingOnDisk(hosted) == standing.Ring) return;
-
-        var value = new WireWriter(16);
-        Forms.Long.Write(value, standing.Ring);
-        _onDisk[Prefix + hosted.Address] = standing.Ring;
-        shard.Effects.PutFact(Prefix + hosted.Address, value.ToArray());
     }
-
-    private long? RingOnDisk(HostedReplica hosted) => _onDisk.TryGetValue(Prefix + hosted.Address, out var ring) ? ring : null;
 
     private Standing? StandingOf(HostedReplica hosted)
     {
-        if (!shard.CanDecide || shard.IsProvisional || !hosted.Protocol.IsPrimary) return null;
+        if (shard.IsProvisional || !hosted.Protocol.IsPrimary) return null;
         var ring = shard.View.Ring.Version;
         if (_standings.TryGetValue(hosted, out var standing) && standing.Ring == ring) return standing;
 
-        standing = new Standing(ring, shard.Now) { Round = NewRound(hosted), IsWanted = !census.HasEverFinished(hosted) };
+        standing = new Standing(ring) { Round = NewRound(hosted), IsWanted = !census.HasEverFinished(hosted) };
         _standings[hosted] = standing;
         return standing;
     }
 
-    private sealed record Standing(long Ring, TimeSpan Since)
+    private sealed record Standing(long Ring)
     {
         public CensusRound? Round { get; set; }
 
@@ -163,7 +121,5 @@ internal sealed class AcceptorCensus(ShardContext shard, HostedReplicas replicas
         public bool IsWanted { get; set; }
 
         public bool HasAllBallots { get; set; }
-
-        public bool IsVoter { get; set; }
     }
 }

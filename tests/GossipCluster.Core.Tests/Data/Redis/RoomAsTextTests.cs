@@ -1,0 +1,36 @@
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Core.Tests.Data.Redis;
+
+public sealed class RoomAsTextTests
+{
+    [Fact]
+    public void A_reply_has_the_text_of_the_previous_release()
+    {
+        RedisReply[] typed = [RedisReply.Ok, new RedisReply.RoomNeeded(800)];
+        RedisReply[] asText = [RedisReply.Ok, new RedisReply.Failure("LARGE 800")];
+
+        Assert.Equal(asText, RoomAsText.Write(typed));
+        Assert.Equal(typed, RoomAsText.Read(asText));
+    }
+
+    [Fact]
+    public void A_refusal_has_the_text_of_the_previous_release()
+    {
+        var asText = RoomAsText.Write(ReplyRoom.RefusalFor(800));
+
+        Assert.Equal("LARGE 800", asText.Sentence);
+        Assert.Equal(800, RoomAsText.Read(asText).RoomNeeded);
+    }
+
+    [Theory]
+    [InlineData("LARGE order")]
+    [InlineData("LARGE -1")]
+    [InlineData("ERR LARGE 1")]
+    public void Other_errors_stay(string text)
+    {
+        RedisReply[] replies = [new RedisReply.Failure(text)];
+
+        Assert.Equal(replies, RoomAsText.Read(replies));
+    }
+}

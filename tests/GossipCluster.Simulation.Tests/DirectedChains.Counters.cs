@@ -1,0 +1,37 @@
+namespace GossipCluster.Simulation.Tests;
+
+internal static partial class DirectedChains
+{
+    /// <summary>A fallback hands off its increment and forgets it. Its next share does not include that one.</summary>
+    private static void IncrementsOfAnEmptiedFallback(Mutant mutant)
+    {
+        var world = new Scenario(mutant, nodes: 2, n: 1);
+        var (primary, fallback) = (world[0], world[1]);
+        world.Increment(fallback);
+        world.Offer(fallback, to: primary);
+        world.Offer(fallback, to: primary);
+        Assert.True(fallback.ClockOf(0).IsEmpty);
+
+        world.Increment(fallback);
+
+        world.End();
+        Assert.Equal("2", world.Value(primary, world.Counter));
+    }
+
+    /// <summary>b resets the first increment of a, and c the first two. a makes a third one when it knows only the reset of b.</summary>
+    private static void IncrementBetweenTwoResets(Mutant mutant)
+    {
+        var world = new Scenario(mutant, nodes: 3, n: 3);
+        var (a, b, c) = (world[0], world[1], world[2]);
+        world.Increment(a);
+        world.Unheard(() => world.Reset(b));
+        world.Increment(a);
+        world.Unheard(() => world.Reset(c));
+        world.Sync(a, b);
+
+        world.Increment(a);
+
+        world.End();
+        Assert.Equal("1", world.Value(a, world.Counter));
+    }
+}
