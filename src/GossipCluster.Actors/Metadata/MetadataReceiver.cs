@@ -35,7 +35,7 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
         if (Read(contact.Bytes) is not { } envelope) return;
 
         AdoptPartitionsOf(envelope);
-        if (address is not null) oldNodes.NoteContact(address, envelope);
+        oldNodes.NoteContact(envelope);
         if (_otherClusters.AdmitsContact(envelope)) Receive(envelope, Answer, address);
         else if (_otherClusters.TurnAway(envelope) is { } refusal) Answer(refusal);
 

@@ -79,15 +79,9 @@ internal sealed class MetadataSender(
     public void Answer(IActorRef sender, MetadataMessage answer) =>
         sender.Tell(new MetadataContact(peers.Write(table.Durable, answer)), context.Self);
 
-    /// <summary>Sends a sentence in the form that nodes before 0.4 can read. They write it to their log.</summary>
-    public void TellOldNode(Address address, string sentence)
+    private void Contact(Address address, MetadataMessage message)
     {
-        var refusal = peers.EnvelopeOf(table.Durable, new MetadataMessage.Refused(sentence));
-        Contact(address, (refusal with { Origin = null }).ToBytes());
+        var contact = new MetadataContact(peers.Write(table.Durable, message));
+        context.ActorSelection(new RootActorPath(address) / context.Self.Path.Elements).Tell(contact, context.Self);
     }
-
-    private void Contact(Address address, MetadataMessage message) => Contact(address, peers.Write(table.Durable, message));
-
-    private void Contact(Address address, byte[] bytes) =>
-        context.ActorSelection(new RootActorPath(address) / context.Self.Path.Elements).Tell(new MetadataContact(bytes), context.Self);
 }

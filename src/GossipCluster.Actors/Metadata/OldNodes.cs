@@ -1,21 +1,23 @@
-using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Metadata;
 
-/// <summary>Tells the operators of both sides what to do if a node from before 0.4 is running (docs/design.md#0025).</summary>
+/// <summary>Tells the operator what to do if a node from before 0.4 is running (docs/design.md#0025).</summary>
 /// <remarks>The origin of the cluster keeps such a node out: its frames lack it, and it cannot read metadata that has it.</remarks>
 internal sealed class OldNodes(MetadataParts parts, StartRunner start)
 {
-    // A later version answers the first reply that it gets.
-    private const int UnreadRepliesMax = 5;
-    private const int AddressesMax = 1_000;
+    private const int NodesMax = 1_000;
+
+    // A later version answers the first reply that it gets. After a slow handshake, several of its questions can arrive at once.
+    private const int UnreadRepliesMax = 4;
+    private static readonly TimeSpan ReadingTimeMax = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<Address, int> _unreadReplies = [];
-    private readonly Dictionary<Address, TimeSpan> _refusedAt = [];
+    private readonly Dictionary<NodeName, (int Count, TimeSpan Since)> _unreadReplies = [];
+    private readonly Dictionary<NodeName, TimeSpan> _refusedAt = [];
 
     /// <summary>The members of a table that have last run such a version.</summary>
     public static MetadataError.TooOld? Among(MetadataTable table, IEnumerable<NodeName> members)
@@ -27,33 +29,30 @@ internal sealed class OldNodes(MetadataParts parts, StartRunner start)
     /// <summary>A node that finds only old members has been upgraded too far. It ends, because it would be a split of its own.</summary>
     public void RefuseMember(NodeName member)
     {
-        if (parts.Start.IsRefused || !parts.Directory.View.Peers.TryGetValue(member, out var facts)) return;
-        if (parts.Peers.HasReachedAny) Refuse(member, facts.Remote);
+        if (parts.Start.IsRefused) return;
+        if (parts.Peers.HasReachedAny) Complain(member);
         else start.Refuse(new MetadataError.TooOld([member]).Sentence);
     }
 
     /// <summary>An old node that looks for its cluster shows itself only by sending the same question again and again.</summary>
-    public void NoteContact(Address address, MetadataEnvelope contact)
+    public void NoteContact(MetadataEnvelope contact)
     {
         var table = parts.Table.Durable;
         var getsUnreadableReply = table.Lineage.Own is not null && contact.Cluster == parts.Cluster.Identity;
         var isQuestion = contact is { Origin: null, Message: MetadataMessage.Digest digest } && digest.Table != table.Digest;
-        _unreadReplies.Remove(address, out var count);
+        if (!_unreadReplies.Remove(contact.From, out var unread)) unread = (0, parts.Now);
         if (!getsUnreadableReply || !isQuestion) return;
 
-        if (_unreadReplies.Count >= AddressesMax) _unreadReplies.Clear();
-        _unreadReplies.Add(address, count + 1);
-        if (count >= UnreadRepliesMax) Refuse(contact.From, address);
+        if (_unreadReplies.Count >= NodesMax) _unreadReplies.Clear();
+        _unreadReplies.Add(contact.From, (unread.Count + 1, unread.Since));
+        if (unread.Count >= UnreadRepliesMax && parts.Now >= unread.Since + ReadingTimeMax) Complain(contact.From);
     }
 
-    private void Refuse(NodeName node, Address address)
+    private void Complain(NodeName node)
     {
-        if (_refusedAt.TryGetValue(address, out var last) && parts.Now < last + RepeatAfter) return;
-        if (_refusedAt.Count >= AddressesMax) _refusedAt.Clear();
-        _refusedAt[address] = parts.Now;
-
-        var sentence = $"Node '{parts.Node.Name}' refuses node '{node}', which has version 0.3 or older. {MetadataError.TooOld.Advice}";
-        parts.Log.Error("{Sentence}", sentence);
-        parts.Sender.TellOldNode(address, sentence);
+        if (_refusedAt.TryGetValue(node, out var last) && parts.Now < last + RepeatAfter) return;
+        if (_refusedAt.Count >= NodesMax) _refusedAt.Clear();
+        _refusedAt[node] = parts.Now;
+        parts.Log.Error("Refused the node {Node}, which has version 0.3 or older. {Advice}", node, MetadataError.TooOld.Advice);
     }
 }

@@ -65,10 +65,12 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
         for (; count > 0; count--) yield return peers[_nextPeer++ % peers.Count];
     }
 
-    /// <summary>A message with the facts about its sender that every message carries.</summary>
-    public MetadataEnvelope EnvelopeOf(MetadataTable table, MetadataMessage message) =>
-        new(self, cluster.Identity, table.Find(MetadataName.Cluster) is not null, OwnSide, message) { Origin = table.Lineage.Own };
-
-    /// <summary>The binary form of <see cref="EnvelopeOf"/>.</summary>
-    public byte[] Write(MetadataTable table, MetadataMessage message) => EnvelopeOf(table, message).ToBytes();
+    /// <summary>The binary form of a message, with the facts about its sender that every message carries.</summary>
+    /// <param name="table">What is on this node's disk.</param>
+    /// <param name="message">The message.</param>
+    public byte[] Write(MetadataTable table, MetadataMessage message)
+    {
+        var envelope = new MetadataEnvelope(self, cluster.Identity, table.Find(MetadataName.Cluster) is not null, OwnSide, message);
+        return (envelope with { Origin = table.Lineage.Own }).ToBytes();
+    }
 }

@@ -95,7 +95,9 @@ public sealed class OldProgramSpec : ClusterTest
         foreach (var node in members) await WaitForMembersAsync(node);
         await Healing.IncrementAsync(members[0], Counters, 1, Cancel);
 
-        await UpgradeAsync(members[0]);
+        await members[0].StopAsync();
+        members[0].Install(null);
+        await members[0].RestartAsync();
         Assert.Equal(3, await members[0].Exited.WaitAsync(Patience, Cancel));
         await WaitForLogAsync(members[0], "These members have version 0.3 or older");
 
@@ -105,23 +107,21 @@ public sealed class OldProgramSpec : ClusterTest
         foreach (var node in members[..2]) await node.RestartAsync();
         await WaitForMembersAsync(members[0], reachable: 2);
         await WaitForMembersAsync(members[1], reachable: 2);
-        foreach (var old in cluster.Skip(2)) await old.RestartAsync();
-        foreach (var old in cluster.Skip(2)) await WaitForLogAsync(old, $"refuses node '{old.Name}', which has version 0.3 or older");
+        foreach (var old in cluster.Skip(2).Reverse())
+        {
+            await old.RestartAsync();
+            await WaitForLogAsync(members[0], $"Refused the node {old.Name}, which has version 0.3 or older");
+            await old.StopAsync();
+        }
 
-        await UpgradeAsync(members[2]);
+        members[2].Install(null);
+        await members[2].RestartAsync();
         foreach (var node in members) await WaitForMembersAsync(node);
         foreach (var node in members) await Healing.AssertCountersAsync(node, Counters, 1, Cancel);
         Assert.Equal(3, (await members[0].Client.MembersAsync(Cancel)).Count);
     }
 
     private static bool IsTooOld(string program) => AssemblyName.GetAssemblyName(program).Version < new Version(0, 4);
-
-    private static async Task UpgradeAsync(ClusterNode node)
-    {
-        await node.StopAsync();
-        node.Install(null);
-        await node.RestartAsync();
-    }
 
     private static Task WaitForMembersAsync(ClusterNode node, int reachable = 3) => Eventually.EqualAsync(
         reachable, async cancel => (await node.Client.MembersAsync(cancel)).Count(member => member.Reachable), Patience, Cancel);
