@@ -229,7 +229,8 @@ internal sealed partial class Simulation
         var writes = oracle.WritesOf(key, replica.Clock).ToList();
         var elements = replica.Read(key) is DataValue.Elements set ? set.Texts.ToHashSet() : [];
         var lastRemove = Attempts.Values.Where(attempt => attempt.Op.Key == key && attempt.Op.Operation.Removes && attempt.IsStaged)
-            .Select(attempt => attempt.Observed is null ? attempt.RanBy : attempt.StagedAt).Append(Expires(key) ? _evictedAt : default).Max();
+            .Select(attempt => attempt.Observed is null ? attempt.RanBy : attempt.StagedAt)
+            .Append(Expires(key) ? _evictedAt : default).Max();
         foreach (var element in (string[])["p", "q", "r"])
         {
             var (path, isThere) = (PathOf(DataType.Set, element, IsTimed(key)), elements.Contains(element));

@@ -22,7 +22,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     [Fact]
     public void Busy_counters_show_a_reset_that_ignores_folds() => Seeds.AssertAny(
-        known: 40, seed => Simulation.BrokenBy(SimPlan.Of(seed, Mutant.ResetIgnoresFolds).WithBusyCounters()) is InvariantException);
+        known: 121, seed => Simulation.BrokenBy(SimPlan.Of(seed, Mutant.ResetIgnoresFolds).WithBusyCounters()) is InvariantException);
 
     [Fact]
     public void A_restarted_node_needs_no_full_transfer()

@@ -26,6 +26,16 @@ internal sealed class IncomingFrames(
             ? ClusterOrigin.FromBytes(body.Span)
             : null;
 
+    private static bool HasClock(ReadOnlyMemory<byte> messages)
+    {
+        while (!messages.IsEmpty && MessageRun.TryNext(ref messages, out var kind, out _))
+        {
+            if (kind == (byte)MessageKind.Clock) return true;
+        }
+
+        return false;
+    }
+
     private PeerLink? TakeApart(PooledBytes frame, bool usesRemote)
     {
         var reader = new WireReader(frame.Memory.Span);
@@ -72,7 +82,7 @@ internal sealed class IncomingFrames(
         }
 
         var link = links.To(head.From);
-        if (head.Incarnation != link.Link.PeerIncarnation && !AdmitsProcess(head.From, OriginIn(messages))) return null;
+        if (head.Incarnation != link.Link.PeerIncarnation && !AdmitsProcess(head.From, messages)) return null;
         if (!link.IsOfSecondProcess(head)) return link;
 
         // Behind a closed link, the first process may have died unnoticed. The sender repeats its frame until that is known.
@@ -81,10 +91,11 @@ internal sealed class IncomingFrames(
         return null;
     }
 
-    /// <summary>A node names its origin until its link is open. Nodes before 0.4 never do.</summary>
-    private bool AdmitsProcess(NodeName from, ClusterOrigin? origin)
+    /// <summary>Heartbeats have the time of day, and until a link is open also the origin. Nodes before 0.4 send neither.</summary>
+    private bool AdmitsProcess(NodeName from, ReadOnlyMemory<byte> messages)
     {
-        if (origin is not null || state.Lineage.Own is null) return state.Lineage.Admits(origin);
+        var origin = OriginIn(messages);
+        if (origin is not null || HasClock(messages) || state.Lineage.Own is null) return state.Lineage.Admits(origin);
         if (state.View?.Peers.GetValueOrDefault(from) is { Capabilities.IsTooOld: true }) delivery.Report(new LinkProtocol.OldMember(from));
         return false;
     }

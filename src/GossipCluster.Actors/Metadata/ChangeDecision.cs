@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using GossipCluster.Actors.Membership;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 
@@ -12,8 +11,8 @@ internal static class ChangeDecision
     /// <summary>The entry that makes the change, or why it is refused. Neither if nothing would change.</summary>
     /// <param name="table">The table with all changes before this one.</param>
     /// <param name="command">The change.</param>
-    /// <param name="view">Names this node, which is the author.</param>
-    public static (MetadataEntry? Entry, MetadataError? Error) Decide(MetadataTable table, MetadataProtocol.ICommand command, ClusterView view)
+    /// <param name="self">This node, which is the author.</param>
+    public static (MetadataEntry? Entry, MetadataError? Error) Decide(MetadataTable table, MetadataProtocol.ICommand command, NodeName self)
     {
         if (table.Find(MetadataName.Cluster) is null) return (null, new MetadataError.NoRing());
 
@@ -22,28 +21,29 @@ internal static class ChangeDecision
         switch (command)
         {
             case MetadataProtocol.SetWeight set:
-                table.TrySetWeight(set.Node, set.Weight, view.Self, out entry, out error);
+                table.TrySetWeight(set.Node, set.Weight, self, out entry, out error);
                 return (entry, error);
             case MetadataProtocol.RemoveMember remove:
-                table.TryRemove(remove.Node, view.Self, out entry, out error);
+                table.TryRemove(remove.Node, self, out entry, out error);
                 return (entry, error);
             case MetadataProtocol.ReturnMember back:
-                table.TryReturn(back.Node, view.Self, out entry, out error);
+                table.TryReturn(back.Node, self, out entry, out error);
                 return (entry, error);
             case MetadataProtocol.MoveHome move:
-                return Replace(table, move.EntryName, Encoding.UTF8.GetBytes(move.Region), view.Self);
+                return Replace(table, move.EntryName, Encoding.UTF8.GetBytes(move.Region), self);
             case MetadataProtocol.PutType put:
                 error = Schema.Of(table).Refuse(put.Type);
-                return error is null ? Replace(table, put.EntryName, SchemaValue.Of(put.Type), view.Self) : (null, error);
+                return error is null ? Replace(table, put.EntryName, SchemaValue.Of(put.Type), self) : (null, error);
             case MetadataProtocol.PutBucket put:
                 error = Schema.Of(table).Refuse(put.Type, put.Properties);
                 if (error is not null) return (null, error);
-                return put.Properties is null && table.Find(put.EntryName) is null ? (null, null) : Replace(table, put.EntryName, SchemaValue.Of(put.Properties), view.Self);
+                if (put.Properties is null && table.Find(put.EntryName) is null) return (null, null);
+                return Replace(table, put.EntryName, SchemaValue.Of(put.Properties), self);
             case MetadataProtocol.PutToken put:
                 error = RefuseToken(table, put);
-                return error is null ? Replace(table, put.EntryName, put.Token.ToValue(), view.Self) : (null, error);
+                return error is null ? Replace(table, put.EntryName, put.Token.ToValue(), self) : (null, error);
             case MetadataProtocol.NoteLoad load:
-                return (EntryOf(load, table, view.Self), null);
+                return (EntryOf(load, table, self), null);
             default:
                 throw new UnreachableException($"No decision for command {command.GetType().Name}.");
         }

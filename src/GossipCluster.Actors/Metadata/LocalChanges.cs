@@ -14,7 +14,7 @@ internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
     {
         var (entry, error) = parts.Start.IsRefused
             ? (null, new MetadataError.NoRing())
-            : ChangeDecision.Decide(parts.Table.Staged, command, parts.Directory.View);
+            : ChangeDecision.Decide(parts.Table.Staged, command, parts.Node.Name);
         if (error is not null)
         {
             parts.Log.Warning("A change of the metadata was refused: {Reason}", error.Sentence);

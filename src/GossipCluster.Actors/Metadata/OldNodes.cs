@@ -5,7 +5,7 @@ using GossipCluster.Core.Cluster.Metadata;
 namespace GossipCluster.Actors.Metadata;
 
 /// <summary>Tells the operator what to do if a node from before 0.4 is running (docs/design.md#0025).</summary>
-/// <remarks>The origin of the cluster keeps such a node out: its frames lack it, and it cannot read metadata that has it.</remarks>
+/// <remarks>The links ignore the frames of such a node, and it cannot read metadata messages, which have the origin.</remarks>
 internal sealed class OldNodes(MetadataParts parts, StartRunner start)
 {
     private const int NodesMax = 1_000;
@@ -14,10 +14,13 @@ internal sealed class OldNodes(MetadataParts parts, StartRunner start)
     private const int UnreadRepliesMax = 4;
     private static readonly TimeSpan ReadingTimeMax = TimeSpan.FromSeconds(10);
 
+    // An old member can be heard before the link to a new one has opened.
+    private static readonly TimeSpan PatienceForOthers = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<NodeName, (int Count, TimeSpan Since)> _unreadReplies = [];
     private readonly Dictionary<NodeName, TimeSpan> _refusedAt = [];
+    private TimeSpan? _patientUntil;
 
     /// <summary>The members of a table that have last run such a version.</summary>
     public static MetadataError.TooOld? Among(MetadataTable table, IEnumerable<NodeName> members)
@@ -30,8 +33,9 @@ internal sealed class OldNodes(MetadataParts parts, StartRunner start)
     public void RefuseMember(NodeName member)
     {
         if (parts.Start.IsRefused) return;
+        _patientUntil ??= parts.Now + PatienceForOthers;
         if (parts.Peers.HasReachedAny) Complain(member);
-        else start.Refuse(new MetadataError.TooOld([member]).Sentence);
+        else if (parts.Now >= _patientUntil) start.Refuse(new MetadataError.TooOld([member]).Sentence);
     }
 
     /// <summary>An old node that looks for its cluster shows itself only by sending the same question again and again.</summary>

@@ -540,11 +540,17 @@ public sealed class MetadataActorTests : TestKit
         Sys.EventStream.Subscribe(events, typeof(MetadataProtocol.ClusterMismatch));
         Sys.EventStream.Subscribe(events, typeof(Error));
 
-        metadata.Tell(new LinkProtocol.OldMember(N2));
+        await AwaitConditionAsync(HearOldMemberAsync, TimeSpan.FromMinutes(1));
 
         var reaction = await events.ExpectMsgAsync<object>();
         Assert.IsType(hasReachedOther ? typeof(Error) : typeof(MetadataProtocol.ClusterMismatch), reaction);
         Assert.Contains("upgrade all nodes to 0.4 first", reaction.ToString(), StringComparison.Ordinal);
+
+        Task<bool> HearOldMemberAsync()
+        {
+            metadata.Tell(new LinkProtocol.OldMember(N2));
+            return Task.FromResult(events.HasMessages);
+        }
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using GossipCluster.Actors.Links;
 using GossipCluster.Core.Causality;
@@ -118,7 +119,7 @@ public sealed class ReleaseSpec : ClusterTest
         await Eventually.EqualAsync(200, async _ => (await cluster[0].GetAsync(DecidingRead)).Status, Patience, Cancel);
     }
 
-    /// <summary>The test plays a member that still runs the release. Its frames name no origin.</summary>
+    /// <summary>The test plays a member that still runs the release. Its frames have no origin and no time of day.</summary>
     [Fact]
     public async Task A_node_that_skips_a_release_beside_running_members_ends_and_says_what_to_do()
     {
@@ -128,14 +129,28 @@ public sealed class ReleaseSpec : ClusterTest
         var frame = new WireWriter();
         new FrameHead(NodeName.Of("n2"), NodeName.Of("n1"), Incarnation: 1, 0, 0, 0, TimeSpan.Zero, TimeSpan.Zero, "").Write(frame);
 
-        var link = await port.ConnectAsync(new HostPort("127.0.0.1", new Uri($"tcp://{node.Remote}").Port));
-        link.TrySend(Encoding.ASCII.GetBytes($"\0frames 1 127.0.0.1:1 {node.Remote}"));
-        link.TrySend(frame.Written);
+        await Eventually.EqualAsync(false, _ => SendHeartbeatAsync(), Patience, Cancel);
 
         Assert.Equal(3, await node.Exited.WaitAsync(Patience, Cancel));
-        link.Abort();
         var log = await node.LogAsync(Cancel);
         Assert.Contains("These members have version 0.3 or older: n2. Version 0.5 runs only beside 0.4", log, StringComparison.Ordinal);
+
+        // The node closes connections on which it has accepted nothing. Returns false once it has closed its port.
+        async Task<bool> SendHeartbeatAsync()
+        {
+            try
+            {
+                var link = await port.ConnectAsync(new HostPort("127.0.0.1", new Uri($"tcp://{node.Remote}").Port));
+                link.TrySend(Encoding.ASCII.GetBytes($"\0frames 1 127.0.0.1:1 {node.Remote}"));
+                link.TrySend(frame.Written);
+                await link.CloseAsync();
+                return true;
+            }
+            catch (SocketException)
+            {
+                return false;
+            }
+        }
     }
 
     [Theory]

@@ -82,14 +82,6 @@ public sealed class ScriptTests(RedisNode node)
         Assert.Matches("^-ERR Scripts cannot use .* Nothing was changed.; :0$", replies);
     }
 
-    [Fact]
-    public void An_older_node_gets_the_types_of_RESP3_as_in_RESP2()
-    {
-        var result = RedisReply.Many([new RedisReply.Resp3Value(Resp3Type.Boolean, "t"u8.ToArray())]);
-
-        Assert.Equal([RedisReply.Of(1)], Assert.IsType<RedisReply.Aggregate>(ScriptResults.InResp2(result)).Items);
-    }
-
     [Theory]
     [InlineData("2 a b", "one key")]
     [InlineData("2 a", "greater")]

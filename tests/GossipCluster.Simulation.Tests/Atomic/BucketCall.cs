@@ -24,6 +24,9 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
     /// <inheritdoc cref="Operation.OnBucket.Grows"/>
     public bool Grows { get; init; }
 
+    /// <summary>How many primaries must have its changes.</summary>
+    public int Pw { get; init; }
+
     public TimeSpan Start { get; } = world.Now;
 
     /// <summary>When the client got a result; never if it was refused or stays uncertain.</summary>
@@ -47,7 +50,7 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
         {
             OnlyReads = Name is null, Room = Room, Patience = Patience, Grows = Grows,
         };
-        var command = new WriteCommand(Bucket, DataType.Map, run, new WriteQuorum(n, majority, majority, 0, 0))
+        var command = new WriteCommand(Bucket, DataType.Map, run, new WriteQuorum(n, majority, majority, Pw, 0))
         {
             Timeout = TimeSpan.FromSeconds(2), TimeToLive = new TimeToLive(TimeToLive.Never), Deciding = Deciding.Always,
         };

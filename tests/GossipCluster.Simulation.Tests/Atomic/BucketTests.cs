@@ -28,8 +28,8 @@ public sealed class BucketTests
     [Theory]
     [InlineData(DecidingMutant.NoRollBack, 0)]
     [InlineData(DecidingMutant.NoReceipts, 0)]
-    [InlineData(DecidingMutant.NoRecovery, 0)]
-    [InlineData(DecidingMutant.NoCatchUp, 0)]
+    [InlineData(DecidingMutant.NoRecovery, 22)]
+    [InlineData(DecidingMutant.NoCatchUp, 8)]
     public void Clients_notice_a_broken_rule(DecidingMutant mutant, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(new DecidingRun(seed, BucketClients.Of, mutant), DecidingRun.Noticed));
 
@@ -52,6 +52,19 @@ public sealed class BucketTests
         s.Wait(.1);
 
         Assert.Equal([job], take.Await().Seen);
+    }
+
+    [Fact]
+    public void A_request_that_may_have_run_stays_uncertain_if_its_repeat_is_refused()
+    {
+        var s = StoryOf(DecidingMutant.None);
+        s.World.Net.Hold(message => message.Content is CoordinationMessage.TypedReplies && message.From == s.A.Name);
+        var push = new BucketCall(s.World, "RPUSH todo job") { Name = "push", Pw = 3 }.SendTo(s.C);
+        s.Wait(.2);
+
+        s.A.Crash("is killed");
+
+        Assert.False(Assert.IsType<WriteReply.Unsatisfied>(push.Await().Reply).IsUnapplied);
     }
 
     [Theory]

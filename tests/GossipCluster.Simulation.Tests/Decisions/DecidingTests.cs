@@ -8,8 +8,8 @@ public sealed class DecidingTests
     /// <summary>For each mutant without a story, a seed that detects it.</summary>
     private static readonly Dictionary<DecidingMutant, int> KnownSeeds = new()
     {
-        [DecidingMutant.NoCatchUp] = 19,
-        [DecidingMutant.PromiseIgnored] = 358,
+        [DecidingMutant.NoCatchUp] = 40,
+        [DecidingMutant.PromiseIgnored] = 396,
     };
 
     public static TheoryData<DecidingMutant> Mutants =>
@@ -27,6 +27,10 @@ public sealed class DecidingTests
     [Fact]
     public void Decisions_and_sales_go_on_beside_one_bad_node() =>
         Seeds.Run(countDefault: 50, [OneBadNodeRun.Decides, OneBadNodeRun.Sells], (seed, trace) => new OneBadNodeRun(seed, trace));
+
+    [Fact]
+    public void Decisions_go_on_soon_after_a_split_during_a_reconfiguration() =>
+        Seeds.Run(countDefault: 30, [HealedCutRun.Decides], (seed, trace) => new HealedCutRun(seed, trace));
 
     [Theory]
     [MemberData(nameof(Mutants))]

@@ -148,7 +148,7 @@ public sealed class FoundingTests
         return s.Run(s.Member(3), "INCR").Text != "1";
     }
 
-    /// <summary>A decides alone. Then others join, and one of them takes its place, but has neither its copy nor its configuration.</summary>
+    /// <summary>A decides alone. Then a new node takes its place, but has neither its copy nor its configuration.</summary>
     private static bool CountOfLoneNodeStays(Story s)
     {
         CreateTypes(s.World.Nodes);

@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Cluster.Metadata;
 /// <summary>Says in which region a member is, and with which region a node may start.</summary>
 /// <remarks>
 /// The members of a cluster that began without regions are the <i>first region</i>. One entry names it for all of them, so no data moves
-/// while they are restarted one by one, and older nodes can still read the ring.
+/// while they are restarted one by one.
 /// </remarks>
 public static class RegionMetadata
 {

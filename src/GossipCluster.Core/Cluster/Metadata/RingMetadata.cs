@@ -29,7 +29,7 @@ public static class RingMetadata
             entry.Write(writer);
             if (MemberOf(table, entry) is { } member) members.Add(member);
 
-            // An older node cannot read this member, so it has another ring and must not have the same version.
+            // All releases since 0.3 hash this byte. Without it, they would see another version of the same ring.
             if (RingEntry.FromValue(entry.Value.Span) is { Standing: RingStanding.Member, Region.Length: > 0 }) writer.WriteByte(1);
         }
 

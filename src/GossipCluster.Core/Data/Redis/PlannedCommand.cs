@@ -51,16 +51,13 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
 
     private static KeyPlan Estimate(Arguments args) => new(KeyStep.Each("PF.GET", args.Rest()), (parts, _) => Of(UnionOf(parts).Estimate));
 
-    /// <summary>
-    /// A new key takes the hash function of the first imported source. Older nodes do not know the command that names it.
-    /// </summary>
+    /// <summary>A new key takes the hash function of the first imported source.</summary>
     private static KeyPlan Merge(Arguments args)
     {
         var target = args.Next();
         var sources = args.Rest();
         return new KeyPlan([.. KeyStep.Each("PF.GET", sources), .. KeyStep.Each("PFEXPORT", sources)], (replies, _) => Join(replies))
         {
-            Tolerates = static error => error.EndsWith(KeyCommand.Upgrade, StringComparison.Ordinal),
             Then = union => KeyPlan.Of(StepFor(((Aggregate)union).Items), Ok),
         };
 

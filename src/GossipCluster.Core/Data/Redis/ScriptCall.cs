@@ -17,7 +17,7 @@ public enum ScriptRights
     /// <summary>PUBLISH.</summary>
     Publish = 2,
 
-    /// <summary>A result with the types of RESP3. Older nodes cannot unwrap them: see <see cref="ScriptResults"/>.</summary>
+    /// <summary>A result with the types of RESP3. Only nodes of 0.4 ask for this right.</summary>
     Resp3Values = 4,
 }
 
@@ -112,7 +112,7 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
         }
 
         scope.Work += run.Steps / StepsPerByte;
-        _reply[0] = _rights.HasFlag(ScriptRights.Resp3Values) ? ScriptResults.Wrap(step.Result) : ScriptResults.InResp2(step.Result);
+        _reply[0] = ScriptResults.Wrap(step.Result);
         return new Aggregate(_reply, ReplyShape.List);
     }
 

@@ -3,7 +3,7 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>Carries each <see cref="Resp3Value"/> in the result of a script to the node of the client.</summary>
-/// <remarks>An older node may relay it. So it travels as <see cref="ReplyShape.Pairs"/>, which no script returns.</remarks>
+/// <remarks>It has no form on the wire. So it travels as <see cref="ReplyShape.Pairs"/>, which no script returns.</remarks>
 public static class ScriptResults
 {
     /// <summary>The result as it travels.</summary>
@@ -15,9 +15,6 @@ public static class ScriptResults
         reply is Aggregate { Shape: ReplyShape.Pairs, Items: [Whole type, Bulk bulk] }
             ? new Resp3Value((Resp3Type)type.Value, bulk.Bytes)
             : null);
-
-    /// <summary>The result for a node that cannot unwrap it.</summary>
-    public static RedisReply InResp2(RedisReply result) => Replace(result, reply => (reply as Resp3Value)?.InResp2);
 
     /// <summary>Copies only the arrays in which something changes.</summary>
     private static RedisReply Replace(RedisReply reply, Func<RedisReply, RedisReply?> replacementOf)

@@ -69,6 +69,7 @@ internal sealed class RunningDecision(
             case { Outcome: WriteOutcome.NoCoordinator none }: Refused(none.LastRefusal ?? RefusalReason.Busy); break;
             case { Outcome: WriteOutcome.Written }: DecidedElsewhere(Relayed!); break;
             case { Outcome: WriteOutcome.TimedOut }: Abandon(); break;
+            case { Outcome: not null } when _isInDoubt: Abandon(); break;
             case { Outcome: { } outcome }: Answer(outcome); break;
             case { Kind: WriteInputKind.ReachabilityChanged, Yes: false }: Abandon(); break;
         }
@@ -139,12 +140,13 @@ internal sealed class RunningDecision(
         _asked = null;
         _submitted = null;
         var takesEffectOnce = Origin is null && Operation is Operation.RunInBucket { Id: not null };
+        var mayRepeat = takesEffectOnce && Attempts.AfterDoubt(Shard.Now, EndsAt) is not null;
         if (!_isInDoubt) RetryLater(RefusalReason.Busy);
-        else if (takesEffectOnce && Attempts.AfterDoubt(Shard.Now, EndsAt) is not null) Shard.Enqueue(Hosted.Address, new AttemptLost(this));
+        else if (mayRepeat) Shard.Enqueue(Hosted.Address, new AttemptLost(this));
         else Answer(new WriteOutcome.TimedOut(0));
     }
 
-    /// <summary>Prepares the attempt after a lost one. A late answer to that one must not count, because the next one may still run.</summary>
+    /// <summary>Prepares the next attempt. A late answer to the lost one must not count while the next one may still run.</summary>
     public void Repeat()
     {
         if (Phase == RequestPhase.Ended) return;

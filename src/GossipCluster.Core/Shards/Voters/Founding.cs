@@ -25,7 +25,8 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     public bool HasOpenNVals => OpenNVals(replica.Shard.View.NVals).Any();
 
     /// <summary>True while this replica has no configuration, and the members may not choose one.</summary>
-    public bool AwaitsFounders => HasFounders && _common.Configuration is { Number: 0, Voters: [] } && Chosen is not { IsLeftToMembers: true };
+    public bool AwaitsFounders =>
+        HasFounders && _common.Configuration is { Number: 0, Voters: [] } && Chosen is not { IsLeftToMembers: true };
 
     /// <summary>True if this replica is in the first configuration of a new n_val.</summary>
     public bool HasFirstPlace => HasFounders && _common is { Configuration.Number: 1, HasPlace: true };
@@ -42,7 +43,7 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     private FirstConfiguration? Chosen => replicaOf(FoundersN) is { } founder ? FirstOf(founder, N) : null;
 
     /// <summary>Makes a node that has always been alone the only voter.</summary>
-    /// <remarks>The node may have lost its disk. So the number is 0, and every configuration of its cluster replaces this one.</remarks>
+    /// <remarks>The node may have lost its disk. So the number is 0, and all that its cluster has chosen is newer.</remarks>
     public void BeginAlone()
     {
         if (replica.Shard.IsProvisional || _common.Configuration is not { Number: 0, Voters: [] }) return;

@@ -40,16 +40,16 @@ public sealed class LongWorkTests
     }
 
     [Fact]
-    public void The_client_is_answered_at_once_if_the_node_dies_during_the_work()
+    public void The_next_proposer_runs_a_long_command_once_if_the_first_dies_during_the_work()
     {
         var push = new BucketCall(_story.World, $"RPUSH jobs {Elements}") { Name = "push" }.SendTo(_story.C);
         _story.Wait(4);
         Assert.Null(push.Reply);
 
         _story.A.Crash("is killed");
-        _story.Wait(.5);
+        AwaitLong(() => push.Reply is not null);
 
-        Assert.IsType<WriteReply.Unsatisfied>(push.Reply);
+        Assert.Equal(["400"], push.Seen);
     }
 
     [Fact]
