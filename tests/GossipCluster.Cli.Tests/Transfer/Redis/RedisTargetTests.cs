@@ -147,7 +147,7 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
-    public async Task A_node_without_a_Redis_port_is_explained_and_an_older_node_needs_the_address()
+    public async Task A_node_without_a_Redis_port_is_explained_and_an_option_can_name_the_port()
     {
         await Source.FillAsync("SET k 1");
         Answer(HttpStatusCode.OK, """{"address":null,"cluster":null,"ttl":0}""", Node.Token);
@@ -156,23 +156,23 @@ public sealed class RedisTargetTests(ImportNode node) : RedisImportTest(node)
         Answer(HttpStatusCode.NotFound, "{}", Node.Token);
         Assert.Matches("^[0-9.:]+ runs an older version, .*set --redis HOST:PORT.\nexit 1$", await ImportAsync());
         Assert.EndsWith("such as 127.0.0.1:6379.\nexit 2", await ImportAsync(null, "--redis=6379"), StringComparison.Ordinal);
+
+        Client!.Dispose();
+        Client = null;
         await ImportAllAsync(1, null, $"--redis=127.0.0.1:{Node.RedisPort}");
     }
 
     [Fact]
-    public async Task A_node_that_knows_neither_loads_nor_replacements_gets_collections_with_their_exact_expiry()
+    public async Task Nothing_is_imported_into_a_cluster_that_is_too_old_to_note_a_load()
     {
-        var end = DateTimeOffset.UtcNow.AddYears(20).ToUnixTimeMilliseconds();
-        await Source.FillAsync($"RPUSH list a b; PEXPIREAT list {end}; HSET hash f 1; SADD set x; ZADD scores 1.5 m; PFADD hll a");
-        await Ours.RunAsync("RPUSH list old; HSET hash old 1; EXPIRE hash 1000; SET set text");
-        using var relay = new HttpRelay(Node, (request, forward) =>
-            request.Contains("\"replace\"", StringComparison.Ordinal) ? throw new IOException() : forward());
-        Client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url], Handler = () => new WithoutLoads() });
+        await Source.FillAsync("RPUSH list a b");
+        await Ours.RunAsync("RPUSH list old");
+        Client = new GossipClusterClient(Node.Client.Options with { Handler = () => new WithoutLoads() });
 
-        var output = await ImportAllAsync(5);
+        var output = await ImportAsync();
 
-        Assert.DoesNotContain("changed", output, StringComparison.Ordinal);
-        await AssertSameAsync("LRANGE list 0 -1; PEXPIRETIME list; HGETALL hash; TTL hash; SMEMBERS set; ZSCORE scores m; PFCOUNT hll");
+        Assert.EndsWith("this cluster has nodes of version 0.3 or older. Upgrade them first.\nexit 1", output, StringComparison.Ordinal);
+        Assert.Equal("*[old]", await Ours.RunAsync("LRANGE list 0 -1"));
     }
 
     [Fact]

@@ -204,14 +204,6 @@ public sealed class FailureDetectorTests : IDetectorEffects
     }
 
     [Fact]
-    public void A_downgraded_peer_gets_frames_that_it_can_read()
-    {
-        _detector.Receive(LinkToB, new LinkHead(LinkSignal.Permanent, Incarnation + 1, 0, 0, 0, _now, TimeSpan.Zero), _now);
-
-        Assert.Equal(LinkSignal.Permanent, LinkToB.NextHead(hasMessages: false, _now)!.Value.Signal);
-    }
-
-    [Fact]
     public void The_binary_forms_never_change()
     {
         DetectorMessage[] messages =
