@@ -31,8 +31,12 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
     public void ReceiveContact(MetadataContact contact, IActorRef sender)
     {
         var address = sender.Path.Address.HasGlobalScope ? sender.Path.Address : null;
-        if (address is not null && !IsRefused) parts.Sender.NoteAnswer(address);
-        if (Read(contact.Bytes) is not { } envelope) return;
+        var envelope = Read(contact.Bytes);
+
+        // A node also asks if it hears nothing. Its own reset can leave the unread connection open, so this node must close it.
+        var isQuestion = envelope?.Message is MetadataMessage.Digest { WantsAnswer: true };
+        if (address is not null && !IsRefused && !isQuestion) parts.Sender.NoteAnswer(address);
+        if (envelope is null) return;
 
         AdoptPartitionsOf(envelope);
         oldNodes.NoteContact(envelope);

@@ -564,6 +564,21 @@ public sealed class MetadataActorTests : TestKit
         Assert.NotNull(Read((await ExpectMsgAsync<MetadataContact>()).Bytes).Origin);
     }
 
+    [Fact]
+    public async Task A_question_does_not_count_as_an_answer_because_its_sender_may_hear_nothing()
+    {
+        var metadata = await StartInRingAsync();
+
+        metadata.Tell(Contact(N2, new MetadataMessage.Digest(0, WantsAnswer: true)), SenderAt(Address(2)));
+        metadata.Tell(Contact(N3, new MetadataMessage.Digest(0, WantsAnswer: false)), SenderAt(Address(3)));
+
+        var first = await _links.FishForMessageAsync<LinkProtocol.Answered>(_ => true);
+        Assert.Equal(Address(3), first.Address);
+    }
+
+    private EmptyLocalActorRef SenderAt(Address address) =>
+        new(((ExtendedActorSystem)Sys).Provider, new RootActorPath(address) / "user", Sys.EventStream);
+
     private void Fail(Address address, string cause) =>
         Sys.EventStream.Publish(new AssociationErrorEvent(new InvalidOperationException("Invalid address.", new InvalidOperationException(cause)), Address(1), address, false, LogLevel.WarningLevel));
 
