@@ -56,7 +56,9 @@ internal static class HealthProbe
         return tls;
     }
 
-    /// <summary>A node that listens on all addresses is reachable on loopback.</summary>
-    private static string HostOf(Uri address) =>
-        IPAddress.TryParse(address.DnsSafeHost, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any)) ? "127.0.0.1" : address.DnsSafeHost;
+    /// <summary>A node that listens on all addresses is reachable on loopback. It does so with a host name too.</summary>
+    private static IPAddress HostOf(Uri address) =>
+        IPAddress.TryParse(address.DnsSafeHost, out var ip) && !ip.Equals(IPAddress.Any) && !ip.Equals(IPAddress.IPv6Any)
+            ? ip
+            : IPAddress.Loopback;
 }

@@ -24,6 +24,7 @@ internal static class NodeCommand
         ("redis-atomic", "IP:PORT of a second port for Redis clients, whose databases 0 to 15 are the atomic ones. Default: off."),
         ("remote", "HOST:PORT at which other nodes reach this node. Default: 127.0.0.1:4053."),
         ("seeds", "HOST:PORT,... of nodes through which this node joins the cluster, in the same order on every node. The first one creates the cluster."),
+        ("seeds-to-form", "How many seeds must know no cluster before the first one creates it. In production, all of them. Default: 1."),
         ("data", "The data directory. Default: data."),
         ("profile", "Timeouts for one machine (local), one data centre (lan), several (wan) or more than 50 nodes (large). Default: lan."),
         ("zone", "The failure zone of this node, such as a rack. Copies of the data are placed in different zones if possible."),

@@ -23,7 +23,8 @@ internal static partial class NodeProcess
     public static async Task<int> RunAsync(NodeSettings settings, CancellationToken cancel)
     {
         // .NET looks for certificates of the user in each TLS handshake, and fails if there is no home directory, as in some containers.
-        if (Environment.GetEnvironmentVariable("HOME") is null && !OperatingSystem.IsWindows()) Environment.SetEnvironmentVariable("HOME", Path.GetFullPath(settings.Options.Data));
+        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")) && !OperatingSystem.IsWindows())
+            Environment.SetEnvironmentVariable("HOME", Path.GetFullPath(settings.Options.Data));
         using var keepAlive = CollectorKeepAlive.Start();
         var exit = new ExitCode();
         await using var app = NodeHost.Build(settings, exit);

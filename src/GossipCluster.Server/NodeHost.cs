@@ -40,7 +40,14 @@ internal static partial class NodeHost
     {
         var options = settings.Options;
         var http = WithPort(new Uri(options.Http));
-        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, EnvironmentName = Environments.Production });
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions
+        {
+            ContentRootPath = AppContext.BaseDirectory,
+            EnvironmentName = Environments.Production,
+
+            // Watching appsettings.json takes an inotify instance. Linux allows 128 for a user, whom many containers may share.
+            Args = ["--hostBuilder:reloadConfigOnChange=false"],
+        });
         var clock = new Actors.Links.ClusterClock(TimeProvider.System);
         builder.Services.AddSingleton(clock).AddSingleton<TimeProvider>(clock);
         ConfigureLogging(builder.Logging, options.LogFormat);

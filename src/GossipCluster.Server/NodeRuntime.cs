@@ -254,6 +254,7 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
             Region = options.Region,
             Capabilities = _settings.Testing.Capabilities,
             Seeds = [.. options.Seeds.Select(seed => AddressOf(seed, self.Address))],
+            SeedsToForm = options.SeedsToForm,
         };
     }
 

@@ -39,6 +39,7 @@ internal sealed class SelfSource : ISelfSource
         CertificateEnd = _certificate?.End,
         MachineTime = DateTimeOffset.UtcNow,
         UsesClusterTime = _clock.MachineAhead is not null,
+        StartedOutsideRing = _directory.StartedOutsideRing,
         Disk = Disk(),
         MemoryPercent = HeapUse.OfProcess.Percent,
         LogShortenedAt = DataDirectory.LogShortenedAt(_facts.DataFolder),

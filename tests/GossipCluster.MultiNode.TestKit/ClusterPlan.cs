@@ -21,6 +21,9 @@ public sealed record ClusterPlan
     /// <summary>A separate disk for one node. Null: all nodes use the same disk.</summary>
     public OwnDisk? Disk { get; init; }
 
+    /// <summary>A command that prepares the surroundings of a node, and then replaces itself with its arguments.</summary>
+    public Func<ClusterNode, IReadOnlyList<string>>? LauncherOf { get; init; }
+
     /// <summary>Extra arguments for every node.</summary>
     public IReadOnlyList<string> Extra { get; init; } = [];
 

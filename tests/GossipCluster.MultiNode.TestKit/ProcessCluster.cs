@@ -78,7 +78,8 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     {
         node.EnvironmentAtStart = () => EnvironmentOf(node);
         if (_plan.IsPatient) node.UseTimeout(TimeSpan.FromMinutes(2));
-        node.Prepare(seeds, [.. _plan.Extra, .. _plan.ExtraOf?.Invoke(node.Name) ?? []], _plan.Disk?.LauncherOf(node) ?? [], _plan.Redis);
+        string[] launcher = [.. _plan.Disk?.LauncherOf(node) ?? [], .. _plan.LauncherOf?.Invoke(node) ?? []];
+        node.Prepare(seeds, [.. _plan.Extra, .. _plan.ExtraOf?.Invoke(node.Name) ?? []], launcher, _plan.Redis);
         if (!_plan.Later.Contains(node.Name)) node.Start();
     }
 

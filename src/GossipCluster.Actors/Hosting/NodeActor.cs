@@ -75,6 +75,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         Receive<StorageProtocol.Recovered>(Begin);
         Receive<StorageProtocol.DiskState>(SetDiskState);
         Receive<ViewChanged>(changed => SetView(changed.View));
+        Receive<MetadataProtocol.WaitChanged>(_ => ShowWait());
         Receive<LinkProtocol.ReachabilityChanged>(SetReachability);
         Receive<ShardProtocol.Restarted>(restarted => Inform(_shards[restarted.Shard]));
         Receive<Terminated>(ended => PartStopped(ended.ActorRef));
@@ -96,6 +97,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(StorageProtocol.DiskState));
+        Context.System.EventStream.Subscribe(Self, typeof(MetadataProtocol.WaitChanged));
         Start();
     }
 
@@ -362,6 +364,11 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     {
         _stopper?.Tell(Stopped.Instance);
         Context.Stop(Self);
+    }
+
+    private void ShowWait()
+    {
+        if (_readiness.View is { Serves: false }) Publish();
     }
 
     private void Publish()

@@ -36,6 +36,9 @@ public sealed record LocalNode(NodeName Name, ClusterIdentity Cluster, Address R
     /// <summary>The nodes to ask for the cluster, in the order that the operator gave. May contain this node.</summary>
     public ImmutableArray<Address> Seeds { get; init; } = [];
 
+    /// <summary>How many seeds, this node included, must know no cluster before this node forms one.</summary>
+    public int SeedsToForm { get; init; } = 1;
+
     /// <summary>All seeds except this node.</summary>
     public IEnumerable<Address> OtherSeeds => Seeds.Where(seed => !IsHere(seed));
 

@@ -62,6 +62,12 @@ public sealed class ClusterDirectory : ISchema
         internal set => _hasCaughtUp = value;
     }
 
+    /// <summary>True if an operator had removed this node before its process started, and it has not been a member since.</summary>
+    public bool StartedOutsideRing => !WasMember && Table.RingEntryOf(View.Self) is { Standing: RingStanding.Left, WasDead: false };
+
+    /// <summary>True once this process has entered the ring, or a peer has confirmed that it is a member.</summary>
+    internal bool WasMember { get; set; }
+
     /// <summary>True once this process was the node of its name, even if another process has the name now (decision 0029).</summary>
     internal bool HadName { get; set; }
 

@@ -84,6 +84,9 @@ public static class MetadataProtocol
     /// <summary>On the event stream: this node cannot take part in the cluster. Its seeds or its data directory belong to another cluster, or another node has its name.</summary>
     /// <param name="Sentence">For the operator.</param>
     public sealed record ClusterMismatch(string Sentence) : INoSerializationVerificationNeeded;
+
+    /// <summary>On the event stream: <see cref="ClusterDirectory.WaitingFor"/> has a new sentence.</summary>
+    public sealed record WaitChanged : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }
 
 /// <summary>Sent directly between the metadata actors of two nodes that have no link yet: the bytes of a <see cref="MetadataEnvelope"/>.</summary>

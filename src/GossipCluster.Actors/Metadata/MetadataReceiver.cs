@@ -106,7 +106,11 @@ internal sealed class MetadataReceiver(MetadataParts parts, LocalChanges changes
         if (envelope.Message is MetadataMessage.Has has) changes.Confirmed(envelope.From, has);
         if (!isSecond) Learn(outcome.Learned);
         if (!isSecond && envelope.Message is MetadataMessage.Digest digest && digest.Table == parts.Table.Durable.Digest)
+        {
             parts.Directory.HasCaughtUp = true;
+            parts.Directory.WasMember |= parts.Table.Durable.StandingOf(_node.Name) == RingStanding.Member;
+        }
+
         if (contact is not null) start.SeedAnswered(contact, envelope);
     }
 

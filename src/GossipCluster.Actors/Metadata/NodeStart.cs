@@ -33,7 +33,8 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
 
     private static readonly TimeSpan SeedIntervalMax = TimeSpan.FromSeconds(4);
 
-    private readonly HashSet<Address> _seedsWithoutCluster = [];
+    // The last answer of each node that was asked.
+    private readonly Dictionary<Address, bool> _knowsCluster = [];
     private readonly HashSet<Address> _levelNodes = [];
     private TimeSpan _seedInterval = options.ContactInterval;
     private bool _isLevelWithSeed;
@@ -64,6 +65,13 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     /// <summary>What keeps this node out of the ring, as a sentence for the operator.</summary>
     public string WaitingFor { get; private set; } = "The node is starting.";
 
+    private IEnumerable<Address> SilentSeeds => node.OtherSeeds.Where(seed => !_knowsCluster.ContainsKey(seed));
+
+    /// <summary>True if a seed has answered that a cluster exists. Its metadata can take longer than the seed timeout to follow.</summary>
+    private bool SeedKnowsCluster => node.OtherSeeds.Any(seed => _knowsCluster.GetValueOrDefault(seed));
+
+    private bool EnoughSeedsAgree => !SeedKnowsCluster && 1 + node.OtherSeeds.Intersect(_knowsCluster.Keys).Count() >= node.SeedsToForm;
+
     /// <summary>Takes the next steps.</summary>
     /// <param name="table">The metadata.</param>
     /// <param name="isAlone">No peer is reachable by link.</param>
@@ -76,8 +84,8 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
         var step = EnterDecision.Next(
             staged.Find(MetadataName.Cluster) is not null,
             StandingIn(staged),
-            node.IsFirstSeed,
-            node.OtherSeeds.All(_seedsWithoutCluster.Contains),
+            node.IsFirstSeed && EnoughSeedsAgree,
+            !SilentSeeds.Any(),
             now,
             options.SeedTimeout);
         if (RegionStart.Refuse(staged, node, step) is { } wrongRegion) return [Refuse(wrongRegion.Sentence)];
@@ -107,9 +115,7 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
                 WaitingFor = new MetadataError.HasLeft(node.Name).Sentence;
                 break;
             case EnterStep.AskSeeds:
-                WaitingFor = node.IsFirstSeed
-                    ? "Asking the other seeds for a cluster before forming one."
-                    : $"Waiting for a seed that knows the cluster: {string.Join(", ", node.OtherSeeds)}.";
+                WaitForSeeds(now, effects);
                 break;
             case EnterStep.Entered when RegionStart.NameOfFirstRegion(staged, node) is { } name:
                 NameFirstRegion(staged, name, effects);
@@ -153,7 +159,9 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     {
         _isLevelWithSeed |= knowsCluster && isLevel;
         if (isLevel) _levelNodes.Add(seed);
-        return !knowsCluster && _seedsWithoutCluster.Add(seed) && _lastStep == EnterStep.AskSeeds;
+        var hadAgreed = _knowsCluster.TryGetValue(seed, out var knewCluster) && !knewCluster;
+        _knowsCluster[seed] = knowsCluster;
+        return !knowsCluster && !hadAgreed && _lastStep == EnterStep.AskSeeds;
     }
 
     /// <summary>No peer is reachable any more. This node may have missed that the others moved, or that another process took its name: call <see cref="Next"/>.</summary>
@@ -196,6 +204,26 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
 
     private RingStanding StandingIn(MetadataTable table) =>
         table.StandingOf(node.Name) is var standing && standing == RingStanding.Left && IsNew ? RingStanding.Unknown : standing;
+
+    private void WaitForSeeds(TimeSpan now, List<StartEffect> effects)
+    {
+        if (!node.IsFirstSeed || SeedKnowsCluster)
+        {
+            WaitingFor = $"Waiting for a seed that knows the cluster: {string.Join(", ", node.OtherSeeds)}.";
+            return;
+        }
+
+        if (now < options.SeedTimeout)
+        {
+            WaitingFor = "Asking the other seeds for a cluster before forming one.";
+            return;
+        }
+
+        var sentence = $"A new cluster needs {node.SeedsToForm} seeds that know none (seeds-to-form). "
+            + $"No answer yet from: {string.Join(", ", SilentSeeds)}.";
+        if (sentence != WaitingFor) effects.Add(new StartEffect.Log("{Sentence}", sentence));
+        WaitingFor = sentence;
+    }
 
     private void EnterRing(MetadataTable staged, List<StartEffect> effects)
     {

@@ -20,8 +20,11 @@ internal sealed class StartRunner(MetadataParts parts, EventStream events)
     public void Continue()
     {
         Run(_start.Next(parts.Table, IsAlone, parts.Now));
-        _directory.WaitingFor = _start.WaitingFor;
         _directory.HadName |= _start.HasName;
+        if (_directory.WaitingFor == _start.WaitingFor) return;
+
+        _directory.WaitingFor = _start.WaitingFor;
+        events.Publish(new MetadataProtocol.WaitChanged());
     }
 
     public void Saved(MetadataEntry entry) => ContinueIf(_start.Saved(entry));
@@ -87,6 +90,7 @@ internal sealed class StartRunner(MetadataParts parts, EventStream events)
                 break;
             case StartEffect.NoteEntered:
                 _directory.IsNew = false;
+                _directory.WasMember = true;
                 parts.Writer.WriteIsNew(false);
                 break;
             case StartEffect.Refuse refuse:

@@ -195,6 +195,9 @@ internal sealed record SelfAnswer
     /// <summary>True while the node does not use the clock of its machine.</summary>
     public bool UsesClusterTime { get; init; }
 
+    /// <summary>True if an operator had removed it from the ring before it was started.</summary>
+    public bool StartedOutsideRing { get; init; }
+
     /// <summary>The times of its last starts, which it keeps on disk.</summary>
     public DateTimeOffset[] Starts { get; init; } = [];
 

@@ -21,6 +21,7 @@ internal static class NodeChecks
         new("token-refused", "Every node accepts the token of this command.", Refusing),
         new("link-down", "All running nodes can connect to each other.", Links),
         new("not-ready", "Every node that answers is ready.", NotReady),
+        new("outside-ring", "No node that was removed from the ring has been started again without joining.", Outside),
         new("name-twice", "No two processes use the same node name.", Twins),
         new("restart-loop", "No node restarts again and again.", Restarts),
     ];
@@ -174,6 +175,16 @@ internal static class NodeChecks
         {
             Headline = node.IsMember ? new("not-ready", $"{Unready(snapshot).With("is", "are")} not ready.") : null,
         });
+
+    /// <summary>A node that has left and is not stopped yet is no problem. Whoever starts it again usually expects a member.</summary>
+    private static IEnumerable<Finding> Outside(ClusterSnapshot snapshot) => snapshot.Answering
+        .Where(node => !node.IsMember && node.Self!.StartedOutsideRing)
+        .Select(node => new Finding(
+            "outside-ring", Gravity.Care, [node.Name],
+            $"{node.Name} is running, but is no member: it was removed from the ring, and then started with its old disk.",
+            "It passes requests on to the members. It keeps no copies, so it adds neither room nor safety.",
+            $"To make it a member: gossip cluster join {node.Name} --wait",
+            $"If it is not needed, stop it when this command has ended: gossip cluster leave {node.Name} --wait"));
 
     private static Party Unready(ClusterSnapshot snapshot) => Party.Of(snapshot.Members.Where(node => node.Self is { Ready: false }));
 

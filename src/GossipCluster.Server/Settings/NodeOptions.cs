@@ -46,6 +46,11 @@ internal sealed record NodeOptions
     /// <value>A list of HOST:PORT. Default: none, which creates a cluster with only this node.</value>
     public ImmutableArray<string> Seeds { get; init; } = [];
 
+    /// <summary>How many seeds, the first one included, must answer that they know no cluster before the first one creates it.</summary>
+    /// <value>1 to the number of seeds. Default: 1, so that the first seed can start alone.</value>
+    [Range(1, 1024)]
+    public int SeedsToForm { get; init; } = 1;
+
     /// <summary>The data directory.</summary>
     /// <value>Default: <c>data</c> in the working directory.</value>
     public string Data { get; init; } = "data";

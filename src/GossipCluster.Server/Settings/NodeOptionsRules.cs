@@ -24,6 +24,10 @@ internal static class NodeOptionsRules
             if (!HostPort.TryParse(seed, out var address) || address.Port == 0) yield return $"--seeds: '{seed}' is not a valid address. Write HOST:PORT, separated by commas.";
         }
 
+        var seedCount = options.Seeds.Distinct(StringComparer.OrdinalIgnoreCase).Count();
+        if (options.SeedsToForm > Math.Max(1, seedCount))
+            yield return $"--seeds-to-form is {options.SeedsToForm}, but --seeds names only {seedCount}. No cluster could ever form.";
+
         if (options.Data.Length == 0) yield return "--data must not be empty.";
         if (options.Data.Contains("://", StringComparison.Ordinal) && options.Data[0] is not ('.' or '/'))
             yield return "--data must be a directory on this machine, not a URL. For PostgreSQL, set storage-connection-string.";

@@ -54,7 +54,7 @@ internal sealed record NodeSettings(NodeOptions Options, Config Config)
         if (given.Exists(setting => setting.IsForAkka) && AkkaSettings.ErrorOf(config) is { } refusal) errors.Add(refusal);
         if (errors.Count > 0) return null;
 
-        var settings = new NodeSettings(options, config);
+        var settings = new NodeSettings(AllAddresses.ForThisMachine(options), config);
         if (settings.Testing.LinkFaults && environment[TestingOptions.Variable] as string != "1")
             errors.Add($"gossip-cluster.testing.link-faults is for tests of GossipCluster itself: anyone who reaches the HTTP port could cut this node off. To use it in tests, set {TestingOptions.Variable}=1.");
         if (settings.Damage.Enabled && environment[TestingOptions.Variable] as string != "1")

@@ -46,6 +46,43 @@ public sealed class NodeStartTests
     }
 
     [Fact]
+    public void The_first_seed_forms_no_cluster_until_enough_seeds_know_none()
+    {
+        var start = NodeOf(seeds: [Address(1), Address(2), Address(2), Address(3)], seedsToForm: 3);
+        var late = TimeSpan.FromDays(1);
+
+        // Neither a seed that is listed twice nor a node that is no seed makes up for the third seed.
+        start.SeedAnswered(Address(2), knowsCluster: false, isLevel: false);
+        start.SeedAnswered(Address(4), knowsCluster: false, isLevel: false);
+        Assert.Single(Run(start, late).OfType<StartEffect.Log>());
+        Assert.Empty(Run(start, late).OfType<StartEffect.Log>());
+        Assert.Contains(new StartEffect.Ask(Address(3)), Run(start, late));
+        Assert.Null(_table.Durable.Find(MetadataName.Cluster));
+        Assert.Equal($"A new cluster needs 3 seeds that know none (seeds-to-form). No answer yet from: {Address(3)}.", start.WaitingFor);
+
+        Assert.True(start.SeedAnswered(Address(3), knowsCluster: false, isLevel: false));
+        Run(start, late);
+        Assert.Equal(RingStanding.Member, _table.Durable.StandingOf(N1));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void The_first_seed_waits_for_the_cluster_that_one_seed_knows(int seedsToForm)
+    {
+        var start = NodeOf(seeds: [Address(1), Address(2), Address(3)], seedsToForm: seedsToForm);
+        start.SeedAnswered(Address(2), knowsCluster: false, isLevel: false);
+        start.SeedAnswered(Address(2), knowsCluster: true, isLevel: false);
+
+        Run(start, Options.SeedTimeout);
+        Assert.Null(_table.Durable.Find(MetadataName.Cluster));
+
+        LearnCluster();
+        Run(start, Options.SeedTimeout);
+        Assert.Equal(RingStanding.Member, _table.Durable.StandingOf(N1));
+    }
+
+    [Fact]
     public void A_later_seed_enters_the_ring_that_it_learns_of()
     {
         var start = NodeOf(seeds: [Address(2), Address(1)]);
@@ -227,10 +264,15 @@ public sealed class NodeStartTests
 
     private static Address Address(int port) => new("akka.tcp", "test", "127.0.0.1", port);
 
-    private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "", bool isNew = false)
+    private static NodeStart NodeOf(ImmutableArray<Address> seeds, string region = "", bool isNew = false, int seedsToForm = 1)
     {
         var identity = new ClusterIdentity("gossip", 64);
-        var node = new LocalNode(N1, identity, Address(1), 11, "http://n1", "1.0.0") { Seeds = seeds, Region = region };
+        var node = new LocalNode(N1, identity, Address(1), 11, "http://n1", "1.0.0")
+        {
+            Seeds = seeds,
+            SeedsToForm = seedsToForm,
+            Region = region,
+        };
         var cluster = new OwnCluster(node, new ClusterDirectory(N1, identity.PartitionCount));
         return new NodeStart(node, cluster, Options, new ClusterOrigin(7, 0), hadName: false, isNew);
     }

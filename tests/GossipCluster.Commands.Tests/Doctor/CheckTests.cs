@@ -47,6 +47,10 @@ public sealed class CheckTests
         ("link-down", snapshot => Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3", false)] })),
         ("token-refused", snapshot => Change(Away(snapshot, "n3", isHanging: false), "n3", node => node with { RefusesToken = true })),
         ("not-ready", snapshot => Self(snapshot, "n2", self => self with { Ready = false, WaitsFor = "Reads back what is on disk." })),
+        ("outside-ring", snapshot => snapshot with
+        {
+            Nodes = [.. snapshot.Nodes, Node("n4") with { IsMember = false, Self = Well with { StartedOutsideRing = true } }],
+        }),
         ("restart-loop", snapshot => Self(snapshot, "n2", self => self with { Starts = Starts(0) })),
         ("name-twice", snapshot => Change(Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3") { Remote = "a:1" }] }), "n3", node => node with { Member = new("n3") { Remote = "b:1" } })),
         ("removal-planned", snapshot => Plans(snapshot, "n1", new(5, null, "It goes."))),

@@ -28,11 +28,12 @@ public static class EnterDecision
     /// <summary>Returns the next step.</summary>
     /// <param name="knowsCluster">The node knows a cluster entry, from its disk or from a peer.</param>
     /// <param name="standing">The standing of this node in the ring that it knows.</param>
-    /// <param name="isFirstSeed">The node is the first of its seeds, or has no seeds.</param>
+    /// <param name="mayForm">The node is the first of its seeds, or has no seeds, and enough seeds know no cluster.</param>
     /// <param name="hasAllAnswers">Every other seed has answered that it knows no cluster either.</param>
     /// <param name="waited">The time since the node first asked its seeds.</param>
     /// <param name="seedTimeout">How long the first seed waits for the others.</param>
-    public static EnterStep Next(bool knowsCluster, RingStanding standing, bool isFirstSeed, bool hasAllAnswers, TimeSpan waited, TimeSpan seedTimeout)
+    public static EnterStep Next(
+        bool knowsCluster, RingStanding standing, bool mayForm, bool hasAllAnswers, TimeSpan waited, TimeSpan seedTimeout)
     {
         if (knowsCluster)
         {
@@ -44,7 +45,7 @@ public static class EnterDecision
             };
         }
 
-        return isFirstSeed && (hasAllAnswers || waited >= seedTimeout) ? EnterStep.Form : EnterStep.AskSeeds;
+        return mayForm && (hasAllAnswers || waited >= seedTimeout) ? EnterStep.Form : EnterStep.AskSeeds;
     }
 
     /// <summary>

@@ -89,15 +89,21 @@ internal static class NodeEndpoints
     internal static IResult Live() => Answer.Json(new { Status = "live" });
 
     /// <summary>Check that the node is ready</summary>
-    /// <remarks>For load balancers. A node is ready if it knows the ring, has read its data from disk, and all of its parts answer. If not, the status is 503 and `sentence` says why.</remarks>
-    internal static async Task<IResult> ReadyAsync(HttpContext http, IStore store, PartHealth parts)
+    /// <remarks>
+    /// For load balancers. A node is ready if it knows the ring, has read its data from disk, and all of its parts answer. If not, the
+    /// status is 503 and `sentence` says why. With `filled=true`, a node that is new or has lost its disk must also have received its data.
+    /// </remarks>
+    internal static async Task<IResult> ReadyAsync(HttpContext http, IStore store, PartHealth parts, bool filled = false)
     {
         var status = store.Status;
         var silent = status.IsReady ? await parts.FindSilentPartAsync() : null;
-        var isReady = status.IsReady && silent is null;
+        var serves = status.IsReady && silent is null;
+        var lacksData = serves && filled && !await IsFilledAsync(http);
+        var isReady = serves && !lacksData;
         var sentence = status switch
         {
             _ when silent is not null => $"The part {silent} of this node does not answer, so some requests would fail. If this persists, restart the node.",
+            _ when lacksData => "The node serves requests, but has not received all of its data yet.",
             { IsReady: true, HasLeft: true } => "The node has left the ring. It passes reads and writes on to the members.",
             { IsReady: true, DiskTrouble: { Length: > 0 } trouble } => $"The node serves reads and passes writes on to other nodes, because it cannot write to its disk. {trouble}",
             { IsReady: true } => "The node serves reads and writes.",
@@ -126,6 +132,7 @@ internal static class NodeEndpoints
             Cluster = new { Name = facts.ClusterName, Id = Answer.OrNull(facts.ClusterId?.ToString("x16", CultureInfo.InvariantCulture)), facts.Secret },
             Now = Answer.Time(facts.MachineTime ?? clock.GetUtcNow()),
             facts.UsesClusterTime,
+            facts.StartedOutsideRing,
             Starts = facts.Starts.Select(Answer.Time),
             Disk = new { Folder = facts.DataFolder, Trouble = status.DiskTrouble, FreeBytes = facts.Disk?.Free, TotalBytes = facts.Disk?.Total },
             LogShortenedAt = facts.LogShortenedAt is { } shortened ? Answer.Time(shortened) : null,
@@ -135,6 +142,9 @@ internal static class NodeEndpoints
             CertificateEnd = facts.CertificateEnd is { } end ? Answer.Time(end) : null,
         });
     }
+
+    private static async Task<bool> IsFilledAsync(HttpContext http) =>
+        await http.RequestServices.GetRequiredService<ICluster>().HandoffAsync(http.RequestAborted) is { Unsynced: 0 };
 
     private static string Welcome(HttpRequest request, string node, bool hasDocs)
     {

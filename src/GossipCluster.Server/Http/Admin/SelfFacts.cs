@@ -18,6 +18,9 @@ internal sealed record SelfFacts(string ClusterName, ulong? ClusterId, string Se
     /// <summary>True while the node does not use the clock of its machine, because other clocks show that it is wrong.</summary>
     public bool UsesClusterTime { get; init; }
 
+    /// <inheritdoc cref="Actors.Metadata.ClusterDirectory.StartedOutsideRing"/>
+    public bool StartedOutsideRing { get; init; }
+
     /// <summary>Free and total bytes of the file system with the data; null if unknown.</summary>
     public (long Free, long Total)? Disk { get; init; }
 
