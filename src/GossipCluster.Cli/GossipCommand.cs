@@ -2,6 +2,7 @@ using System.CommandLine;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Bench;
 using GossipCluster.Cli.Dev;
+using GossipCluster.Cli.Kubernetes;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Processes;
 using GossipCluster.Cli.Shell;
@@ -30,6 +31,7 @@ internal static class GossipCommand
         }
 
         var palettes = Commands.Catalog.Palettes.All.Select(DeleteCommand.AddTo).Append(BackupPalette.Create());
+        if (!isRemote) palettes = palettes.Append(KubernetesPalette.Create());
         foreach (var command in palettes.SelectMany(palette => PaletteCommand.Of(palette, target))) root.Add(command);
         foreach (var command in TransferCommands.Create(target)) root.Add(command);
         return root;

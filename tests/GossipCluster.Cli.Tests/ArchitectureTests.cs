@@ -18,6 +18,7 @@ public sealed class ArchitectureTests
             "Transfer",
             "Bench",
             "Dev",
+            "Kubernetes",
             "Shell",
             "."));
 }

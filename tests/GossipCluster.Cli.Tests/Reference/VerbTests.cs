@@ -128,6 +128,12 @@ public sealed partial class VerbTests : ClusterTest
         // It needs an empty cluster: see BackupTests.
         examples["backup restore"] = "    $ gossip backup restore /backups/json --output json\n    {\"keys\":7,\"expired\":0}\n";
 
+        // They need a pod: see the tests of the chart.
+        examples["kubernetes zone"] =
+            "    $ gossip kubernetes zone worker-1 topology.kubernetes.io/zone zone.conf\n    The zone is eu-west-1a.\n";
+        examples["kubernetes shrink"] = "    $ gossip kubernetes shrink gossip 3\n    No pod has to leave.\n";
+        examples["kubernetes grow"] = "    $ gossip kubernetes grow gossip 5\n    All 5 pods are members.\n";
+
         // It needs a Redis: see RedisImportTests.
         examples["import redis"] = ReferencePage.ExamplesIn(page)["import redis"];
         (examples["dev"], examples["dev start"]) = await DevExamplesAsync();

@@ -21,6 +21,7 @@ public sealed partial class RecipeTests
     [Theory]
     [InlineData("docs/operating.md")]
     [InlineData("docs/production.md")]
+    [InlineData("docs/kubernetes.md")]
     [InlineData("docs/upgrading.md")]
     [InlineData("docs/backup.md")]
     [InlineData("docs/regions.md")]
@@ -79,7 +80,7 @@ public sealed partial class RecipeTests
 
     /// <summary>Calls that remove something, move data, or start nodes with what an earlier step has made.</summary>
     [GeneratedRegex(
-        @"^(rm|mv|kill|systemctl) |^kubectl (apply|create|delete|scale|set) |^docker .*\b(up|run|stop|down|rm)\b"
+        @"^(rm|mv|kill|systemctl) |^kubectl (apply|create|delete|scale|set) |^docker .*\b(up|run|stop|down|rm)\b|^helm "
             + @"|cluster leave|ring (weight|home \w)|token revoke|backup restore|gossip delete|--put|--fresh",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 10_000)]

@@ -98,7 +98,8 @@ public sealed class DockerFilesTests
     [InlineData("docker-compose", "-f", "docker/compose.yaml", "config", "--quiet")]
     [InlineData("promtool", "check", "config", "--syntax-only", "docker/prometheus/prometheus.yml")]
     [InlineData("promtool", "test", "rules", "docker/prometheus/alerts.test.yml")]
-    [InlineData("yamllint", "-d", "{extends: default, rules: {line-length: {max: 160}, document-start: disable, comments: disable}}", "docker")]
+    [InlineData("yamllint", "-d", "{extends: default, ignore: docker/chart/templates, "
+        + "rules: {line-length: {max: 160}, document-start: disable, comments: disable}}", "docker")]
     public async Task Files_pass_the_checks_of_their_tools(string tool, params string[] arguments)
     {
         // The Compose file requires a secret.

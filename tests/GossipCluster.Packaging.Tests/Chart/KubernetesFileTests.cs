@@ -1,7 +1,9 @@
 using System.Globalization;
+using GossipCluster.Packaging.Tests.Images;
+using GossipCluster.Packaging.Tests.Packages;
 using YamlDotNet.RepresentationModel;
 
-namespace GossipCluster.Packaging.Tests.Images;
+namespace GossipCluster.Packaging.Tests.Chart;
 
 /// <summary>The objects in <c>docker/kubernetes.yaml</c> match each other and the image.</summary>
 public sealed class KubernetesFileTests
@@ -32,7 +34,7 @@ public sealed class KubernetesFileTests
         Assert.Equal(Nodes["template"]["metadata"]["labels"], service["selector"]);
         Assert.Equal(["8098", "6379"], PortsOf(service, "port"));
         Assert.Equal(["http", "redis"], PortsOf(SpecOf("NetworkPolicy", "gossip")["ingress"][0], "port"));
-        Assert.Equal("0.0.0.0:6379", VariableOf("GOSSIPCLUSTER__REDIS"));
+        Assert.Equal("[::]:6379", VariableOf("GOSSIPCLUSTER__REDIS"));
         Assert.Equal("/health/ready", Container["readinessProbe"]["httpGet"]["path"].ToString());
     }
 
@@ -54,6 +56,17 @@ public sealed class KubernetesFileTests
         var pods = int.Parse(Nodes["replicas"].ToString(), CultureInfo.InvariantCulture);
 
         Assert.Equal(Enumerable.Range(0, pods).Select(pod => string.Create(CultureInfo.InvariantCulture, $"gossip-{pod}.gossip:4053")), seeds.Split(','));
+        Assert.Equal($"{pods}", VariableOf("GOSSIPCLUSTER__SEEDS_TO_FORM"));
+    }
+
+    [Fact]
+    public void The_chart_and_the_tag_of_the_image_have_the_version_of_the_packages()
+    {
+        var chart = Yaml.Read(Repository.PathOf(KubernetesTools.Chart, "Chart.yaml"));
+
+        Assert.Equal(VersionTests.OfPackages, chart["version"].ToString());
+        Assert.Equal(VersionTests.OfPackages, chart["appVersion"].ToString());
+        Assert.Equal($"gossip-cluster:{VersionTests.OfPackages}", Container["image"].ToString());
     }
 
     [Fact]
@@ -65,6 +78,7 @@ public sealed class KubernetesFileTests
     }
 
     [Theory]
+    [InlineData("startupProbe")]
     [InlineData("readinessProbe")]
     [InlineData("livenessProbe")]
     public void A_probe_waits_longer_than_the_two_seconds_of_the_check(string probe) =>

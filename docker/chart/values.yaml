@@ -1,0 +1,107 @@
+# The manual for these values is docs/kubernetes.md. All objects are named after the release.
+
+# The number of nodes, 3 or more. Before it shrinks, the nodes that go hand off their data.
+size: 3
+
+image:
+  repository: gossip-cluster
+  # Empty means the version of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# For eight million counters. From the memory limit, a node knows when to refuse writes. It is also the default of the request.
+# There is no CPU limit, because throttling delays heartbeats.
+resources:
+  requests: {cpu: "1"}
+  limits: {memory: 2Gi}
+
+# The disk of each node. Kubernetes does not allow a later change of these values.
+storage:
+  size: 20Gi
+  # Empty means the default class.
+  className: ""
+
+# A Secret with the key cluster-secret. Without it, the chart creates one, and keeps it over upgrades and an uninstall.
+existingSecret: ""
+
+# TLS for HTTP and Redis clients. The port for nodes always has TLS.
+tls:
+  enabled: true
+  # A Secret with tls.crt, tls.key and ca.crt. Without it, the chart creates a certificate for ten years.
+  existingSecret: ""
+  # More DNS names for the certificate that the chart creates.
+  extraNames: []
+
+redis:
+  enabled: true
+  port: 6379
+  # A second port, on which the databases 0 to 15 are the atomic ones. 0 turns it off.
+  atomicPort: 0
+
+# The Service for clients.
+service:
+  type: ClusterIP
+  annotations: {}
+
+networkPolicy:
+  enabled: true
+  # Who may reach HTTP and Redis, as peers of a NetworkPolicy. Empty means everybody.
+  clients: []
+  # The nodes of other regions, in the same form.
+  otherRegions: []
+
+zones:
+  # The label of a machine that names its zone.
+  label: topology.kubernetes.io/zone
+  # With "required", a pod waits for room in its zone, and runs only on machines that have the label.
+  spread: preferred
+
+machines:
+  # With "preferred", two pods may share a machine while another machine has none.
+  spread: required
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+region:
+  name: ""
+  # In every region but the first: nodes of the first region, as HOST:4053.
+  join: []
+
+# Other nodes reach a pod at POD.podDomain. Empty means RELEASE.NAMESPACE.svc.
+podDomain: ""
+
+# Objects for the Prometheus Operator.
+monitoring:
+  enabled: false
+  # A Secret whose key "token" has a token with the permission "observe".
+  tokenSecret: ""
+  interval: 15s
+  # The labels by which your Prometheus selects its objects.
+  labels: {}
+  # The content of a rule file: --set-file monitoring.alerts=docker/prometheus/alerts.yml
+  alerts: ""
+
+# Other settings of the nodes, such as {remove-dead-after: 15m, repair.hint-bytes-max: 1GiB}.
+settings: {}
+
+# More environment variables for the nodes, in the form that Kubernetes uses.
+extraEnv: []
+
+podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+
+# Any user id works. Set fsGroup to null where the platform chooses the ids, as OpenShift does.
+podSecurityContext:
+  runAsNonRoot: true
+  fsGroup: 1654
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# Two admission policies, and the right to read the zone of a machine. Turn it off if you have rights only in your namespace.
+clusterWideObjects: true
+
+# For "kubectl apply" without Helm: no hooks, no generated secrets, and nothing that names a namespace.
+plainManifest: false

@@ -1,0 +1,75 @@
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Cli.Kubernetes;
+
+/// <summary>The three requests that the chart's containers send to the API server, with the service account of their pod.</summary>
+/// <remarks>The client library of Kubernetes would add megabytes to every copy of the command.</remarks>
+internal sealed class KubernetesApi : IDisposable
+{
+    private const string AccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+    private readonly HttpClient _http;
+
+    /// <exception cref="CommandException">This process does not run in a pod.</exception>
+    public KubernetesApi()
+    {
+        var host = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST");
+        if (string.IsNullOrEmpty(host) || !ushort.TryParse(Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_PORT"), out var port))
+            throw new CommandException("This command runs only in a pod. To change the size, use helm upgrade: docs/kubernetes.md.");
+
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPemFile($"{AccountFolder}/ca.crt");
+        _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } })
+        {
+            BaseAddress = new UriBuilder(Uri.UriSchemeHttps, host, port, "api/v1/").Uri,
+        };
+    }
+
+    private static string PodsPath => $"namespaces/{File.ReadAllText($"{AccountFolder}/namespace").Trim()}/pods";
+
+    /// <summary>Null if the machine does not have the label.</summary>
+    public async Task<string?> ReadMachineLabelAsync(string machine, string label, CancellationToken cancel)
+    {
+        var answer = await SendAsync(HttpMethod.Get, $"nodes/{Uri.EscapeDataString(machine)}", content: null, cancel);
+        return (string?)answer["metadata"]?["labels"]?[label];
+    }
+
+    public async Task<Pod[]> ListPodsAsync(string release, CancellationToken cancel)
+    {
+        var selector = Uri.EscapeDataString($"app={release},{Pod.IndexLabel}");
+        var answer = await SendAsync(HttpMethod.Get, $"{PodsPath}?labelSelector={selector}", content: null, cancel);
+        return [.. answer["items"]!.AsArray().Select(pod => Pod.Of(pod!))];
+    }
+
+    /// <summary>Sets or removes <see cref="Pod.LeftLabel"/>.</summary>
+    public Task MarkAsync(Pod pod, bool hasLeft, CancellationToken cancel)
+    {
+        var labels = new JsonObject { [Pod.LeftLabel] = hasLeft ? "true" : null };
+        var patch = JsonContent.Create(new { metadata = new { labels } }, new MediaTypeHeaderValue("application/merge-patch+json"));
+        return SendAsync(HttpMethod.Patch, $"{PodsPath}/{pod.Name}", patch, cancel);
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<JsonNode> SendAsync(HttpMethod method, string path, HttpContent? content, CancellationToken cancel)
+    {
+        // The kubelet replaces the token while a long handoff runs.
+        var token = await File.ReadAllTextAsync($"{AccountFolder}/token", cancel);
+        using var request = new HttpRequestMessage(method, path) { Content = content };
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token.Trim());
+        try
+        {
+            using var answer = await _http.SendAsync(request, cancel);
+            var text = await answer.Content.ReadAsStringAsync(cancel);
+            if (!answer.IsSuccessStatusCode) throw new CommandException($"Kubernetes refused {method} {path}: {text}");
+            return JsonNode.Parse(text)!;
+        }
+        catch (Exception failed) when (failed is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })
+        {
+            throw new CommandException($"Kubernetes cannot be reached at {_http.BaseAddress}: {failed.GetBaseException().Message}");
+        }
+    }
+}

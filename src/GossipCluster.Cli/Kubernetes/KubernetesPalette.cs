@@ -1,0 +1,71 @@
+using System.Text.Json;
+
+namespace GossipCluster.Cli.Kubernetes;
+
+/// <summary>The commands of <c>kubernetes</c>. The Helm chart runs them, because the image has neither a shell nor kubectl.</summary>
+internal static class KubernetesPalette
+{
+    private const int SizeMax = 1024;
+
+    private static readonly CommandArgument Machine = new("MACHINE", "The name of a Kubernetes node.") { IsRequired = true };
+    private static readonly CommandArgument Label = new("LABEL", "The label that names its zone.") { IsRequired = true };
+    private static readonly CommandArgument Target = new("FILE", "The file to write, for the node's --config.") { IsRequired = true };
+    private static readonly CommandArgument Release = new("RELEASE", "The name of the Helm release.") { IsRequired = true };
+    private static readonly CommandArgument Size = new("SIZE", "Its new number of pods.", ArgumentKind.Number) { IsRequired = true };
+    private static readonly CommandArgument IfReady = new("--if-ready", "Refuse unless all pods that stay are ready.", ArgumentKind.Flag);
+
+    public static CommandPalette Create() => Commands.Catalog.Palettes.WithAdvice(new CommandPalette(
+        "kubernetes",
+        "Steps that the Helm chart runs in its pods.",
+        [
+            new("zone", "Writes the zone of a machine as a setting. The chart runs it before a node.", ZoneAsync, Machine, Label, Target),
+            new(
+                "shrink",
+                "Removes the pods beyond a size from the ring, one at a time, and waits until their data has moved. "
+                    + "The chart runs it before an upgrade. Exit code 6: that is not safe now.",
+                ShrinkAsync, Release, Size, IfReady),
+            new(
+                "grow", "Waits until all pods are members, and adds those that have left. The chart runs it after an upgrade.",
+                GrowAsync, Release, Size),
+        ]));
+
+    private static async Task<int> ZoneAsync(CommandRun run, CancellationToken cancel)
+    {
+        using var kubernetes = new KubernetesApi();
+        var zone = await kubernetes.ReadMachineLabelAsync(run.TextOf(Machine)!, run.TextOf(Label)!, cancel) ?? string.Empty;
+        var setting = $"gossip-cluster.zone = {JsonSerializer.Serialize(zone)}\n";
+        var path = run.TextOf(Target)!;
+
+        // A node must also start when its disk is full.
+        var isCurrent = File.Exists(path) && await File.ReadAllTextAsync(path, cancel) == setting;
+        if (!isCurrent) await File.WriteAllTextAsync(path, setting, cancel);
+        return Report(run, new { zone }, zone.Length > 0 ? $"The zone is {zone}." : $"The machine has no label {run.TextOf(Label)}.");
+    }
+
+    private static async Task<int> ShrinkAsync(CommandRun run, CancellationToken cancel)
+    {
+        var size = SizeOf(run);
+        using var kubernetes = new KubernetesApi();
+        var left = await new Resize(run, kubernetes, run.TextOf(Release)!, size).ShrinkAsync(run.Has(IfReady), cancel);
+        return Report(run, new { left }, left.Length > 0 ? $"These pods hold no data: {string.Join(", ", left)}." : "No pod has to leave.");
+    }
+
+    private static async Task<int> GrowAsync(CommandRun run, CancellationToken cancel)
+    {
+        var size = SizeOf(run);
+        using var kubernetes = new KubernetesApi();
+        await new Resize(run, kubernetes, run.TextOf(Release)!, size).GrowAsync(cancel);
+        return Report(run, new { members = size }, $"All {size} pods are members.");
+    }
+
+    private static int SizeOf(CommandRun run) => run.NumberOf(Size) is { } size and >= 1 and <= SizeMax
+        ? (int)size
+        : throw new CommandException($"SIZE must be a number from 1 to {SizeMax}.", ExitCode.Usage);
+
+    private static int Report(CommandRun run, object json, string sentence)
+    {
+        if (run.IsJson) run.JsonLine(json);
+        else run.Output.Line(sentence);
+        return ExitCode.Done;
+    }
+}
