@@ -16,6 +16,9 @@ public static class AdminClient
     public static GossipClusterClient ForOther(this GossipClusterClient client, Uri node, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return new GossipClusterClient(client.Options with { Nodes = [node], RequestTimeout = timeout, SingleAddressAttempts = 1 });
+
+        // A node's own address has no path. Any other may be that of a load balancer, where a second attempt reaches another node.
+        var attempts = node is { AbsolutePath: "/" } ? 1 : client.Options.SingleAddressAttempts;
+        return new GossipClusterClient(client.Options with { Nodes = [node], RequestTimeout = timeout, SingleAddressAttempts = attempts });
     }
 }

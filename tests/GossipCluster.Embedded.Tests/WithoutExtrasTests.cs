@@ -25,6 +25,8 @@ public sealed class WithoutExtrasTests(Application application) : IClassFixture<
     [InlineData("dashboard", HttpStatusCode.OK, "<html")]
     [InlineData("cluster/overview", HttpStatusCode.OK, "n1")]
     [InlineData("commands", HttpStatusCode.OK, "doctor")]
+    [InlineData("cluster/nodes/n1/cluster/members", HttpStatusCode.OK, "n1")]
+    [InlineData("cluster/nodes/n2/cluster/members", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     [InlineData("metrics", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     [InlineData("openapi/v1.json", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     [InlineData("docs", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]

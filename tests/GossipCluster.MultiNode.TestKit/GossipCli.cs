@@ -67,7 +67,8 @@ public static class GossipCli
     private static Process Start(ClusterNode node, IReadOnlyList<string> arguments)
     {
         var start = new ProcessStartInfo("dotnet") { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        string[] all = [Binary, .. arguments, "--node", node.Url.AbsoluteUri.TrimEnd('/')];
+        string[] target = arguments.Contains("--node", StringComparer.Ordinal) ? [] : ["--node", node.Url.AbsoluteUri.TrimEnd('/')];
+        string[] all = [Binary, .. arguments, .. target];
         foreach (var argument in all) start.ArgumentList.Add(argument);
         if (node.Token is not null) start.Environment[AdminToken.Variable] = node.Token;
         var process = Platform.Start(start);

@@ -123,6 +123,43 @@ public sealed class DeploymentSpec : ClusterTest
             (await GossipCli.RunAsync(cluster[0], ["cluster", "status"], cancel)).ExitCode;
     }
 
+    [Fact]
+    public async Task A_peer_is_found_again_when_its_name_gets_another_address()
+    {
+        TakesLong();
+        Platform.RequireLinuxRoot("a hosts file of its own");
+        var unshare = Platform.Require("unshare");
+        var folder = Directory.CreateTempSubdirectory("gossip-names-");
+        try
+        {
+            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "nsswitch.conf"), "hosts: files\n", Cancel);
+            await MoveNameAsync("127.0.0.1");
+            var cluster = await StartCompleteAsync(2, new ClusterPlan { Seeds = 1, Environment = WithSecret(), LauncherOf = WithNames });
+
+            await cluster[1].KillAsync();
+            await MoveNameAsync("127.0.0.2");
+            await cluster[1].RestartAsync(host: "127.0.0.2");
+
+            await cluster.WaitRingCompleteAsync(Patience, Cancel);
+            Assert.Contains("@n2.test:", (await cluster[0].Client.MembersAsync(Cancel))[1].Remote, StringComparison.Ordinal);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+
+        Task MoveNameAsync(string ip) => File.WriteAllTextAsync(Path.Combine(folder.FullName, "hosts"), $"{ip} n2.test\n", Cancel);
+
+        // Only these files resolve names, and n2 has its name in --remote.
+        string[] WithNames(ClusterNode node)
+        {
+            var port = node.Remote.Split(':')[1];
+            var arguments = node.Name == "n2" ? $"${{@/#127.0.0.?:{port}/n2.test:{port}}}" : "$@";
+            var script = $"""set -e; for file in hosts nsswitch.conf; do mount --bind "$0/$file" /etc/$file; done; exec "{arguments}" """;
+            return [unshare, "--mount", "bash", "-c", script, folder.FullName];
+        }
+    }
+
     private static Dictionary<string, string> WithSecret() =>
         new(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create() };
 

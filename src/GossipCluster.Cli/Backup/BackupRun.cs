@@ -36,9 +36,9 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     {
         using var alone = folder.Lock();
         var content = await node.JsonAsync(HttpMethod.Get, "/cluster/backup", cancel: cancel);
-        foreach (var member in await node.MembersAsync(cancel))
+        foreach (var route in await MemberRoutes.FindAllAsync(node, cancel))
         {
-            if (MemberUrl.Of(member.Http, member.Remote) is { } url) _members[member.Name] = node.ForOther(url, PartitionTimeout);
+            _members[route.Node] = node.ForOther(route.Address, PartitionTimeout);
         }
 
         var cluster = content.GetProperty("cluster").GetString()!;

@@ -121,10 +121,11 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 
     private static string Escape(JsonElement json, string name) => Uri.EscapeDataString(json.GetProperty(name).GetString()!);
 
-    /// <summary>A client that spreads its requests over all members.</summary>
+    /// <summary>A client that spreads its requests over the members that this machine reaches directly, if there are any.</summary>
     private async Task<GossipClusterClient> WholeClusterAsync(CancellationToken cancel)
     {
-        Uri[] members = [.. (await node.MembersAsync(cancel)).Select(member => MemberUrl.Of(member.Http, member.Remote)).OfType<Uri>()];
+        var routes = await MemberRoutes.FindAllAsync(node, cancel);
+        Uri[] members = [.. routes.Where(route => !route.IsForwarded).Select(route => route.Address)];
         return new GossipClusterClient(members.Length == 0 ? node.Options : node.Options with { Nodes = members });
     }
 

@@ -79,8 +79,9 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
 
     private async Task<long> WriteAsync(Action<FileKey> write, CancellationToken cancel)
     {
+        var snapshots = new Snapshots(node);
         var keys = type.Atomic
-            ? BucketsAsync(cancel).SelectMany(name => Snapshots.ReadAsync(node, type, name, prefix, cancel))
+            ? BucketsAsync(cancel).SelectMany(name => snapshots.ReadAsync(type, name, prefix, cancel))
             : ReadEachAsync(cancel);
         await foreach (var key in keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {

@@ -8,17 +8,19 @@ using GossipCluster.Core.Data.Replicas;
 namespace GossipCluster.Cli.Transfer;
 
 /// <summary>Reads all keys of an atomic bucket as they are at one moment, so that an export has only whole transactions.</summary>
-internal static class Snapshots
+internal sealed class Snapshots(GossipClusterClient node)
 {
     // A node may need this long to catch up before its first line.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
+    private MemberRoute[]? _routes;
+
     /// <exception cref="GossipClusterException">No primary of the bucket has sent all keys.</exception>
-    public static async IAsyncEnumerable<FileKey> ReadAsync(
-        GossipClusterClient node, StoredType type, string bucket, string prefix, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<FileKey> ReadAsync(
+        StoredType type, string bucket, string prefix, [EnumeratorCancellation] CancellationToken cancel)
     {
         var path = $"/types/{Uri.EscapeDataString(type.Name)}/buckets/{Uri.EscapeDataString(bucket)}";
-        using var source = await OpenAsync(node, path, cancel);
+        using var source = await OpenAsync(path, cancel);
         using var lines = new StreamReader(await source.Response.Content.ReadAsStreamAsync(cancel));
         while (await NextAsync(lines, cancel) is var line && !line.TryGetProperty("end", out _))
         {
@@ -38,10 +40,10 @@ internal static class Snapshots
         line.GetProperty("value") is { ValueKind: JsonValueKind.Object } map && map.TryGetProperty($"{Placeholder.FlagName}_flag", out _);
 
     /// <summary>Asks the given node, and if that is no primary or cannot answer, each primary.</summary>
-    private static async Task<Source> OpenAsync(GossipClusterClient node, string path, CancellationToken cancel)
+    private async Task<Source> OpenAsync(string path, CancellationToken cancel)
     {
         GossipClusterException? failure = null;
-        await foreach (var url in AddressesAsync(node, path, cancel))
+        await foreach (var url in AddressesAsync(path, cancel))
         {
             var client = node.ForOther(url, Timeout);
             try
@@ -63,16 +65,19 @@ internal static class Snapshots
         throw failure!;
     }
 
-    private static async IAsyncEnumerable<Uri> AddressesAsync(
-        GossipClusterClient node, string path, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<Uri> AddressesAsync(string path, [EnumeratorCancellation] CancellationToken cancel)
     {
         yield return node.Nodes[0];
 
         var replicas = (await node.GetAsync($"{path}/keys/any/replicas", cancel)).GetProperty("replicas").EnumerateArray();
         var primaries = replicas.Select(replica => replica.TextOf("node")).ToHashSet(StringComparer.Ordinal);
-        foreach (var member in await node.MembersAsync(cancel))
+
+        // Finding routes can take seconds, so it is not repeated for each bucket.
+        if (_routes is null || !primaries.IsSubsetOf(_routes.Select(route => route.Node)))
+            _routes = await MemberRoutes.FindAllAsync(node, cancel);
+        foreach (var route in _routes)
         {
-            if (primaries.Contains(member.Name) && MemberUrl.Of(member.Http, member.Remote) is { } url) yield return url;
+            if (primaries.Contains(route.Node)) yield return route.Address;
         }
     }
 

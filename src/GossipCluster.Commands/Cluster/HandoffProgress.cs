@@ -27,7 +27,7 @@ internal sealed record HandoffProgress(NodeReply[] Replies)
     /// <summary>Asks each of the nodes for its progress.</summary>
     public static async Task<HandoffProgress> AskAsync(CommandRun run, IEnumerable<Member> members, CancellationToken cancel)
     {
-        using var nodes = new NodeSet(run, members, Patience);
+        using var nodes = await NodeSet.OfAsync(run, members, Patience, cancel);
         return new HandoffProgress(await Task.WhenAll(nodes.All.Select(node =>
             node.AskAsync(client => client.GetAsync($"/cluster/members/{Uri.EscapeDataString(node.Member.Name)}/handoff", cancel)))));
     }

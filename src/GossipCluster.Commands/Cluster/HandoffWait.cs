@@ -44,7 +44,7 @@ internal sealed class HandoffWait(CommandRun run, string[] names, string standin
     /// <summary>A sentence for each node whose disk holds up the change, with a space before it.</summary>
     public async Task<string> DiskTroublesAsync(CancellationToken cancel)
     {
-        using var nodes = new NodeSet(run, _reachable, Patience);
+        using var nodes = await NodeSet.OfAsync(run, _reachable, Patience, cancel);
         return string.Concat(
             from reply in await nodes.GetAsync("/cluster/self", cancel)
             where reply.Error is null

@@ -8,6 +8,9 @@ namespace GossipCluster.Commands.Cluster;
 /// <summary>Changes the ring and, if requested, waits until the data has moved.</summary>
 internal static class RingChange
 {
+    // A load balancer that picks one of three nodes at random picks the same one so often in one of 177,000 tries.
+    private const int ReceiverChecks = 12;
+
     private static readonly CommandArgument Wait = new("--wait", "Wait until the data has moved. Progress goes to standard error.", ArgumentKind.Flag);
     private static readonly CommandArgument Timeout = new("--timeout", "Time limit for the wait; implies --wait. [default: 10m]", ArgumentKind.Duration);
     private static readonly TimeSpan PatienceStandard = TimeSpan.FromMinutes(10);
@@ -26,7 +29,7 @@ internal static class RingChange
     public static async Task<int> ApplyAsync(
         CommandRun run, string? name, string change, long? weight, string sentence, CancellationToken cancel)
     {
-        name ??= (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).Node;
+        name ??= await ReceiverAsync(run, cancel);
         var planned = weight is null ? name : $"{name}:{weight}";
         var warning = await MemoryPreview.WarnAsync(run, $"{change}={Uri.EscapeDataString(planned)}", cancel);
         var method = weight is null ? HttpMethod.Post : HttpMethod.Put;
@@ -44,6 +47,21 @@ internal static class RingChange
         string[] names = [.. accepted.GetProperty("nodes").EnumerateArray().Select(node => node.ToString())];
         var sentence = $"The region {region} ({string.Join(", ", names)}) has left the ring";
         return await FollowAsync(run, accepted, names, sentence, seconds => new { region, done = true, seconds, warning }, cancel);
+    }
+
+    /// <summary>The node that receives the command. Behind a load balancer, that would be any node.</summary>
+    private static async Task<string> ReceiverAsync(CommandRun run, CancellationToken cancel)
+    {
+        var name = (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).Node;
+        for (var check = 1; check < ReceiverChecks; check++)
+        {
+            using var newConnection = run.Node.ForOther(run.Node.Nodes[0], run.Node.Options.RequestTimeout);
+            var other = (await newConnection.GetAsync<ClusterAnswer>("/cluster/members", cancel)).Node;
+            if (other != name)
+                throw new CommandException($"Both {name} and {other} answer at this address. Name the node that leaves.", ExitCode.Usage);
+        }
+
+        return name;
     }
 
     private static async Task<int> FollowAsync(

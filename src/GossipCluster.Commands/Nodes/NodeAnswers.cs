@@ -31,6 +31,9 @@ internal sealed record Member(string Name, bool Reachable = true, bool Self = fa
     /// <summary>Its HTTP address; null if it has not reported one.</summary>
     public string? Http { get; init; }
 
+    /// <summary>What it shows at <c>/health/live</c>; null if the answering node cannot forward requests to it.</summary>
+    public string? Tag { get; init; }
+
     /// <summary>Its address for other nodes; null if it is not known.</summary>
     public string? Remote { get; init; }
 

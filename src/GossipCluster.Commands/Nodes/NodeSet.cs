@@ -5,16 +5,21 @@ using GossipCluster.Client;
 namespace GossipCluster.Commands.Nodes;
 
 /// <summary>Some nodes of a cluster, with a client for each one.</summary>
-/// <remarks>The node that receives the command keeps the address that the operator gave, because an operator may reach it by another route than nodes and clients do.</remarks>
-internal sealed class NodeSet(CommandRun run, IEnumerable<Member> members, TimeSpan patience) : IDisposable
+internal sealed class NodeSet(ImmutableArray<NodeInSet> all) : IDisposable
 {
     /// <summary>The nodes, in the given order.</summary>
-    public ImmutableArray<NodeInSet> All { get; } =
-    [
-        .. from member in members
-           let address = member.Self ? run.Node.Nodes[0] : MemberUrl.Of(member.Http, member.Remote)
-           select new NodeInSet(member, address is null ? null : run.Node.ForOther(address, patience)),
-    ];
+    public ImmutableArray<NodeInSet> All => all;
+
+    /// <summary>Finds a route to each of these nodes.</summary>
+    public static async Task<NodeSet> OfAsync(CommandRun run, IEnumerable<Member> members, TimeSpan patience, CancellationToken cancel)
+    {
+        var nodes = await Task.WhenAll(members.Select(async member =>
+        {
+            var address = await MemberRoutes.AddressOfAsync(run.Node, member, cancel);
+            return new NodeInSet(member, address is null ? null : run.Node.ForOther(address, patience));
+        }));
+        return new NodeSet([.. nodes]);
+    }
 
     /// <summary>Finds all members and the removed nodes that still run, or only the node that receives the command.</summary>
     /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
@@ -24,7 +29,7 @@ internal sealed class NodeSet(CommandRun run, IEnumerable<Member> members, TimeS
     /// <summary>Finds some of the members and of the nodes that have left.</summary>
     /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
     public static async Task<NodeSet> FindAsync(CommandRun run, Func<Member, bool> isWanted, TimeSpan patience, CancellationToken cancel) =>
-        new(run, (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).All.Where(isWanted), patience);
+        await OfAsync(run, (await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel)).All.Where(isWanted), patience, cancel);
 
     /// <summary>Sends the same GET request to all nodes at once.</summary>
     public Task<NodeReply[]> GetAsync(string path, CancellationToken cancel) => Task.WhenAll(All.Select(node => node.AskAsync(client => client.GetAsync(path, cancel))));

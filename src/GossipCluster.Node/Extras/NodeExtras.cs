@@ -12,8 +12,8 @@ internal sealed class NodeExtras : INodeExtras
     {
         services.AddHttpForwarder().AddSingleton<IRelay, Relay>();
 
-        // Otherwise every request that is forwarded makes two lines.
-        services.AddLogging(logging => logging.AddFilter("Yarp", LogLevel.Warning));
+        // Otherwise every request that is forwarded makes two lines, and a stack trace if a node is down. The caller gets the reason.
+        services.AddLogging(logging => logging.AddFilter("Yarp", LogLevel.Error));
         services.AddOpenApiDocument();
         services.AddNodeMetrics();
     }

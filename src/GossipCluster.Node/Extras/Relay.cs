@@ -8,11 +8,15 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace GossipCluster.Node.Extras;
 
-/// <summary>Forwards the requests of <see cref="RelayMiddleware"/> with YARP.</summary>
-internal sealed class Relay(IStore store, ReadyMembers members, RelayClient client, IHttpForwarder forwarder, HttpOptions options) : IRelay
+/// <summary>Forwards the requests of <see cref="RelayMiddleware"/> and <see cref="NamedNodeMiddleware"/> with YARP.</summary>
+internal sealed class Relay(
+    IStore store, ReadyMembers members, RelayClient client, IHttpForwarder forwarder, HttpOptions options, IHostApplicationLifetime process)
+    : IRelay
 {
     // Added to the time limit of the request, so that the member's own timeout error arrives first.
     private static readonly TimeSpan AnswerMargin = TimeSpan.FromSeconds(1);
+
+    private static readonly ForwarderRequestConfig UntilCallerLeaves = new() { ActivityTimeout = Timeout.InfiniteTimeSpan };
 
     public async Task<bool> TryForwardAsync(HttpContext http)
     {
@@ -20,6 +24,34 @@ internal sealed class Relay(IStore store, ReadyMembers members, RelayClient clie
         await RelayAsync(http, member, store.Status.Name);
         return true;
     }
+
+    public async Task<Refusal?> ForwardAsync(HttpContext http, Uri node, bool isLimited)
+    {
+        var self = store.Status.Name;
+        var address = node.GetLeftPart(UriPartial.Authority);
+
+        // A stream without an end must not delay the stop of this node.
+        var error = await forwarder.SendAsync(
+            http, address, client.ToNamedNode, UntilCallerLeaves, new Transformer(self, isLimited), process.ApplicationStopping);
+        if (error == ForwarderError.None || http.RequestAborted.IsCancellationRequested) return null;
+        if (http.Response.HasStarted)
+        {
+            http.Abort();
+            return null;
+        }
+
+        http.Response.Clear();
+        var failure = http.GetForwarderErrorFeature()?.Exception;
+        var reason = failure?.GetBaseException().Message.TrimEnd('.');
+        return IsNotConnected(failure)
+            ? Refusal.Again("member-unreachable", $"{address} accepts no connection from {self}: {reason}.")
+            : Refusal.Again("relay-failed", $"{self} sent the request to {address}, which did not answer: {reason}.");
+    }
+
+    private static bool IsNotConnected(Exception? failure) =>
+        failure is OperationCanceledException { InnerException: TimeoutException }
+        || (failure as HttpRequestException)?.HttpRequestError
+            is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
 
     private async Task RelayAsync(HttpContext http, Uri member, string self)
     {
@@ -48,7 +80,7 @@ internal sealed class Relay(IStore store, ReadyMembers members, RelayClient clie
         return parameters.Timeout + AnswerMargin;
     }
 
-    private sealed class Transformer(string self) : HttpTransformer
+    private sealed class Transformer(string self, bool isLimited = false) : HttpTransformer
     {
         // Keeps the path as the client sent it. Names may contain escaped slashes and dots, which a parsed path loses.
         private static readonly UriCreationOptions AsItIs = new() { DangerousDisablePathAndQueryCanonicalization = true };
@@ -65,6 +97,7 @@ internal sealed class Relay(IStore store, ReadyMembers members, RelayClient clie
             // This node has already checked the origin. To the member, this node's own pages would look like another site.
             foreach (var header in BrowserHeaders) proxyRequest.Headers.Remove(header);
             proxyRequest.Headers.Add(RelayMiddleware.Header, self);
+            if (isLimited) proxyRequest.Headers.Add(NamedNodeMiddleware.LimitedHeader, "true");
         }
     }
 }

@@ -103,6 +103,7 @@ internal static class GossipClusterHttp
         app.UseMiddleware<OversizedBodyMiddleware>();
         if (!options.CorsOrigins.IsEmpty) app.UseCors();
         app.UseMiddleware<OriginMiddleware>();
+        app.UseMiddleware<NamedNodeMiddleware>();
         app.UseMiddleware<PathMiddleware>();
         app.UseMiddleware<IgnoredParameters>();
         app.UseMiddleware<ShortcutMiddleware>();

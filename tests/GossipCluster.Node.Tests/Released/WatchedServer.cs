@@ -88,6 +88,7 @@ public sealed class WatchedServer : IHttpNode, IAsyncLifetime
         // The sample state has no other nodes, so the server sends no requests to any.
         var cluster = new MemoryCluster(8, "b");
         var state = Sample.Of<ClusterState>() with { IsProvisional = false };
+        state = state with { Nodes = [.. state.Nodes.Select(node => node with { Facts = node.Facts! with { Version = "0.5.0" } })] };
         services.AddSingleton(Proxy.Of<ICluster>((call, arguments) => call.Name == "get_State" ? state : call.Invoke(cluster, arguments)));
         services.AddSingleton(new AccessTokens(() => cluster.Table, secret: null, TimeProvider.System));
         services.AddSingleton(Sample.Of<IRepairs>()).AddSingleton(Sample.Of<IAudits>());

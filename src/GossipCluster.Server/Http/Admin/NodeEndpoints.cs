@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
+using GossipCluster.Commands.Nodes;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Messages;
@@ -85,8 +86,12 @@ internal static class NodeEndpoints
     }
 
     /// <summary>Check that the process is alive</summary>
-    /// <remarks>For service managers that restart the process if it is not.</remarks>
-    internal static IResult Live() => Answer.Json(new { Status = "live" });
+    /// <remarks>For service managers that restart the process if it is not. `GossipCluster-Tag` identifies the node.</remarks>
+    internal static IResult Live(HttpContext http, ICluster cluster, IStore store)
+    {
+        http.Response.Headers[MemberRoutes.TagHeader] = NodeTag.Of(cluster.Id, store.Status.Name);
+        return Answer.Json(new { Status = "live" });
+    }
 
     /// <summary>Check that the node is ready</summary>
     /// <remarks>

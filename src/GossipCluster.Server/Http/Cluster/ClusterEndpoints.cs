@@ -32,14 +32,18 @@ internal static class ClusterEndpoints
     /// <remarks>
     /// The members of the ring and the nodes that have left it, as this node sees them. `reachable` says whether this node can connect to the member. `akka` is the state in
     /// Akka.Cluster, on which the data does not depend. With `remove-dead-after`, `removal` says when the cluster removes an unreachable
-    /// member, or which guard holds that back.
+    /// member, or which guard holds that back. A node with a `tag` also answers below `/cluster/nodes/NAME` of this node.
     /// </remarks>
-    internal static IResult Members(ICluster cluster)
+    internal static IResult Members(ICluster cluster, [FromServices] IRelay? relay)
     {
         var state = cluster.State;
         return Answer.Json(new { Node = state.Self.Text, RingVersion = VersionOf(state.Ring.Version), Members = Nodes(RingStanding.Member), Left = Nodes(RingStanding.Left) });
 
-        IEnumerable<object> Nodes(RingStanding standing) => state.Nodes.Where(node => node.Standing == standing).Select(node => Describe(node, state.Self));
+        IEnumerable<object> Nodes(RingStanding standing) =>
+            state.Nodes.Where(node => node.Standing == standing).Select(node => Describe(node, state.Self, TagOf(node)));
+
+        string? TagOf(NodeState node) =>
+            relay is not null && NodeTag.IsKnownTo(node) ? NodeTag.Of(cluster.Id, node.Member.Name.Text) : null;
     }
 
     /// <summary>Show the ring</summary>
@@ -146,7 +150,7 @@ internal static class ClusterEndpoints
 
     private static string? RegionOf(RingMember member) => member.Region.Length == 0 ? null : member.Region;
 
-    private static object Describe(NodeState node, NodeName self) => new
+    private static object Describe(NodeState node, NodeName self, string? tag) => new
     {
         Name = node.Member.Name.Text,
         node.Member.Weight,
@@ -157,6 +161,7 @@ internal static class ClusterEndpoints
         Reachable = node.IsReachable,
         UnreachableMs = (long?)node.UnreachableFor?.TotalMilliseconds,
         node.Facts?.Http,
+        Tag = tag,
         Remote = node.Facts?.Remote.ToString(),
         node.Facts?.Version,
         node.Facts?.Incarnation,

@@ -61,17 +61,31 @@ internal sealed class ReadyMembers(MemberAddresses addresses, RelayClient client
 
 /// <summary>The HTTP client for requests to other members.</summary>
 /// <param name="certificates">Decides which certificates of members are accepted; null for the rules of the system.</param>
-/// <param name="connectTimeout">How long a member may take to accept a connection; null for one second.</param>
+/// <param name="connectTimeout">How long a member may take to accept a connection; null for the defaults.</param>
 internal sealed class RelayClient(HttpCertificate? certificates = null, TimeSpan? connectTimeout = null) : IDisposable
 {
-    public HttpMessageInvoker Invoker { get; } = new(new SocketsHttpHandler
+    public HttpMessageInvoker Invoker { get; } = Create(certificates, connectTimeout ?? TimeSpan.FromSeconds(1), Timeout.InfiniteTimeSpan);
+
+    /// <summary>
+    /// For requests that no other member can answer, so it waits longer for a connection. It keeps connections only briefly: on an old
+    /// one, a machine that is gone would look like a node that hangs.
+    /// </summary>
+    public HttpMessageInvoker ToNamedNode { get; } =
+        Create(certificates, connectTimeout ?? TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1));
+
+    public void Dispose()
+    {
+        Invoker.Dispose();
+        ToNamedNode.Dispose();
+    }
+
+    private static HttpMessageInvoker Create(HttpCertificate? certificates, TimeSpan connect, TimeSpan reuse) => new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
-        ConnectTimeout = connectTimeout ?? TimeSpan.FromSeconds(1),
+        ConnectTimeout = connect,
+        PooledConnectionLifetime = reuse,
         UseCookies = false,
         UseProxy = false,
         SslOptions = { RemoteCertificateValidationCallback = certificates is null ? null : certificates.Accepts },
     });
-
-    public void Dispose() => Invoker.Dispose();
 }

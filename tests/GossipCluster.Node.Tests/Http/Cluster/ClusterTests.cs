@@ -24,7 +24,7 @@ public sealed class ClusterTests : IAsyncLifetime
         Assert.Equal(["a", "b", "c"], json.GetProperty("members").EnumerateArray().Select(NameOf));
         Assert.Equal(["d"], json.GetProperty("left").EnumerateArray().Select(NameOf));
         Assert.Equal(
-            """{"name":"a","weight":100,"zone":"","standing":"member","self":true,"reachable":true,"http":"http://a:8098","remote":"akka.tcp://s@a:4053","version":"1.2.3","incarnation":7,"capabilities":[],"akka":{"status":"up","reachable":true}}""",
+            """{"name":"a","weight":100,"zone":"","standing":"member","self":true,"reachable":true,"http":"http://a:8098","tag":"3070f72b3b94c930","remote":"akka.tcp://s@a:4053","version":"1.2.3","incarnation":7,"capabilities":[],"akka":{"status":"up","reachable":true}}""",
             json.GetProperty("members")[0].GetRawText());
         Assert.False(json.GetProperty("members")[2].GetProperty("reachable").GetBoolean());
         Assert.Equal("absent", json.GetProperty("members")[2].GetProperty("akka").GetProperty("status").GetString());

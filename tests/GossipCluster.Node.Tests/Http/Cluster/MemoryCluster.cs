@@ -48,6 +48,9 @@ internal sealed class MemoryCluster : ICluster
     /// <summary>What the nodes have reported about their memory.</summary>
     public ImmutableDictionary<NodeName, MemoryReport> Memory { get; private set; } = ImmutableDictionary<NodeName, MemoryReport>.Empty;
 
+    /// <summary>Changes what the nodes report about themselves.</summary>
+    public Func<PeerFacts, PeerFacts> Facts { get; set; } = facts => facts;
+
     public ulong Id => 7;
 
     public ClusterState State
@@ -123,6 +126,6 @@ internal sealed class MemoryCluster : ICluster
         var ring = RingEntry.FromValue(entry.Value.Span)!;
         var facts = new PeerFacts(7, new Address("akka.tcp", "s", name.Text, 4053), $"http://{name}:8098", "1.2.3");
         return new NodeState(
-            _table.MemberOf(name, ring), ring.Standing, !Away.Contains(name.Text), facts, name == Self ? "up" : null, false);
+            _table.MemberOf(name, ring), ring.Standing, !Away.Contains(name.Text), Facts(facts), name == Self ? "up" : null, false);
     }
 }
