@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using GossipCluster.Commands.Nodes;
 using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
 
-/// <summary>Stops the node in order when the process that it follows has ended.</summary>
+/// <summary>Stops the node in order when the process that it follows has ended, or sets its <see cref="StopEvent"/>.</summary>
 internal sealed partial class ParentWatch(NodeOptions options, IHostApplicationLifetime lifetime, ILogger<ParentWatch> log) : BackgroundService
 {
     // Together with the second that a stop takes, the node is gone within two seconds.
@@ -26,8 +27,15 @@ internal sealed partial class ParentWatch(NodeOptions options, IHostApplicationL
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval);
+        using var stopEvent = OperatingSystem.IsWindows() ? StopEvent.Of(Environment.ProcessId) : null;
         do
         {
+            if (stopEvent is not null && stopEvent.WaitOne(TimeSpan.Zero))
+            {
+                lifetime.StopApplication();
+                return;
+            }
+
             if (IsAlive(options.Parent)) continue;
             SayGone(log, options.Parent);
             lifetime.StopApplication();

@@ -6,6 +6,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Commands.Nodes;
 
 var options = args.Chunk(2).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
 var name = options["--name"];
@@ -46,6 +47,12 @@ app.MapPost("/types/counters/buckets/{bucket}/datatypes/{key}", (JsonElement ope
     return Results.NoContent();
 });
 app.MapPost("/batch", (JsonElement batch) => new { results = batch.GetProperty("operations").EnumerateArray().Select(_ => new { status = 204 }).ToArray() });
+
+#pragma warning disable RS0030 // This program is no test, so it cannot be skipped.
+using var stopEvent = OperatingSystem.IsWindows() ? StopEvent.Of(Environment.ProcessId) : null;
+#pragma warning restore RS0030
+if (stopEvent is not null)
+    ThreadPool.RegisterWaitForSingleObject(stopEvent, (_, _) => app.Lifetime.StopApplication(), null, Timeout.Infinite, true);
 
 Console.WriteLine($"{name} serves {options["--http"]}");
 await app.RunAsync();

@@ -57,6 +57,9 @@ internal sealed class StartRequests : IDisposable
         try
         {
             await _pipe.WriteAsync(Encoding.UTF8.GetBytes((char)exitCode + text));
+
+            // Windows discards what has not been read when the pipe is disconnected.
+            if (OperatingSystem.IsWindows()) _pipe.WaitForPipeDrain();
         }
         catch (IOException)
         {

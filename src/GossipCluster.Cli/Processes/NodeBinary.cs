@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace GossipCluster.Cli.Processes;
 
@@ -34,6 +35,10 @@ internal sealed record NodeBinary(string Path)
     {
         var start = StartInfoOf([.. settings.Launcher, .. Program(), .. settings.Arguments]);
         start.RedirectStandardOutput = start.RedirectStandardError = start.RedirectStandardInput = true;
+        start.StandardOutputEncoding = start.StandardErrorEncoding = Encoding.UTF8;
+
+        // Windows kills the processes of a console window that is closed. A node outside it sees its parent end, and stops in order.
+        start.CreateNoWindow = true;
         foreach (var (name, value) in settings.Environment) start.Environment[name] = value;
         return start;
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using GossipCluster.Commands.Nodes;
 
 namespace GossipCluster.Cli.Processes;
 
@@ -36,7 +37,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(logFile)!);
         var log = new StreamWriter(new FileStream(logFile, FileMode.Append, FileAccess.Write, FileShare.ReadWrite), new UTF8Encoding(false)) { AutoFlush = true };
         var start = binary.StartInfo(settings);
-        log.WriteLine($"--- {DateTimeOffset.Now:O} dotnet {string.Join(' ', start.ArgumentList)}");
+        log.WriteLine($"--- {DateTimeOffset.UtcNow:O} dotnet {string.Join(' ', start.ArgumentList)}");
         var process = Process.Start(start) ?? throw new CommandException($"{start.FileName} could not be started.");
         process.StandardInput.Close();
         return new NodeProcess(process, settings, logFile, log);
@@ -55,11 +56,14 @@ internal sealed class NodeProcess : IAsyncDisposable
         await Exited;
     }
 
-    /// <summary>Stops the process with SIGTERM, and kills it if it has not ended within <paramref name="patience"/>.</summary>
+    /// <summary>Asks the process to stop, and kills it if it has not ended within <paramref name="patience"/>.</summary>
     /// <returns>False if it had to be killed.</returns>
     public async Task<bool> StopAsync(TimeSpan patience)
     {
-        if (!HasExited && !OperatingSystem.IsWindows()) Signal.Terminate(Id);
+        using var stopEvent = OperatingSystem.IsWindows() ? StopEvent.Of(Id) : null;
+        if (stopEvent is not null) stopEvent.Set();
+        else if (!HasExited) Signal.Terminate(Id);
+
         if (await Task.WhenAny(Exited, Task.Delay(patience)) == Exited) return true;
         await KillAsync();
         return false;
