@@ -7,7 +7,6 @@ using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Processes;
 using GossipCluster.Cli.Shell;
 using GossipCluster.Cli.Transfer;
-using GossipCluster.Commands.Security;
 
 namespace GossipCluster.Cli;
 
@@ -27,7 +26,7 @@ internal static class GossipCommand
             root.Add(DevCommand.Create());
             root.Add(ServeCommand.Create([]));
             root.Add(BenchCommand.Create());
-            root.Add(CreateSecret());
+            root.Add(SecretCommand.Create());
         }
 
         var palettes = Commands.Catalog.Palettes.All.Select(DeleteCommand.AddTo).Append(BackupPalette.Create());
@@ -35,13 +34,6 @@ internal static class GossipCommand
         foreach (var command in palettes.SelectMany(palette => PaletteCommand.Of(palette, target))) root.Add(command);
         foreach (var command in TransferCommands.Create(target)) root.Add(command);
         return root;
-    }
-
-    private static Command CreateSecret()
-    {
-        var command = new Command("secret", "Creates a cluster secret. Set GOSSIPCLUSTER__CLUSTER_SECRET to it on every node of the cluster.");
-        command.SetAction(_ => Console.WriteLine(ClusterSecret.Create()));
-        return command;
     }
 
     /// <summary>Runs a command line. A node may be given before the command, with or without <c>--node</c>.</summary>

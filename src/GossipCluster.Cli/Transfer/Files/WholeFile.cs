@@ -15,7 +15,10 @@ internal sealed partial class WholeFile : IDisposable
         _path = Path.GetFullPath(path);
         var folder = Path.GetDirectoryName(_path);
         if (Directory.Exists(_path)) throw new CommandException($"{path} is a folder.");
-        if (folder is "/dev" or "/dev/fd") throw new CommandException($"{path} is no file. For standard output, leave out --file.");
+
+        // The devices of Windows, such as NUL and CON, have no folder.
+        var isDevice = folder is null or "/dev" or "/dev/fd";
+        if (isDevice) throw new CommandException($"{path} is no file. For standard output, leave out --file.");
         if (!Directory.Exists(folder)) throw new CommandException($"There is no folder {folder}.");
         DeleteLeftovers(folder);
         _incomplete = $"{_path}.{Guid.NewGuid().ToString("n")[..8]}.incomplete";
@@ -37,12 +40,13 @@ internal sealed partial class WholeFile : IDisposable
     /// <summary>True for the name that a file has until it is complete.</summary>
     public static bool IsIncomplete(string path) => IncompleteSuffix().IsMatch(path);
 
-    public void Complete()
+    /// <param name="mayReplace">False to fail if a file has the name by now.</param>
+    public void Complete(bool mayReplace = true)
     {
         Text.Dispose();
         _file.Flush(flushToDisk: true);
         _file.Dispose();
-        File.Move(_incomplete, _path, overwrite: true);
+        File.Move(_incomplete, _path, overwrite: mayReplace);
     }
 
     /// <summary>Deletes the file unless it is complete. It writes nothing more, because the disk may be full.</summary>
