@@ -1,3 +1,4 @@
 using GossipCluster.Cli;
 
+StandardStreams.UseUnicode();
 return await GossipCommand.RunAsync(args);

@@ -1,5 +1,6 @@
 using GossipCluster.Node;
 
+GossipCluster.Commands.StandardStreams.UseUnicode();
 if (args is [NodeCommand.HealthFlag]) return await HealthProbe.RunAsync(Environment.GetEnvironmentVariable(NodeCommand.HttpVariable));
 
 var command = NodeCommand.Create(async (parsed, cancel) =>

@@ -14,7 +14,6 @@ internal sealed class SelfSource : ISelfSource
 {
     private readonly ClusterDirectory _directory;
     private readonly ClusterClock _clock;
-    private readonly DriveInfo _drive;
     private readonly SelfFacts _facts;
     private readonly HttpCertificate? _certificate;
 
@@ -23,7 +22,7 @@ internal sealed class SelfSource : ISelfSource
         _clock = clock;
         var options = settings.Options;
         var data = Path.GetFullPath(options.Data);
-        (_directory, _drive, _certificate) = (directory, new DriveInfo(data), certificate);
+        (_directory, _certificate) = (directory, certificate);
         _facts = new SelfFacts(options.ClusterName, null, settings.Http.TokenKeys.Fingerprint, StartHistory.Read(data))
         {
             DataFolder = data,
@@ -49,10 +48,12 @@ internal sealed class SelfSource : ISelfSource
     {
         try
         {
-            return (_drive.AvailableFreeSpace, _drive.TotalSize);
+            var drive = new DriveInfo(_facts.DataFolder);
+            return (drive.AvailableFreeSpace, drive.TotalSize);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
+            // On Windows, DriveInfo accepts only paths that begin with a drive letter.
             return null;
         }
     }

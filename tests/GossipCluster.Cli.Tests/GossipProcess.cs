@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 using GossipCluster.Cli.Processes;
 using GossipCluster.MultiNode.TestKit;
@@ -25,6 +26,7 @@ internal sealed class GossipProcess : IDisposable
         string[] launcher = ignoresInterrupt ? [.. Platform.Shell("trap '' INT; exec \"$@\""), "sh"] : [];
         string[] command = [.. launcher, "dotnet", StandIns.Gossip, .. args];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
+        start.StandardOutputEncoding = start.StandardErrorEncoding = Encoding.UTF8;
         start.Environment[NodeBinary.Variable] = StandIns.Binary;
         foreach (var (name, value) in environment) start.Environment[name] = value;
         _process = Platform.Start(start);
@@ -37,9 +39,12 @@ internal sealed class GossipProcess : IDisposable
     public Task<string?> LineAsync(CancellationToken cancel) => _process.StandardOutput.ReadLineAsync(cancel).AsTask().WaitAsync(Patience, cancel);
 
     /// <summary>Writes the whole standard input and closes it.</summary>
-    public async Task InputAsync(string text)
+    public Task InputAsync(string text) => InputAsync(Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Does the same with any bytes.</summary>
+    public async Task InputAsync(byte[] bytes)
     {
-        await _process.StandardInput.WriteAsync(text);
+        await _process.StandardInput.BaseStream.WriteAsync(bytes);
         _process.StandardInput.Close();
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Text;
 using GossipCluster.Cli.Processes;
 using GossipCluster.Commands.Security;
 
@@ -67,6 +68,7 @@ public static class GossipCli
     private static Process Start(ClusterNode node, IReadOnlyList<string> arguments)
     {
         var start = new ProcessStartInfo("dotnet") { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
+        start.StandardOutputEncoding = start.StandardErrorEncoding = Encoding.UTF8;
         string[] target = arguments.Contains("--node", StringComparer.Ordinal) ? [] : ["--node", node.Url.AbsoluteUri.TrimEnd('/')];
         string[] all = [Binary, .. arguments, .. target];
         foreach (var argument in all) start.ArgumentList.Add(argument);

@@ -17,6 +17,7 @@ internal static class CommandRunner
     {
         try
         {
+            TypedArguments.RequireIntact(words);
             var parsed = root.Parse(words, WordsAsTheyAre);
             if (parsed.Action is not ParseErrorAction wrong) return await parsed.InvokeAsync(OwnTermination, cancel);
             wrong.ShowHelp = false;

@@ -10,9 +10,12 @@ internal sealed class ConsoleOutput : ICommandOutput
 
     private bool _isDrawn;
 
+    /// <summary>Whether the lines of the result are JSON.</summary>
+    public bool IsJson { get; init; }
+
     public bool IsWatched => !Console.IsInputRedirected && !Console.IsErrorRedirected;
 
-    public void Line(string text) => Console.WriteLine(text);
+    public void Line(string text) => Console.WriteLine(IsJson ? JsonOutput.Of(text) : text);
 
     public void Table(IReadOnlyList<string> headers, IReadOnlyList<IReadOnlyList<string>> rows)
     {

@@ -30,7 +30,8 @@ internal static class PaletteCommand
             var given = definition.Arguments.Zip(read, (argument, texts) => (argument.Name, Texts: texts(parsed))).Where(argument => argument.Texts is not null)
                 .ToImmutableDictionary(argument => argument.Name, argument => argument.Texts!.ToImmutableArray(), StringComparer.Ordinal);
             using var client = AdminClient.Of(parsed.GetValue(node)!, RequestTimeout);
-            var run = new CommandRun(client, new ConsoleOutput(), OutputFormats.Of(parsed.GetValue(output)) == OutputFormat.Json, given);
+            var isJson = OutputFormats.Of(parsed.GetValue(output)) == OutputFormat.Json;
+            var run = new CommandRun(client, new ConsoleOutput { IsJson = isJson }, isJson, given);
 
             // A command that changes something finishes, even if nobody reads its output.
             if (!definition.IsStream && !given.ContainsKey("--watch")) return await definition.Handler(run, cancel);

@@ -27,11 +27,14 @@ internal static partial class LocalPath
         return isInHome ? home + path[1..] : path;
     }
 
-    /// <summary>The path as one word of a POSIX shell.</summary>
+    /// <summary>The path as one word of a shell of this system.</summary>
     public static string Quote(string path)
     {
         if (path.StartsWith('-')) path = $"./{path}";
-        return PlainWord().IsMatch(path) ? path : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        if (PlainWord().IsMatch(path)) return path;
+
+        // cmd.exe knows only double quotes, and no path on Windows contains one.
+        return OperatingSystem.IsWindows() ? $"\"{path}\"" : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text;
 using GossipCluster.Cli.Palettes;
 using PrettyPrompt;
 using PrettyPrompt.Consoles;
@@ -11,12 +12,29 @@ internal sealed class NodeShell(Uri node, Func<Uri, RootCommand> commandsFor)
 {
     private Uri _node = node;
     private bool _isOver;
+    private long _linesRun;
 
     /// <summary>Runs the shell until the user leaves it or the input ends.</summary>
     public static Task<int> RunAsync(Uri node, Func<Uri, RootCommand> commandsFor)
     {
         var shell = new NodeShell(node, commandsFor);
-        return Console.IsInputRedirected || Console.IsOutputRedirected ? shell.ReadLinesAsync(Console.In) : shell.PromptAsync();
+        if (Console.IsInputRedirected) return shell.ReadScriptAsync();
+        return Console.IsOutputRedirected ? shell.ReadLinesAsync(Console.In) : shell.PromptAsync();
+    }
+
+    /// <summary>Reads UTF-8, or UTF-16 with a byte order mark. It never guesses, because a wrong character would be stored.</summary>
+    private async Task<int> ReadScriptAsync()
+    {
+        var strict = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+        using var script = new StreamReader(Console.OpenStandardInput(), strict);
+        try
+        {
+            return await ReadLinesAsync(script);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CommandException($"The input is not a text in UTF-8. Nothing was run from line {_linesRun + 1} on.");
+        }
     }
 
     /// <summary>Runs the lines of a script. It stops at the first command that fails and returns its exit code.</summary>
@@ -26,6 +44,7 @@ internal sealed class NodeShell(Uri node, Func<Uri, RootCommand> commandsFor)
         {
             // Editors on Windows start a file with a byte order mark.
             if (await RunLineAsync(line.TrimStart('\uFEFF'), CancellationToken.None) is not ExitCode.Done and var code) return code;
+            _linesRun++;
         }
 
         return ExitCode.Done;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
 
@@ -49,7 +50,8 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
         {
             await WriteAsync(key =>
             {
-                lines.Write(string.Concat(endOfLast, Printable.Line(JsonLinesWriter.LineOf(key)).AsSpan(..^1)));
+                var line = JsonOutput.Of(Printable.Line(JsonLinesWriter.LineOf(key)));
+                lines.Write(string.Concat(endOfLast, line.AsSpan(..^1)));
                 endOfLast = $"}}{lines.NewLine}";
             }, cancel);
         }

@@ -37,6 +37,6 @@ public sealed class VersionTests
     {
         var output = await Command.SucceedAsync(["dotnet", program, "--version"]);
 
-        Assert.Equal(OfPackages + Environment.NewLine, output);
+        Assert.Equal($"{OfPackages}\n", output);
     }
 }

@@ -33,7 +33,7 @@ internal static class NodeEndpoints
     ];
 
     private static readonly string Version = typeof(NodeEndpoints).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
-    private static readonly JsonSerializerOptions Pretty = new() { WriteIndented = true, IndentSize = 4 };
+    private static readonly JsonSerializerOptions Pretty = new() { WriteIndented = true, IndentSize = 4, NewLine = "\n" };
 
     public static void MapNode(this IEndpointRouteBuilder routes)
     {
