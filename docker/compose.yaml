@@ -1,8 +1,6 @@
 # Three nodes and Prometheus, from the top of the source tree:
 #
-#   export GOSSIP_CLUSTER_SECRET          # keep its value: the nodes need the same one at every start
-#   GOSSIP_CLUSTER_SECRET=${GOSSIP_CLUSTER_SECRET:-$(dotnet run --project src/GossipCluster.Cli -- secret)} &&
-#       docker compose -f docker/compose.yaml up --build
+#   docker compose -f docker/compose.yaml up --build --wait
 #   docker compose -f docker/compose.yaml exec n1 gossip cluster status
 #   docker compose -f docker/compose.yaml exec n1 gossip token create me write
 #
@@ -17,27 +15,49 @@
 # Each node keeps its data in SQLite, in its own volume. To use PostgreSQL instead, with a database for each node:
 #
 #   export GOSSIP_STORAGE=postgresql COMPOSE_PROFILES=postgresql GOSSIP_POSTGRES_PASSWORD=…
+#
+# If version 0.4 created your cluster, first read docs/upgrading.md#from-04: its volumes belong to the project "docker".
 
-x-node: &node
-  image: gossip-cluster
-  restart: unless-stopped
-  # How long a stop can take: docs/operating.md.
-  stop_grace_period: 60s
+name: gossip-cluster
+
+x-container: &container
+  image: gossip-cluster:0.5.0
   read_only: true
   tmpfs: /tmp
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 
+x-node: &node
+  <<: *container
+  depends_on:
+    secret: {condition: service_completed_successfully}
+  restart: unless-stopped
+  # How long a stop can take: docs/operating.md.
+  stop_grace_period: 60s
+
 x-environment: &environment
   GOSSIPCLUSTER__SEEDS: n1:4053,n2:4053,n3:4053
+  # With an empty volume, n1 forms a new cluster only if both others know none.
+  GOSSIPCLUSTER__SEEDS_TO_FORM: "3"
   GOSSIPCLUSTER__CLUSTER_NAME: compose
-  GOSSIPCLUSTER__CLUSTER_SECRET: ${GOSSIP_CLUSTER_SECRET:?Create one with 'gossip secret'. The nodes of the cluster know each other by it.}
+  GOSSIPCLUSTER__CLUSTER_SECRET_FILE: /secret/cluster-secret
   # The ports are open only to this machine. For others, use HTTPS: docs/security.md.
   GOSSIPCLUSTER__HTTP_PLAIN: "on"
   GOSSIPCLUSTER__REDIS: 0.0.0.0:6379
   GOSSIPCLUSTER__STORAGE_PROVIDER: ${GOSSIP_STORAGE:-sqlite}
 
 services:
+  # Creates the cluster secret at the first start, and ends. If GOSSIP_CLUSTER_SECRET is set, it stores that secret instead.
+  secret:
+    <<: *container
+    pull_policy: never
+    entrypoint: [gossip, secret, --file, /data/cluster-secret, --from-env, GOSSIP_CLUSTER_SECRET]
+    environment:
+      GOSSIP_CLUSTER_SECRET: ${GOSSIP_CLUSTER_SECRET:-}
+    healthcheck: {disable: true}
+    network_mode: none
+    volumes: ["secret:/data"]
+
   n1:
     <<: *node
     # Only this service builds the image. Parallel builds of one tag can fail.
@@ -51,7 +71,7 @@ services:
       GOSSIPCLUSTER__REMOTE: n1:4053
       GOSSIPCLUSTER__STORAGE_CONNECTION_STRING: Host=postgres;Database=n1;Username=postgres;Password=${GOSSIP_POSTGRES_PASSWORD:-}
     ports: ["127.0.0.1:8091:8098", "127.0.0.1:6379:6379"]
-    volumes: ["n1:/data"]
+    volumes: ["n1:/data", "secret:/secret:ro"]
 
   n2:
     <<: *node
@@ -63,7 +83,7 @@ services:
       GOSSIPCLUSTER__REMOTE: n2:4053
       GOSSIPCLUSTER__STORAGE_CONNECTION_STRING: Host=postgres;Database=n2;Username=postgres;Password=${GOSSIP_POSTGRES_PASSWORD:-}
     ports: ["127.0.0.1:8092:8098", "127.0.0.1:6380:6379"]
-    volumes: ["n2:/data"]
+    volumes: ["n2:/data", "secret:/secret:ro"]
 
   n3:
     <<: *node
@@ -75,7 +95,7 @@ services:
       GOSSIPCLUSTER__REMOTE: n3:4053
       GOSSIPCLUSTER__STORAGE_CONNECTION_STRING: Host=postgres;Database=n3;Username=postgres;Password=${GOSSIP_POSTGRES_PASSWORD:-}
     ports: ["127.0.0.1:8093:8098", "127.0.0.1:6381:6379"]
-    volumes: ["n3:/data"]
+    volumes: ["n3:/data", "secret:/secret:ro"]
 
   prometheus:
     image: prom/prometheus:v3.5.0@sha256:63805ebb8d2b3920190daf1cb14a60871b16fd38bed42b857a3182bc621f4996
@@ -98,6 +118,7 @@ services:
       - postgres:/var/lib/postgresql/data
 
 volumes:
+  secret:
   n1:
   n2:
   n3:

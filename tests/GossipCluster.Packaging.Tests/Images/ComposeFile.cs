@@ -1,4 +1,4 @@
-using GossipCluster.Commands.Security;
+using GossipCluster.Packaging.Tests.Packages;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -8,41 +8,40 @@ namespace GossipCluster.Packaging.Tests.Images;
 /// <param name="Name">Also its host name.</param>
 /// <param name="Environment">Environment variables, with the defaults filled in.</param>
 /// <param name="Port">The published container port for HTTP.</param>
-/// <param name="Volume">NAME:PATH.</param>
-internal sealed record NodeService(string Name, IReadOnlyDictionary<string, string> Environment, int Port, string Volume);
+/// <param name="Volumes">Each is NAME:PATH, or NAME:PATH:ro.</param>
+internal sealed record NodeService(string Name, IReadOnlyDictionary<string, string> Environment, int Port, IReadOnlyList<string> Volumes);
 
 /// <summary>Reads <c>docker/compose.yaml</c>.</summary>
 internal sealed class ComposeFile
 {
     private readonly YamlMappingNode _root = Yaml.Read(Repository.PathOf("docker", "compose.yaml"));
 
+    /// <summary>The image of the nodes.</summary>
+    public static string Image => $"gossip-cluster:{VersionTests.OfPackages}";
+
     public IReadOnlyList<string> Volumes => [.. ((YamlMappingNode)_root["volumes"]).Children.Keys.Select(key => key.ToString())];
 
     /// <summary>All images except that of the nodes.</summary>
-    public IReadOnlyList<string> ImagesOfOthers => [.. Services.Select(service => service.Settings["image"].ToString()).Where(image => image != "gossip-cluster")];
+    public IReadOnlyList<string> ImagesOfOthers => [.. Services.Select(service => service.Settings["image"].ToString()).Where(image => image != Image)];
 
     public IReadOnlyList<NodeService> Nodes =>
     [
         .. from service in Services
            let settings = service.Settings
-           where settings["image"].ToString() == "gossip-cluster"
+           where settings["image"].ToString() == Image && !settings.ContainsKey("entrypoint")
            select new NodeService(
                service.Name,
                Yaml.Merged((YamlMappingNode)settings["environment"]).ToDictionary(pair => pair.Key, pair => WithDefault(pair.Value.ToString()), StringComparer.Ordinal),
                int.Parse(settings["ports"][0].ToString().Split(':')[^1], System.Globalization.CultureInfo.InvariantCulture),
-               ((YamlSequenceNode)settings["volumes"]).Single().ToString()),
+               Yaml.Texts(settings["volumes"])),
     ];
 
     public IEnumerable<(string Name, Dictionary<string, YamlNode> Settings)> Services =>
         ((YamlMappingNode)_root["services"]).Children.Select(service => (service.Key.ToString(), Yaml.Merged((YamlMappingNode)service.Value)));
 
-    /// <summary>The value of the variable that the file requires.</summary>
-    public static string Secret { get; } = ClusterSecret.Create();
-
-    // ${NAME:-default}, at most once in a value, or ${NAME:?error}.
+    // ${NAME:-default}, at most once in a value.
     private static string WithDefault(string value)
     {
-        if (value.StartsWith("${GOSSIP_CLUSTER_SECRET:?", StringComparison.Ordinal)) return Secret;
         var start = value.IndexOf("${", StringComparison.Ordinal);
         if (start < 0) return value;
         var end = value.IndexOf('}', start);
@@ -63,6 +62,8 @@ internal static class Yaml
         yaml.Load(new Parser(reader));
         return [.. yaml.Documents.Select(document => (YamlMappingNode)document.RootNode)];
     }
+
+    public static string[] Texts(YamlNode sequence) => [.. ((YamlSequenceNode)sequence).Select(item => item.ToString())];
 
     /// <summary>Resolves <c>&lt;&lt;: *other</c>. The mapping's own values take precedence.</summary>
     public static Dictionary<string, YamlNode> Merged(YamlMappingNode mapping)

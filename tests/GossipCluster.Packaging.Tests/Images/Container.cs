@@ -11,18 +11,22 @@ internal sealed class Container : IAsyncDisposable
 {
     private readonly Dockerfile _image;
     private readonly string _app;
-    private readonly string _volume;
+    private readonly string _volumes;
     private readonly NodeService _service;
     private readonly IReadOnlyDictionary<string, string> _addresses;
     private readonly ConcurrentQueue<string?> _output = new();
     private Process? _process;
 
-    public Container(Dockerfile image, string app, string volume, NodeService service, IReadOnlyDictionary<string, string> addresses) =>
-        (_image, _app, _volume, _service, _addresses) = (image, app, volume, service, addresses);
+    public Container(Dockerfile image, string app, string volumes, NodeService service, IReadOnlyDictionary<string, string> addresses) =>
+        (_image, _app, _volumes, _service, _addresses) = (image, app, volumes, service, addresses);
 
     public string Name => _service.Name;
 
-    public string Volume => _volume;
+    /// <summary>The folder that the container sees as its data directory.</summary>
+    public string Volume => Mapped(_image.Single("VOLUME").Arguments);
+
+    /// <summary>UID:GID, as in <c>docker run --user</c>.</summary>
+    public required string UserIds { get; init; }
 
     public string Url => $"http://{Address}:{_service.Port.ToString(CultureInfo.InvariantCulture)}";
 
@@ -31,21 +35,24 @@ internal sealed class Container : IAsyncDisposable
 
     private string Address => _addresses[Name];
 
-    /// <summary>Switches to the image's user if the tests run as root.</summary>
-    private string[] User => Platform.IsLinuxRoot && _image.Single("USER").Arguments.Split(':') is [var uid, var gid]
+    /// <summary>Switches to that user if the tests run as root.</summary>
+    private string[] User => Platform.IsLinuxRoot && UserIds.Split(':') is [var uid, var gid]
         ? ["setpriv", "--reuid", uid, "--regid", gid, "--clear-groups", "--no-new-privs"]
         : [];
 
-    /// <summary>Creates an empty volume with the same owner as in the image.</summary>
+    /// <summary>Creates an empty volume with the same owner and mode as in the image.</summary>
     public async Task MakeVolumeAsync()
     {
-        Directory.CreateDirectory(_volume);
-        if (User.Length > 0) await Command.SucceedAsync(["chown", _image.Single("USER").Arguments, _volume]);
+        Directory.CreateDirectory(Volume);
+        var creation = _image.Instructions.Single(instruction => instruction.Arguments.EndsWith("/system/data", StringComparison.Ordinal));
+        if (User.Length > 0) await Command.SucceedAsync([.. creation.Arguments.Split(' ')[..^1], Volume]);
     }
 
     public void Start()
     {
-        string[] command = [.. User, .. _image.Single("ENTRYPOINT").Exec.Select(Mapped)];
+        var entry = _image.Single("ENTRYPOINT").Exec;
+        var init = Platform.Require(Path.GetFileName(entry[0]));
+        string[] command = [.. User, init, .. entry[1..].Select(Mapped)];
         var start = new ProcessStartInfo(command[0]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = Mapped(_image.Single("WORKDIR").Arguments) };
         foreach (var argument in command.Skip(1)) start.ArgumentList.Add(argument);
         start.Environment.Clear();
@@ -62,7 +69,7 @@ internal sealed class Container : IAsyncDisposable
 
     /// <summary><c>docker exec</c>.</summary>
     public Task<(int Code, string Output)> ExecAsync(params string[] command) =>
-        Command.RunAsync([.. User, command[0].StartsWith('/') ? Mapped(command[0]) : Path.Combine(_app, command[0]), .. command[1..]], _app, EnvironmentOfProcess());
+        Command.RunAsync([.. User, command[0].StartsWith('/') ? Mapped(command[0]) : Path.Combine(_app, command[0]), .. command[1..].Select(Mapped)], _app, EnvironmentOfProcess());
 
     /// <summary><c>docker stop</c>: sends SIGTERM, returns the exit code.</summary>
     public async Task<int> StopAsync(TimeSpan within)
@@ -76,7 +83,7 @@ internal sealed class Container : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_process is null) return;
-        if (!_process.HasExited) _process.Kill();
+        if (!_process.HasExited) _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync();
         _process.Dispose();
     }
@@ -96,9 +103,15 @@ internal sealed class Container : IAsyncDisposable
     /// <summary>Replaces host names, addresses and paths of the container with local ones.</summary>
     private string Mapped(string value)
     {
-        if (value == "/data") return _volume;
+        foreach (var mount in _service.Volumes.Select(volume => volume.Split(':')))
+        {
+            var (volume, path) = (mount[0], mount[1]);
+            if (value.StartsWith(path, StringComparison.Ordinal)) return Path.Combine(_volumes, volume) + value[path.Length..];
+        }
+
         if (value.StartsWith("/app", StringComparison.Ordinal)) return _app + value[4..];
         foreach (var (name, address) in _addresses) value = value.Replace($"{name}:", $"{address}:", StringComparison.Ordinal);
+        value = value.Replace("[::]", "0.0.0.0", StringComparison.Ordinal);
         return value.Replace("0.0.0.0", Address, StringComparison.Ordinal).Replace("127.0.0.1", Address, StringComparison.Ordinal);
     }
 }

@@ -19,7 +19,7 @@ public sealed class DockerFilesTests
             Assert.Equal($"http://{node.Name}:{node.Port}", node.Environment["GOSSIPCLUSTER__HTTP"]);
             Assert.Contains(node.Port.ToString(System.Globalization.CultureInfo.InvariantCulture), ports);
             Assert.Contains(node.Environment["GOSSIPCLUSTER__REMOTE"].Split(':')[1], ports);
-            Assert.Equal($"{node.Name}:{_image.Environment["GOSSIPCLUSTER__DATA"]}", node.Volume);
+            Assert.Equal($"{node.Name}:{_image.Environment["GOSSIPCLUSTER__DATA"]}", node.Volumes[0]);
             Assert.Contains(node.Name, _compose.Volumes);
         });
         Assert.Equal(_image.Environment["GOSSIPCLUSTER__DATA"], _image.Single("VOLUME").Arguments);
@@ -41,10 +41,10 @@ public sealed class DockerFilesTests
     [Fact]
     public void One_service_builds_the_image_and_the_others_do_not_pull_it()
     {
-        var nodes = _compose.Services.Select(service => service.Settings).Where(node => node["image"].ToString() == "gossip-cluster");
+        var nodes = _compose.Services.Select(service => service.Settings).Where(node => node["image"].ToString() == ComposeFile.Image);
 
         var builder = Assert.Single(nodes, node => node.ContainsKey("build"));
-        Assert.Equal(2, nodes.Count(node => node.GetValueOrDefault("pull_policy")?.ToString() == "never"));
+        Assert.Equal(3, nodes.Count(node => node.GetValueOrDefault("pull_policy")?.ToString() == "never"));
         Assert.DoesNotContain("pull_policy", builder.Keys);
     }
 
@@ -65,8 +65,16 @@ public sealed class DockerFilesTests
     {
         var bases = _image.Instructions.Where(instruction => instruction.Name == "FROM").Select(instruction => instruction.Arguments.Split(' ').First(word => !word.StartsWith("--", StringComparison.Ordinal)));
 
-        Assert.All(bases.Concat(_compose.ImagesOfOthers), image => Assert.Matches("^[a-z./]+:[a-z0-9.-]+@sha256:[0-9a-f]{64}$", image));
+        Assert.All(bases.Except(["build"]).Concat(_compose.ImagesOfOthers), image => Assert.Matches("^[a-z./]+:[a-z0-9.-]+@sha256:[0-9a-f]{64}$", image));
     }
+
+    [Theory]
+    [InlineData("--start-interval")]
+    [InlineData("--checksum")]
+    [InlineData("--link")]
+    [InlineData("<<")]
+    public void The_Dockerfile_has_no_syntax_that_Docker_20_10_lacks(string syntax) =>
+        Assert.DoesNotContain(_image.Instructions, instruction => instruction.Arguments.Contains(syntax, StringComparison.Ordinal));
 
     [Fact]
     public void Packages_are_restored_for_every_project_that_the_image_needs()
@@ -95,14 +103,12 @@ public sealed class DockerFilesTests
 
     [Theory]
     [InlineData("dockerfile-utils", "lint", "docker/Dockerfile")]
-    [InlineData("docker-compose", "-f", "docker/compose.yaml", "config", "--quiet")]
     [InlineData("promtool", "check", "config", "--syntax-only", "docker/prometheus/prometheus.yml")]
     [InlineData("promtool", "test", "rules", "docker/prometheus/alerts.test.yml")]
     [InlineData("yamllint", "-d", "{extends: default, ignore: docker/chart/templates, "
         + "rules: {line-length: {max: 160}, document-start: disable, comments: disable}}", "docker")]
     public async Task Files_pass_the_checks_of_their_tools(string tool, params string[] arguments)
     {
-        // The Compose file requires a secret.
-        await Command.SucceedAsync([tool, .. arguments], environment: new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIP_CLUSTER_SECRET"] = ComposeFile.Secret });
+        await Command.SucceedAsync([tool, .. arguments]);
     }
 }

@@ -35,7 +35,7 @@ internal static class ImageFiles
             }
             else if (instruction.Name == "RUN")
             {
-                var script = instruction.Arguments.Replace("/app", app, StringComparison.Ordinal).Replace("mkdir /data", "true", StringComparison.Ordinal);
+                var script = instruction.Arguments.Replace("/app", app, StringComparison.Ordinal);
                 var environment = Environment.GetEnvironmentVariables().Cast<System.Collections.DictionaryEntry>()
                     .Where(variable => !((string)variable.Key).StartsWith("MSBuild", StringComparison.OrdinalIgnoreCase))
                     .ToDictionary(variable => (string)variable.Key, variable => (string)variable.Value!, StringComparer.Ordinal);

@@ -13,10 +13,10 @@ public sealed class ImageTests : IAsyncLifetime
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-image-").FullName;
-    private readonly HttpClient _http = new() { DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Bearer", Administrator) } };
+    private readonly HttpClient _http = new();
     private readonly List<Container> _containers = [];
 
-    private static string Administrator { get; } = AdminToken.Of(ClusterSecret.TryParse(ComposeFile.Secret)!)[0];
+    private string? Administrator { get; set; }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -29,14 +29,21 @@ public sealed class ImageTests : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
-    [Fact]
-    public async Task Three_nodes_of_the_image_form_a_cluster_that_keeps_its_data_and_stops_on_SIGTERM()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("20001:20002")]
+    public async Task Three_nodes_of_the_image_form_a_cluster_that_keeps_its_data_and_stops_on_SIGTERM(string? user)
     {
         LongTests.Require();
+        Platform.Require("tini");
         var (image, compose) = (Dockerfile.Read(), new ComposeFile());
         var app = await ImageFiles.MakeAsync(image, _folder);
-        var addresses = AddressesOf(compose.Nodes);
-        _containers.AddRange(compose.Nodes.Select(service => new Container(image, app, Path.Combine(_folder, service.Name), service, addresses)));
+        var addresses = AddressesOf(compose.Services.Select(service => service.Name));
+        user ??= image.Single("USER").Arguments;
+        Container ContainerOf(NodeService service) => new(image, app, _folder, service, addresses) { UserIds = user };
+        _containers.AddRange(compose.Nodes.Select(ContainerOf));
+        Administrator = await RunSecretServiceAsync(compose, ContainerOf);
+        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Administrator);
 
         Assert.Equal(1, (await _containers[0].CheckHealthAsync()).Code);
         foreach (var container in _containers)
@@ -58,7 +65,8 @@ public sealed class ImageTests : IAsyncLifetime
         // An upgrade: a new container on the same volume.
         Assert.Equal(0, await _containers[0].StopAsync(TimeSpan.FromSeconds(60)));
         Assert.Contains("Handed off in", _containers[0].Output, StringComparison.Ordinal);
-        await AssertOwnerAsync(_containers[0].Volume, image);
+        await AssertOwnerAsync(_containers[0].Volume, user);
+        Assert.Equal(Administrator, await RunSecretServiceAsync(compose, ContainerOf));
         _containers[0].Start();
         await WaitCompleteAsync();
         Assert.Contains("\"value\":5", await _http.GetStringAsync($"{_containers[0].Url}/types/counters/buckets/b/datatypes/k?r=1", Cancel), StringComparison.Ordinal);
@@ -83,11 +91,26 @@ public sealed class ImageTests : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
+    /// <summary>Runs the service that precedes each start of a node. Returns the administrator's token for its secret.</summary>
+    private static async Task<string> RunSecretServiceAsync(ComposeFile compose, Func<NodeService, Container> containerOf)
+    {
+        var (name, settings) = compose.Services.Single(service => service.Name == "secret");
+        var environment = new Dictionary<string, string> { ["GOSSIP_CLUSTER_SECRET"] = string.Empty };
+        await using var container = containerOf(new NodeService(name, environment, Port: 0, Yaml.Texts(settings["volumes"])));
+        await container.MakeVolumeAsync();
+
+        var (code, output) = await container.ExecAsync(Yaml.Texts(settings["entrypoint"]));
+
+        Assert.True(code == 0, output);
+        var secret = await File.ReadAllTextAsync(Directory.GetFiles(container.Volume).Single(), Cancel);
+        return AdminToken.Of(ClusterSecret.TryParse(secret)!)[0];
+    }
+
     /// <summary>Gives each service its own loopback address, so that all services can use the same ports.</summary>
-    private static Dictionary<string, string> AddressesOf(IEnumerable<NodeService> nodes)
+    private static Dictionary<string, string> AddressesOf(IEnumerable<string> services)
     {
         var net = string.Create(CultureInfo.InvariantCulture, $"127.{Random.Shared.Next(16, 255)}.{Random.Shared.Next(1, 255)}");
-        return nodes.Select((node, index) => (node.Name, Address: string.Create(CultureInfo.InvariantCulture, $"{net}.{index + 1}"))).ToDictionary(host => host.Name, host => host.Address, StringComparer.Ordinal);
+        return services.Select((name, index) => (Name: name, Address: string.Create(CultureInfo.InvariantCulture, $"{net}.{index + 1}"))).ToDictionary(host => host.Name, host => host.Address, StringComparer.Ordinal);
     }
 
     private async Task WaitCompleteAsync()
@@ -107,12 +130,12 @@ public sealed class ImageTests : IAsyncLifetime
         }
     }
 
-    private static async Task AssertOwnerAsync(string volume, Dockerfile image)
+    private static async Task AssertOwnerAsync(string volume, string user)
     {
         var files = Directory.GetFiles(volume, "*", SearchOption.AllDirectories);
         Assert.NotEmpty(files);
         if (!Platform.IsLinuxRoot) return;
         var owners = (await Command.SucceedAsync(["stat", "-c", "%u:%g", .. files])).Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct(StringComparer.Ordinal);
-        Assert.Equal([image.Single("USER").Arguments], owners);
+        Assert.Equal([user], owners);
     }
 }
