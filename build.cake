@@ -1,4 +1,7 @@
 // One command does each thing: dotnet tool restore && dotnet cake --target=NAME. To list the targets: dotnet cake --description
+using System.Formats.Tar;
+using System.IO.Compression;
+
 var target = Argument("target", "Test");
 var configuration = Argument("configuration", "Release");
 var seeds = Argument("seeds", 200_000);
@@ -8,11 +11,20 @@ var filter = Argument("filter", "*");
 var seed = Argument("seed", new System.Random().Next(1, 1_000_000));
 
 var version = Argument("package-version", XmlPeek("Directory.Build.props", "/Project/PropertyGroup/Version"));
-var rids = Argument("rid", IsRunningOnWindows() ? "win-x64" : "linux-x64").Split(',');
+
+// Archives builds for all platforms by default, and Publish for that of this machine.
+var system = IsRunningOnWindows() ? "win" : IsRunningOnMacOs() ? "osx" : "linux";
+var ownRid = $"{system}-{System.Runtime.InteropServices.RuntimeInformation.OSArchitecture}".ToLowerInvariant();
+var isForAll = target.Equals("Archives", StringComparison.OrdinalIgnoreCase);
+var rids = Argument("rid", isForAll ? "linux-x64,linux-arm64,win-x64,osx-arm64" : ownRid).Split(',');
 
 // ContinuousIntegrationBuild keeps the paths of this machine out of the symbols.
 var common = $"-c Release -p:Version={version} -p:ContinuousIntegrationBuild=true";
 var packages = MakeAbsolute(Directory("artifacts/packages")).FullPath;
+var work = MakeAbsolute(Directory("artifacts/work")).FullPath;
+
+// A restore for one platform would replace that of the normal build, so these builds have their own folder.
+var forPlatform = $"{common} --artifacts-path \"{work}/build\"";
 
 void Run(string command, string arguments, IDictionary<string, string> environment = null)
 {
@@ -57,6 +69,39 @@ void WithSourceOf(string name, Action<string> use)
     {
         System.IO.Directory.Delete(source, recursive: true);
     }
+}
+
+// Sets the modes itself, because files on Windows have none. The owner is not stored.
+void WriteTar(string folder, string archive)
+{
+    var readable = (UnixFileMode)Convert.ToInt32("644", 8);
+    var executable = (UnixFileMode)Convert.ToInt32("755", 8);
+    using var gzip = new GZipStream(System.IO.File.Create(archive), CompressionLevel.Optimal);
+    using var tar = new TarWriter(gzip);
+    foreach (var file in System.IO.Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal))
+    {
+        var name = System.IO.Path.GetRelativePath($"{folder}/..", file).Replace('\\', '/');
+        var isProgram = System.IO.Path.GetFileName(file) is "gossip" or "GossipCluster.Node" or "createdump";
+        using var content = System.IO.File.OpenRead(file);
+        tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content, Mode = isProgram ? executable : readable });
+    }
+}
+
+void BuildArchive(string rid)
+{
+    var name = $"gossip-cluster-{version}-{rid}";
+    var folder = $"{work}/{name}";
+    var options = $"{forPlatform} -r {rid} --self-contained -p:PublishDocumentationFiles=false";
+    CleanDirectory(folder);
+
+    // As in the image, both programs are in one folder. They share the runtime.
+    Run("dotnet", $"publish src/GossipCluster.Cli {options} -p:PackAsTool=false -o \"{folder}\"");
+    Run("dotnet", $"publish src/GossipCluster.Node {options} -o \"{folder}\"");
+    CopyFileToDirectory("LICENSE", folder);
+
+    DeleteFiles($"artifacts/{name}.*");
+    if (rid.StartsWith("win")) ZipFile.CreateFromDirectory(folder, $"artifacts/{name}.zip", CompressionLevel.Optimal, true);
+    else WriteTar(folder, $"artifacts/{name}.tar.gz");
 }
 
 Task("Build")
@@ -148,34 +193,42 @@ Task("Pack")
     {
         CleanDirectory(packages);
         foreach (var library in new[] { "Core", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire" })
-            Run("dotnet", $"pack src/GossipCluster.{library} {common} -o {packages}");
+            Run("dotnet", $"pack src/GossipCluster.{library} {common} -o \"{packages}\"");
+    });
+
+Task("Archives")
+    .Description("Archives that need no .NET, and SHA256SUMS, into artifacts/: --rid=linux-x64,linux-arm64,win-x64,osx-arm64 (default).")
+    .Does(() =>
+    {
+        foreach (var rid in rids) BuildArchive(rid);
+
+        var archives = GetFiles($"artifacts/gossip-cluster-{version}-*").OrderBy(file => file.FullPath, StringComparer.Ordinal);
+        var lines = archives.Select(file => $"{CalculateFileHash(file).ToHex()}  {file.GetFilename()}\n");
+        System.IO.File.WriteAllText("artifacts/SHA256SUMS", string.Concat(lines));
+        if (rids.Contains(ownRid)) Run($"{work}/gossip-cluster-{version}-{ownRid}/gossip", "serve --version");
     });
 
 Task("Publish")
     .IsDependentOn("Pack")
-    .Description("Packages, the tool and self-contained programs, into artifacts/: --package-version=N, --rid=linux-x64,linux-arm64,… (default: linux-x64).")
+    .IsDependentOn("Archives")
+    .Description("Packages, the tool and archives, into artifacts/: --package-version=N, --rid=linux-x64,… (default: this machine's).")
     .Does(() =>
     {
-        var work = MakeAbsolute(Directory("artifacts/work")).FullPath;
-        CleanDirectory(work);
+        var tool = $"{work}/tool";
+        CleanDirectory(tool);
 
         // One tool for all systems, with a node that is compiled ahead for some of them: it runs on the runtime that runs the tool.
-        Run("dotnet", $"publish src/GossipCluster.Node {common} -o {work}/tool-node/any");
-        foreach (var rid in rids) Run("dotnet", $"publish src/GossipCluster.Node {common} -r {rid} --no-self-contained -o {work}/tool-node/{rid}");
-        Run("dotnet", $"pack src/GossipCluster.Cli {common} -p:NodeFolder={work}/tool-node -o {packages}");
-
+        Run("dotnet", $"publish src/GossipCluster.Node {common} -o \"{tool}/node/any\"");
         foreach (var rid in rids)
-        {
-            var name = $"gossip-cluster-{version}-{rid}";
-            Run("dotnet", $"publish src/GossipCluster.Node {common} -r {rid} --self-contained -o {work}/node-{rid}");
-            Run("dotnet", $"publish src/GossipCluster.Cli {common} -r {rid} --self-contained -p:PublishSingleFile=true -p:PackAsTool=false -p:DebugType=embedded -p:NodeFolder={work}/node-{rid} -o {work}/{name}");
-            Run("tar", $"-czf artifacts/{name}.tar.gz -C {work} {name}");
-        }
+            Run("dotnet", $"publish src/GossipCluster.Node {forPlatform} -r {rid} --no-self-contained -o \"{tool}/node/{rid}\"");
+        Run("dotnet", $"pack src/GossipCluster.Cli {common} \"-p:NodeFolder={tool}/node\" -o \"{packages}\"");
 
         // As somebody who has nothing but what was published.
-        Run("dotnet", $"tool install GossipCluster.Cli --version {version} --source {packages} --tool-path {work}/tool", new Dictionary<string, string> { ["NUGET_PACKAGES"] = $"{work}/cache" });
-        Run($"{work}/tool/gossip", "--help");
-        if (rids.Contains("linux-x64") && IsRunningOnLinux()) Run($"{work}/gossip-cluster-{version}-linux-x64/gossip", "--help");
+        Run(
+            "dotnet",
+            $"tool install GossipCluster.Cli --version {version} --source \"{packages}\" --tool-path \"{tool}/installed\"",
+            new Dictionary<string, string> { ["NUGET_PACKAGES"] = $"{tool}/cache" });
+        Run($"{tool}/installed/gossip", "serve --version");
     });
 
 Task("Format")

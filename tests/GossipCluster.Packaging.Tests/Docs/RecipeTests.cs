@@ -19,6 +19,7 @@ public sealed partial class RecipeTests
     }
 
     [Theory]
+    [InlineData("docs/install.md")]
     [InlineData("docs/operating.md")]
     [InlineData("docs/production.md")]
     [InlineData("docs/kubernetes.md")]
