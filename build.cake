@@ -17,6 +17,7 @@ var system = IsRunningOnWindows() ? "win" : IsRunningOnMacOs() ? "osx" : "linux"
 var ownRid = $"{system}-{System.Runtime.InteropServices.RuntimeInformation.OSArchitecture}".ToLowerInvariant();
 var isForAll = target.Equals("Archives", StringComparison.OrdinalIgnoreCase);
 var rids = Argument("rid", isForAll ? "linux-x64,linux-arm64,win-x64,osx-arm64" : ownRid).Split(',');
+var compilesAhead = Argument("compile-ahead", true);
 
 // ContinuousIntegrationBuild keeps the paths of this machine out of the symbols.
 var common = $"-c Release -p:Version={version} -p:ContinuousIntegrationBuild=true";
@@ -91,7 +92,7 @@ void BuildArchive(string rid)
 {
     var name = $"gossip-cluster-{version}-{rid}";
     var folder = $"{work}/{name}";
-    var options = $"{forPlatform} -r {rid} --self-contained -p:PublishDocumentationFiles=false";
+    var options = $"{forPlatform} -r {rid} --self-contained -p:PublishReadyToRun={compilesAhead} -p:PublishDocumentationFiles=false";
     CleanDirectory(folder);
 
     // As in the image, both programs are in one folder. They share the runtime.

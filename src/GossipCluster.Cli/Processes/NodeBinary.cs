@@ -10,6 +10,7 @@ internal sealed record NodeBinary(string Path)
 {
     public const string Variable = "GOSSIP_NODE_BINARY";
     private const string FileName = "GossipCluster.Node.dll";
+    private static readonly string[] RuntimeFiles = ["libcoreclr.so", "libcoreclr.dylib", "coreclr.dll"];
 
     /// <summary>
     /// Searches in this order: the environment variable, the directory of this program, its subdirectory <c>node</c> as in the published packages, and the build output of the
@@ -59,7 +60,7 @@ internal sealed record NodeBinary(string Path)
     private string[] Program()
     {
         var folder = System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!;
-        var bringsRuntime = Directory.EnumerateFiles(folder, "*coreclr.*").Any();
+        var bringsRuntime = RuntimeFiles.Any(name => File.Exists(System.IO.Path.Combine(folder, name)));
         return bringsRuntime ? [System.IO.Path.ChangeExtension(Path, OperatingSystem.IsWindows() ? ".exe" : null)] : [Muxer(), Path];
     }
 
