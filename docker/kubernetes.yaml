@@ -132,6 +132,11 @@ spec:
               value: "3"
             - name: GOSSIPCLUSTER__CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: gossip, key: cluster-secret}}
+            # "gossip import" needs a temporary file, and only the volume is writable. Sockets for diagnostics would collect there.
+            - name: TMPDIR
+              value: /data
+            - name: DOTNET_EnableDiagnostics
+              value: "0"
             # From 1.35 on, Kubernetes copies this label from the machine to the pod.
             - name: GOSSIPCLUSTER__ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}

@@ -66,7 +66,7 @@ machines:
 
 region:
   name: ""
-  # In every region but the first: nodes of the first region, as HOST:4053.
+  # Nodes of other regions that already run, as HOST:4053.
   join: []
 
 # Other nodes reach a pod at POD.podDomain. Empty means RELEASE.NAMESPACE.svc.

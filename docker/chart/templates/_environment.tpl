@@ -22,6 +22,11 @@
   value: {{ len $seeds | quote }}
 - name: GOSSIPCLUSTER__CLUSTER_SECRET
   valueFrom: {secretKeyRef: {name: {{ include "gossip.secretName" . }}, key: cluster-secret}}
+# "gossip import" needs a temporary file, and only the volume is writable. Sockets for diagnostics would collect there.
+- name: TMPDIR
+  value: /data
+- name: DOTNET_EnableDiagnostics
+  value: "0"
 {{- if not (include "gossip.readsMachines" .) }}
 # From 1.35 on, Kubernetes copies this label from the machine to the pod.
 - name: GOSSIPCLUSTER__ZONE

@@ -39,7 +39,21 @@
 {{- end }}
 {{- end }}
 
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- /* A stopped cluster has no pods for the hooks and policies to look at. Only its disks show how large it may be. */}}
+{{- $nodes := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- if not (dig "spec" "replicas" 0 $nodes) }}
+{{- $former := 0 }}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+{{- if regexMatch (printf "^data-%s-[0-9]+$" $.Release.Name) .metadata.name }}
+{{- $former = regexFind "[0-9]+$" .metadata.name | add1 | max $former }}
+{{- end }}
+{{- end }}
+{{- if gt (int $former) (int .Values.size) }}
+{{- fail (printf "The stopped cluster has disks for %d nodes. Start it with size=%d, and then scale down." $former $former) }}
+{{- end }}
+{{- end }}
+
+{{- with $nodes }}
 {{- $disk := (first .spec.volumeClaimTemplates).spec }}
 {{- if ne ($disk.storageClassName | default "") $.Values.storage.className }}
 {{- fail "storage.className cannot be changed: docs/kubernetes.md#disks." }}

@@ -93,6 +93,22 @@ public sealed class ReleaseTests : KubernetesTest
         await BreakAsync("gossip-2", readyAfterwards: 2);
     });
 
+    [Fact]
+    public Task A_stopped_cluster_does_not_start_with_fewer_pods_than_disks() => InClusterAsync(async () =>
+    {
+        // No machine has this label, so the pods only get their claims.
+        const string install = $"helm install gossip {KubernetesTools.Chart} --set tls.enabled=false,machines.nodeSelector.pool=none";
+        await Plane.SucceedAsync($"{install},size=5");
+        await WaitForOutputAsync("kubectl get pvc", "data-gossip-4");
+
+        await Plane.SucceedAsync("kubectl scale statefulset gossip --replicas 0");
+        await AssertRefusedAsync($"{Upgrade} --set size=3", "Start it with size=5");
+        await Plane.SucceedAsync($"{Upgrade} --no-hooks --force-conflicts");
+        await Plane.SucceedAsync("helm uninstall gossip");
+        await AssertRefusedAsync(install, "Start it with size=5");
+        await Plane.SucceedAsync($"{install},size=5");
+    });
+
     private static IEnumerable<string> NamesOf(int count) => Enumerable.Range(0, count).Select(index => $"gossip-{index}");
 
     private string MachineOf(string pod) => Pods[pod].Pod.Spec.NodeName;
