@@ -137,7 +137,8 @@ internal sealed partial class SimNode
     {
         var voters = string.Join(' ', group.Configuration.Voters.Select(voter => $"{voter.Name}/{voter.Disk % 1000}"));
         var terms = $"promise {group.Promise?.Number}{group.Promise?.Proposer.Node}, accepted {group.Accepted?.Term.Number}";
-        return $"'{group.Subject}' {group.Configuration.Number} [{voters}] {terms}";
+        var past = string.Concat(group.Past.Select(each => $", past [{string.Join(' ', each.Nodes)}] until {each.LastNumber}"));
+        return $"'{group.Subject}' {group.Configuration.Number} [{voters}] {terms}{past}";
     }
 
     /// <summary>Tells the oracle about a write that is durable on this node, or that it has sent early.</summary>
@@ -168,7 +169,6 @@ internal sealed partial class SimNode
         }
 
         TraceVoters(record, "voters");
-        if (world.Plan.Deciding is not null) world.Voters.NoteDurable(record);
         if (record.Kind != RecordKind.Delta) return;
         var table = new ReplicaTable();
         Check.That(Delta.TryRead(record.Bytes, table, null, out var delta, out var error), error.ToString());

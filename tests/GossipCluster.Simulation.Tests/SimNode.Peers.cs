@@ -54,7 +54,6 @@ internal sealed partial class SimNode
 
     private void Judge(NodeName other, bool reachable)
     {
-        if (reachable && Suspects(other)) world.Voters.NoteAbsences(this);
         if (reachable ? !_unreachable.Remove(other) : !_unreachable.Add(other)) return;
         if (!reachable)
         {

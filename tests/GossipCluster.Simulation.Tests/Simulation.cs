@@ -41,7 +41,6 @@ internal sealed partial class Simulation : ISeededRun
         _trace = trace ? new StringBuilder() : null;
         Net = new SimNet(this);
         Lost = new LostData(this);
-        Voters = new Decisions.VoterHistory(this);
         IsScheduled = plan.IsAutomatic;
         Oracles = [.. Enumerable.Range(0, plan.Partitions).Select(_ => new Oracle())];
         _nodes = [.. "ABCDEFGHIJKLMNO".Take(plan.Nodes).Select(letter => new SimNode(this, NodeName.Of(letter.ToString())))];
@@ -88,8 +87,6 @@ internal sealed partial class Simulation : ISeededRun
     public CheckCounts Checks { get; } = new();
 
     public LostData Lost { get; }
-
-    public Decisions.VoterHistory Voters { get; }
 
     /// <summary>True while the shards' own schedules start repairs. They always do after the faults have ended.</summary>
     public bool IsScheduled { get; private set; }

@@ -41,8 +41,8 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
     /// <summary>True for a primary that the configuration does not name with its present disk.</summary>
     public bool LacksPlace => IsPrimary && !HasPlace;
 
-    /// <summary>True if the voters are the primaries, and nobody has asked for others.</summary>
-    public bool IsSettled => Has(Primaries);
+    /// <summary>True if the voters are the primaries, there are no past primaries, and nobody has asked for other voters.</summary>
+    public bool IsSettled => Has(Primaries) && Group.Past.IsEmpty;
 
     /// <summary>True if this node is no longer needed. It may then give up its disk id, and delete its data.</summary>
     public bool MayRetire => IsSettled && !IsPrimary;
@@ -51,7 +51,22 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
     public JointQuorum Quorum => rules.QuorumOf([.. Configuration.Names], Primaries);
 
     /// <summary>What requests carry, so that only votes for the same voters and the same primaries count together.</summary>
-    public long QuorumId => Configuration.Consists(Primaries) ? Configuration.Id : Configuration.Id ^ rules.HashOfPrimaries(Primaries);
+    public long QuorumId => Configuration.Id ^ rules.HashOfPast(Group.Past, node.Ring)
+        ^ (Configuration.Consists(Primaries) ? 0 : rules.HashOfPrimaries(Primaries));
+
+    /// <summary>The past primaries with which this replica has not synced, where they are enough to hide a plain write.</summary>
+    public IEnumerable<NodeName> UnsyncedPast =>
+        from past in Group.Past
+        let unsynced = past.Nodes.Where(node.MustSyncWith).ToList()
+        where unsynced.Count > past.Nodes.Length / 2
+        from name in unsynced
+        select name;
+
+    /// <summary>True until this replica has each plain write that a majority of some past primaries has acknowledged.</summary>
+    public bool LacksPastWrites => !Group.Past.IsEmpty && UnsyncedPast.Any();
+
+    /// <summary>True if this node must sync with past primaries before it can propose a new successor.</summary>
+    public bool AwaitsPastWrites => Group.Accepted is null && rules.HandsOverPast(LacksPastWrites);
 
     /// <summary>True if a majority of the voters may vote.</summary>
     public bool HasMajority => Configuration.Names.Count(MayVote) >= Configuration.Majority;
@@ -74,7 +89,7 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
     public VoterRole RoleOf(bool needsMajority = true)
     {
         if (!IsPrimary && !HasPlace) return VoterRole.None;
-        if (rules.IsSealed(Group)) return VoterRole.Waiting;
+        if (rules.IsSealed(Group) || Group.HasSeenOtherThan(node.PrimariesOf(Group.Subject))) return VoterRole.Waiting;
         if (!IsPrimary) return VoterRole.Follower;
 
         var canDecide = IsSettled || (Leaders.Any() && (HasMajority || !needsMajority));

@@ -22,6 +22,9 @@ internal interface IVoterReader
     /// <summary>What the failure detector believes. Safety does not depend on it.</summary>
     bool Reaches(NodeName node);
 
+    /// <summary>True if a past primary may have plain writes that this replica lacks, and must fetch.</summary>
+    bool MustSyncWith(NodeName node);
+
     /// <summary>The disk that a node has reported since the configuration last changed; null if it has not.</summary>
     ulong? DiskOf(NodeName node);
 

@@ -23,8 +23,8 @@ internal sealed class Reconfiguration(
     /// <summary>True once a successor is known, or another attempt has a higher term.</summary>
     public bool HasEnded => !IsOfThisAttempt(_view.Group);
 
-    /// <summary>True if enough nodes have agreed to the last request.</summary>
-    public bool HasWonRound => Counted.Count() >= NeededCount;
+    /// <summary>True if enough nodes have agreed to the last request, and this replica has all that it must hand over.</summary>
+    public bool HasWonRound => Counted.Count() >= NeededCount && !(State.Phase == ReconfigurationPhase.Preparing && _view.AwaitsPastWrites);
 
     private int NeededCount =>
         State.Phase == ReconfigurationPhase.HandingOver ? (_view.Primaries.Length / 2) + 1 : State.Members?.Length ?? State.Old.Majority;
@@ -96,8 +96,7 @@ internal sealed class Reconfiguration(
                 break;
 
             case ReconfigurationPhase.Preparing:
-                var record = VotingRecord.Join([.. Counted.Select(reply => reply.Record!)]);
-                Ask(ReconfigurationPhase.HandingOver, _view.Primaries, handover: rules.HandedOver(record));
+                HandOver();
                 break;
 
             case ReconfigurationPhase.HandingOver:
@@ -111,6 +110,13 @@ internal sealed class Reconfiguration(
             default:
                 throw new UnreachableException($"No step after {State.Phase}.");
         }
+    }
+
+    private void HandOver()
+    {
+        var record = VotingRecord.Join([.. Counted.Select(reply => reply.Record!)]);
+        if (rules.HandsOverPast(!_view.Group.Past.IsEmpty)) record = record with { Clock = record.Clock.Union(replica.Clock) };
+        Ask(ReconfigurationPhase.HandingOver, _view.Primaries, handover: rules.HandedOver(record));
     }
 
     /// <summary>A voter that lacks the handover is like one that has missed some votes: each majority has another that has it.</summary>

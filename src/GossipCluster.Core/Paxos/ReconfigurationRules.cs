@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Paxos;
@@ -26,4 +27,22 @@ internal class ReconfigurationRules
 
     /// <summary>A voter that sees other primaries than the proposer does not vote, because the proposer may miss their writes.</summary>
     public virtual long HashOfPrimaries(NodeName[] primaries) => JointQuorum.HashOf(primaries);
+
+    /// <summary>Nor does a voter that knows other past primaries. So the proposer knows each ring that a majority has seen.</summary>
+    /// <remarks>The ring must be the same too, because the syncs of a proposer in an earlier ring may precede the writes.</remarks>
+    public virtual long HashOfPast(ImmutableArray<PastPrimaries> past, long ring)
+    {
+        if (past.IsEmpty) return 0;
+
+        // A sum, because the same node in two sets would cancel out of an exclusive or.
+        var sum = (ulong)ring;
+        foreach (var each in past) sum += (ulong)JointQuorum.HashOf(each.Nodes);
+        return (long)(sum & long.MaxValue);
+    }
+
+    /// <summary>After a promise, the handover may be on its way without the writes of a ring. The successor then fetches them.</summary>
+    public virtual long LastNumberOfPast(VoterGroup group) => group.Configuration.Number + (group.IsSealed ? 1 : 0);
+
+    /// <summary>A handover includes the plain writes of past primaries, because the successor forgets these nodes.</summary>
+    public virtual bool HandsOverPast(bool hasPast) => hasPast;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
@@ -29,10 +30,23 @@ internal sealed record VoterGroup(string Subject, Configuration Configuration, T
     /// <summary>The subject of rights to limits. No bucket type can have this name.</summary>
     public const string Limits = "*";
 
-    public static readonly Form<VoterGroup> Form = Fields(
+    public static readonly Form<VoterGroup> FormWithoutRings = Fields(
         Text(Key.TypeBytesMax), Configuration.Form, OptionalValue(Term.Form), Successor.Form,
         (subject, configuration, promise, accepted) => new VoterGroup(subject, configuration, promise, accepted),
         group => (group.Subject, group.Configuration, group.Promise, group.Accepted));
+
+    public static readonly Form<VoterGroup> Form = Fields(
+        FormWithoutRings, ArrayOf(PastPrimaries.Form), ArrayOf(NodeName.Form),
+        (group, past, seen) => group with { Past = past, SeenPrimaries = seen }, group => (group, group.Past, group.SeenPrimaries));
+
+    /// <summary>The nodes with which a proposer must sync before it decides or hands over.</summary>
+    public ImmutableArray<PastPrimaries> Past { get; init; } = [];
+
+    /// <summary>The primaries in this node's ring, sorted; empty while they are the voters. Other nodes do not adopt it.</summary>
+    /// <remarks>It is on disk, because the node may see the next ring only after a restart.</remarks>
+    public ImmutableArray<NodeName> SeenPrimaries { get; init; } = [];
+
+    public bool HasRings => !Past.IsEmpty || !SeenPrimaries.IsEmpty;
 
     /// <summary>After its first promise, a voter of this configuration votes on nothing but the successor.</summary>
     public bool IsSealed => Promise is not null;
@@ -42,10 +56,40 @@ internal sealed record VoterGroup(string Subject, Configuration Configuration, T
     public VoterGroup Join(VoterGroup other)
     {
         var order = other.Configuration.Rank.CompareTo(Configuration.Rank);
-        if (order != 0) return order > 0 ? other : this;
+        if (order > 0) return other.WithPast(Past) with { SeenPrimaries = SeenPrimaries };
 
-        var joined = IsAbove(other.Promise, Promise) ? this with { Promise = other.Promise } : this;
+        var joined = WithPast(other.Past);
+        if (order < 0) return joined;
+
+        if (IsAbove(other.Promise, Promise)) joined = joined with { Promise = other.Promise };
         return IsAbove(other.Accepted?.Term, Accepted?.Term) ? joined with { Accepted = other.Accepted } : joined;
+    }
+
+    /// <summary>True if the node has left a ring, and <see cref="See"/> has yet to record that.</summary>
+    public bool HasSeenOtherThan(NodeName[] primaries) => !SeenPrimaries.IsEmpty && !SeenPrimaries.SequenceEqual(primaries.Order());
+
+    /// <summary>Records the primaries that a node sees now. Returns this object if that changes nothing.</summary>
+    public VoterGroup See(NodeName self, NodeName[] primaries, ReconfigurationRules rules)
+    {
+        // A node that has promised may be a voter of the successor.
+        var isConcerned = IsSealed || Configuration.Includes(self);
+        var hasLeftRing = isConcerned && HasSeenOtherThan(primaries);
+        var group = hasLeftRing ? WithPast([new PastPrimaries(SeenPrimaries, rules.LastNumberOfPast(this))]) : this;
+
+        var mayDiffer = isConcerned && (IsSealed || !Configuration.Consists(primaries));
+        ImmutableArray<NodeName> seen = mayDiffer ? [.. primaries.Order()] : [];
+        return seen.SequenceEqual(SeenPrimaries) ? group : group with { SeenPrimaries = seen };
+    }
+
+    private VoterGroup WithPast(ImmutableArray<PastPrimaries> added)
+    {
+        var all = Past;
+        foreach (var past in added)
+        {
+            if (past.Concerns(Configuration) && !all.Any(known => known.Covers(past))) all = all.RemoveAll(past.Covers).Add(past);
+        }
+
+        return all == Past ? this : this with { Past = all };
     }
 
     private static bool IsAbove(Term? one, Term? other) => one is { } term && (other is null || term.IsAbove(other.Value));

@@ -16,9 +16,16 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
 {
     public static readonly VoterState None = new(0, [new VoterGroup(VoterGroup.Common, Configuration.None)]);
 
-    public static readonly Form<VoterState> Form = Versioned("a state of voters", 2, Fields(
-        Fixed64, ArrayOf(VoterGroup.Form), (disk, groups) => new VoterState(disk, groups), state => (state.Disk, state.Groups))
-        .Where(state => state.Groups is [{ Subject: VoterGroup.Common }, ..], "the common group first"));
+    /// <summary>Release 0.4 reads only states without rings.</summary>
+    public static readonly Form<VoterState> Form = new(Read, Write);
+
+    private const byte VersionWithoutRings = 2;
+    private const byte VersionWithRings = 3;
+
+    private static readonly Form<VoterState> FormWithoutRings = FormOf(VoterGroup.FormWithoutRings);
+    private static readonly Form<VoterState> FormWithRings = FormOf(VoterGroup.Form);
+
+    private bool HasRings => Groups.Any(group => group.HasRings);
 
     /// <summary>The group that votes on a subject: its own one, else the common one.</summary>
     public VoterGroup GroupOf(string subject) => Groups[Math.Max(0, IndexOf(subject))];
@@ -31,6 +38,23 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
     /// <summary>Returns this object if the groups contain nothing new.</summary>
     public VoterState Join(IEnumerable<VoterGroup> groups) => groups.Aggregate(this, (state, group) => state.Join(group));
 
+    /// <summary>Calls <see cref="VoterGroup.See"/> for each group that decides. Returns this object if that changes nothing.</summary>
+    public VoterState See(IVoterReader node, ReconfigurationRules rules)
+    {
+        var state = this;
+        for (var index = 0; index < Groups.Length; index++)
+        {
+            var group = Groups[index];
+            if (group.Subject != VoterGroup.Limits) state = state.With(index, group.See(node.Self, node.PrimariesOf(group.Subject), rules));
+        }
+
+        return state;
+    }
+
+    /// <summary>What release 0.4 can read of this state.</summary>
+    public VoterState WithoutRings() =>
+        HasRings ? this with { Groups = [.. Groups.Select(group => group with { Past = [], SeenPrimaries = [] })] } : this;
+
     public Record ToRecord()
     {
         var writer = new WireWriter(128);
@@ -38,14 +62,34 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
         return new Record(RecordKind.Voters, writer.ToArray());
     }
 
+    private static Form<VoterState> FormOf(Form<VoterGroup> group) =>
+        Fields(Fixed64, ArrayOf(group), (disk, groups) => new VoterState(disk, groups), state => (state.Disk, state.Groups))
+            .Where(state => state.Groups is [{ Subject: VoterGroup.Common }, ..], "the common group first");
+
+    private static VoterState Read(ref WireReader reader)
+    {
+        var version = reader.ReadByte();
+        if (version == VersionWithRings) return FormWithRings.Read(ref reader);
+        if (version != VersionWithoutRings) reader.Fail($"a state of voters of version {VersionWithoutRings} or {VersionWithRings}");
+        return FormWithoutRings.Read(ref reader);
+    }
+
+    private static void Write(WireWriter writer, VoterState state)
+    {
+        var (version, form) = state.HasRings ? (VersionWithRings, FormWithRings) : (VersionWithoutRings, FormWithoutRings);
+        writer.WriteByte(version);
+        form.Write(writer, state);
+    }
+
     private VoterState Join(VoterGroup group)
     {
         var index = IndexOf(group.Subject);
-        if (index < 0) return this with { Groups = Groups.Add(group) };
-
-        var joined = Groups[index].Join(group);
-        return ReferenceEquals(joined, Groups[index]) ? this : this with { Groups = Groups.SetItem(index, joined) };
+        if (index < 0) return this with { Groups = Groups.Add(group with { SeenPrimaries = [] }) };
+        return With(index, Groups[index].Join(group));
     }
+
+    private VoterState With(int index, VoterGroup group) =>
+        ReferenceEquals(group, Groups[index]) ? this : this with { Groups = Groups.SetItem(index, group) };
 
     private int IndexOf(string subject)
     {

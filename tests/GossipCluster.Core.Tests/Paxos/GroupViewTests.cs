@@ -43,6 +43,8 @@ public sealed class GroupViewTests
 
         public bool Reaches(NodeName node) => true;
 
+        public bool MustSyncWith(NodeName node) => false;
+
         public ulong? DiskOf(NodeName node) => Names(Reported).Contains(node) ? 1 : null;
 
         public Readiness? ReadinessOf(NodeName node) => DiskOf(node) is null ? null : new Readiness(IsFilled: true, MayLead: true);

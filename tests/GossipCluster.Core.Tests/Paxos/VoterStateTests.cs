@@ -11,7 +11,7 @@ public sealed class VoterStateTests
     private static readonly Configuration Second =
         new(Number: 2, Id: 3, [], Homes: 9) { Founded = [new FirstConfiguration(N: 5, Id: 6, [])] };
 
-    /// <summary>A state in which every field has a value.</summary>
+    /// <summary>A state in which every field of release 0.4 has a value.</summary>
     internal static VoterState Example =>
         new(Disk: 5, [new VoterGroup(VoterGroup.Common, First, TermOf(4), new Successor(TermOf(2), Second, ["t"]))]);
 
@@ -25,6 +25,20 @@ public sealed class VoterStateTests
             "02" + "0500000000000000" + "01" + "00" + "0107" + "01" + "01610500000000000000" + "00" + "00"
             + "01" + "0401700100000000000000" + "01" + "0201700100000000000000" + "02030009" + "01050600" + "010174",
             Convert.ToHexString(record.Bytes.Span));
+    }
+
+    [Fact]
+    public void Only_a_state_with_rings_has_the_version_3()
+    {
+        var past = new PastPrimaries([NodeName.Of("b")], LastNumber: 1);
+        var group = new VoterGroup(VoterGroup.Common, First) { Past = [past], SeenPrimaries = [NodeName.Of("c")] };
+        var state = new VoterState(Disk: 5, [group]);
+        const string Older = "0500000000000000" + "01" + "00" + "0107" + "01" + "01610500000000000000" + "00" + "00" + "00" + "00";
+
+        Assert.True(VoterState.Form.TryRead(state.ToRecord().Bytes.Span, out var read, out _));
+
+        Assert.Equal("03" + Older + "01" + "010162" + "01" + "010163", Convert.ToHexString(read.ToRecord().Bytes.Span));
+        Assert.Equal("02" + Older, Convert.ToHexString(read.WithoutRings().ToRecord().Bytes.Span));
     }
 
     [Fact]

@@ -35,9 +35,6 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
     /// <summary>For a plain write: true if the primaries of the latest ring have acknowledged it, and no others can decide.</summary>
     public bool IsOnVoters { get; private set; }
 
-    /// <summary>The primaries in the ring of the node that got the call.</summary>
-    public NodeName[] Primaries => PrimariesIn(View);
-
     /// <summary>The reply to the first command.</summary>
     public string[] Seen { get; private set; } = [];
 
@@ -73,7 +70,6 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
         Reply = reply;
         if (reply is WriteReply.Written { Replies: [var first, ..] }) (End, Seen) = (world.Now, [.. TextsOf(first)]);
         IsOnVoters = IsAnswered && View == world.Rings.Count - 1 && world.Plan.Regions == 1 && !Enumerable.Range(0, View).Any(CanDecide);
-        if (Decides && IsAnswered) foreach (var node in world.Nodes) world.Voters.NoteAbsences(node);
         world.Trace($"{At.Name} answers {this}: {(IsAnswered ? Text : reply.ToString())}");
     }
 

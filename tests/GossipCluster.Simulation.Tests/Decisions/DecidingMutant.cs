@@ -81,8 +81,20 @@ public enum DecidingMutant
     /// <summary>A restarted voter trusts its disk although the other voters are there.</summary>
     RestartWithoutRecovery,
 
-    /// <summary>A new primary votes without the plain writes of a ring that had no list.</summary>
+    /// <summary>A new primary votes without the plain writes of a ring that no voter has seen.</summary>
     UnsyncedVoterVotes,
+
+    /// <summary>A voter leads although it cannot reach the past primaries.</summary>
+    LeadsWithoutPast,
+
+    /// <summary>A voter answers a proposer that does not know its past primaries.</summary>
+    AnyPast,
+
+    /// <summary>A handover lacks the plain writes of the past primaries.</summary>
+    HandoverWithoutPast,
+
+    /// <summary>A successor forgets the primaries of a ring that began after its handover.</summary>
+    PastEndsEarly,
 
     /// <summary>The home that breaks ties for limits moves without a new list.</summary>
     TieMovesWithRing,

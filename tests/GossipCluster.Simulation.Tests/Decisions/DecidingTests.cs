@@ -17,7 +17,7 @@ public sealed class DecidingTests
         .. Enum.GetValues<DecidingMutant>().Skip(1)
             .Except([.. StoryTests.All.Keys, .. ReconfigurationTests.Stories.Keys, .. OldVotersTests.Stories.Keys])
             .Except([.. FoundingTests.Stories.Keys, .. EarlyDraftTests.Stories.Keys, LimitMajorityTests.MutantOfVoters])
-            .Except([.. Atomic.BucketTests.OwnMutants, DecidingMutant.VacantPlace]),
+            .Except([.. Atomic.BucketTests.OwnMutants, .. PastPrimariesTests.Stories.Keys, DecidingMutant.VacantPlace]),
     ];
 
     [Fact]
@@ -31,6 +31,10 @@ public sealed class DecidingTests
     [Fact]
     public void Decisions_go_on_soon_after_a_split_during_a_reconfiguration() =>
         Seeds.Run(countDefault: 30, [HealedCutRun.Decides], (seed, trace) => new HealedCutRun(seed, trace));
+
+    [Fact]
+    public void Decisions_see_the_plain_writes_of_rings_that_end_early() =>
+        Seeds.Run(countDefault: 30, [BriefRingsRun.Sees, BriefRingsRun.Decides], (seed, trace) => new BriefRingsRun(seed, trace: trace));
 
     [Theory]
     [MemberData(nameof(Mutants))]

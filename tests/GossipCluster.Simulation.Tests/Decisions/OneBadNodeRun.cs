@@ -64,6 +64,9 @@ internal sealed class OneBadNodeRun : ISeededRun
 
     private SimNode[] HealthyPrimaries => [.. Primaries.Select(World.Node).Where(node => node != _bad)];
 
+    private IEnumerable<NodeName[]> PastPrimaries =>
+        HealthyPrimaries.SelectMany(node => node.ReplicaOf(0).Voters.Groups[0].Past).Select(past => past.Nodes.ToArray());
+
     public void Run()
     {
         World.StartAll();
@@ -140,8 +143,11 @@ internal sealed class OneBadNodeRun : ISeededRun
         copies.Release();
     }
 
-    private void AwaitListOfRing() =>
-        Check.That(World.AdvanceUntil(HasListOfRing, TimeSpan.FromSeconds(30)), "the primaries do not become the voters");
+    private void AwaitListOfRing()
+    {
+        var hasEnded = World.AdvanceUntil(() => HasListOfRing() && !PastPrimaries.Any(), TimeSpan.FromSeconds(30));
+        Check.That(hasEnded, "the primaries do not become the voters");
+    }
 
     /// <summary>If the bad node is a new primary, a former one may vote in its place.</summary>
     private bool HasListOfRing() => HealthyPrimaries.All(node =>
@@ -151,10 +157,11 @@ internal sealed class OneBadNodeRun : ISeededRun
     private void ChangeRingOnBothSides()
     {
         NodeName[] voters = HasListOfRing() ? [.. HealthyPrimaries[0].ReplicaOf(0).Voters.Groups[0].Configuration.Names] : [];
+        NodeName[][] needed = [voters, Primaries, .. PastPrimaries];
         SimNode[] side = [.. World.Nodes.Where(_ => _random.Next(2) == 0)];
         _story.Split(side);
-        ChangeRingOn(side, voters);
-        ChangeRingOn([.. World.Nodes.Except(side)], voters);
+        ChangeRingOn(side, needed);
+        ChangeRingOn([.. World.Nodes.Except(side)], needed);
         World.Advance(TimeSpan.FromMilliseconds(100) + World.Delay(1000));
 
         World.Net.HealAll();
@@ -163,12 +170,12 @@ internal sealed class OneBadNodeRun : ISeededRun
         CheckServed();
     }
 
-    /// <summary>A side must serve if it has a majority of the voters, and of the primaries of its new ring.</summary>
-    private void ChangeRingOn(SimNode[] side, NodeName[] voters)
+    /// <summary>A side must serve if it has a majority of the voters, of past primaries, and of those of its new ring.</summary>
+    private void ChangeRingOn(SimNode[] side, NodeName[][] needed)
     {
         AddRing(Changed(Ring));
         ShowRing(side);
-        if (!HasMajority(side, voters) || !HasMajority(side, Primaries)) return;
+        if (!needed.Append(Primaries).All(nodes => HasMajority(side, nodes))) return;
 
         _side = side;
         CheckServed();

@@ -15,9 +15,8 @@ public sealed class ReconfigurationTests
         [DecidingMutant.VotesBeforeFetching] = NewVotersHaveTheData,
         [DecidingMutant.HandoverWithoutSlot] = NewVotersFinishTheSlot,
         [DecidingMutant.TwoSuccessors] = s => OneSideDecides(s, [s.B, s.C, s.Member(5)]),
-        [DecidingMutant.SealedVoterVotes] = s => OneSideDecides(s, [s.A, s.B, s.C]),
+        [DecidingMutant.SealedVoterVotes] = SealedVoterIsSilent,
         [DecidingMutant.VoterEmptiedEarly] = VotersKeepTheirData,
-        [DecidingMutant.UnsyncedVoterVotes] = PlainWriteOfRingWithoutListIsSeen,
     };
 
     public static TheoryData<DecidingMutant> Mutants => [.. Stories.Keys];
@@ -28,49 +27,6 @@ public sealed class ReconfigurationTests
     {
         Assert.True(Stories[mutant](new Story(change: Story.SixMembers)));
         Assert.False(Stories[mutant](new Story(mutant, Story.SixMembers)));
-    }
-
-    [Theory]
-    [InlineData(1, "plain")]
-    [InlineData(3, "")]
-    public void Voters_do_not_wait_for_dead_primaries_that_never_voted(int dead, string seen)
-    {
-        var s = new Story(change: Story.SixMembers);
-        var others = Others(s);
-        var write = WriteInRingWithoutList(s);
-        foreach (var node in others.Take(dead)) node.Crash("is killed");
-        s.Prefer([s.A, s.B, s.C], s.World.Nodes);
-        s.Wait(1);
-
-        var read = s.Run(s.A, "GET");
-
-        Assert.True(read.IsAnswered);
-        Assert.Equal(seen, read.Text);
-        Assert.Equal(seen.Length == 0, s.World.Voters.IsOutOfReach(write, read));
-
-        foreach (var node in others) node.Start();
-        s.Wait(15);
-        Assert.Equal("plain", s.Run(s.A, "GET").Text);
-    }
-
-    [Theory]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void A_plain_write_is_not_excused_if_the_absent_primaries_are_a_majority_of_the_voters(int thirdPrimary)
-    {
-        var s = new Story(change: Story.SixMembers);
-        s.World.Net.Hold(message => message.Content is VotersRequest);
-        s.Prefer([s.A, s.B, s.Member(thirdPrimary)], s.World.Nodes);
-        s.Wait(1);
-        var write = s.Run(s.A, "SET plain", Deciding.Never);
-        s.Split(s.A, s.B);
-        s.Split();
-
-        // The held reconfiguration stops decisions, and the excuse depends only on when a read ends.
-        var read = s.Run(s.A, "GET", Deciding.Never);
-
-        Assert.Equal("plain", read.Text);
-        Assert.False(s.World.Voters.IsOutOfReach(write, read));
     }
 
     [Fact]
@@ -337,6 +293,13 @@ public sealed class ReconfigurationTests
         return s.Run(s.B, "GET").Text == "2";
     }
 
+    /// <summary>B and C cannot finish the successor, so only its promise keeps B from voting.</summary>
+    private static bool SealedVoterIsSilent(Story s)
+    {
+        s.World.Net.Hold(message => message.Content is VotersRequest { Call: not 0 } && message.From != s.A.Name);
+        return OneSideDecides(s, [s.A, s.B, s.C]);
+    }
+
     /// <summary>A and B choose a list, but B never learns that. Then B and C are on the other side of a split, in another ring.</summary>
     private static bool OneSideDecides(Story s, SimNode[] primariesOfOtherSide)
     {
@@ -354,6 +317,9 @@ public sealed class ReconfigurationTests
 
         s.Split(side);
         announcements.Close();
+
+        // B would otherwise wait for the plain writes of these past primaries.
+        s.World.AddRing(s.World.Rings[^1].Without(side[1].Name).Without(side[2].Name));
         s.Prefer(primariesOfOtherSide, s.World.Nodes.Except(side));
         s.Wait(3);
         return s.Run(s.A, "INCR").IsAnswered && s.Run(s.B, "INCR").IsRefused;
@@ -361,38 +327,19 @@ public sealed class ReconfigurationTests
         static long NumberOfList(VoterState state) => state.Groups[0].Configuration.Number;
     }
 
-    /// <summary>The data is handed off, but no successor is chosen. Then the ring returns to the old voters.</summary>
+    /// <summary>The data is handed off, but no successor is chosen. Then the new primaries are cut off and removed.</summary>
     private static bool VotersKeepTheirData(Story s)
     {
         s.Run(s.A, "SET mine");
         s.Wait(3);
-        s.World.Net.Hold(message => message.Content is VotersRequest);
+        var requests = s.World.Net.Hold(message => message.Content is VotersRequest);
         s.Prefer(Others(s), s.World.Nodes);
         s.Wait(10);
 
         s.Split(Others(s));
-        s.Prefer([s.A, s.B, s.C], s.World.Nodes);
+        foreach (var node in Others(s)) s.Remove(node);
+        requests.Close();
         s.Wait(3);
         return s.Run(s.A, "GET").Text == "mine";
-    }
-
-    private static Call WriteInRingWithoutList(Story s)
-    {
-        var others = Others(s);
-        s.World.Net.Hold(message => message.Content is VotersRequest);
-        s.Prefer(others, s.World.Nodes);
-        s.Wait(3);
-        return s.Run(others[0], "SET plain", Deciding.Never);
-    }
-
-    private static bool PlainWriteOfRingWithoutListIsSeen(Story s)
-    {
-        WriteInRingWithoutList(s);
-
-        var slow = s.World.Net.Hold(message => message.Content is PeerMessage);
-        s.Prefer([s.A, s.B, s.C], s.World.Nodes);
-        var read = s.Begin(s.A, "GET");
-        slow.Release();
-        return s.Await(read).Text == "plain";
     }
 }

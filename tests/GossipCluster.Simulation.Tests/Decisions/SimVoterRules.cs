@@ -48,4 +48,15 @@ internal sealed class SimVoterRules(DecidingMutant mutant, NodeName self, SimDis
         mutant == DecidingMutant.FirstListAfterVotes ? [] : base.MayHaveVotes(knownNVals);
 
     public override bool HasPlainWrites(bool hasSynced) => base.HasPlainWrites(hasSynced) || mutant == DecidingMutant.UnsyncedVoterVotes;
+
+    public override bool WaitsForPast(bool lacksPastWrites) =>
+        base.WaitsForPast(lacksPastWrites) && mutant != DecidingMutant.LeadsWithoutPast;
+
+    public override long HashOfPast(ImmutableArray<PastPrimaries> past, long ring) =>
+        mutant == DecidingMutant.AnyPast ? 0 : base.HashOfPast(past, ring);
+
+    public override bool HandsOverPast(bool hasPast) => base.HandsOverPast(hasPast) && mutant != DecidingMutant.HandoverWithoutPast;
+
+    public override long LastNumberOfPast(VoterGroup group) =>
+        mutant == DecidingMutant.PastEndsEarly ? group.Configuration.Number : base.LastNumberOfPast(group);
 }

@@ -72,16 +72,12 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
             var until = Earliest(removes.Select(call => call.Start));
             var gone = Earliest(removes.Intersect(seeing).Select(call => call.End));
 
-            var mustSee = (Call call) => call.Start > seenFrom || MustSeeAcknowledged(world, add, call, isLast: call == calls[^1]);
+            var mustSee = (Call call) => call.Start > seenFrom || (add.IsOnVoters && call.Start > add.End);
             if (answered.Except(seeing).FirstOrDefault(call => call.End < until && mustSee(call)) is { } blind)
                 yield return $"{blind} does not see {add.Value}";
             if (removes.Intersect(seeing).Skip(1).Any() || seeing.Exists(call => call.Start > gone)) yield return $"{add.Value} returns";
         }
     }
-
-    private static bool MustSeeAcknowledged(Simulation world, Call write, Call decision, bool isLast) =>
-        write.IsOnVoters && decision.Start > write.End
-        && (isLast || !world.Checks.Excuses(Kept, world.Voters.IsOutOfReach(write, decision)));
 
     private static IEnumerable<string> OfQueue(Simulation world, List<Call> calls)
     {

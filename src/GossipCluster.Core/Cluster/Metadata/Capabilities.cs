@@ -12,6 +12,9 @@ public enum Capability : byte
 
     /// <summary>Reads keys in pieces, aliases, packed proposals and typed replies, and waits for commands that take long.</summary>
     LargeKeys = 30,
+
+    /// <summary>As a voter, remembers the primaries of rings that got no configuration, and fetches their plain writes.</summary>
+    PastPrimaries = 31,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -26,7 +29,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
-        "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys",
+        "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries",
     ];
 
     /// <summary>All capabilities of this version.</summary>

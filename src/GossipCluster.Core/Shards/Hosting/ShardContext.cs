@@ -92,11 +92,15 @@ internal sealed class ShardContext(
         {
             field = value;
             LacksLargeKeys = value.HasMemberWithout(Capability.LargeKeys);
+            LacksPastPrimaries = value.HasMemberWithout(Capability.PastPrimaries);
         }
     } = new UnknownCluster(self);
 
     /// <summary>True while a member lacks <see cref="Capability.LargeKeys"/>.</summary>
     public bool LacksLargeKeys { get; private set; }
+
+    /// <summary>True while a member lacks <see cref="Capability.PastPrimaries"/>.</summary>
+    public bool LacksPastPrimaries { get; private set; }
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
     public ReplicaId? Identity { get; set; }

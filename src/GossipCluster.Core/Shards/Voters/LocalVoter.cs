@@ -65,6 +65,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (!_hosted.MayDecide || _shard.IsProvisional) return VoterStanding.Out;
         var view = replica.ViewOf(subject);
+        _plainWrites.FetchPast(view);
 
         // Rights to limits may not need a majority, because the home breaks a tie.
         var needsMajority = subject != VoterGroup.Limits || view.IsSettled || ScheduleOf(view.Group.Subject).CanSucceed;
@@ -106,12 +107,17 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
             return;
         }
 
+        replica.NoteRing();
         replica.UpdateDisk();
         if (_shard.View.IsAlone) founding.BeginAlone();
         else founding.Adopt();
         if (AwaitsFirstSync) SyncAsFirstVoter();
         if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
-        foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
+        foreach (var group in replica.State.Groups)
+        {
+            _plainWrites.FetchPast(replica.ViewOf(group.Subject));
+            ScheduleOf(group.Subject).Continue();
+        }
     }
 
     /// <summary>To be called after <see cref="Continue"/>.</summary>
@@ -148,10 +154,13 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
         var hasHandover = request.Handover is { } handover && Handovers.TryTake(from, request.Call, handover);
         var owed = _recovery.Owed;
+
+        // The durable state will have the past primaries up to this ring, but perhaps not up to a later one.
+        var ring = replica.Ring;
         _hosted.Protocol.Commit.WhenDurable(() =>
         {
-            var state = _hosted.Replica.Durable.Voters;
-            var reply = new VotersReply(request.Call, state, _shard.View.Ring.Version, RecordOf(request.Wanted, owed))
+            var state = replica.ReadableBy(from, _hosted.Replica.Durable.Voters);
+            var reply = new VotersReply(request.Call, state, ring, RecordOf(request.Wanted, owed))
             {
                 IsRecovered = owed is not null,
                 HasHandover = hasHandover,
@@ -181,7 +190,13 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     /// <summary>A voter leads only with the plain writes of earlier rings.</summary>
     private VoterStanding StandingOfVoter(GroupView view)
     {
-        if (!view.IsSettled) return _plainWrites.TryCompleteInRing() ? VoterStanding.Votes : VoterStanding.Follows;
+        if (!view.IsSettled)
+        {
+            // Stock that a node has missed is only out of reach for a while.
+            var mustWait = view.Subject != VoterGroup.Limits && replica.Rules.WaitsForPast(view.LacksPastWrites);
+            return _plainWrites.TryCompleteInRing() && !mustWait ? VoterStanding.Votes : VoterStanding.Follows;
+        }
+
         if (_plainWrites.TryComplete()) return VoterStanding.Votes;
 
         var otherVoters = view.Configuration.Names.Count(node => node != _shard.Self && view.MayVote(node));

@@ -1,13 +1,14 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>Keeps a new primary from voting until it has the plain writes of earlier rings. Some rings get no configuration.</summary>
+/// <summary>Fetches the plain writes of earlier rings for a primary (docs/deciding.md#past-primaries).</summary>
 /// <remarks>
-/// It has them if it is up to date, or has synced with all members but too few for a write quorum. If more are away or slow, the others
-/// must do.
+/// It must sync with the past primaries, however long that takes. There may also have been a ring that no voter has seen. So it asks all
+/// other members too, but does not wait for those that are away or slow.
 /// </remarks>
 internal sealed class PlainWrites(VoterReplica replica)
 {
@@ -19,6 +20,7 @@ internal sealed class PlainWrites(VoterReplica replica)
     private bool _isComplete;
     private TimeSpan? _patientUntil;
     private TimeSpan _pullAt;
+    private TimeSpan _pullPastAt;
 
     // The disk that has had all data. A voter deletes nothing, also as a former primary.
     private ulong? _filledDisk;
@@ -39,6 +41,7 @@ internal sealed class PlainWrites(VoterReplica replica)
     public void RingChanged()
     {
         _patientUntil = null;
+        _pullPastAt = TimeSpan.Zero;
         if (!replica.Hosted.Protocol.IsPrimary) _isComplete = false;
     }
 
@@ -58,6 +61,16 @@ internal sealed class PlainWrites(VoterReplica replica)
         _patientUntil ??= replica.Shard.Now + Patience;
         Pull(Missing);
         return false;
+    }
+
+    /// <summary>Syncs with the past primaries. A primary without data leaves that to a voter, as long as one can lead.</summary>
+    public void FetchPast(GroupView view)
+    {
+        if (!view.LacksPastWrites || !view.IsPrimary || replica.Shard.Now < _pullPastAt) return;
+        if (!HasMostData && !view.HasPlace && !view.Group.IsSealed && view.Leaders.Any()) return;
+
+        _pullPastAt = replica.Shard.Now + PullInterval;
+        foreach (var node in view.UnsyncedPast.Distinct().Where(replica.Reaches)) replica.Hosted.Pull(node);
     }
 
     /// <summary>No round can be won before this replica has its copy, so the copy ignores the repair budget.</summary>

@@ -13,6 +13,9 @@ internal sealed class Reconfigurations(VoterReplica replica, Founding founding, 
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
     private const int TurnFactorMax = 8;
 
+    // New past primaries can mean that a ring is on its way. Voters that are sealed when it arrives may have to wait for copies.
+    private static readonly TimeSpan RingSpreadTime = TimeSpan.FromSeconds(1);
+
     private readonly ShardContext _shard = replica.Shard;
     private readonly GroupView _view = replica.ViewOf(subject);
     private RunningReconfiguration? _attempt;
@@ -28,8 +31,10 @@ internal sealed class Reconfigurations(VoterReplica replica, Founding founding, 
     /// <summary>True if enough old and new voters can be reached.</summary>
     public bool CanSucceed => _view.ReachesPrimaries && (_view.HasMajority || founding.IsExpected || census.CanFinish);
 
-    /// <summary>True if the group needs a successor.</summary>
-    public bool IsDue => _view.NeedsSuccessor || (subject == VoterGroup.Common && (replica.Forks.Any() || founding.IsDue));
+    /// <summary>True if the group needs a successor, perhaps only to forget its past primaries.</summary>
+    public bool IsDue => IsUrgent || !_view.Group.Past.IsEmpty;
+
+    private bool IsUrgent => _view.NeedsSuccessor || (subject == VoterGroup.Common && (replica.Forks.Any() || founding.IsDue));
 
     public void RingChanged()
     {
@@ -69,14 +74,14 @@ internal sealed class Reconfigurations(VoterReplica replica, Founding founding, 
         }
 
         _quietSince ??= _shard.Now;
-        if (_shard.Now < _quietSince + Delay()) return;
+        if (_shard.Now < _quietSince + Delay() + (IsUrgent ? TimeSpan.Zero : RingSpreadTime)) return;
 
         _attempt = new RunningReconfiguration(replica, founding, subject, _view.HasMajority ? null : AllNodes());
     }
 
     /// <summary>Without a majority of old voters, only the census can find their data. Handoff may have moved it anywhere.</summary>
-    private bool MayPropose() =>
-        _view.IsPrimary && IsDue && CanSucceed && (_view.HasMajority ? MayFetch() && !_view.AwaitsCopies() : CanAskAll());
+    private bool MayPropose() => _view.IsPrimary && IsDue && CanSucceed && !_view.AwaitsPastWrites
+        && (_view.HasMajority ? MayFetch() && !_view.AwaitsCopies() : CanAskAll());
 
     private bool MayFetch() => _view.Configuration.Names.Any(node => RegionQuorums.MayPull(replica.Hosted, _shard.View, node));
 

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -6,7 +7,7 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Voters;
 
-/// <summary>A replica has a new configuration.</summary>
+/// <summary>A replica has a new configuration, or other past primaries.</summary>
 internal sealed record VotersChanged : ShardEffect;
 
 /// <summary>Stores the <see cref="VoterState"/> of one replica, and remembers what other nodes have reported about themselves.</summary>
@@ -98,6 +99,14 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
 
     public bool Reaches(NodeName node) => shard.Reaches(node);
 
+    /// <summary>A decision does not wait for the plain writes of another region. A removed node that is away is a lost disk.</summary>
+    public bool MustSyncWith(NodeName node)
+    {
+        var role = hosted.Protocol.Role;
+        if (node == shard.Self || role.HasSyncedInRing(node)) return false;
+        return shard.View.Departed.Contains(node) ? shard.Reaches(node) : role.IsLocal(node);
+    }
+
     public Readiness? ReadinessOf(NodeName node) => node == shard.Self ? OwnReadiness : _readiness.GetValueOrDefault(node);
 
     public void NoteReadiness(NodeName node, Readiness readiness) => _readiness[node] = readiness;
@@ -113,8 +122,15 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     /// <summary>Joins groups with the own ones. A full disk learns nothing, so it promises nothing.</summary>
     public void Learn(IEnumerable<VoterGroup> groups)
     {
-        if (shard.DiskTakesWrites) Stage(State.Join(groups));
+        if (shard.DiskTakesWrites) Stage(WithRing(State.Join(groups)));
     }
+
+    /// <summary>Records the primaries of the present ring, and keeps those of the last one as past primaries.</summary>
+    public void NoteRing() => Stage(WithRing(State));
+
+    /// <summary>What a node can read of a state.</summary>
+    public VoterState ReadableBy(NodeName node, VoterState state) =>
+        node == shard.Self || shard.View.Can(node, Capability.PastPrimaries) ? state : state.WithoutRings();
 
     /// <summary>Takes an id if this node should vote. Gives it up once there are successors, so that handoff can end.</summary>
     public void UpdateDisk()
@@ -143,7 +159,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     public void Send(NodeName to, VotersRequest request)
     {
         backlogs.NoteQuestion(to);
-        shard.Send(to, hosted.Address, request with { Readiness = OwnReadiness });
+        shard.Send(to, hosted.Address, request with { State = ReadableBy(to, request.State), Readiness = OwnReadiness });
     }
 
     /// <summary>Sends the own state to nodes, which answer with theirs.</summary>
@@ -152,16 +168,23 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         foreach (var node in nodes.Distinct().Where(shard.Reachable.Contains)) Send(node, new VotersRequest(Call: 0, State));
     }
 
+    private VoterState WithRing(VoterState state) => shard.LacksPastPrimaries ? state.WithoutRings() : state.See(this, rules);
+
     private void Stage(VoterState next)
     {
         var before = State;
         if (ReferenceEquals(next, before)) return;
         hosted.Replica.Pending.StageVoters(next);
         hosted.Protocol.Commit.PersistSoon();
-        if (next.Groups.Select(group => group.Configuration).SequenceEqual(before.Groups.Select(group => group.Configuration))) return;
+        var hasNewConfiguration = HasChanged(group => group.Configuration);
+        if (hasNewConfiguration)
+        {
+            ChangeCount++;
+            _reportedDisks.Clear();
+        }
 
-        ChangeCount++;
-        _reportedDisks.Clear();
-        shard.Enqueue(hosted.Address, new VotersChanged());
+        if (hasNewConfiguration || HasChanged(group => group.Past)) shard.Enqueue(hosted.Address, new VotersChanged());
+
+        bool HasChanged<T>(Func<VoterGroup, T> part) => !next.Groups.Select(part).SequenceEqual(before.Groups.Select(part));
     }
 }

@@ -23,6 +23,9 @@ internal class VoterRules : ReconfigurationRules
     /// <summary>The founders choose no voters for an n_val that a member has known in a time without configurations.</summary>
     public virtual IEnumerable<int> MayHaveVotes(IEnumerable<int> knownNVals) => knownNVals;
 
-    /// <summary>A new primary votes once it has the plain writes of earlier rings, also of rings that got no configuration.</summary>
+    /// <summary>A new primary votes once it has the plain writes of earlier rings, also of rings that no voter has seen.</summary>
     public virtual bool HasPlainWrites(bool hasSynced) => hasSynced;
+
+    /// <summary>A voter leads only when it has the plain writes of the past primaries, also if these are unreachable.</summary>
+    public virtual bool WaitsForPast(bool lacksPastWrites) => lacksPastWrites;
 }

@@ -44,7 +44,8 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (!hosted.Protocol.IsPrimary || !hosted.MayDecide) return false;
         var voter = VoterOf(hosted);
         var views = voter.Replica.Views.Where(view => view.IsPrimary);
-        return views.All(view => !view.NeedsSuccessor && voter.StandingIn(view.Subject) == VoterStanding.Votes);
+        return views.All(view =>
+            view is { NeedsSuccessor: false, Group.Past: [] } && voter.StandingIn(view.Subject) == VoterStanding.Votes);
     }
 
     /// <inheritdoc cref="LocalVoter.CompareWith"/>
@@ -113,11 +114,11 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         }
     }
 
-    /// <summary>A new primary that has its data can become a voter.</summary>
+    /// <summary>A new primary that has its data can become a voter. A voter may now have the writes of the past primaries.</summary>
     private void Synced(HostedReplica hosted)
     {
         if (!hosted.Protocol.IsPrimary || !_voters.TryGetValue(hosted, out var voter)) return;
-        if (voter.AwaitsFirstSync || voter.Replica.Views.Any(view => view.LacksPlace)) Review(hosted);
+        if (voter.AwaitsFirstSync || voter.Replica.Views.Any(view => view.LacksPlace || !view.Group.Past.IsEmpty)) Review(hosted);
     }
 
     private void Review(HostedReplica hosted)

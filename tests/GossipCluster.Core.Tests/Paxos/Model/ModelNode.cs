@@ -75,6 +75,9 @@ internal sealed class ModelReader(ModelNode node, NodeName? away) : IVoterReader
 
     public bool Reaches(NodeName other) => other != away;
 
+    /// <summary>The ring of the model changes once, so there are no past primaries.</summary>
+    public bool MustSyncWith(NodeName other) => false;
+
     public ulong? DiskOf(NodeName other)
     {
         if (other == Self) return State.Disk;
