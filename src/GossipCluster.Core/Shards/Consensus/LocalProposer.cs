@@ -139,16 +139,24 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
         else EndTerm(RefusalReason.NotSynced);
     }
 
-    /// <summary>A node that has just come back leaves the decisions to the next one until it has caught up.</summary>
     private RefusalReason? WhyNot()
     {
         if (!acceptors.Nodes.Contains(_shard.Self) || !acceptors.HasMajority) return RefusalReason.NotAPrimary;
         if (parts.WhyNoLead(hosted, type) is { } reason) return reason;
         if (GivesWay && _commands.Batch is null) return RefusalReason.NotSynced;
-        if (IsLeading || acceptors.Quorum.IsJoint) return null;
+        return IsLeading || acceptors.Quorum.IsJoint || !AwaitsSync() ? null : RefusalReason.NotSynced;
+    }
 
-        var caughtUp = acceptors.Reachable.Count(node => node == _shard.Self || !parts.Syncs.Of(hosted, node).IsCatchingUp);
-        return caughtUp >= acceptors.Majority ? null : RefusalReason.NotSynced;
+    /// <summary>A node that has just come back leaves the decisions to the next one until it has caught up.</summary>
+    /// <remarks>
+    /// Its sync can wait for a long time behind those of other partitions. So it leads at once if the others are no majority, or if all of
+    /// them were asked before it. Its prepare then fetches what it lacks.
+    /// </remarks>
+    private bool AwaitsSync()
+    {
+        var reachable = acceptors.Reachable.ToList();
+        if (reachable.Count <= acceptors.Majority || reachable[^1] == _shard.Self) return false;
+        return reachable.Count(node => node == _shard.Self || !parts.Syncs.Of(hosted, node).IsCatchingUp) < acceptors.Majority;
     }
 
     private void ContinueRound(RequestSender sender)
