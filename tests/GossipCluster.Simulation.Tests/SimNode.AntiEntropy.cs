@@ -19,6 +19,9 @@ internal sealed partial class SimNode : ISyncEffects
     private SyncSchedule _schedule = null!;
     private HintTargets _targets = null!;
 
+    /// <summary>While true, the schedule starts no syncs, as if those of other partitions took all places.</summary>
+    public bool HasFullSyncQueue { get; set; }
+
     private RepairOptions Repair => world.Plan.Shard.Repair;
 
     /// <summary>Both actors lose their state. Their mailboxes stay.</summary>
@@ -69,6 +72,7 @@ internal sealed partial class SimNode : ISyncEffects
 
     private void Order(RepairOrder order)
     {
+        if (HasFullSyncQueue && order is RepairOrder.StartSync or RepairOrder.ConfirmEqual) return;
         if (order is RepairOrder.StartSync) world.Count(SyncStarted);
         _local.Enqueue(() => Do(shard => shard.Follow(order)));
     }

@@ -59,6 +59,8 @@ internal sealed partial class SimNode : IShardEffects
             PretendLateIsGone(to, Mutant.SlowIsGone);
         if (message is MemoryIsFull or RemovedRequest or CoordinationMessage.NotTaken { Reason: RefusalReason.MemoryFull })
             Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} knows nothing of full memory");
+        if (((message as VotersRequest)?.State ?? (message as VotersReply)?.State)?.Groups.Any(group => group.HasPrimaries) == true)
+            Check.That(to == Name || !world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} knows nothing of past primaries");
         var origin = message is CoordinationMessage.Forward ? world.Attempts.GetValueOrDefault(message.Call) : null;
         var asked = origin is null ? 0 : ++origin.TimesAsked;
         var (incarnation, isDelivered) = (world.Node(to).Incarnation, false);

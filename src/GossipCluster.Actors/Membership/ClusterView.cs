@@ -19,8 +19,12 @@ public sealed record ClusterView(NodeName Self, Ring Ring, ImmutableDictionary<N
     /// <summary>True if the ring has too many members for permanent links. Periodic messages must then not go to all of them.</summary>
     public bool IsLarge { get; init; }
 
+    /// <summary>What the nodes that have left the ring can read. They still vote and sync until they have handed off their data.</summary>
+    public ImmutableDictionary<NodeName, Capabilities> DepartedCapabilities { get; init; } = [];
+
     /// <inheritdoc/>
-    public override bool Can(NodeName peer, Capability capability) => Peers.TryGetValue(peer, out var facts) && facts.Capabilities.Has(capability);
+    public override bool Can(NodeName peer, Capability capability) =>
+        (Peers.TryGetValue(peer, out var facts) ? facts.Capabilities : DepartedCapabilities.GetValueOrDefault(peer)).Has(capability);
 
     /// <inheritdoc/>
     public override bool HasReported(NodeName peer) => Peers.ContainsKey(peer);

@@ -210,11 +210,14 @@ public sealed class ClusterDirectory : ISchema
             if (member.Name != View.Self && PeerFactsValue.In(table, member.Name) is { } facts) peers.Add(member.Name, facts);
         }
 
+        ImmutableArray<NodeName> departed = [.. table.Departed()];
         return new ClusterView(View.Self, ring, peers.ToImmutable())
         {
             Lineage = table.Lineage,
             IsLarge = ring.Members.Length > MeshMembersMax,
-            Departed = [.. table.Departed()],
+            Departed = departed,
+            DepartedCapabilities = departed.ToImmutableDictionary(
+                node => node, node => PeerFactsValue.In(table, node)?.Capabilities ?? default),
             Homes = table.Homes(),
             FirstRegion = table.DefaultHome(),
             HasOtherSeeds = HasOtherSeeds,

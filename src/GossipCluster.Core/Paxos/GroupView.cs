@@ -12,7 +12,7 @@ internal enum VoterRole
     Voter,
 
     /// <summary>A former primary that still votes.</summary>
-    Follower,
+    FormerPrimary,
 
     /// <summary>A new primary that answers in rounds, but has no vote yet.</summary>
     Learner,
@@ -55,18 +55,13 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
         ^ (Configuration.Consists(Primaries) ? 0 : rules.HashOfPrimaries(Primaries));
 
     /// <summary>The past primaries with which this replica has not synced, where they are enough to hide a plain write.</summary>
-    public IEnumerable<NodeName> UnsyncedPast =>
-        from past in Group.Past
-        let unsynced = past.Nodes.Where(node.MustSyncWith).ToList()
-        where unsynced.Count > past.Nodes.Length / 2
-        from name in unsynced
-        select name;
+    public IEnumerable<NodeName> UnsyncedPast => Group.Past.SelectMany(UnsyncedOf);
 
     /// <summary>True until this replica has each plain write that a majority of some past primaries has acknowledged.</summary>
     public bool LacksPastWrites => !Group.Past.IsEmpty && UnsyncedPast.Any();
 
     /// <summary>True if this node must sync with past primaries before it can propose a new successor.</summary>
-    public bool AwaitsPastWrites => Group.Accepted is null && rules.HandsOverPast(LacksPastWrites);
+    public bool AwaitsPastWrites => Group.Accepted is null && rules.HandsOverPast && LacksPastWrites;
 
     /// <summary>True if a majority of the voters may vote.</summary>
     public bool HasMajority => Configuration.Names.Count(MayVote) >= Configuration.Majority;
@@ -90,7 +85,7 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
     {
         if (!IsPrimary && !HasPlace) return VoterRole.None;
         if (rules.IsSealed(Group) || Group.HasSeenOtherThan(node.PrimariesOf(Group.Subject))) return VoterRole.Waiting;
-        if (!IsPrimary) return VoterRole.Follower;
+        if (!IsPrimary) return VoterRole.FormerPrimary;
 
         var canDecide = IsSettled || (Leaders.Any() && (HasMajority || !needsMajority));
         if (!canDecide) return VoterRole.Waiting;
@@ -122,9 +117,21 @@ internal sealed class GroupView(IVoterReader node, ReconfigurationRules rules, s
         if (filledCount == reachable.Count) return false;
         if (filledCount <= Primaries.Length / 2) return true;
 
+        // A voter with a new disk cannot vote until the reconfiguration. Giving it its place makes up for the voter that is replaced.
         var losesVoter = Configuration.Names.Except(Primaries).Any(MayVote);
         var gainsVoter = !reachable.Where(IsNamed).All(MayVote);
         return losesVoter && !gainsVoter;
+    }
+
+    private List<NodeName> UnsyncedOf(PastPrimaries past)
+    {
+        var majority = (past.Nodes.Length / 2) + 1;
+        var unsynced = past.Nodes.Where(node.MustSyncWith).ToList();
+        if (unsynced.Count < majority) return [];
+
+        // Beside a lost disk, one more node may have the last copy. But one dead member must not stop all decisions.
+        unsynced.RemoveAll(name => node.IsRemoved(name) && !node.Reaches(name));
+        return unsynced.Count < majority ? unsynced.FindAll(node.Reaches) : unsynced;
     }
 
     private bool Has(NodeName[] voters) =>

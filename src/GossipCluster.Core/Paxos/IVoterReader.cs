@@ -19,11 +19,14 @@ internal interface IVoterReader
     /// <summary>What <see cref="Configuration.Homes"/> should be for a subject.</summary>
     ulong HomesOf(string subject);
 
-    /// <summary>What the failure detector believes. Safety does not depend on it.</summary>
+    /// <summary>What the failure detector believes. The order of decisions does not depend on it.</summary>
     bool Reaches(NodeName node);
 
     /// <summary>True if a past primary may have plain writes that this replica lacks, and must fetch.</summary>
     bool MustSyncWith(NodeName node);
+
+    /// <summary>True if a node was removed from the ring. If it is unreachable too, it counts as a lost disk.</summary>
+    bool IsRemoved(NodeName node);
 
     /// <summary>The disk that a node has reported since the configuration last changed; null if it has not.</summary>
     ulong? DiskOf(NodeName node);

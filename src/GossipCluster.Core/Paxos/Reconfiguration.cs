@@ -115,7 +115,7 @@ internal sealed class Reconfiguration(
     private void HandOver()
     {
         var record = VotingRecord.Join([.. Counted.Select(reply => reply.Record!)]);
-        if (rules.HandsOverPast(!_view.Group.Past.IsEmpty)) record = record with { Clock = record.Clock.Union(replica.Clock) };
+        if (rules.HandsOverPast && !_view.Group.Past.IsEmpty) record = record with { Clock = record.Clock.Union(replica.Clock) };
         Ask(ReconfigurationPhase.HandingOver, _view.Primaries, handover: rules.HandedOver(record));
     }
 

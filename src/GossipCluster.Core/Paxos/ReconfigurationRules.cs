@@ -28,7 +28,7 @@ internal class ReconfigurationRules
     /// <summary>A voter that sees other primaries than the proposer does not vote, because the proposer may miss their writes.</summary>
     public virtual long HashOfPrimaries(NodeName[] primaries) => JointQuorum.HashOf(primaries);
 
-    /// <summary>Nor does a voter that knows other past primaries. So the proposer knows each ring that a majority has seen.</summary>
+    /// <summary>A voter with other past primaries does not vote. So the proposer knows all that a majority has stored.</summary>
     /// <remarks>The ring must be the same too, because the syncs of a proposer in an earlier ring may precede the writes.</remarks>
     public virtual long HashOfPast(ImmutableArray<PastPrimaries> past, long ring)
     {
@@ -44,5 +44,5 @@ internal class ReconfigurationRules
     public virtual long LastNumberOfPast(VoterGroup group) => group.Configuration.Number + (group.IsSealed ? 1 : 0);
 
     /// <summary>A handover includes the plain writes of past primaries, because the successor forgets these nodes.</summary>
-    public virtual bool HandsOverPast(bool hasPast) => hasPast;
+    public virtual bool HandsOverPast => true;
 }

@@ -30,13 +30,13 @@ internal sealed record VoterGroup(string Subject, Configuration Configuration, T
     /// <summary>The subject of rights to limits. No bucket type can have this name.</summary>
     public const string Limits = "*";
 
-    public static readonly Form<VoterGroup> FormWithoutRings = Fields(
+    public static readonly Form<VoterGroup> FormWithoutPrimaries = Fields(
         Text(Key.TypeBytesMax), Configuration.Form, OptionalValue(Term.Form), Successor.Form,
         (subject, configuration, promise, accepted) => new VoterGroup(subject, configuration, promise, accepted),
         group => (group.Subject, group.Configuration, group.Promise, group.Accepted));
 
     public static readonly Form<VoterGroup> Form = Fields(
-        FormWithoutRings, ArrayOf(PastPrimaries.Form), ArrayOf(NodeName.Form),
+        FormWithoutPrimaries, ArrayOf(PastPrimaries.Form), ArrayOf(NodeName.Form),
         (group, past, seen) => group with { Past = past, SeenPrimaries = seen }, group => (group, group.Past, group.SeenPrimaries));
 
     /// <summary>The nodes with which a proposer must sync before it decides or hands over.</summary>
@@ -46,7 +46,7 @@ internal sealed record VoterGroup(string Subject, Configuration Configuration, T
     /// <remarks>It is on disk, because the node may see the next ring only after a restart.</remarks>
     public ImmutableArray<NodeName> SeenPrimaries { get; init; } = [];
 
-    public bool HasRings => !Past.IsEmpty || !SeenPrimaries.IsEmpty;
+    public bool HasPrimaries => !Past.IsEmpty || !SeenPrimaries.IsEmpty;
 
     /// <summary>After its first promise, a voter of this configuration votes on nothing but the successor.</summary>
     public bool IsSealed => Promise is not null;
@@ -65,7 +65,7 @@ internal sealed record VoterGroup(string Subject, Configuration Configuration, T
         return IsAbove(other.Accepted?.Term, Accepted?.Term) ? joined with { Accepted = other.Accepted } : joined;
     }
 
-    /// <summary>True if the node has left a ring, and <see cref="See"/> has yet to record that.</summary>
+    /// <summary>True if the primaries have changed, and <see cref="See"/> has yet to record that.</summary>
     public bool HasSeenOtherThan(NodeName[] primaries) => !SeenPrimaries.IsEmpty && !SeenPrimaries.SequenceEqual(primaries.Order());
 
     /// <summary>Records the primaries that a node sees now. Returns this object if that changes nothing.</summary>
@@ -73,8 +73,8 @@ internal sealed record VoterGroup(string Subject, Configuration Configuration, T
     {
         // A node that has promised may be a voter of the successor.
         var isConcerned = IsSealed || Configuration.Includes(self);
-        var hasLeftRing = isConcerned && HasSeenOtherThan(primaries);
-        var group = hasLeftRing ? WithPast([new PastPrimaries(SeenPrimaries, rules.LastNumberOfPast(this))]) : this;
+        var hasRingEnded = isConcerned && HasSeenOtherThan(primaries);
+        var group = hasRingEnded ? WithPast([new PastPrimaries(SeenPrimaries, rules.LastNumberOfPast(this))]) : this;
 
         var mayDiffer = isConcerned && (IsSealed || !Configuration.Consists(primaries));
         ImmutableArray<NodeName> seen = mayDiffer ? [.. primaries.Order()] : [];

@@ -16,16 +16,16 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
 {
     public static readonly VoterState None = new(0, [new VoterGroup(VoterGroup.Common, Configuration.None)]);
 
-    /// <summary>Release 0.4 reads only states without rings.</summary>
+    /// <summary>Release 0.4 reads only states without past or seen primaries.</summary>
     public static readonly Form<VoterState> Form = new(Read, Write);
 
-    private const byte VersionWithoutRings = 2;
-    private const byte VersionWithRings = 3;
+    private const byte VersionWithoutPrimaries = 2;
+    private const byte VersionWithPrimaries = 3;
 
-    private static readonly Form<VoterState> FormWithoutRings = FormOf(VoterGroup.FormWithoutRings);
-    private static readonly Form<VoterState> FormWithRings = FormOf(VoterGroup.Form);
+    private static readonly Form<VoterState> FormWithoutPrimaries = FormOf(VoterGroup.FormWithoutPrimaries);
+    private static readonly Form<VoterState> FormWithPrimaries = FormOf(VoterGroup.Form);
 
-    private bool HasRings => Groups.Any(group => group.HasRings);
+    private bool HasPrimaries => Groups.Any(group => group.HasPrimaries);
 
     /// <summary>The group that votes on a subject: its own one, else the common one.</summary>
     public VoterGroup GroupOf(string subject) => Groups[Math.Max(0, IndexOf(subject))];
@@ -52,8 +52,8 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
     }
 
     /// <summary>What release 0.4 can read of this state.</summary>
-    public VoterState WithoutRings() =>
-        HasRings ? this with { Groups = [.. Groups.Select(group => group with { Past = [], SeenPrimaries = [] })] } : this;
+    public VoterState WithoutPrimaries() =>
+        HasPrimaries ? this with { Groups = [.. Groups.Select(group => group with { Past = [], SeenPrimaries = [] })] } : this;
 
     public Record ToRecord()
     {
@@ -69,15 +69,15 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
     private static VoterState Read(ref WireReader reader)
     {
         var version = reader.ReadByte();
-        if (version == VersionWithRings) return FormWithRings.Read(ref reader);
-        if (version != VersionWithoutRings) reader.Fail($"a state of voters of version {VersionWithoutRings} or {VersionWithRings}");
-        return FormWithoutRings.Read(ref reader);
+        if (version == VersionWithPrimaries) return FormWithPrimaries.Read(ref reader);
+        if (version != VersionWithoutPrimaries) reader.Fail("a state of voters of a known version");
+        return FormWithoutPrimaries.Read(ref reader);
     }
 
     private static void Write(WireWriter writer, VoterState state)
     {
-        var (version, form) = state.HasRings ? (VersionWithRings, FormWithRings) : (VersionWithoutRings, FormWithoutRings);
-        writer.WriteByte(version);
+        var form = state.HasPrimaries ? FormWithPrimaries : FormWithoutPrimaries;
+        writer.WriteByte(state.HasPrimaries ? VersionWithPrimaries : VersionWithoutPrimaries);
         form.Write(writer, state);
     }
 

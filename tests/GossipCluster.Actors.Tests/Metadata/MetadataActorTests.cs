@@ -260,6 +260,24 @@ public sealed class MetadataActorTests : TestKit
     }
 
     [Fact]
+    public async Task A_node_that_has_left_the_ring_keeps_its_capabilities()
+    {
+        var metadata = await StartInRingAsync();
+        var facts = PeerFactsValue.Of(new PeerFacts(1, Address(2), "http://n2", "0.5.0") { Capabilities = Capabilities.All });
+        var member = RingOf(N2).Find(MetadataName.Ring(N2))!;
+        metadata.Tell(new MetadataProtocol.Learned([member, MetadataEntry.Of(MetadataName.Node(N2), 1, N2, facts)]));
+        await SaveAllAsync(2);
+        await AwaitConditionAsync(() => Task.FromResult(_directory.View.HasReported(N2)));
+        Assert.True(_directory.Table.TryRemove(N2, N2, out var gone, out _));
+
+        metadata.Tell(new MetadataProtocol.Learned([gone!]));
+        await SaveAllAsync(1);
+
+        await AwaitConditionAsync(() => Task.FromResult(_directory.View.Departed.Contains(N2)));
+        Assert.True(_directory.View.Can(N2, Capability.PastPrimaries));
+    }
+
+    [Fact]
     public async Task A_node_with_a_full_disk_uses_its_removal_without_storing_it_but_no_other_change()
     {
         var metadata = await StartWithFullDiskAsync();

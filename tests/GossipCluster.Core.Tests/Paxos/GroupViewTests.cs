@@ -45,6 +45,8 @@ public sealed class GroupViewTests
 
         public bool MustSyncWith(NodeName node) => false;
 
+        public bool IsRemoved(NodeName node) => false;
+
         public ulong? DiskOf(NodeName node) => Names(Reported).Contains(node) ? 1 : null;
 
         public Readiness? ReadinessOf(NodeName node) => DiskOf(node) is null ? null : new Readiness(IsFilled: true, MayLead: true);

@@ -28,7 +28,7 @@ public sealed class VoterStateTests
     }
 
     [Fact]
-    public void Only_a_state_with_rings_has_the_version_3()
+    public void Only_a_state_with_primaries_has_the_version_3()
     {
         var past = new PastPrimaries([NodeName.Of("b")], LastNumber: 1);
         var group = new VoterGroup(VoterGroup.Common, First) { Past = [past], SeenPrimaries = [NodeName.Of("c")] };
@@ -38,7 +38,7 @@ public sealed class VoterStateTests
         Assert.True(VoterState.Form.TryRead(state.ToRecord().Bytes.Span, out var read, out _));
 
         Assert.Equal("03" + Older + "01" + "010162" + "01" + "010163", Convert.ToHexString(read.ToRecord().Bytes.Span));
-        Assert.Equal("02" + Older, Convert.ToHexString(read.WithoutRings().ToRecord().Bytes.Span));
+        Assert.Equal("02" + Older, Convert.ToHexString(read.WithoutPrimaries().ToRecord().Bytes.Span));
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Paxos;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -7,14 +6,16 @@ namespace GossipCluster.Simulation.Tests.Decisions;
 public sealed class CatchingUpTests
 {
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Voters_that_have_all_lost_each_other_decide_before_their_next_sync(bool isThirdDead)
+    [InlineData("healthy")]
+    [InlineData("dead")]
+    [InlineData("full")]
+    public void Voters_that_have_all_lost_each_other_decide_before_their_next_sync(string third)
     {
         var s = new Story();
         s.Run(s.A, "SET mine");
         s.Wait(5);
-        if (isThirdDead) s.C.Crash("is killed");
+        if (third == "dead") s.C.Crash("is killed");
+        if (third == "full") s.C.Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
         s.CutOff(s.A);
         s.Cut(s.B, s.C);
         s.Wait(3);
@@ -40,5 +41,8 @@ public sealed class CatchingUpTests
         Assert.Equal(0, campaigns.Count);
     }
 
-    private static void HoldSyncs(Story s) => s.World.Net.Hold(message => message.Content is not CallMessage);
+    private static void HoldSyncs(Story s)
+    {
+        foreach (var node in s.World.Nodes) node.HasFullSyncQueue = true;
+    }
 }

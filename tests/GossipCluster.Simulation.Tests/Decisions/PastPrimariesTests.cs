@@ -44,7 +44,7 @@ public sealed class PastPrimariesTests
 
         Assert.Equal("plain", s.Run(s.A, "GET").Text);
         s.Wait(3);
-        Assert.All([s.A, s.B, s.C], node => Assert.False(node.ReplicaOf(0).Voters.Groups[0].HasRings));
+        Assert.All([s.A, s.B, s.C], node => Assert.False(node.ReplicaOf(0).Voters.Groups[0].HasPrimaries));
     }
 
     [Fact]
@@ -69,11 +69,32 @@ public sealed class PastPrimariesTests
         var held = WriteInBriefRing(s, seenBy: s.World.Nodes);
         s.Prefer([s.A, s.B, s.C], s.World.Nodes);
         held.Close();
+        var refusal = Assert.IsType<WriteReply.Unavailable>(s.Run(s.A, "GET").Reply);
+        var names = string.Join(", ", Holders(s).Select(node => node.Name).Order());
+        Assert.Contains($"but {names} cannot be reached", refusal.Sentence, StringComparison.Ordinal);
 
         foreach (var node in Holders(s)) s.Remove(node);
         s.Wait(1);
 
         Assert.True(s.Run(s.A, "GET").IsAnswered);
+    }
+
+    [Fact]
+    public void After_one_holder_is_removed_the_voters_wait_for_the_other_one_although_it_is_slow()
+    {
+        var s = new Story(change: Story.SixMembers);
+        var held = WriteInBriefRing(s, seenBy: s.World.Nodes);
+        var slow = s.World.Net.Hold(message => message.Content is PeerMessage && message.From == Holders(s)[1].Name);
+        s.Prefer([s.A, s.B, s.C], s.World.Nodes);
+        s.Split(Holders(s)[0]);
+        s.Remove(Holders(s)[0]);
+        held.Close();
+        s.Wait(3);
+
+        var read = s.Begin(s.A, "GET");
+        slow.Release();
+
+        Assert.Equal("plain", s.Await(read).Text);
     }
 
     [Fact]
@@ -87,7 +108,7 @@ public sealed class PastPrimariesTests
         s.Wait(10);
 
         Assert.Equal(before + 1, s.A.ReplicaOf(0).Voters.Groups[0].Configuration.Number);
-        Assert.All(s.World.Nodes, node => Assert.False(node.ReplicaOf(0).Voters.Groups[0].HasRings));
+        Assert.All(s.World.Nodes, node => Assert.False(node.ReplicaOf(0).Voters.Groups[0].HasPrimaries));
     }
 
     private static SimNode[] Holders(Story s) => [s.Member(4), s.Member(5)];

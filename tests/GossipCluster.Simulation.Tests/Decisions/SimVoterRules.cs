@@ -55,7 +55,7 @@ internal sealed class SimVoterRules(DecidingMutant mutant, NodeName self, SimDis
     public override long HashOfPast(ImmutableArray<PastPrimaries> past, long ring) =>
         mutant == DecidingMutant.AnyPast ? 0 : base.HashOfPast(past, ring);
 
-    public override bool HandsOverPast(bool hasPast) => base.HandsOverPast(hasPast) && mutant != DecidingMutant.HandoverWithoutPast;
+    public override bool HandsOverPast => base.HandsOverPast && mutant != DecidingMutant.HandoverWithoutPast;
 
     public override long LastNumberOfPast(VoterGroup group) =>
         mutant == DecidingMutant.PastEndsEarly ? group.Configuration.Number : base.LastNumberOfPast(group);

@@ -16,6 +16,7 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
     private readonly ShardContext _shard = parts.Shard;
     private readonly CommandQueue _commands = new(parts, hosted);
     private readonly PreferredAcceptors _preferred = new(parts.Shard, acceptors);
+    private readonly CatchUp _catchUp = new(parts, hosted, acceptors);
 
     private readonly Proposer _proposer =
         new(parts.Shard.Self, type, parts.Rules, hosted.Replica.Ballots, new ProposerState(LastCall: parts.Shard.Random() >> 2));
@@ -139,24 +140,16 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
         else EndTerm(RefusalReason.NotSynced);
     }
 
+    /// <summary>Null if this node may lead. Speeds up the syncs for which commands wait.</summary>
     private RefusalReason? WhyNot()
     {
         if (!acceptors.Nodes.Contains(_shard.Self) || !acceptors.HasMajority) return RefusalReason.NotAPrimary;
         if (parts.WhyNoLead(hosted, type) is { } reason) return reason;
         if (GivesWay && _commands.Batch is null) return RefusalReason.NotSynced;
-        return IsLeading || acceptors.Quorum.IsJoint || !AwaitsSync() ? null : RefusalReason.NotSynced;
-    }
+        if (IsLeading || acceptors.Quorum.IsJoint || _catchUp.IsDone) return null;
 
-    /// <summary>A node that has just come back leaves the decisions to the next one until it has caught up.</summary>
-    /// <remarks>
-    /// Its sync can wait for a long time behind those of other partitions. So it leads at once if the others are no majority, or if all of
-    /// them were asked before it. Its prepare then fetches what it lacks.
-    /// </remarks>
-    private bool AwaitsSync()
-    {
-        var reachable = acceptors.Reachable.ToList();
-        if (reachable.Count <= acceptors.Majority || reachable[^1] == _shard.Self) return false;
-        return reachable.Count(node => node == _shard.Self || !parts.Syncs.Of(hosted, node).IsCatchingUp) < acceptors.Majority;
+        if (!_commands.IsEmpty) _catchUp.HastenIfNeeded();
+        return RefusalReason.NotSynced;
     }
 
     private void ContinueRound(RequestSender sender)

@@ -274,12 +274,26 @@ internal sealed class RunningDecision(
             RefusalReason.Busy => "they are too slow, or busy with other decisions such as long scripts",
             RefusalReason.StorageUnavailable => "a disk accepts no writes",
             RefusalReason.NotAPrimary => $"{RefusalSentences.NoEarlierVoters(Command.Quorum.N)}. Run gossip doctor",
+            _ when UnreachablePast() is { } away =>
+                $"{string.Join(", ", away)} cannot be reached, and may have writes from an earlier ring. Start or remove them",
             _ => "too few can vote yet. A new primary or an empty disk must first get the data of the others. Run gossip doctor",
         };
         var where = Homes.PlaceOf(Shard.View, acceptors.Nodes);
         var majority = $"{acceptors.Majority} of {string.Join(", ", acceptors.Nodes)}";
         var sentence = $"Nothing was changed: this request needs a majority{where} ({majority}), but {cause}.";
         return new(sentence, WriteReplies.RetryAfter) { IsUndecided = true };
+    }
+
+    /// <summary>The members that are away although they are a majority of some past primaries; null if this node knows none.</summary>
+    private NodeName[]? UnreachablePast()
+    {
+        foreach (var past in Hosted.Replica.Voters.GroupOf(Key.Type).Past)
+        {
+            NodeName[] away = [.. past.Nodes.Where(node => Hosted.Protocol.Role.IsLocal(node) && !Shard.Reaches(node))];
+            if (away.Length > past.Nodes.Length / 2) return away;
+        }
+
+        return null;
     }
 
     private void MakePlain(WriteCommand plain, IReply<WriteReply> client)

@@ -65,7 +65,6 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (!_hosted.MayDecide || _shard.IsProvisional) return VoterStanding.Out;
         var view = replica.ViewOf(subject);
-        _plainWrites.FetchPast(view);
 
         // Rights to limits may not need a majority, because the home breaks a tie.
         var needsMajority = subject != VoterGroup.Limits || view.IsSettled || ScheduleOf(view.Group.Subject).CanSucceed;
@@ -75,7 +74,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
             VoterRole.Learner => StandingOfLearner(view),
             VoterRole.Waiting => StandingBeforeChange(view),
             _ when !_recovery.TryComplete() => VoterStanding.CatchingUp,
-            VoterRole.Follower => VoterStanding.Follows,
+            VoterRole.FormerPrimary => VoterStanding.Follows,
             _ => StandingOfVoter(view),
         };
     }
@@ -113,11 +112,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         else founding.Adopt();
         if (AwaitsFirstSync) SyncAsFirstVoter();
         if (_hosted.Protocol.Role.HasSynced) _plainWrites.NoteData();
-        foreach (var group in replica.State.Groups)
-        {
-            _plainWrites.FetchPast(replica.ViewOf(group.Subject));
-            ScheduleOf(group.Subject).Continue();
-        }
+        foreach (var group in replica.State.Groups) ScheduleOf(group.Subject).Continue();
     }
 
     /// <summary>To be called after <see cref="Continue"/>.</summary>
@@ -194,6 +189,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         {
             // Stock that a node has missed is only out of reach for a while.
             var mustWait = view.Subject != VoterGroup.Limits && replica.Rules.WaitsForPast(view.LacksPastWrites);
+            if (mustWait) _plainWrites.FetchPast(view);
             return _plainWrites.TryCompleteInRing() && !mustWait ? VoterStanding.Votes : VoterStanding.Follows;
         }
 
@@ -248,7 +244,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     {
         if (!_schedules.TryGetValue(subject, out var schedule))
         {
-            schedule = new Reconfigurations(replica, founding, census, subject);
+            schedule = new Reconfigurations(replica, founding, census, _plainWrites, subject);
             _schedules.Add(subject, schedule);
         }
 

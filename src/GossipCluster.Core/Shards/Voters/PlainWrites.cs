@@ -14,6 +14,9 @@ internal sealed class PlainWrites(VoterReplica replica)
 {
     private static readonly TimeSpan PullInterval = TimeSpan.FromMilliseconds(100);
 
+    // Many partitions fetch at once after a change of the ring. Quicker repetitions would overload slow nodes.
+    private static readonly TimeSpan PastPullInterval = TimeSpan.FromMilliseconds(400);
+
     // A member that needs longer for a short sync counts as away. A slow disk can hold up its answer.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
@@ -63,13 +66,11 @@ internal sealed class PlainWrites(VoterReplica replica)
         return false;
     }
 
-    /// <summary>Syncs with the past primaries. A primary without data leaves that to a voter, as long as one can lead.</summary>
+    /// <summary>Syncs with the past primaries.</summary>
     public void FetchPast(GroupView view)
     {
-        if (!view.LacksPastWrites || !view.IsPrimary || replica.Shard.Now < _pullPastAt) return;
-        if (!HasMostData && !view.HasPlace && !view.Group.IsSealed && view.Leaders.Any()) return;
-
-        _pullPastAt = replica.Shard.Now + PullInterval;
+        if (replica.Shard.Now < _pullPastAt) return;
+        _pullPastAt = replica.Shard.Now + PastPullInterval;
         foreach (var node in view.UnsyncedPast.Distinct().Where(replica.Reaches)) replica.Hosted.Pull(node);
     }
 

@@ -7,7 +7,7 @@ using GossipCluster.Core.Shards.Regions;
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Decides when this node attempts a reconfiguration of one group. The primaries take turns.</summary>
-internal sealed class Reconfigurations(VoterReplica replica, Founding founding, Census census, string subject)
+internal sealed class Reconfigurations(VoterReplica replica, Founding founding, Census census, PlainWrites plainWrites, string subject)
 {
     // The head start of each node over the next one. It grows with each attempt, so that slow nodes stop ending each other's terms.
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
@@ -61,6 +61,7 @@ internal sealed class Reconfigurations(VoterReplica replica, Founding founding, 
     {
         if (_attempt is { } attempt && !attempt.HasEnded && attempt.AsksVoters == _view.HasMajority && CanSucceed)
         {
+            if (_view.AwaitsPastWrites) plainWrites.FetchPast(_view);
             attempt.Continue();
             if (attempt.HasEnded) StartOver();
             return;
@@ -76,12 +77,18 @@ internal sealed class Reconfigurations(VoterReplica replica, Founding founding, 
         _quietSince ??= _shard.Now;
         if (_shard.Now < _quietSince + Delay() + (IsUrgent ? TimeSpan.Zero : RingSpreadTime)) return;
 
+        // Sealed voters decide nothing, so the syncs come first. If the voters are sealed already, the syncs run beside the prepare.
+        if (_view.AwaitsPastWrites) plainWrites.FetchPast(_view);
+        if (_view.AwaitsPastWrites && !_view.Group.IsSealed) return;
+
         _attempt = new RunningReconfiguration(replica, founding, subject, _view.HasMajority ? null : AllNodes());
     }
 
     /// <summary>Without a majority of old voters, only the census can find their data. Handoff may have moved it anywhere.</summary>
-    private bool MayPropose() => _view.IsPrimary && IsDue && CanSucceed && !_view.AwaitsPastWrites
+    private bool MayPropose() => _view.IsPrimary && IsDue && CanSucceed && CanFetchPast()
         && (_view.HasMajority ? MayFetch() && !_view.AwaitsCopies() : CanAskAll());
+
+    private bool CanFetchPast() => !_view.AwaitsPastWrites || _view.UnsyncedPast.Any(_shard.Reaches);
 
     private bool MayFetch() => _view.Configuration.Names.Any(node => RegionQuorums.MayPull(replica.Hosted, _shard.View, node));
 

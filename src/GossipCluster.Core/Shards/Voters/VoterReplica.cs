@@ -99,13 +99,15 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
 
     public bool Reaches(NodeName node) => shard.Reaches(node);
 
-    /// <summary>A decision does not wait for the plain writes of another region. A removed node that is away is a lost disk.</summary>
+    /// <summary>A decision does not wait for the plain writes of another region.</summary>
     public bool MustSyncWith(NodeName node)
     {
         var role = hosted.Protocol.Role;
         if (node == shard.Self || role.HasSyncedInRing(node)) return false;
-        return shard.View.Departed.Contains(node) ? shard.Reaches(node) : role.IsLocal(node);
+        return role.IsLocal(node) || IsRemoved(node);
     }
+
+    public bool IsRemoved(NodeName node) => shard.View.Departed.Contains(node);
 
     public Readiness? ReadinessOf(NodeName node) => node == shard.Self ? OwnReadiness : _readiness.GetValueOrDefault(node);
 
@@ -129,8 +131,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     public void NoteRing() => Stage(WithRing(State));
 
     /// <summary>What a node can read of a state.</summary>
-    public VoterState ReadableBy(NodeName node, VoterState state) =>
-        node == shard.Self || shard.View.Can(node, Capability.PastPrimaries) ? state : state.WithoutRings();
+    public VoterState ReadableBy(NodeName node, VoterState state) => ReadsPast(node) ? state : state.WithoutPrimaries();
 
     /// <summary>Takes an id if this node should vote. Gives it up once there are successors, so that handoff can end.</summary>
     public void UpdateDisk()
@@ -168,7 +169,15 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         foreach (var node in nodes.Distinct().Where(shard.Reachable.Contains)) Send(node, new VotersRequest(Call: 0, State));
     }
 
-    private VoterState WithRing(VoterState state) => shard.LacksPastPrimaries ? state.WithoutRings() : state.See(this, rules);
+    /// <summary>A voter of release 0.4 could not compute the <see cref="GroupView.QuorumId"/> of past primaries.</summary>
+    private VoterState WithRing(VoterState state)
+    {
+        var voters = state.Groups.SelectMany(group => group.Configuration.Names);
+        var hasOldNode = shard.LacksPastPrimaries || voters.Any(node => IsRemoved(node) && !ReadsPast(node));
+        return hasOldNode ? state.WithoutPrimaries() : state.See(this, rules);
+    }
+
+    private bool ReadsPast(NodeName node) => node == shard.Self || shard.View.Can(node, Capability.PastPrimaries);
 
     private void Stage(VoterState next)
     {

@@ -78,6 +78,8 @@ internal sealed class ModelReader(ModelNode node, NodeName? away) : IVoterReader
     /// <summary>The ring of the model changes once, so there are no past primaries.</summary>
     public bool MustSyncWith(NodeName other) => false;
 
+    public bool IsRemoved(NodeName other) => false;
+
     public ulong? DiskOf(NodeName other)
     {
         if (other == Self) return State.Disk;
