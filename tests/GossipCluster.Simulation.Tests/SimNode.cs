@@ -35,7 +35,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     public bool IsAlive { get; private set; }
 
     /// <summary>In a run with an upgrade: true if the node has the earlier version, in its first three incarnations.</summary>
-    public bool IsOld => Incarnation <= 5 && Name.Text[0] % 2 == 0;
+    public bool IsOld => Incarnation <= LastOldIncarnation && Name.Text[0] % 2 == 0;
 
     /// <summary>The index of the ring that the node sees.</summary>
     public int View { get; private set; }
@@ -281,7 +281,14 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
     private sealed record SimView(Simulation World, NodeName Self, Ring Ring) : ShardView(Self, Ring)
     {
-        public override bool Can(NodeName peer, Capability capability) => !World.Plan.IsUpgrade || !World.Node(peer).IsOld;
+        public override bool Can(NodeName peer, Capability capability)
+        {
+            if (!World.Plan.IsUpgrade) return true;
+
+            // An old node runs the present code. It stores no past primaries only if it believes that the others lack them.
+            if (capability == Capability.PastPrimaries && World.Node(Self).IsOld) return false;
+            return !World.Node(peer).IsOld;
+        }
     }
 }
 

@@ -22,7 +22,8 @@ internal sealed class ComposeFile
     public IReadOnlyList<string> Volumes => [.. ((YamlMappingNode)_root["volumes"]).Children.Keys.Select(key => key.ToString())];
 
     /// <summary>All images except that of the nodes.</summary>
-    public IReadOnlyList<string> ImagesOfOthers => [.. Services.Select(service => service.Settings["image"].ToString()).Where(image => image != Image)];
+    public IReadOnlyList<string> ImagesOfOthers =>
+        [.. Services.Select(service => service.Settings["image"].ToString()).Where(image => image != Image)];
 
     public IReadOnlyList<NodeService> Nodes =>
     [

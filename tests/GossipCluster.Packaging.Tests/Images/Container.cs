@@ -69,7 +69,9 @@ internal sealed class Container : IAsyncDisposable
 
     /// <summary><c>docker exec</c>.</summary>
     public Task<(int Code, string Output)> ExecAsync(params string[] command) =>
-        Command.RunAsync([.. User, command[0].StartsWith('/') ? Mapped(command[0]) : Path.Combine(_app, command[0]), .. command[1..].Select(Mapped)], _app, EnvironmentOfProcess());
+        Command.RunAsync(
+            [.. User, command[0].StartsWith('/') ? Mapped(command[0]) : Path.Combine(_app, command[0]), .. command[1..].Select(Mapped)],
+            _app, EnvironmentOfProcess());
 
     /// <summary><c>docker stop</c>: sends SIGTERM, returns the exit code.</summary>
     public async Task<int> StopAsync(TimeSpan within)

@@ -65,7 +65,8 @@ public sealed class DockerFilesTests
     {
         var bases = _image.Instructions.Where(instruction => instruction.Name == "FROM").Select(instruction => instruction.Arguments.Split(' ').First(word => !word.StartsWith("--", StringComparison.Ordinal)));
 
-        Assert.All(bases.Except(["build"]).Concat(_compose.ImagesOfOthers), image => Assert.Matches("^[a-z./]+:[a-z0-9.-]+@sha256:[0-9a-f]{64}$", image));
+        var pulled = bases.Except(["build"]).Concat(_compose.ImagesOfOthers);
+        Assert.All(pulled, image => Assert.Matches("^[a-z./]+:[a-z0-9.-]+@sha256:[0-9a-f]{64}$", image));
     }
 
     [Theory]

@@ -110,7 +110,8 @@ public sealed class ImageTests : IAsyncLifetime
     private static Dictionary<string, string> AddressesOf(IEnumerable<string> services)
     {
         var net = string.Create(CultureInfo.InvariantCulture, $"127.{Random.Shared.Next(16, 255)}.{Random.Shared.Next(1, 255)}");
-        return services.Select((name, index) => (Name: name, Address: string.Create(CultureInfo.InvariantCulture, $"{net}.{index + 1}"))).ToDictionary(host => host.Name, host => host.Address, StringComparer.Ordinal);
+        return services.Select((name, index) => (Name: name, Address: string.Create(CultureInfo.InvariantCulture, $"{net}.{index + 1}")))
+            .ToDictionary(host => host.Name, host => host.Address, StringComparer.Ordinal);
     }
 
     private async Task WaitCompleteAsync()
