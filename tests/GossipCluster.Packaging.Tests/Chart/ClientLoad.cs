@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
@@ -45,7 +46,9 @@ internal sealed class ClientLoad : IAsyncDisposable
         foreach (var failure in _failures.Take(10)) output.WriteLine(failure.Message);
 
         // A busy machine can cause timeouts. But a refused token shows a node that is ready without its cluster.
-        Assert.DoesNotContain(_failures, failure => (int?)failure.Status is >= 400 and < 500);
+        // A lock whose first attempt was lost with a node ends with 412 and an unknown outcome, if its rival has won meanwhile.
+        var others = _failures.Where(failure => failure is not { Status: HttpStatusCode.PreconditionFailed, MayHaveBeenApplied: true });
+        Assert.DoesNotContain(others, failure => (int?)failure.Status is >= 400 and < 500);
         Assert.NotEmpty(_written);
         Assert.NotEmpty(_locks);
         await Parallel.ForEachAsync(_written, Cancel, async (round, cancel) =>
