@@ -16,7 +16,7 @@
 #
 #   export GOSSIP_STORAGE=postgresql COMPOSE_PROFILES=postgresql GOSSIP_POSTGRES_PASSWORD=…
 #
-# If version 0.4 created your cluster, first read docs/upgrading.md#from-04: its volumes belong to the project "docker".
+# If version 0.4 created your cluster, first read docs/operate/upgrading.md#from-04: its volumes belong to the project "docker".
 
 name: gossip-cluster
 
@@ -32,7 +32,7 @@ x-node: &node
   depends_on:
     secret: {condition: service_completed_successfully}
   restart: unless-stopped
-  # How long a stop can take: docs/operating.md.
+  # How long a stop can take: docs/operate/operating.md.
   stop_grace_period: 60s
 
 x-environment: &environment
@@ -41,7 +41,7 @@ x-environment: &environment
   GOSSIPCLUSTER__SEEDS_TO_FORM: "3"
   GOSSIPCLUSTER__CLUSTER_NAME: compose
   GOSSIPCLUSTER__CLUSTER_SECRET_FILE: /secret/cluster-secret
-  # The ports are open only to this machine. For others, use HTTPS: docs/security.md.
+  # The ports are open only to this machine. For others, use HTTPS: docs/operate/security.md.
   GOSSIPCLUSTER__HTTP_PLAIN: "on"
   GOSSIPCLUSTER__REDIS: 0.0.0.0:6379
   GOSSIPCLUSTER__STORAGE_PROVIDER: ${GOSSIP_STORAGE:-sqlite}

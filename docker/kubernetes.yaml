@@ -5,8 +5,8 @@
 #
 # Clients connect to http://gossip-client:8098, with a token: kubectl exec gossip-0 -- gossip token create NAME write.
 # Redis clients connect to gossip-client:6379, with a token as the password.
-# Neither is encrypted inside the cluster. Use a service mesh, or the chart, which has TLS: docs/kubernetes.md.
-# Upgrades: docs/upgrading.md. More or fewer nodes: docs/production.md#kubernetes.
+# Neither is encrypted inside the cluster. Use a service mesh, or the chart, which has TLS: docs/operate/kubernetes.md.
+# Upgrades: docs/operate/upgrading.md. More or fewer nodes: docs/operate/production.md#kubernetes.
 #
 # The rest is the output of: helm template gossip docker/chart --set plainManifest=true,tls.enabled=false
 ---
@@ -148,7 +148,7 @@ spec:
             - {name: http, containerPort: 8098}
             - {name: nodes, containerPort: 4053}
             - {name: redis, containerPort: 6379}
-          # From the memory limit, a node knows when to refuse writes: docs/production.md#sizing.
+          # From the memory limit, a node knows when to refuse writes: docs/operate/production.md#sizing.
           resources:
             limits:
               memory: 2Gi
@@ -242,7 +242,7 @@ spec:
         || 'gossip-cluster/left' in params.metadata.labels
       messageExpression: >-
         params.metadata.name + ' may still hold data. Keep ' + string(oldObject.spec.replicas) + ' replicas, or '
-        + 'remove one pod at a time: docs/production.md#kubernetes.'
+        + 'remove one pod at a time: docs/operate/production.md#kubernetes.'
 ---
 # Source: gossip-cluster/templates/policies.yaml
 # The policy is checked once for each pod in the namespace of the request, with that pod as "params".

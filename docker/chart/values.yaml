@@ -1,4 +1,4 @@
-# The manual for these values is docs/kubernetes.md. All objects are named after the release.
+# The manual for these values is docs/operate/kubernetes.md. All objects are named after the release.
 
 # The number of nodes, 3 or more. Before it shrinks, the nodes that go hand off their data.
 size: 3

@@ -51,7 +51,7 @@ public sealed class GossipClusterException : Exception
     /// <summary>The HTTP status; null if there was no answer.</summary>
     public HttpStatusCode? Status { get; init; }
 
-    /// <summary>The error code for programs: one of the titles in docs/http.md, such as <c>quorum-not-reached</c>. Null if there was no answer or it had no title.</summary>
+    /// <summary>The error code for programs: one of the titles in docs/develop/http.md, such as <c>quorum-not-reached</c>. Null if there was no answer or it had no title.</summary>
     public string? Title { get; init; }
 
     /// <summary>With the title <c>limit-reached</c>: true if the stock is sold out, false if unreachable nodes may hold some.</summary>

@@ -25,7 +25,7 @@ public enum WatchEventKind
     Reset,
 }
 
-/// <summary>An event of a watch, with its value as a <typeparamref name="T"/>. See docs/change-feed.md.</summary>
+/// <summary>An event of a watch, with its value as a <typeparamref name="T"/>. See docs/develop/change-feed.md.</summary>
 /// <param name="Kind">What has happened.</param>
 /// <param name="Key">The key within the bucket; empty if the event is not about one key.</param>
 /// <param name="Value">With <see cref="WatchEventKind.Changed"/>, the value now; otherwise the default of its type.</param>

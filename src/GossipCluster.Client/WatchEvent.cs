@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace GossipCluster.Client;
 
-/// <summary>An event of a watch. See docs/change-feed.md.</summary>
+/// <summary>An event of a watch. See docs/develop/change-feed.md.</summary>
 public abstract record WatchEvent
 {
     private WatchEvent()

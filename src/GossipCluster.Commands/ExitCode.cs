@@ -1,6 +1,6 @@
 namespace GossipCluster.Commands;
 
-/// <summary>The exit codes of the command line. They are documented in docs/cli.md and do not change.</summary>
+/// <summary>The exit codes of the command line. They are documented in docs/operate/cli.md and do not change.</summary>
 public static class ExitCode
 {
     /// <summary>The command succeeded.</summary>

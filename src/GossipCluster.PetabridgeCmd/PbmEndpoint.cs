@@ -5,7 +5,7 @@ using Petabridge.Cmd.Host;
 
 namespace GossipCluster.Pbm;
 
-/// <summary>Makes the operator commands available in <c>pbm</c>; see docs/petabridge-cmd.md.</summary>
+/// <summary>Makes the operator commands available in <c>pbm</c>; see docs/operate/petabridge-cmd.md.</summary>
 public static class PbmEndpoint
 {
     // The host of pbm has its own "actor" palette with the same commands.

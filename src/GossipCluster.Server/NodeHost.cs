@@ -160,7 +160,7 @@ internal static partial class NodeHost
         return new UriBuilder(http) { Port = ((IPEndPoint)listener.LocalEndpoint).Port }.Uri;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Everybody who reaches this node may read and change all data, because the setting 'open' is on. To close it: docs/security.md")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Everybody who reaches this node may read and change all data, because the setting 'open' is on. To close it: docs/operate/security.md")]
     private static partial void SayOpen(ILogger log);
 }
 

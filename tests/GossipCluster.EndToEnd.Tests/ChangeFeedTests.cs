@@ -5,7 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests;
 
-/// <summary>The change feed on real processes. See docs/change-feed.md.</summary>
+/// <summary>The change feed on real processes. See docs/develop/change-feed.md.</summary>
 [Collection(nameof(SharedCluster))]
 public sealed class ChangeFeedTests(SharedCluster shared) : ClusterTest
 {

@@ -6,8 +6,8 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.EndToEnd.Tests;
 
 /// <summary>
-/// Measures how long recovery takes after each kind of fault, what it costs, and how it affects clients. Figures for docs/benchmarks.md,
-/// not checks.
+/// Measures how long recovery takes after each kind of fault, what it costs, and how it affects clients. Figures for
+/// docs/operate/benchmarks.md, not checks.
 /// </summary>
 public sealed class HealingFigures : ClusterTest
 {

@@ -3,7 +3,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests;
 
-/// <summary>Measures a long cut between two regions of three nodes, for docs/benchmarks.md.</summary>
+/// <summary>Measures a long cut between two regions of three nodes, for docs/operate/benchmarks.md.</summary>
 public sealed class RegionFigures(ITestOutputHelper output) : ClusterTest
 {
     private const int Keys = 1000;

@@ -4,7 +4,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests;
 
-/// <summary>Measures how soon a node serves requests after <c>kill -9</c>, and what its start costs. Figures for docs/benchmarks.md, not checks.</summary>
+/// <summary>Measures how soon a node serves requests after <c>kill -9</c>, and what its start costs. Figures for docs/operate/benchmarks.md, not checks.</summary>
 /// <remarks>Set <c>GOSSIP_NODE_BINARY</c> to measure a published node. The default is the node of the build, which is not compiled ahead of time.</remarks>
 public sealed class RestartFigures : ClusterTest
 {

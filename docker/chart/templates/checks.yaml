@@ -16,7 +16,7 @@
 {{- end }}
 
 {{- if and .Values.monitoring.enabled (not .Values.monitoring.tokenSecret) }}
-{{- fail "monitoring.enabled needs monitoring.tokenSecret: docs/kubernetes.md#monitoring." }}
+{{- fail "monitoring.enabled needs monitoring.tokenSecret: docs/operate/kubernetes.md#monitoring." }}
 {{- end }}
 
 {{- if and .Values.region.join (not (and .Values.region.name .Values.existingSecret)) }}
@@ -56,7 +56,7 @@
 {{- with $nodes }}
 {{- $disk := (first .spec.volumeClaimTemplates).spec }}
 {{- if ne ($disk.storageClassName | default "") $.Values.storage.className }}
-{{- fail "storage.className cannot be changed: docs/kubernetes.md#disks." }}
+{{- fail "storage.className cannot be changed: docs/operate/kubernetes.md#disks." }}
 {{- end }}
 {{- range (first .spec.template.spec.containers).env }}
 {{- if and (eq .name "GOSSIPCLUSTER__REGION") (ne .value $.Values.region.name) }}

@@ -75,7 +75,7 @@ spec:
             {{- range $portName, $port := include "gossip.clientPorts" . | fromYaml | merge (dict "nodes" 4053) }}
             - {name: {{ $portName }}, containerPort: {{ $port }}}
             {{- end }}
-          # From the memory limit, a node knows when to refuse writes: docs/production.md#sizing.
+          # From the memory limit, a node knows when to refuse writes: docs/operate/production.md#sizing.
           resources:
             {{- $memory := dict "requests" (pick .Values.resources.limits "memory") }}
             {{- merge (deepCopy .Values.resources) $memory | toYaml | nindent 12 }}

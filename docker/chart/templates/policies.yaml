@@ -63,7 +63,7 @@ spec:
       messageExpression: >-
         params.metadata.name + ' may still hold data. Keep ' + string(oldObject.spec.replicas) + ' replicas, or '
         {{- if .Values.plainManifest }}
-        + 'remove one pod at a time: docs/production.md#kubernetes.'
+        + 'remove one pod at a time: docs/operate/production.md#kubernetes.'
         {{- else }}
         + 'set the size with helm upgrade.'
         {{- end }}

@@ -4,7 +4,7 @@ using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Actors.Scripts;
 
-/// <summary>Runs scripts that were written for Redis (docs/scripts.md). Interpreters are reused, with their compiled scripts.</summary>
+/// <summary>Runs scripts written for Redis (docs/develop/scripts.md). Interpreters are reused, with their compiled scripts.</summary>
 /// <param name="heapBytesMax">The memory limit of the process, of which scripts get a part.</param>
 public sealed class LuaEngine(long heapBytesMax) : IScriptEngine
 {

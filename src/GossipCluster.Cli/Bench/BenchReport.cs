@@ -38,7 +38,7 @@ internal static class BenchReport
         return string.Join('\n', lines);
     }
 
-    /// <summary>One object on one line. docs/cli.md describes its members.</summary>
+    /// <summary>One object on one line. docs/operate/cli.md describes its members.</summary>
     public static string Json(LoadGenerator run) => JsonSerializer.Serialize(new
     {
         type = run.Settings.Type,

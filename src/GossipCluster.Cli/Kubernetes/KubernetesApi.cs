@@ -18,7 +18,8 @@ internal sealed class KubernetesApi : IDisposable
     {
         var host = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST");
         if (string.IsNullOrEmpty(host) || !ushort.TryParse(Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_PORT"), out var port))
-            throw new CommandException("This command runs only in a pod. To change the size, use helm upgrade: docs/kubernetes.md.");
+            throw new CommandException(
+                "This command runs only in a pod. To change the size, use helm upgrade: docs/operate/kubernetes.md.");
 
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.ImportFromPemFile($"{AccountFolder}/ca.crt");

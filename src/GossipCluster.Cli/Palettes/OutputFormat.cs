@@ -8,7 +8,7 @@ internal enum OutputFormat
     /// <summary>Text for people. It may change with any version.</summary>
     Text,
 
-    /// <summary>JSON for programs. It is documented in docs/cli.md, and new versions only add members.</summary>
+    /// <summary>JSON for programs. It is documented in docs/operate/cli.md, and new versions only add members.</summary>
     Json,
 }
 

@@ -52,7 +52,7 @@ internal static class DecisionChecks
             Headline = HeadlineOf(snapshot, lost),
             Blames = Causes.Absence(away),
             Workarounds = snapshot.Members.Any(node => node.Region is not null)
-                ? ["Only the home of a bucket type votes. If it is destroyed, see docs/regions.md. To list the homes: gossip ring home"]
+                ? ["Only the home of a bucket type votes. If it is destroyed, see docs/operate/regions.md. To list the homes: gossip ring home"]
                 : [],
         };
     }
@@ -103,8 +103,8 @@ internal static class DecisionChecks
             ? $"Redis clients keep sending {command.Key}, which was refused {count} times."
             : $"A Redis client has sent {command.Key}, which was refused."
         let advice = needsAtomic
-            ? "Change the database in the connection string of that application: see docs/moving-from-redis.md."
-            : "Look up the library that sends it in docs/moving-from-redis.md."
+            ? "Change the database in the connection string of that application: see docs/develop/moving-from-redis.md."
+            : "Look up the library that sends it in docs/develop/moving-from-redis.md."
         orderby count descending
         select new Finding(
             "commands-refused", Gravity.Service, Names(command.Select(one => one.Name)),

@@ -1,6 +1,6 @@
 namespace GossipCluster.Commands.Nodes;
 
-// The answers of the HTTP API of which commands read more than one or two members. docs/http.md describes the members.
+// The answers of the HTTP API of which commands read more than one or two members. docs/develop/http.md describes the members.
 
 /// <summary>The answer of <c>/cluster/members</c>.</summary>
 internal sealed record ClusterAnswer(string Node, Member[] Members, Member[] Left)

@@ -21,7 +21,7 @@ public sealed class BucketTypeDeclaration(string name, string dataType)
     /// <summary>True if <see cref="IGossipCluster.AtomicBatchAsync"/> can change several keys of a bucket together.</summary>
     public bool IsAtomic { get; init; }
 
-    /// <summary>All other properties, by their names in docs/http.md, such as <c>n_val</c> or <c>evict</c>.</summary>
+    /// <summary>All other properties, by their names in docs/develop/http.md, such as <c>n_val</c> or <c>evict</c>.</summary>
     public JsonObject Properties { get; } = [];
 
     /// <summary>The properties as the HTTP API takes them.</summary>

@@ -31,7 +31,7 @@ internal static class InfoCommand
         ("Cluster", client => [$"cluster_enabled:0", $"gossipcluster_id:{client.Server.Keyspace.ClusterId}"]),
     ];
 
-    public static RedisCommand Command => new("INFO", -1, "Has [fewer fields](../moving-from-redis.md#monitoring).")
+    public static RedisCommand Command => new("INFO", -1, "Has [fewer fields](../develop/moving-from-redis.md#monitoring).")
         { Run = RunAsync, AlsoRuns = ClientState.Loading, FollowsKeys = true };
 
     private static async ValueTask<RedisReply?> RunAsync(RedisConnection client, Arguments args)

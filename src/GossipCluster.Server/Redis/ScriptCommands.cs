@@ -9,7 +9,7 @@ namespace GossipCluster.Node.Redis;
 /// <summary>Lua scripts. This node finds the text and checks permissions. The text then goes to the replica that runs it.</summary>
 internal static class ScriptCommands
 {
-    private const string OneKey = "Outside atomic databases at most one key, which it must declare. See [scripts](../scripts.md).";
+    private const string OneKey = "Outside atomic databases at most one key, which it must declare. See [scripts](../develop/scripts.md).";
 
     // A script without a key runs as a read of this key, which it cannot see. So it has the same limits as other scripts.
     private static readonly ReadOnlyMemory<byte> NoKey = "(script without a key)"u8.ToArray();

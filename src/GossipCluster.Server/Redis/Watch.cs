@@ -8,7 +8,7 @@ internal abstract class Watch(string bucket)
     public static RedisCommand[] Commands =>
     [
         new("WATCH", -2, "Decides. Outside atomic databases only one key, and the transaction can use no other. "
-                + "There, a write that changes nothing [can count differently](../moving-from-redis.md#transactions).")
+                + "There, a write that changes nothing [can count differently](../develop/moving-from-redis.md#transactions).")
             { Run = WatchAsync, AlsoRuns = ClientState.InTransaction, Keys = (1, -1, 1) },
         RedisCommand.Local("UNWATCH", 1, (client, _) => Unwatch(client)) with { Plan = _ => CommandPlan.Of(RedisReply.Ok) },
     ];

@@ -5,7 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Backup;
 
-/// <summary>The commands of <c>gossip backup</c> on real clusters: the rehearsal of docs/backup.md.</summary>
+/// <summary>The commands of <c>gossip backup</c> on real clusters: the rehearsal of docs/operate/backup.md.</summary>
 public sealed class BackupTests : ClusterTest
 {
     private const int Counters = 300;

@@ -18,7 +18,7 @@ internal static partial class ReferencePage
         """
         # gossip: every command
 
-        This page lists every command with its options and an example. For an introduction and the exit codes, see [cli.md](../cli.md). For operation, see [operating.md](../operating.md).
+        This page lists every command with its options and an example. For an introduction and the exit codes, see [cli.md](../operate/cli.md). For operation, see [operating.md](../operate/operating.md).
 
         `--node URL` selects the node that receives the command. The default is the environment variable `GOSSIPCLUSTER_NODE`, then `http://127.0.0.1:8091`. You can use any node of the cluster.
         Commands that concern several nodes also contact the other nodes, at the addresses given by their `--http` option.

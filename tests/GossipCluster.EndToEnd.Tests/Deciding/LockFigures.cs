@@ -3,7 +3,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Deciding;
 
-/// <summary>Measures locks on three nodes. See docs/benchmarks.md.</summary>
+/// <summary>Measures locks on three nodes. See docs/operate/benchmarks.md.</summary>
 public sealed class LockFigures(ITestOutputHelper output) : ClusterTest
 {
     private const int Rounds = 3;

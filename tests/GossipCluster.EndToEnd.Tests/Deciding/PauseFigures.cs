@@ -5,7 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Deciding;
 
-/// <summary>Measures how long decisions pause if a fault meets a reconfiguration. See docs/benchmarks.md.</summary>
+/// <summary>Measures how long decisions pause if a fault meets a reconfiguration. See docs/operate/benchmarks.md.</summary>
 public sealed class PauseFigures(ITestOutputHelper output) : ClusterTest
 {
     private const int Rounds = 8;

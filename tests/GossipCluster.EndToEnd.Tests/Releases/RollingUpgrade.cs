@@ -5,7 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>The steps of docs/upgrading.md, while HTTP and Redis clients write and locks are held.</summary>
+/// <summary>The steps of docs/operate/upgrading.md, while HTTP and Redis clients write and locks are held.</summary>
 internal static class RollingUpgrade
 {
     private const int RequestsBetweenSteps = 200;

@@ -6,7 +6,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Scale;
 
-/// <summary>Grows a cluster to 50 processes on one machine, and measures what it costs. Figures for docs/benchmarks.md.</summary>
+/// <summary>Grows a cluster to 50 processes on one machine, and measures what it costs. Figures for docs/operate/benchmarks.md.</summary>
 /// <remarks>Set <c>GOSSIPCLUSTER_PUBLISHED_NODE</c>, because nodes that are not compiled ahead take too long to start.</remarks>
 public sealed class LargeClusterFigures : ClusterTest
 {

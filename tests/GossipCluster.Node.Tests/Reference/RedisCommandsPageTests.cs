@@ -11,7 +11,7 @@ public sealed class RedisCommandsPageTests
     public void The_page_lists_every_command() => ReferencePages.AssertIs("redis-commands.md", $"""
         # Redis commands
 
-        Every command is served as in Redis 7.0, differs, or is refused. For concurrent writes and limits, see [moving from Redis](../moving-from-redis.md).
+        Every command is served as in Redis 7.0, differs, or is refused. For concurrent writes and limits, see [moving from Redis](../develop/moving-from-redis.md).
         A test generates this page from the code.
 
         ## Served
@@ -19,7 +19,7 @@ public sealed class RedisCommandsPageTests
         {Names(RedisCommand.All.Values.Where(command => command.Difference is null).Select(command => command.Name))}
 
         `DELEX` and `DIGEST` are those of Redis 8.4, and `DELIFEQ` is that of Valkey. Some commands
-        [decide](../moving-from-redis.md#commands-that-decide), and need a majority.
+        [decide](../develop/moving-from-redis.md#commands-that-decide), and need a majority.
 
         ## Differs
 
@@ -29,7 +29,7 @@ public sealed class RedisCommandsPageTests
 
         ## Only in atomic databases
 
-        The [databases 16 to 31](../moving-from-redis.md#atomic-databases) also serve these:
+        The [databases 16 to 31](../develop/moving-from-redis.md#atomic-databases) also serve these:
 
         {Names(OnlyAtomic.Where(command => command.Difference is null).Select(command => command.Name))}
 

@@ -2,7 +2,7 @@ using GossipCluster.Node.Tests.Reference;
 
 namespace GossipCluster.Node.Tests.Released;
 
-/// <summary>A sorted file of things that users rely on. It may only grow (docs/upgrading.md).</summary>
+/// <summary>A sorted file of things that users rely on. It may only grow (docs/operate/upgrading.md).</summary>
 /// <param name="path">The file.</param>
 internal sealed class ReleasedList(string path)
 {

@@ -3,7 +3,7 @@ using GossipCluster.Packaging.Tests.Chart.StandIns;
 
 namespace GossipCluster.Packaging.Tests.Chart;
 
-/// <summary>Does with <c>docker/kubernetes.yaml</c> what docs/production.md#kubernetes shows.</summary>
+/// <summary>Does with <c>docker/kubernetes.yaml</c> what docs/operate/production.md#kubernetes shows.</summary>
 public sealed class ManifestTests : KubernetesTest
 {
     private const string Apply = "kubectl apply -f docker/kubernetes.yaml";

@@ -6,7 +6,7 @@ using GossipCluster.Packaging.Tests.Chart.StandIns;
 
 namespace GossipCluster.Packaging.Tests.Chart;
 
-/// <summary>Does with the chart what docs/kubernetes.md shows, while an application writes and takes locks.</summary>
+/// <summary>Does with the chart what docs/operate/kubernetes.md shows, while an application writes and takes locks.</summary>
 public sealed class ReleaseTests : KubernetesTest
 {
     private const string Url = "https://gossip-client:8098";

@@ -9,10 +9,10 @@ namespace GossipCluster.Packaging.Tests.Docs;
 public sealed class ClusterExampleTests
 {
     // Its examples cut a node off and delete a disk, so they get a cluster of their own.
-    private const string Healing = "docs/healing.md";
+    private const string Healing = "docs/start/healing.md";
 
     // The comments of these pages show values that the examples of other pages would change.
-    private static readonly string[] First = ["docs/http.md", "docs/moving-from-redis.md", "README.md"];
+    private static readonly string[] First = ["docs/develop/http.md", "docs/develop/moving-from-redis.md", "README.md"];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

@@ -19,14 +19,14 @@ public sealed partial class RecipeTests
     }
 
     [Theory]
-    [InlineData("docs/install.md")]
-    [InlineData("docs/operating.md")]
-    [InlineData("docs/production.md")]
-    [InlineData("docs/kubernetes.md")]
-    [InlineData("docs/upgrading.md")]
-    [InlineData("docs/backup.md")]
-    [InlineData("docs/regions.md")]
-    [InlineData("docs/security.md")]
+    [InlineData("docs/start/install.md")]
+    [InlineData("docs/operate/operating.md")]
+    [InlineData("docs/operate/production.md")]
+    [InlineData("docs/operate/kubernetes.md")]
+    [InlineData("docs/operate/upgrading.md")]
+    [InlineData("docs/operate/backup.md")]
+    [InlineData("docs/operate/regions.md")]
+    [InlineData("docs/operate/security.md")]
     [InlineData("docker/compose.yaml")]
     [InlineData("docker/kubernetes.yaml")]
     [InlineData("docker/Dockerfile")]
@@ -54,7 +54,7 @@ public sealed partial class RecipeTests
     [Fact]
     public async Task No_write_loses_its_condition_or_context_if_the_read_before_it_fails()
     {
-        var page = string.Join('\n', Page.Of("docs/http.md").BlocksIn("bash").Select(block => block.Trim()));
+        var page = string.Join('\n', Page.Of("docs/develop/http.md").BlocksIn("bash").Select(block => block.Trim()));
 
         var run = await PastedRecipe.RunAsync(page, [], firstFailing: 0, Never);
 
@@ -65,7 +65,7 @@ public sealed partial class RecipeTests
     [Fact]
     public void A_pod_without_a_lasting_disk_has_its_data_before_the_next_one_stops()
     {
-        var blocks = Page.Of("docs/production.md").BlocksIn("yaml");
+        var blocks = Page.Of("docs/operate/production.md").BlocksIn("yaml");
         var hook = Assert.Single(blocks, block => block.Contains("leave", StringComparison.Ordinal));
 
         Assert.Contains("startupProbe: {exec: {command: [gossip, cluster, status]}", hook, StringComparison.Ordinal);

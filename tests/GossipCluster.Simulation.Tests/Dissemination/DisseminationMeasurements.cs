@@ -3,7 +3,7 @@ using GossipCluster.Core.Cluster.Dissemination;
 
 namespace GossipCluster.Simulation.Tests.Dissemination;
 
-/// <summary>Measures the numbers in docs/benchmarks.md and draws their plot. Takes minutes, so it runs only on request.</summary>
+/// <summary>Measures the numbers in docs/operate/benchmarks.md and draws their plot. Takes minutes, so it runs only on request.</summary>
 /// <remarks>
 /// GOSSIPCLUSTER_SPREAD_NODES: the network sizes, such as "100,1000,10000". GOSSIPCLUSTER_SPREAD_OUT: a folder for dissemination.md (the
 /// tables) and dissemination.svg.

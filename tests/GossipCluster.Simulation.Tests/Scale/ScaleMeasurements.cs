@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
-/// <summary>Measures the figures of large clusters in docs/benchmarks.md, and draws their plot. Runs only on request.</summary>
+/// <summary>Measures the figures of large clusters in docs/operate/benchmarks.md, and draws their plot. Runs only on request.</summary>
 /// <remarks>GOSSIPCLUSTER_SCALE_NODES lists the sizes. GOSSIPCLUSTER_SCALE_OUT names a folder for scale.svg.</remarks>
 public sealed class ScaleMeasurements(ITestOutputHelper output)
 {

@@ -5,7 +5,7 @@ namespace GossipCluster.Cli.Transfer.Redis;
 /// <summary>The value of a Redis key, or a part of a collection.</summary>
 internal abstract record RedisData
 {
-    // The limits of a node: see docs/moving-from-redis.md.
+    // The limits of a node: see docs/develop/moving-from-redis.md.
     public const int ValueBytesMax = 4 << 20;
     private const int MemberBytesMax = 64 << 10;
 

@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace GossipCluster.Node.Http.Data;
 
-/// <summary>Sends the change feed of a bucket or a key as server-sent events. See docs/change-feed.md.</summary>
+/// <summary>Sends the change feed of a bucket or a key as server-sent events. See docs/develop/change-feed.md.</summary>
 internal sealed class WatchEndpoints(
     IFeeds feeds, ICluster cluster, WatchOptions options, StoreGateway gateway, FeedToken positions, MemoryRoom memory,
     IHostApplicationLifetime process)

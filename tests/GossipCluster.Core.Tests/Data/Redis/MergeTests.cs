@@ -2,7 +2,7 @@ using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Core.Tests.Data.Redis;
 
-/// <summary>The table of merge rules in docs/moving-from-redis.md.</summary>
+/// <summary>The table of merge rules in docs/develop/moving-from-redis.md.</summary>
 public sealed class MergeTests
 {
     [Theory]

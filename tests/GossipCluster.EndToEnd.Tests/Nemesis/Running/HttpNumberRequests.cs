@@ -4,7 +4,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Nemesis.Running;
 
-/// <summary>Collects a number as docs/http.md recommends: a read, and then a remove with the context of that read.</summary>
+/// <summary>Collects a number as docs/develop/http.md recommends: a read, and then a remove with the context of that read.</summary>
 internal sealed class HttpNumberRequests(bool isInMap) : INumberRequests
 {
     public static readonly HttpNumberRequests Counter = new(isInMap: false);

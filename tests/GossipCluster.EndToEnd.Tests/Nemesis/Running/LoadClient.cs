@@ -174,7 +174,7 @@ internal sealed class LoadClient(int process, int seed, LoadKeys keys, HistoryRe
         }
         catch (GossipClusterException failure)
         {
-            // A 503 also means that the request had no effect if its title says so (docs/http.md). The checkers rely on this.
+            // A 503 also means that the request had no effect if its title says so (docs/develop/http.md). The checkers rely on this.
             return (failure.MayHaveBeenApplied ? Phase.Unknown : Phase.Failed, new Answer
             {
                 Status = (int?)failure.Status ?? 0,

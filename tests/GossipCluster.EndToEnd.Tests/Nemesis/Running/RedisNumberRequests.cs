@@ -4,7 +4,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Nemesis.Running;
 
-/// <summary>The commands that docs/moving-from-redis.md recommends to collect a number.</summary>
+/// <summary>The commands that docs/develop/moving-from-redis.md recommends to collect a number.</summary>
 internal sealed class RedisNumberRequests(
     string name, Func<string, long, string> increment, Func<string, string> collect, Func<string, string> read) : INumberRequests
 {
