@@ -30,6 +30,33 @@ public sealed partial class LinkTests
         Assert.All(citations.Where(citation => !Exists(citation.Target)), citation => Assert.Fail($"{citation.File}: {citation.Target}"));
     }
 
+    /// <summary>Messages, alerts, packages and deployment files of 0.2 to 0.4 name these pages. The list may only grow.</summary>
+    [Theory]
+    [InlineData("docs/architecture.md")]
+    [InlineData("docs/benchmarks.md")]
+    [InlineData("docs/change-feed.md")]
+    [InlineData("docs/design.md")]
+    [InlineData("docs/dotnet.md")]
+    [InlineData("docs/guarantees.md")]
+    [InlineData("docs/http.md")]
+    [InlineData("docs/moving-from-redis.md")]
+    [InlineData("docs/operating.md")]
+    [InlineData("docs/production.md")]
+    [InlineData("docs/reference/configuration.md")]
+    [InlineData("docs/reference/metrics.md")]
+    [InlineData("docs/regions.md")]
+    [InlineData("docs/security.md")]
+    [InlineData("docs/upgrading.md")]
+    public void A_path_that_a_release_prints_leads_to_its_page(string name)
+    {
+        var page = Page.Of(name);
+
+        var current = page.HasMoved ? Page.Of($"docs/{Assert.Single(page.Links).Target}") : page;
+
+        Assert.False(current.HasMoved);
+        Assert.Equal(Path.GetFileName(name), Path.GetFileName(current.Name));
+    }
+
     /// <param name="target">A path from the top of the repository, with or without an anchor.</param>
     private static bool Exists(string target)
     {

@@ -20,6 +20,7 @@ internal sealed partial class Page
     {
         var text = File.ReadAllText(Repository.PathOf(name));
         (Name, _document) = (name, Markdown.Parse(text, GitHub));
+        HasMoved = text.Contains("\nThis page has moved to [", StringComparison.Ordinal);
         var headings = _document.Descendants<HeadingBlock>().Select(heading => heading.GetAttributes().Id!);
         Anchors = headings.Concat(HtmlAnchor().Matches(text).Select(match => match.Groups["id"].Value)).ToHashSet(StringComparer.Ordinal);
     }
@@ -34,6 +35,9 @@ internal sealed partial class Page
     ];
 
     public string Name { get; }
+
+    /// <summary>Whether the page only points to its new place. It remains because a release prints its path.</summary>
+    public bool HasMoved { get; }
 
     public IReadOnlySet<string> Anchors { get; }
 
