@@ -17,6 +17,7 @@ tests:
         alertname: RequestsFail
         exp_alerts:
           - exp_annotations:
+              runbook: docs/reference/metrics.md#requests
               summary: "50% of all requests get 503. Run gossip doctor: it names nodes that are away and disks that refuse writes."
 
   - name: A node that is too slow is named, once the sender has been up for a while
@@ -36,6 +37,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: n1, peer: n2}
             exp_annotations:
+              runbook: docs/reference/metrics.md#links
               summary: "n2 is too slow for what n1 sends. Reduce its load or its weight."
 
   - name: A region that stays behind raises one alarm for all nodes
@@ -51,6 +53,7 @@ tests:
         exp_alerts:
           - exp_labels: {from: eu, region: us}
             exp_annotations:
+              runbook: docs/operate/regions.md#see-how-far-a-region-is-behind
               summary: "us has lacked changes of eu for 10m 0s. Run gossip entropy."
 
   - name: A node that does not answer raises an alarm
@@ -64,6 +67,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: n1, job: gossip-cluster}
             exp_annotations:
+              runbook: docs/incidents/node-down.md
               summary: "n1 does not answer. Start its process again; it fetches what it missed."
 
   - name: The alarm for memory fires before a write is refused
@@ -83,6 +87,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: n1}
             exp_annotations:
+              runbook: docs/incidents/memory-full.md
               summary: "n1 uses 95% of the memory for writes. Delete keys, or add memory or nodes."
       - eval_time: 15m
         alertname: MemoryRefusesWrites
@@ -91,4 +96,5 @@ tests:
         exp_alerts:
           - exp_labels: {instance: n1}
             exp_annotations:
+              runbook: docs/incidents/memory-full.md
               summary: "n1 refuses writes for lack of memory. Run gossip doctor."
