@@ -12,6 +12,8 @@ public sealed class ArchitectureTests
             "Paths",
             "Processes",
             "Palettes",
+            "Backup.Storage",
+            "Backup.Encryption",
             "Backup",
             "Transfer.Redis",
             "Transfer.Files",

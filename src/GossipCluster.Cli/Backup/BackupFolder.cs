@@ -1,161 +1,149 @@
-using System.Globalization;
-using System.Security.Cryptography;
-using GossipCluster.Cli.Paths;
+using GossipCluster.Cli.Backup.Encryption;
+using GossipCluster.Cli.Backup.Storage;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>The folder with all backups of a cluster. Each backup is a folder in it, and appears there only when it is complete.</summary>
+/// <summary>The folder with all backups of a cluster, on this machine or in S3.</summary>
 /// <remarks>
 /// <code>
 ///   DIR/20261220T031500Z/backup.json            what the backup contains, and which earlier one it builds on
 ///   DIR/20261220T031500Z/n3-p12.jsonl.gz        the keys of partition 12 that have changed since, one on each line
 /// </code>
 /// </remarks>
-internal sealed class BackupFolder(string path)
+/// <param name="storage">Holds the files. The caller disposes of it.</param>
+/// <param name="keys">The keys that open backups. The first one encrypts new backups.</param>
+internal sealed class BackupFolder(IBackupStorage storage, IReadOnlyList<EncryptionKey> keys)
 {
-    private const string ManifestName = "backup.json";
-    private const string IncompletePrefix = ".incomplete-";
-    private const string IdFormat = "yyyyMMdd'T'HHmmss'Z'";
+    private const int ParallelMax = 8;
 
-    /// <summary>All complete backups whose manifest can be read, the oldest first.</summary>
-    public IReadOnlyList<BackupManifest> All => [.. Folders.Select(TryRead).OfType<BackupManifest>()];
-
-    /// <summary>True if there is no finished backup, whether damaged or not.</summary>
-    public bool IsEmpty => !Folders.Any();
-
-    /// <summary>One sentence for each backup that cannot be used, because its manifest is damaged or it was not finished.</summary>
-    public IEnumerable<string> Unusable => Subfolders
-        .Where(folder => Path.GetFileName(folder).StartsWith(IncompletePrefix, StringComparison.Ordinal))
-        .Select(folder => $"{folder} is unfinished: the backup is still running, or was interrupted.")
-        .Concat(Folders.Where(folder => TryRead(folder) is null).Select(WhyUnreadable));
-
-    private IEnumerable<string> Folders => Subfolders.Where(folder => IsId(Path.GetFileName(folder)));
-
-    private IEnumerable<string> Subfolders =>
-        Directory.Exists(path) ? Directory.EnumerateDirectories(path).Order(StringComparer.Ordinal) : [];
-
-    /// <summary>A backup and those that it builds on, the newest first.</summary>
-    /// <param name="id">The backup; null for the newest, even if it is damaged.</param>
-    /// <exception cref="CommandException">The backup, or one that it builds on, does not exist or has a damaged manifest.</exception>
-    public IReadOnlyList<BackupManifest> ChainOf(string? id)
+    /// <summary>A local folder without encryption.</summary>
+    public BackupFolder(string path)
+        : this(new LocalStorage(path), [])
     {
-        RequireBackupFolder();
-        var folders = Folders.ToDictionary(folder => Path.GetFileName(folder), StringComparer.Ordinal);
-        var next = id ?? folders.Keys.Max(StringComparer.Ordinal)
-            ?? throw new CommandException($"There is no backup in {path}. To make one: gossip backup create {path}");
-        var chain = new List<BackupManifest>();
-        while (next is not null)
+    }
+
+    public IBackupStorage Storage => storage;
+
+    /// <summary>The key for new backups; null for no encryption.</summary>
+    public EncryptionKey? Key => keys.Count > 0 ? keys[0] : null;
+
+    /// <summary>Lists the backups, and reads their manifests.</summary>
+    public async Task<BackupCatalog> ReadAsync(CancellationToken cancel)
+    {
+        var stored = await storage.ListAsync(cancel);
+        return new BackupCatalog(storage, await MapAsync(stored, EntryOfAsync, cancel));
+    }
+
+    /// <summary>A file in a complete backup.</summary>
+    public BackupSource SourceOf(BackupManifest backup, BackupFile file)
+    {
+        var name = BackupFile.StoredNameOf(file.Name, backup.Key);
+        return new BackupSource(storage.PathOf(backup.Id, name), () =>
         {
-            var folder = folders.GetValueOrDefault(next) ?? throw new CommandException(chain.Count == 0
-                ? $"There is no backup {next} in {path}. To see them: gossip backup list {path}"
-                : $"The backup {chain[^1].Id} builds on {next}, which is missing in {path}.");
-            chain.Add(TryRead(folder)
-                ?? throw new CommandException($"{WhyUnreadable(folder)} To see the others: gossip backup list {path}"));
-            next = chain[^1].Parent;
-        }
-
-        return chain;
+            var stream = storage.OpenRead(backup.Id, name);
+            return backup.Key?.Decrypt(stream, backup.Id, file.Name) ?? stream;
+        });
     }
 
-    /// <summary>An empty list would look like the truth about a folder whose name is mistyped, or that is not mounted.</summary>
-    /// <exception cref="CommandException">The path does not exist, or is something else than a folder of backups.</exception>
-    public void RequireBackupFolder()
+    /// <summary>Begins a backup, which nobody sees yet. The storage must be locked.</summary>
+    public async Task<BackupDraft> BeginAsync(string id, CancellationToken cancel)
     {
-        if (!Path.Exists(path)) throw new CommandException($"There is no backup in {path}, because that folder does not exist.");
-        if (!IsEmpty) return;
-        var kind = File.Exists(path) ? FileKinds.OfAny(path) : FileKinds.OfForeign(path);
-        if (kind is not null) throw new CommandException($"This command needs the folder that contains the backups. {kind}");
+        await CleanAsync(cancel);
+        return new BackupDraft(storage, id, await storage.BeginAsync(id, cancel), Key);
     }
 
-    /// <summary>The path of a file in a complete backup.</summary>
-    public string PathOf(BackupManifest backup, BackupFile file) => Path.Combine(path, backup.Id, file.Name);
-
-    /// <summary>Locks the folder until the result is disposed.</summary>
-    /// <exception cref="CommandException">Another backup into this folder is running.</exception>
-    public IDisposable Lock()
+    /// <summary>Deletes what failed or interrupted runs have left. The storage must be locked.</summary>
+    public async Task CleanAsync(CancellationToken cancel)
     {
-        Directory.CreateDirectory(path);
+        var stored = await storage.ListAsync(cancel);
+        foreach (var left in stored.Where(backup => !backup.IsFinished)) await storage.DeleteAsync(left, cancel);
+    }
+
+    /// <summary>Reads and decrypts every file of some backups, and compares it with its checksum.</summary>
+    /// <returns>What is wrong, one sentence for each file.</returns>
+    public async Task<IReadOnlyList<string>> VerifyAsync(IEnumerable<BackupManifest> backups, CancellationToken cancel)
+    {
+        var files = backups.SelectMany(backup => backup.Files.Select(file => (Source: SourceOf(backup, file), file.Sha256))).ToList();
+        var troubles = await MapAsync(files, (file, stop) => TroubleOfAsync(file.Source, file.Sha256, stop), cancel);
+        return [.. troubles.OfType<string>()];
+    }
+
+    private static async Task<string?> TroubleOfAsync(BackupSource file, string checksum, CancellationToken cancel)
+    {
         try
         {
-            return new FileStream(Path.Combine(path, ".lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
+            return await file.HashAsync(cancel) == checksum ? null : $"{file.Path} is damaged: its checksum is wrong.";
         }
-        catch (IOException)
+        catch (FileNotFoundException)
         {
-            throw new CommandException($"Another backup into {path} is running.");
+            return $"{file.Path} is missing.";
         }
-    }
-
-    /// <summary>Creates the folder of a new backup, which nobody sees yet and only this user can read. Call <see cref="Lock"/> first.</summary>
-    public string Begin(string id)
-    {
-        Clean();
-        var folder = Path.Combine(path, IncompletePrefix + id);
-        return (OperatingSystem.IsWindows() ? Directory.CreateDirectory(folder) : Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute)).FullName;
-    }
-
-    /// <summary>Deletes what a failed or interrupted run has left.</summary>
-    public void Clean()
-    {
-        foreach (var left in Directory.EnumerateDirectories(path, IncompletePrefix + "*")) Directory.Delete(left, recursive: true);
-    }
-
-    /// <summary>Makes a new backup visible.</summary>
-    /// <exception cref="CommandException">The manifest would be too large to read.</exception>
-    public void Complete(BackupManifest backup)
-    {
-        var bytes = backup.ToBytes();
-        if (bytes.Length > BackupManifest.BytesMax)
+        catch (InvalidDataException)
         {
-            throw new CommandException($"The properties of all buckets take more than {BackupManifest.BytesMax >> 20} MiB. Reset some.");
+            return $"{file.Path} is damaged: it was changed, cut off or replaced after it was encrypted.";
         }
+    }
 
-        var folder = Path.Combine(path, IncompletePrefix + backup.Id);
-        using (var manifest = File.Create(Path.Combine(folder, ManifestName)))
+    /// <summary>Each request to S3 waits for the network, so several run at once.</summary>
+    private static async Task<TResult[]> MapAsync<T, TResult>(
+        IReadOnlyList<T> items, Func<T, CancellationToken, Task<TResult>> map, CancellationToken cancel)
+    {
+        var results = new TResult[items.Count];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
+        await Parallel.ForAsync(0, items.Count, options, async (index, stop) => results[index] = await map(items[index], stop));
+        return results;
+    }
+
+    /// <summary>Reads and closes the file of a manifest.</summary>
+    /// <exception cref="InvalidDataException">The file is too large.</exception>
+    private static async Task<byte[]> ReadWholeAsync(Stream opened, CancellationToken cancel)
+    {
+        await using var file = opened;
+        if (file is { CanSeek: true, Length: > BackupManifest.BytesMax }) throw new InvalidDataException();
+
+        using var whole = new MemoryStream();
+        var buffer = new byte[16 << 10];
+        while (await file.ReadAsync(buffer, cancel) is > 0 and var count)
         {
-            manifest.Write(bytes);
-            manifest.Flush(flushToDisk: true);
+            if (whole.Length + count > BackupManifest.BytesMax) throw new InvalidDataException();
+            await whole.WriteAsync(buffer.AsMemory(0, count), cancel);
         }
 
-        Directory.Move(folder, Path.Combine(path, backup.Id));
+        return whole.ToArray();
     }
 
-    /// <summary>Compares every file of a chain with its checksum.</summary>
-    /// <returns>What is wrong, one sentence for each file.</returns>
-    public async Task<IReadOnlyList<string>> VerifyAsync(IEnumerable<BackupManifest> chain, CancellationToken cancel)
+    /// <summary>Reads the manifest of one backup.</summary>
+    public async Task<CatalogEntry> EntryOfAsync(StoredBackup stored, CancellationToken cancel)
     {
-        var wrong = new List<string>();
-        foreach (var (backup, file) in chain.SelectMany(backup => backup.Files.Select(file => (backup, file))))
+        if (!stored.IsFinished) return Unusable($"{stored.Path} is unfinished: the backup is still running, or was interrupted.");
+        try
         {
-            var at = PathOf(backup, file);
-            if (!File.Exists(at)) wrong.Add($"{at} is missing.");
-            else if (await HashOfAsync(at, cancel) != file.Sha256) wrong.Add($"{at} is damaged: its checksum is wrong.");
+            var file = await ReadWholeAsync(storage.OpenRead(stored.Id, BackupNames.Manifest), cancel);
+            if (EncryptedManifest.TryRead(file) is not { } encrypted) return Parse(file, key: null);
+
+            var key = keys.FirstOrDefault(key => key.Id == encrypted.Key);
+            if (key is null) return Unusable(WhyNoKey(stored, encrypted.Key)) with { LacksKey = true };
+            return Parse(await ReadWholeAsync(encrypted.Open(stored.Id, key), cancel), key);
+        }
+        catch (FileNotFoundException)
+        {
+            return Unusable($"{stored.Path} is damaged: it has no {BackupNames.Manifest}.");
+        }
+        catch (InvalidDataException)
+        {
+            return Damaged();
         }
 
-        return wrong;
+        CatalogEntry Parse(byte[] file, EncryptionKey? key) =>
+            BackupManifest.TryRead(file) is { } backup && backup.Id == stored.Id ? new(stored, backup with { Key = key }) : Damaged();
+
+        CatalogEntry Damaged() =>
+            Unusable($"{storage.PathOf(stored.Id, BackupNames.Manifest)} is damaged, or was made by a newer version of gossip.");
+
+        CatalogEntry Unusable(string trouble) => new(stored, Manifest: null, trouble);
     }
 
-    /// <summary>The SHA-256 of a file, in lower-case hex.</summary>
-    public static async Task<string> HashOfAsync(string file, CancellationToken cancel)
-    {
-        await using var stream = File.OpenRead(file);
-        return Convert.ToHexStringLower(await SHA256.HashDataAsync(stream, cancel));
-    }
-
-    /// <summary>The name of a backup that begins now.</summary>
-    public static string IdOf(DateTimeOffset now) => now.UtcDateTime.ToString(IdFormat, CultureInfo.InvariantCulture);
-
-    private static BackupManifest? TryRead(string folder)
-    {
-        var file = new FileInfo(Path.Combine(folder, ManifestName));
-        if (file is not { Exists: true, Length: <= BackupManifest.BytesMax }) return null;
-        var backup = BackupManifest.TryRead(File.ReadAllBytes(file.FullName));
-        return backup?.Id == Path.GetFileName(folder) ? backup : null;
-    }
-
-    private static string WhyUnreadable(string folder) => File.Exists(Path.Combine(folder, ManifestName))
-        ? $"{Path.Combine(folder, ManifestName)} is damaged, or was made by a newer version of gossip."
-        : $"{folder} is damaged: it has no {ManifestName}.";
-
-    private static bool IsId(string name) =>
-        DateTime.TryParseExact(name, IdFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+    private string WhyNoKey(StoredBackup stored, string needed) => keys.Count == 0
+        ? $"{stored.Path} is encrypted with the key {needed}. Give that key with --key-file."
+        : $"Wrong key: {stored.Path} is encrypted with the key {needed}, but you gave {string.Join(", ", keys.Select(key => key.Id))}.";
 }

@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using GossipCluster.Cli.Backup.Encryption;
+using GossipCluster.Cli.Backup.Storage;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -40,6 +42,9 @@ internal sealed record BackupManifest(
 
     /// <summary>The SHA-256 of the manifest's file, with zeros in place of this value. Null in older backups.</summary>
     public string? Checksum { get; init; }
+
+    /// <summary>The key that opens its files; null if they are not encrypted. It is not public, so it is no part of the JSON.</summary>
+    internal EncryptionKey? Key { get; init; }
 
     /// <summary>How many keys the files have.</summary>
     public long KeyCount => Files.Sum(file => file.Keys);
@@ -100,9 +105,12 @@ internal sealed record BackupManifest(
 /// <param name="Name">The name of the file.</param>
 /// <param name="Keys">How many keys it has.</param>
 /// <param name="Bytes">Its size.</param>
-/// <param name="Sha256">Its checksum.</param>
+/// <param name="Sha256">Its checksum before encryption.</param>
 internal sealed record BackupFile(int NVal, int Partition, string Name, long Keys, long Bytes, string Sha256)
 {
     /// <summary>The name of the file of a partition.</summary>
     public static string NameOf(int nVal, int partition) => $"n{nVal}-p{partition}.jsonl.gz";
+
+    /// <summary>The name under which a file is stored.</summary>
+    public static string StoredNameOf(string name, EncryptionKey? key) => key is null ? name : name + BackupNames.EncryptedSuffix;
 }

@@ -1,15 +1,13 @@
 using System.Text.Json;
 using GossipCluster.Cli.Palettes;
-using GossipCluster.Cli.Paths;
 using GossipCluster.Commands.Data;
+using static GossipCluster.Cli.Backup.FolderArguments;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>The commands of <c>backup</c>. They work with a folder on this machine, so a node cannot run them.</summary>
+/// <summary>The commands of <c>backup</c>. They use files and credentials of this machine, so a node cannot run them.</summary>
 internal static class BackupPalette
 {
-    private static readonly CommandArgument Folder = new("DIR", "The folder of the backups on this machine.") { IsRequired = true };
-    private static readonly CommandArgument Id = new("--backup", "The backup, as 'list' shows it. [default: the newest]");
     private static readonly CommandArgument Full = new("--full", "Copy everything, so that older backups can be deleted. [default: only what has changed since the last backup]") { Kind = ArgumentKind.Flag };
     private static readonly CommandArgument Type = new("TYPE", "Bucket type.") { IsRequired = true };
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket.") { IsRequired = true };
@@ -25,33 +23,24 @@ internal static class BackupPalette
         "--replace", "With --put: give each key exactly its old value, also its counts. Later changes are lost.", ArgumentKind.Flag);
 
     /// <summary>Creates the palette.</summary>
-    public static CommandPalette Create() => Commands.Catalog.Palettes.WithAdvice(new CommandPalette("backup", "Backs up a cluster into a folder on this machine, and restores it.",
-    [
-        new("create", "Makes a backup while the cluster serves its clients.", CreateAsync, Folder, Full),
-        new("list", "Lists the backups.", ListAsync, Folder),
-        new("verify", "Checks that a backup, and those that it builds on, are complete and undamaged.", VerifyAsync, Folder, Id),
-        new("restore", "Writes a backup into an empty cluster of any size, or continues an interrupted restore.", RestoreAsync, Folder, Id),
-        new(
-            "show", "Shows keys as they were, one on each line, and can write them back.",
-            ShowAsync, Folder, Type, Bucket, Key, Prefix, Id, Put, Replace),
-    ]));
+    public static CommandPalette Create() => Commands.Catalog.Palettes.WithAdvice(new CommandPalette(
+        "backup", "Backs up a cluster into a folder or to S3, and restores it.",
+        [
+            Command("create", "Makes a backup while the cluster serves its clients.", CreateAsync, Full),
+            Command("list", "Lists the backups.", ListAsync),
+            Command("verify", "Checks that a backup, and those that it builds on, are complete and undamaged.", VerifyAsync, Id),
+            Command("restore", "Writes a backup into an empty cluster of any size, or continues an interrupted restore.", RestoreAsync, Id),
+            Command(
+                "show", "Shows keys as they were, one on each line, and can write them back.",
+                ShowAsync, Type, Bucket, Key, Prefix, Id, Put, Replace),
+        ]));
 
-    private static BackupFolder FolderOf(CommandRun run) => new(LocalPath.Of(
-        Folder.Name, run.TextOf(Folder)!, "Use a local or mounted folder, and copy it with a tool such as rclone or rsync."));
-
-    /// <summary>Returns the backup that the user has chosen, and names all others that cannot be used.</summary>
-    private static IReadOnlyList<BackupManifest> ChainOf(CommandRun run)
+    private static async Task<int> CreateAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
-        var chain = FolderOf(run).ChainOf(run.TextOf(Id));
-        foreach (var unusable in FolderOf(run).Unusable) run.Output.Progress(unusable);
-        return chain;
-    }
-
-    private static async Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
-    {
-        using var copy = new BackupRun(run.Node, FolderOf(run), run.Output.Progress);
+        using var copy = new BackupRun(run.Node, folder, run.Output.Progress);
         return await Interruption.RunAsync(run.Output, () => copy.State, async stop =>
         {
+            await using var alone = await folder.Storage.LockAsync(stop);
             var backup = await copy.RunAsync(run.Has(Full), stop);
             var since = backup.Parent is { } parent ? $" that may have changed since {parent}" : string.Empty;
             if (run.IsJson) run.JsonLine(Describe(backup));
@@ -60,20 +49,25 @@ internal static class BackupPalette
         }, cancel);
     }
 
-    private static Task<int> ListAsync(CommandRun run, CancellationToken cancel)
+    private static async Task<int> ListAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
-        var (folder, all) = (FolderOf(run), FolderOf(run).All);
-        folder.RequireBackupFolder();
-        foreach (var unusable in folder.Unusable) run.Output.Progress(unusable);
-        if (run.IsJson) run.JsonLine(new { backups = all.Select(Describe) });
-        else run.Output.Table(["backup", "builds on", "keys", "bytes"], [.. all.Select(backup => (IReadOnlyList<string>)[backup.Id, backup.Parent ?? string.Empty, $"{backup.KeyCount}", $"{backup.ByteCount}"])]);
-        return Task.FromResult(ExitCode.Done);
+        var catalog = await folder.ReadAsync(cancel);
+        catalog.RequireBackupFolder();
+        if (catalog.All.Count == 0 && catalog.Finished.LastOrDefault(entry => entry.LacksKey) is { } encrypted)
+            throw new CommandException(encrypted.Trouble!);
+
+        foreach (var unusable in catalog.Unusable) run.Output.Progress(unusable);
+        if (run.IsJson) run.JsonLine(new { backups = catalog.All.Select(Describe) });
+        else run.Output.Table(["backup", "builds on", "keys", "bytes", "cluster", "encryption key"], [.. catalog.All.Select(RowOf)]);
+        return ExitCode.Done;
     }
 
-    private static async Task<int> VerifyAsync(CommandRun run, CancellationToken cancel)
+    private static string[] RowOf(BackupManifest backup) =>
+        [backup.Id, backup.Parent ?? string.Empty, $"{backup.KeyCount}", $"{backup.ByteCount}", backup.Cluster, backup.Key?.Id ?? "none"];
+
+    private static async Task<int> VerifyAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
-        var folder = FolderOf(run);
-        var chain = ChainOf(run);
+        var chain = await ChainOfAsync(run, folder, cancel);
         var wrong = await folder.VerifyAsync(chain, cancel);
         var torn = wrong.Count == 0 ? await BackupReader.CountTornAsync(folder, chain, cancel) : 0;
         if (torn > 0) run.Output.Progress(BackupHead.WarningFor(torn));
@@ -84,12 +78,13 @@ internal static class BackupPalette
         return wrong.Count == 0 ? ExitCode.Done : ExitCode.WithFailures;
     }
 
-    private static Task<int> RestoreAsync(CommandRun run, CancellationToken cancel)
+    private static Task<int> RestoreAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
-        var restore = new RestoreRun(run.Node, FolderOf(run), run.Output.Progress);
+        var restore = new RestoreRun(run.Node, folder, run.Output.Progress);
         return Interruption.RunAsync(run.Output, () => restore.State, async stop =>
         {
-            var (keys, expired) = await restore.RunAsync(ChainOf(run), stop);
+            var chain = await ChainOfAsync(run, folder, stop);
+            var (keys, expired) = await restore.RunAsync(chain, stop);
             var leftOut = expired > 0 ? $" {expired} more {(expired == 1 ? "has" : "have")} expired since the backup." : string.Empty;
             if (run.IsJson) run.JsonLine(new { keys, expired });
             else run.Output.Line($"{KeyProgress.KeysAre(keys)} restored.{leftOut}");
@@ -97,22 +92,22 @@ internal static class BackupPalette
         }, cancel);
     }
 
-    private static async Task<int> ShowAsync(CommandRun run, CancellationToken cancel)
+    private static async Task<int> ShowAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
         if (run.Has(Replace) && !run.Has(Put)) throw new CommandException($"{Replace.Name} needs {Put.Name}.", ExitCode.Usage);
-        if (!run.Has(Put)) return await ShowKeysAsync(run, put: null, cancel);
+        if (!run.Has(Put)) return await ShowKeysAsync(run, folder, put: null, cancel);
 
         using var put = new PutRun(run.Node, run.Has(Replace), run.Output.Progress);
-        return await Interruption.RunAsync(run.Output, () => put.State, stop => ShowKeysAsync(run, put, stop), cancel);
+        return await Interruption.RunAsync(run.Output, () => put.State, stop => ShowKeysAsync(run, folder, put, stop), cancel);
     }
 
-    private static async Task<int> ShowKeysAsync(CommandRun run, PutRun? put, CancellationToken cancel)
+    private static async Task<int> ShowKeysAsync(CommandRun run, BackupFolder folder, PutRun? put, CancellationToken cancel)
     {
-        var chain = ChainOf(run);
-        if (await FolderOf(run).VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
+        var chain = await ChainOfAsync(run, folder, cancel);
+        if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
 
         var hasKeys = false;
-        await foreach (var group in ChosenAsync(run, chain, cancel).InGroupsAsync())
+        await foreach (var group in ChosenAsync(run, folder, chain, cancel).InGroupsAsync())
         {
             hasKeys = true;
             foreach (var key in group) await ShowAllAsync(run, key);
@@ -137,9 +132,10 @@ internal static class BackupPalette
         return put.Incomplete > 0 || put.Written == 0 ? ExitCode.WithFailures : ExitCode.Done;
     }
 
-    private static IAsyncEnumerable<BackupKey> ChosenAsync(CommandRun run, IReadOnlyList<BackupManifest> chain, CancellationToken stop) =>
+    private static IAsyncEnumerable<BackupKey> ChosenAsync(
+        CommandRun run, BackupFolder folder, IReadOnlyList<BackupManifest> chain, CancellationToken stop) =>
         BackupReader.PartitionsOf(chain).ToAsyncEnumerable()
-            .SelectMany(partition => BackupReader.KeysOfAsync(FolderOf(run), chain, partition.N, partition.Partition, stop))
+            .SelectMany(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, stop))
             .Where(key => key.Type == run.TextOf(Type) && key.Bucket == run.TextOf(Bucket) && key.Key == (run.TextOf(Key) ?? key.Key))
             .Where(key => key.Key.StartsWith(run.TextOf(Prefix) ?? string.Empty, StringComparison.Ordinal));
 

@@ -50,7 +50,7 @@ internal sealed record BackupHead(string Leaves, int[] Changed, long Keys)
 
 /// <summary>Reads a file of a backup, line by line.</summary>
 /// <exception cref="CommandException">The file is damaged.</exception>
-internal sealed class BackupReader(string file) : IDisposable
+internal sealed class BackupReader(BackupSource file) : IDisposable
 {
     /// <summary>The JSON of a line.</summary>
     public static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, MaxDepth = 128 };
@@ -62,10 +62,10 @@ internal sealed class BackupReader(string file) : IDisposable
     private static readonly long LineBytesMax = Math.Min(1 << 30, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
 
     private readonly PipeReader _lines = PipeReader.Create(
-        new GZipStream(File.OpenRead(file), CompressionMode.Decompress), new StreamPipeReaderOptions(bufferSize: 64 << 10));
+        new GZipStream(file.Open(), CompressionMode.Decompress), new StreamPipeReaderOptions(bufferSize: 64 << 10));
 
     /// <summary>The first line of a file.</summary>
-    public static async Task<BackupHead> HeadOfAsync(string file, CancellationToken cancel)
+    public static async Task<BackupHead> HeadOfAsync(BackupSource file, CancellationToken cancel)
     {
         using var reader = new BackupReader(file);
         return await reader.NextHeadAsync(cancel);
@@ -73,7 +73,7 @@ internal sealed class BackupReader(string file) : IDisposable
 
     /// <summary>All keys of a partition as they were at the time of the newest backup of a chain.</summary>
     /// <param name="folder">The folder of the backups.</param>
-    /// <param name="chain">From <see cref="BackupFolder.ChainOf"/>: the newest first.</param>
+    /// <param name="chain">From <see cref="BackupCatalog.ChainOf"/>: the newest first.</param>
     /// <param name="n">The partition's n_val.</param>
     /// <param name="partition">The partition's number.</param>
     /// <param name="cancel">Ends reading.</param>
@@ -85,7 +85,7 @@ internal sealed class BackupReader(string file) : IDisposable
         foreach (var backup in chain)
         {
             if (backup.Files.FirstOrDefault(file => file.NVal == n && file.Partition == partition) is not { } file) continue;
-            using var reader = new BackupReader(folder.PathOf(backup, file));
+            using var reader = new BackupReader(folder.SourceOf(backup, file));
             var head = await reader.NextHeadAsync(cancel);
             await foreach (var key in reader.KeysAsync(cancel))
             {
@@ -108,7 +108,7 @@ internal sealed class BackupReader(string file) : IDisposable
         var count = 0;
         foreach (var (backup, file) in newest)
         {
-            var head = await HeadOfAsync(folder.PathOf(backup, file), cancel);
+            var head = await HeadOfAsync(folder.SourceOf(backup, file), cancel);
             if (head.Torn) count++;
         }
 
@@ -120,7 +120,7 @@ internal sealed class BackupReader(string file) : IDisposable
 
     /// <summary>Reads a file again from the first part of a key, so that no more than one part is in memory.</summary>
     private static async IAsyncEnumerable<BackupKey> PartsAsync(
-        string file, long linesBefore, DataKey name, [EnumeratorCancellation] CancellationToken cancel)
+        BackupSource file, long linesBefore, DataKey name, [EnumeratorCancellation] CancellationToken cancel)
     {
         using var reader = new BackupReader(file);
         for (var line = 0L; line < linesBefore; line++) await reader.NextAsync(_ => true, LineBytesMax, cancel);
@@ -191,9 +191,10 @@ internal sealed class BackupReader(string file) : IDisposable
     private static T? Parse<T>(ReadOnlySequence<byte> line) =>
         JsonSerializer.Deserialize<T>(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), Json);
 
-    private CommandException Damaged() => new($"{file} is damaged. To check all files: gossip backup verify");
+    private CommandException Damaged() => new($"{file.Path} is damaged. To check all files: gossip backup verify");
 
     private CommandException TooLong(long bytesMax) => bytesMax == HeadBytesMax
         ? Damaged()
-        : new($"{file} has a key of more than {bytesMax} bytes, which is too much for the memory of this process. Give it more memory.");
+        : new($"{file.Path} has a key of more than {bytesMax} bytes, which is too much for the memory of this process. "
+            + "Give it more memory.");
 }

@@ -14,7 +14,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     private const int RoundsMax = 5;
     private static readonly TimeSpan PartitionTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan OverOneSecond = TimeSpan.FromSeconds(1.1);
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
@@ -28,13 +28,18 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     /// <summary>What is done and what to do, if the run ends now; null before the first partition.</summary>
     public string? State { get; private set; }
 
-    /// <summary>Makes a backup.</summary>
+    /// <summary>The age of the last full backup at which the next one is due; null for never.</summary>
+    public TimeSpan? FullAfter { get; init; }
+
+    /// <summary>Makes a backup. The storage must be locked.</summary>
     /// <param name="isFull">True to copy everything, although an earlier backup exists.</param>
     /// <param name="cancel">Ends the run.</param>
     /// <exception cref="CommandException">A partition could not be copied from any node.</exception>
     public async Task<BackupManifest> RunAsync(bool isFull, CancellationToken cancel)
     {
-        using var alone = folder.Lock();
+        var earlier = new BackupBase(folder, await folder.ReadAsync(cancel), progress);
+        earlier.RequireKey(isFull);
+
         var content = await node.JsonAsync(HttpMethod.Get, "/cluster/backup", cancel: cancel);
         foreach (var route in await MemberRoutes.FindAllAsync(node, cancel))
         {
@@ -42,23 +47,24 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         }
 
         var cluster = content.GetProperty("cluster").GetString()!;
-        var chain = isFull ? [] : await BaseOfAsync(cluster, cancel);
-
-        // A name has whole seconds, and a small backup takes less than one.
-        if (folder.All is [.., var old] && old.Id == BackupFolder.IdOf(DateTimeOffset.UtcNow)) await Task.Delay(OverOneSecond, cancel);
-        var id = BackupFolder.IdOf(DateTimeOffset.UtcNow);
-        if (folder.All is [.., var last] && string.CompareOrdinal(id, last.Id) <= 0) throw new CommandException($"The newest backup, {last.Id}, is dated later than the clock of this machine. Correct the clock.");
+        var chain = isFull ? [] : await earlier.ChainAsync(cluster, FullAfter, cancel);
+        var id = await earlier.NextIdAsync(cancel);
         var partitions = content.GetProperty("partitions").Deserialize<Partition[]>(BackupReader.Json)!;
         try
         {
-            var files = await CopyAllAsync(partitions, chain, folder.Begin(id), cancel);
-            var backup = new BackupManifest(BackupManifest.CurrentFormat, id, chain is [var parent, ..] ? parent.Id : null, cluster, content.GetProperty("types"), content.GetProperty("buckets"), files);
-            folder.Complete(backup);
-            return backup;
+            var draft = await folder.BeginAsync(id, cancel);
+            var files = await CopyAllAsync(partitions, chain, draft, cancel);
+            var parent = chain is [var newest, ..] ? newest.Id : null;
+            var backup = new BackupManifest(
+                BackupManifest.CurrentFormat, id, parent, cluster, content.GetProperty("types"), content.GetProperty("buckets"), files);
+            return await draft.CompleteAsync(backup, cancel);
         }
-        finally
+        catch (Exception)
         {
-            folder.Clean();
+            // The storage may be what has failed. The next run then cleans up.
+            using var deadline = new CancellationTokenSource(CleanUpTimeout);
+            await folder.CleanAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
         }
     }
 
@@ -68,33 +74,15 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         foreach (var member in _members.Values) member.Dispose();
     }
 
-    /// <summary>The backups that a new one can build on: undamaged, and of the same cluster. Empty if there are none.</summary>
-    private async Task<IReadOnlyList<BackupManifest>> BaseOfAsync(string cluster, CancellationToken cancel)
-    {
-        if (folder.IsEmpty) return [];
-        try
-        {
-            var chain = folder.ChainOf(null);
-            var trouble = chain[0].Cluster != cluster ? "The last backup is of another cluster." : await folder.VerifyAsync(chain, cancel) is [var wrong, ..] ? wrong : null;
-            if (trouble is null) return chain;
-            progress($"{trouble} So this backup contains everything.");
-        }
-        catch (CommandException incomplete)
-        {
-            progress($"{incomplete.Message} So this backup contains everything.");
-        }
-
-        return [];
-    }
-
-    private async Task<IReadOnlyList<BackupFile>> CopyAllAsync(Partition[] partitions, IReadOnlyList<BackupManifest> chain, string target, CancellationToken cancel)
+    private async Task<IReadOnlyList<BackupFile>> CopyAllAsync(
+        Partition[] partitions, IReadOnlyList<BackupManifest> chain, BackupDraft draft, CancellationToken cancel)
     {
         var files = new List<BackupFile>();
         var (done, next) = (0, DateTime.UtcNow + ProgressInterval);
         foreach (var partition in partitions)
         {
             State = $"No backup was made; it had {done} of {partitions.Length} partitions. Earlier backups are unchanged. Run it again.";
-            if (await CopyAsync(partition, chain, target, cancel) is { } file) files.Add(file);
+            if (await CopyAsync(partition, chain, draft, cancel) is { } file) files.Add(file);
             done++;
             if (DateTime.UtcNow < next) continue;
             next = DateTime.UtcNow + ProgressInterval;
@@ -106,12 +94,12 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     }
 
     /// <summary>Copies a partition. Returns null if nothing has changed since the last backup.</summary>
-    private async Task<BackupFile?> CopyAsync(Partition partition, IReadOnlyList<BackupManifest> chain, string target, CancellationToken cancel)
+    private async Task<BackupFile?> CopyAsync(
+        Partition partition, IReadOnlyList<BackupManifest> chain, BackupDraft draft, CancellationToken cancel)
     {
         var before = chain.SelectMany(backup => backup.Files.Select(file => (Backup: backup, File: file))).FirstOrDefault(one => one.File.NVal == partition.NVal && one.File.Partition == partition.Number);
-        var known = before.File is null ? null : (await BackupReader.HeadOfAsync(folder.PathOf(before.Backup, before.File), cancel)).Leaves;
+        var known = before.File is null ? null : (await BackupReader.HeadOfAsync(folder.SourceOf(before.Backup, before.File), cancel)).Leaves;
         var name = BackupFile.NameOf(partition.NVal, partition.Number);
-        var path = Path.Combine(target, name);
         var trouble = "None of its nodes has a known address.";
         for (var round = 0; round < RoundsMax; round++)
         {
@@ -123,11 +111,11 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
                 if (!_members.TryGetValue(partition.Nodes[(partition.Number + place) % partition.Nodes.Length], out var member)) continue;
                 try
                 {
-                    var head = await ReceiveAsync(member, partition, known, path, cancel);
+                    var head = await ReceiveAsync(member, partition, known, draft, cancel);
                     if (head.Torn && round == 0 && place + 1 < partition.Nodes.Length) continue;
                     if (head.Torn) _tornCount++;
-                    if (head.Changed.Length > 0) return new BackupFile(partition.NVal, partition.Number, name, head.Keys, new FileInfo(path).Length, await BackupFolder.HashOfAsync(path, cancel));
-                    File.Delete(path);
+                    if (head.Changed.Length > 0) return await draft.KeepAsync(partition.NVal, partition.Number, head.Keys, cancel);
+                    draft.Discard(name);
                     return null;
                 }
                 catch (Exception failed) when (failed is GossipClusterException or HttpRequestException && !cancel.IsCancellationRequested)
@@ -141,12 +129,13 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     }
 
     private async Task<BackupHead> ReceiveAsync(
-        GossipClusterClient from, Partition partition, string? known, string path, CancellationToken cancel)
+        GossipClusterClient from, Partition partition, string? known, BackupDraft draft, CancellationToken cancel)
     {
         var request = JsonSerializer.Serialize(new { known });
         using var response = await from.SendAsync(HttpMethod.Post, $"/cluster/backup/{partition.NVal}/{partition.Number}", request, HttpCompletionOption.ResponseHeadersRead, cancel);
         await using var source = await response.Content.ReadAsStreamAsync(cancel);
-        await using var file = File.Create(path);
+        var name = BackupFile.NameOf(partition.NVal, partition.Number);
+        await using var file = draft.Create(name);
         await using var packed = new GZipStream(file, CompressionLevel.Fastest, leaveOpen: true);
 
         // The last bytes say whether the export is complete.
@@ -163,11 +152,10 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
 
         if (!tail.AsSpan().SequenceEqual(End)) throw new HttpRequestException("The node stopped in the middle.");
         await packed.DisposeAsync();
-        file.Flush(flushToDisk: true);
         file.Close();
 
         // The node also counts keys that were deleted or have expired, and sends no lines for them.
-        return await BackupReader.HeadOfAsync(path, cancel) with { Keys = keys };
+        return await BackupReader.HeadOfAsync(draft.SourceOf(name), cancel) with { Keys = keys };
     }
 
     /// <summary>Distinguishes a lost connection, after which another node can help, from a full disk of this machine.</summary>

@@ -25,7 +25,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         + "Keep clients away from this cluster, and run the same command again to continue.";
 
     /// <summary>Restores a backup. Returns how many keys the cluster has of it, and how many had expired.</summary>
-    /// <param name="chain">From <see cref="BackupFolder.ChainOf"/>.</param>
+    /// <param name="chain">From <see cref="BackupCatalog.ChainOf"/>.</param>
     /// <param name="cancel">Ends the run.</param>
     /// <exception cref="CommandException">The cluster holds other data, the backup is damaged, or the cluster refuses a value.</exception>
     public async Task<(long Keys, long Expired)> RunAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)

@@ -62,7 +62,7 @@ public sealed class BackupFileTests : IDisposable
     public async Task A_file_that_was_changed_is_not_shown()
     {
         await CreateAsync([$"{Head}\n{KeyLine("k", "right")}\n{End}\n"]);
-        Write(DataFile, [$"{Head}\n{KeyLine("k", "wrong")}\n{End}\n"]);
+        Write(File.Create(DataFile), [$"{Head}\n{KeyLine("k", "wrong")}\n{End}\n"]);
 
         Assert.Contains("its checksum is wrong", (await ShowAsync()).Output, StringComparison.Ordinal);
     }
@@ -72,21 +72,19 @@ public sealed class BackupFileTests : IDisposable
     private static string KeyLine(string key, string value) =>
         $$"""{"leaf":0,"type":"t","bucket":"b","key":"{{key}}","datatype":"register","value":"{{value}}"}""";
 
-    private static void Write(string file, IEnumerable<string> texts)
+    private static void Write(Stream file, IEnumerable<string> texts)
     {
-        using var packed = new GZipStream(File.Create(file), CompressionLevel.Fastest);
+        using var packed = new GZipStream(file, CompressionLevel.Fastest);
         foreach (var text in texts) packed.Write(Encoding.UTF8.GetBytes(text));
     }
 
     private async Task<BackupManifest> CreateAsync(IEnumerable<string> texts)
     {
-        var (folder, name, none) = (new BackupFolder(_path), BackupFile.NameOf(3, 1), JsonElement.Parse("[]"));
-        var file = Path.Combine(folder.Begin(Id), name);
-        Write(file, texts);
-        var hash = await BackupFolder.HashOfAsync(file, Cancel);
-        var backup = new BackupManifest(Format: 1, Id, Parent: null, "cluster", none, none, [new(3, 1, name, Keys: 1, Bytes: 1, hash)]);
-        folder.Complete(backup);
-        return backup;
+        var none = JsonElement.Parse("[]");
+        var draft = await new BackupFolder(_path).BeginAsync(Id, Cancel);
+        Write(draft.Create(BackupFile.NameOf(3, 1)), texts);
+        var file = await draft.KeepAsync(3, 1, keyCount: 1, Cancel);
+        return await draft.CompleteAsync(new BackupManifest(Format: 1, Id, Parent: null, "cluster", none, none, [file]), Cancel);
     }
 
     private async Task<(int Code, string Output)> ShowAsync()

@@ -6,7 +6,7 @@ using GossipCluster.Cli.Backup;
 namespace GossipCluster.Cli.Tests.Backup;
 
 /// <summary>A damaged or unfinished backup is named, and no older one takes its place.</summary>
-public sealed class BackupFolderTests : IDisposable
+public sealed class BackupFolderTests : IAsyncLifetime
 {
     private const string Older = "20261220T031500Z";
     private const string Newest = "20261221T031500Z";
@@ -14,15 +14,18 @@ public sealed class BackupFolderTests : IDisposable
     private readonly string _path = Directory.CreateTempSubdirectory("gossip-backup-").FullName;
     private readonly BackupFolder _folder;
 
-    public BackupFolderTests()
+    public BackupFolderTests() => _folder = new BackupFolder(_path);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
     {
-        _folder = new BackupFolder(_path);
         var types = JsonElement.Parse("""[{"name":"carts","props":{"datatype":"set","n_val":3}}]""");
         BackupFile[] files = [new(3, 1, BackupFile.NameOf(3, 1), Keys: 17, Bytes: 400, Sha256: "ab")];
         foreach (var (id, parent) in ((string, string?)[])[(Older, null), (Newest, Older)])
         {
-            _folder.Begin(id);
-            _folder.Complete(new BackupManifest(Format: 1, id, parent, "cluster", types, JsonElement.Parse("[]"), files));
+            var draft = await _folder.BeginAsync(id, Cancel);
+            await draft.CompleteAsync(new BackupManifest(Format: 1, id, parent, "cluster", types, JsonElement.Parse("[]"), files), Cancel);
         }
     }
 
@@ -47,23 +50,25 @@ public sealed class BackupFolderTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_damaged_newest_backup_is_an_error_and_the_older_one_can_be_chosen(bool isManifestMissing)
+    public async Task A_damaged_newest_backup_is_an_error_and_the_older_one_can_be_chosen(bool isManifestMissing)
     {
         if (isManifestMissing) File.Delete(Manifest);
         else File.WriteAllBytes(Manifest, File.ReadAllBytes(Manifest)[..200]);
+        var catalog = await _folder.ReadAsync(Cancel);
 
-        Assert.Contains(Newest, Assert.Throws<CommandException>(() => _folder.ChainOf(null)).Message, StringComparison.Ordinal);
-        Assert.Contains(Newest, Assert.Single(_folder.Unusable), StringComparison.Ordinal);
-        Assert.Equal(Older, Assert.Single(_folder.ChainOf(Older)).Id);
+        Assert.Contains(Newest, Assert.Throws<CommandException>(() => catalog.ChainOf(null)).Message, StringComparison.Ordinal);
+        Assert.Contains(Newest, Assert.Single(catalog.Unusable), StringComparison.Ordinal);
+        Assert.Equal(Older, Assert.Single(catalog.ChainOf(Older)).Id);
     }
 
     [Fact]
-    public void An_unfinished_backup_is_named()
+    public async Task An_unfinished_backup_is_named()
     {
-        _folder.Begin("20261222T031500Z");
+        await _folder.BeginAsync("20261222T031500Z", Cancel);
+        var catalog = await _folder.ReadAsync(Cancel);
 
-        Assert.Contains("20261222T031500Z is unfinished", Assert.Single(_folder.Unusable), StringComparison.Ordinal);
-        Assert.Equal([Newest, Older], _folder.ChainOf(null).Select(backup => backup.Id));
+        Assert.Contains("20261222T031500Z is unfinished", Assert.Single(catalog.Unusable), StringComparison.Ordinal);
+        Assert.Equal([Newest, Older], catalog.ChainOf(null).Select(backup => backup.Id));
     }
 
     [Fact]
@@ -92,14 +97,22 @@ public sealed class BackupFolderTests : IDisposable
     }
 
     [Fact]
-    public void A_huge_manifest_is_damaged_and_is_not_read()
+    public async Task A_huge_manifest_is_damaged_and_is_not_read()
     {
         using (var file = File.OpenWrite(Manifest)) file.SetLength(BackupManifest.BytesMax + 1);
+        var stored = (await _folder.Storage.ListAsync(Cancel))[^1];
         var before = GC.GetAllocatedBytesForCurrentThread();
 
-        Assert.Contains("is damaged", Assert.Single(_folder.Unusable), StringComparison.Ordinal);
+        var reading = _folder.EntryOfAsync(stored, Cancel);
+
+        Assert.True(reading.IsCompleted);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, BackupManifest.BytesMax / 2);
+        Assert.Contains("is damaged", Assert.Single((await _folder.ReadAsync(Cancel)).Unusable), StringComparison.Ordinal);
     }
 
-    public void Dispose() => Directory.Delete(_path, recursive: true);
+    public ValueTask DisposeAsync()
+    {
+        Directory.Delete(_path, recursive: true);
+        return ValueTask.CompletedTask;
+    }
 }

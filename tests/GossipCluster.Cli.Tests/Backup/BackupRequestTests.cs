@@ -20,7 +20,7 @@ public sealed class BackupRequestTests : IDisposable
 
         for (var count = 0; count < 3; count++) await run.RunAsync(isFull: false, Cancel);
 
-        Assert.Equal(3, new BackupFolder(_path).ChainOf(null).Count);
+        Assert.Equal(3, (await new BackupFolder(_path).ReadAsync(Cancel)).ChainOf(null).Count);
     }
 
     public void Dispose() => Directory.Delete(_path, recursive: true);

@@ -23,7 +23,7 @@ public sealed class HugeKeyTests : ClusterTest
         await cluster[2].KillAsync();
         for (var job = 0; job < JobCount; job++) Assert.Equal($":{job + 1}", await client.CallAsync("RPUSH", "wait", $"{job}{Padding}"));
         await RunAsync(cluster[0], "backup", "create", _folder);
-        Assert.Equal(1, new BackupFolder(_folder).ChainOf(null)[0].KeyCount);
+        Assert.Equal(1, (await new BackupFolder(_folder).ReadAsync(Cancel)).ChainOf(null)[0].KeyCount);
 
         Assert.Equal("+OK; :1; :1", await client.RunAsync("RENAME wait paused; RPUSH wait new; EXPIRE paused 9000"));
         await cluster[2].RestartAsync();

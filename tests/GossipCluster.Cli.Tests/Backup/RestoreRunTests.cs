@@ -26,7 +26,7 @@ public sealed class RestoreRunTests : ClusterTest
     {
         var node = (await StartCompleteAsync(1, Plan))[0];
         await RunAsync(node, ExitCode.Done, "backup", "create", Folder);
-        var other = new BackupFolder(Folder).All[0].Id;
+        var other = (await new BackupFolder(Folder).ReadAsync(Cancel)).All[0].Id;
         await RunAsync(node, ExitCode.Done, "import", SaveKeys(5));
         await RunAsync(node, ExitCode.Done, "backup", "create", Folder);
         var expected = await ExportAsync(node);

@@ -85,11 +85,12 @@ public sealed class FileKindsTests : IDisposable
     }
 
     [Fact]
-    public void A_restore_names_a_snapshot_of_Redis()
+    public async Task A_restore_names_a_snapshot_of_Redis()
     {
         var folder = new BackupFolder(_scratch.Save("dump.rdb", Snapshot, Encoding.Latin1));
+        var catalog = await folder.ReadAsync(TestContext.Current.CancellationToken);
 
-        Assert.Contains("(RDB)", Assert.Throws<CommandException>(() => folder.ChainOf(null)).Message, StringComparison.Ordinal);
+        Assert.Contains("(RDB)", Assert.Throws<CommandException>(() => catalog.ChainOf(null)).Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => _scratch.Dispose();

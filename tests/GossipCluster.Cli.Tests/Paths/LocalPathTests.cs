@@ -56,11 +56,11 @@ public sealed class LocalPathTests
     public async Task Every_command_with_a_path_refuses_an_address(string command)
     {
         LongTests.Require();
-        var ended = await RunAsync(command.Replace("URL", "s3://bucket/shop", StringComparison.Ordinal).Split(' '));
+        var ended = await RunAsync(command.Replace("URL", "gs://bucket/shop", StringComparison.Ordinal).Split(' '));
 
         Assert.Equal(ExitCode.Usage, ended.Code);
         Assert.Contains("must be a path on this machine", ended.Errors, StringComparison.Ordinal);
-        Assert.False(Directory.Exists("s3:"));
+        Assert.False(Directory.Exists("gs:"));
     }
 
     [Fact]

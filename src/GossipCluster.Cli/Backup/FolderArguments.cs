@@ -1,0 +1,84 @@
+using GossipCluster.Cli.Backup.Encryption;
+using GossipCluster.Cli.Backup.Storage;
+using GossipCluster.Cli.Paths;
+
+namespace GossipCluster.Cli.Backup;
+
+/// <summary>The arguments that say where the backups are, which key opens them, and which one is meant.</summary>
+internal static class FolderArguments
+{
+    public static readonly CommandArgument Id = new("--backup", "The backup, as 'list' shows it. [default: the newest]");
+
+    private const string KeyVariable = "GOSSIPCLUSTER_BACKUP_KEY";
+    private const string KeyFileVariable = KeyVariable + "_FILE";
+
+    private static readonly CommandArgument Folder =
+        new("DIR", "The folder of the backups: a path on this machine, or s3://bucket/prefix.") { IsRequired = true };
+
+    private static readonly CommandArgument Endpoint =
+        new("--endpoint", "The URL of an S3-compatible server. [default: AWS_ENDPOINT_URL, or Amazon S3]");
+
+    private static readonly CommandArgument KeyFile = new(
+        "--key-file", $"A file with the encryption key, from 'gossip secret'. [default: {KeyFileVariable}, or the key in {KeyVariable}]");
+
+    public delegate Task<int> Handler(CommandRun run, BackupFolder folder, CancellationToken cancel);
+
+    /// <summary>Defines a command that works with the folder.</summary>
+    public static CommandDefinition Command(string name, string description, Handler handler, params CommandArgument[] arguments)
+    {
+        return new CommandDefinition(name, description, RunAsync, [Folder, .. arguments, KeyFile, Endpoint]);
+
+        async Task<int> RunAsync(CommandRun run, CancellationToken cancel)
+        {
+            var keys = KeysOf(run);
+            using var storage = StorageOf(run);
+            return await handler(run, new BackupFolder(storage, keys), cancel);
+        }
+    }
+
+    /// <summary>Returns the backup that the user has chosen, and names all others that cannot be used.</summary>
+    public static async Task<IReadOnlyList<BackupManifest>> ChainOfAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
+    {
+        var catalog = await folder.ReadAsync(cancel);
+        var chain = catalog.ChainOf(run.TextOf(Id));
+
+        // Anybody who can write to the storage can put such a backup in the place of an encrypted one.
+        if (folder.Key is not null && chain.FirstOrDefault(backup => backup.Key is null) is { } plain)
+            throw new CommandException($"The backup {plain.Id} is not encrypted. If you expect that, run the command without a key.");
+
+        foreach (var unusable in catalog.Unusable) run.Output.Progress(unusable);
+        if (!run.Has(Id) && catalog.All.LastOrDefault(backup => backup.Cluster != chain[0].Cluster) is { } other)
+            run.Output.Progress($"Using the newest backup, {chain[0].Id}. The last backup of an earlier cluster is {other.Id}.");
+        return chain;
+    }
+
+    private static IBackupStorage StorageOf(CommandRun run)
+    {
+        var location = run.TextOf(Folder)!;
+        if (S3Address.TryParse(location) is { } address) return new S3Storage(S3Objects.Connect(address, run.TextOf(Endpoint)));
+        if (run.Has(Endpoint)) throw new CommandException($"With {Endpoint.Name}, {Folder.Name} must begin with s3://.", ExitCode.Usage);
+        return new LocalStorage(LocalPath.Of(Folder.Name, location, "Use a local or mounted folder, or s3://bucket/prefix."));
+    }
+
+    /// <summary>An empty variable is an error, so that a secret that failed to load does not turn encryption off.</summary>
+    private static IReadOnlyList<EncryptionKey> KeysOf(CommandRun run)
+    {
+        if (run.TextOf(KeyFile) is { } given) return KeysIn(given, KeyFile.Name);
+        if (Environment.GetEnvironmentVariable(KeyFileVariable) is { } file) return KeysIn(file, KeyFileVariable);
+        return Environment.GetEnvironmentVariable(KeyVariable) is { } text ? EncryptionKey.ParseAll(text, KeyVariable) : [];
+    }
+
+    /// <summary>The errors do not show the path, because somebody may have written the key itself there.</summary>
+    private static IReadOnlyList<EncryptionKey> KeysIn(string file, string source)
+    {
+        try
+        {
+            var text = TextFile.Read(LocalPath.Of(source, file, "Keep the key apart from the backups."));
+            return EncryptionKey.ParseAll(text, $"The file of {source}");
+        }
+        catch (IOException failed)
+        {
+            throw new CommandException($"{source} must name a file that you can read. {failed.Message}");
+        }
+    }
+}
