@@ -63,7 +63,7 @@ public sealed class DeploymentSpec : ClusterTest
         async Task<bool> IsReportedAsync(CancellationToken cancel)
         {
             var doctor = await GossipCli.RunAsync(cluster[0], ["doctor", "--quick"], cancel);
-            return doctor.Output.Contains("n2 is running, but is no member", StringComparison.Ordinal);
+            return doctor.Output.Contains("n2 is running, but is not a member", StringComparison.Ordinal);
         }
     }
 

@@ -219,7 +219,7 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
             return;
         }
 
-        var sentence = $"A new cluster needs {node.SeedsToForm} seeds that know none (seeds-to-form). "
+        var sentence = $"A new cluster needs {node.SeedsToForm} seeds to answer that they are in no cluster (seeds-to-form). "
             + $"No answer yet from: {string.Join(", ", SilentSeeds)}.";
         if (sentence != WaitingFor) effects.Add(new StartEffect.Log("{Sentence}", sentence));
         WaitingFor = sentence;

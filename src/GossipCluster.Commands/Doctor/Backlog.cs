@@ -24,8 +24,9 @@ internal static class Backlog
         var logs = Units.Bytes(keeping.Sum(node => node.Replicas!.LogBytes));
         var hints = Units.Bytes(keeping.Sum(node => node.Replicas!.Hints.Bytes));
         var notes = Units.Bytes(keeping.Sum(node => node.Replicas!.UnsettledBytes));
-        return $"Meanwhile the nodes keep in memory {logs} of missed changes and {hints} of hints, which have limits, "
-            + $"and about {notes} of notes about removes and idempotency keys, which have no limit. {Forecast(keeping)}";
+        return $"Meanwhile the nodes keep in memory {logs} of missed changes and {hints} of hints, and both have a size limit. "
+            + $"They also keep about {notes} of notes about removes and idempotency keys, which grow until all members are back. "
+            + Forecast(keeping);
     }
 
     private static IEnumerable<Finding> Large(ClusterSnapshot snapshot)
@@ -48,13 +49,13 @@ internal static class Backlog
 
     private static string Forecast(NodeSnapshot[] keeping)
     {
-        var limit = $"This becomes a problem when a node uses {RefusingPercent} % of its memory, and refuses writes.";
+        var limit = $"A node refuses writes when it uses {RefusingPercent} % of its memory.";
         var known = keeping.Select(node => (node.Name, Left: TimeLeft(node))).Where(node => node.Left is not null);
         if (known.OrderBy(node => node.Left).FirstOrDefault() is not (var name, { } left))
-            return $"{limit} The fullest uses {keeping.Max(node => node.Self!.MemoryPercent)} %.";
+            return $"{limit} The fullest node now uses {keeping.Max(node => node.Self!.MemoryPercent)} %.";
 
         return left < ForecastMax
-            ? $"{limit} At this rate, {name} gets there in about {Units.Duration(left)}."
+            ? $"{limit} At this rate, {name} reaches that limit in about {Units.Duration(left)}."
             : $"{limit} At this rate, that takes more than a year.";
     }
 

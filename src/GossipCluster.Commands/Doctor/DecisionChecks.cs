@@ -11,6 +11,9 @@ internal static class DecisionChecks
     private const string Refused =
         "Locks, leases, conditional writes, scripts, and all requests to atomic buckets or buckets with decide=all are refused";
 
+    private const string OnlyHomeVotes = "Only the nodes in the home region of a bucket type vote. "
+        + "If that region is destroyed, see docs/operate/regions.md. To list the homes: gossip ring home";
+
     // Fewer or older refusals are somebody who tries a command. But a library that needs an atomic database may give up at once.
     private const int RefusalsMin = 10, RefusalSecondsMax = 600, CommandsMax = 5;
 
@@ -52,7 +55,7 @@ internal static class DecisionChecks
             Headline = HeadlineOf(snapshot, lost),
             Blames = Causes.Absence(away),
             Workarounds = snapshot.Members.Any(node => node.Region is not null)
-                ? ["Only the home of a bucket type votes. If it is destroyed, see docs/operate/regions.md. To list the homes: gossip ring home"]
+                ? [OnlyHomeVotes]
                 : [],
         };
     }
@@ -69,8 +72,8 @@ internal static class DecisionChecks
         var away = Names(snapshot.Down.Concat(cutOff).Select(node => node.Name));
         var why = nodes.All(withoutDisk.Contains)
             ? "cannot vote without a working disk."
-            : "cannot vote yet. A primary needs the data of a majority of the earlier ones. "
-                + "If that is lost, every member must answer.";
+            : "cannot vote yet. A new or empty primary must first get the data from a majority of the previous primaries. "
+                + "If most of their disks are lost, it waits until every member of the ring has answered.";
         yield return new Finding(
             "too-few-voters", Gravity.Service, nodes, $"{Extent(snapshot, lost)}: {List(nodes)} {why}",
             EffectsOf(snapshot, lost, "may refuse deletes and renewals"),
@@ -110,7 +113,7 @@ internal static class DecisionChecks
             "commands-refused", Gravity.Service, Names(command.Select(one => one.Name)),
             $"{sent} {command.MaxBy(one => one.NeedsAtomic).Reason}",
             "A library may hide the error, or fall back to commands that lose updates.",
-            $"{advice} This finding ends 10 minutes after the last one."))
+            $"{advice} This finding ends 10 minutes after the last refusal."))
         .Take(CommandsMax);
 
     /// <summary>The members without the capability, also those that are away. None if no node has it.</summary>

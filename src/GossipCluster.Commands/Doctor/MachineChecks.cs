@@ -95,7 +95,8 @@ internal static class MachineChecks
         select new Finding(
             "memory-short", Gravity.Service, [node.Name],
             isFull ? $"The memory of {node.Name} is full." : $"{node.Name} uses {node.Self!.MemoryPercent} % of its memory.",
-            "It evicts new cache entries at once. From 75 % on, it refuses writes.",
+            "When a node uses 75 % of its memory, it refuses writes that add data. Reads and deletes still work. "
+                + "Keys of bucket types with evict, such as cache entries, may be deleted right after they are written.",
             $"Delete keys, give the node more memory, or start another node. To give it less data: gossip ring weight {node.Name} WEIGHT")
         {
             Headline = isFull

@@ -181,7 +181,7 @@ internal static class NodeChecks
         .Where(node => !node.IsMember && node.Self!.StartedOutsideRing)
         .Select(node => new Finding(
             "outside-ring", Gravity.Care, [node.Name],
-            $"{node.Name} is running, but is no member: it was removed from the ring, and then started with its old disk.",
+            $"{node.Name} is running, but is not a member: it was removed from the ring, and then started with its old disk.",
             "It passes requests on to the members. It keeps no copies, so it adds neither room nor safety.",
             $"To make it a member: gossip cluster join {node.Name} --wait",
             $"If it is not needed, stop it when this command has ended: gossip cluster leave {node.Name} --wait"));

@@ -35,7 +35,7 @@ internal static class RoomChecks
         var lost = names.Length == 1 ? names[0] : $"any one of {List(names)}";
         yield return new Finding(
             "no-room-for-removal", Gravity.Care, names,
-            $"The cluster has too little memory to do without {lost}. "
+            $"The other nodes have too little memory to take over the data of {lost}. "
                 + $"Without {worst.Node}, {worst.Fullest} would use about {worst.AfterPercent} % of its memory.",
             "If such a node is lost, its keys have one copy fewer until you start a new node. "
                 + "Removing it without a replacement would make other nodes refuse writes, so remove-dead-after waits.",

@@ -106,7 +106,7 @@ internal static class ServiceChecks
 
         var failing = Names(snapshot.Nodes.Where(node => node.Service.Failures > 0).Select(node => node.Name));
         var members = snapshot.Members.Select(node => node.Name);
-        var means = $"Clients of {List(failing)} got errors that were not their own fault.";
+        var means = $"Clients of {List(failing)} got errors although their requests were valid.";
         yield return new Finding(
             "requests-fail", Gravity.Service, failing, failures.Statement.Text, means,
             "The error messages that the clients got say why. This finding ends 20 seconds after the last failure.")

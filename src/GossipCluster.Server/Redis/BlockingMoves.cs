@@ -80,7 +80,7 @@ internal sealed class BlockingMoves(NodeOptions options)
         }
         catch (RedisCommandException error) when (IsUncertain(error) || IsDeclined(error))
         {
-            throw new RedisCommandException("UNCERTAIN An element may have been moved: the wait has ended while no majority answers.");
+            throw new RedisCommandException("UNCERTAIN An element may have been moved: the wait timed out, and no majority answered.");
         }
     }
 

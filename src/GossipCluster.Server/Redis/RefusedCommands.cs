@@ -29,7 +29,7 @@ internal static class RefusedCommands
     /// <summary>Why the database of a client does not have a command; null if Redis does not have it either.</summary>
     public static string? ReasonFor(string name) => Reasons.GetValueOrDefault(name)
         ?? (AtomicCommands.All.ContainsKey(name) && !RedisCommand.All.ContainsKey(name)
-            ? $"It needs one order for all writes of its keys. {ScriptRefusals.Remedy}"
+            ? $"All nodes would have to apply the writes to its keys in the same order. {ScriptRefusals.Remedy}"
             : null);
 
     public static FrozenDictionary<string, string> Reasons { get; } =

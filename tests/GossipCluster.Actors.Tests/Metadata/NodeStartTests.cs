@@ -58,7 +58,9 @@ public sealed class NodeStartTests
         Assert.Empty(Run(start, late).OfType<StartEffect.Log>());
         Assert.Contains(new StartEffect.Ask(Address(3)), Run(start, late));
         Assert.Null(_table.Durable.Find(MetadataName.Cluster));
-        Assert.Equal($"A new cluster needs 3 seeds that know none (seeds-to-form). No answer yet from: {Address(3)}.", start.WaitingFor);
+        Assert.Equal(
+            $"A new cluster needs 3 seeds to answer that they are in no cluster (seeds-to-form). No answer yet from: {Address(3)}.",
+            start.WaitingFor);
 
         Assert.True(start.SeedAnswered(Address(3), knowsCluster: false, isLevel: false));
         Run(start, late);

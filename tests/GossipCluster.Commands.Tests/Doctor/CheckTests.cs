@@ -166,8 +166,8 @@ public sealed class CheckTests
     }
 
     [Theory]
-    [InlineData(30, "The fullest uses 0 %.")]
-    [InlineData(3600, "At this rate, n1 gets there in about 11 h.")]
+    [InlineData(30, "The fullest node now uses 0 %.")]
+    [InlineData(3600, "At this rate, n1 reaches that limit in about 11 h.")]
     public void The_finding_about_a_member_that_is_away_says_what_waits_for_it(int awaySeconds, string forecast)
     {
         var means = Assert.Single(Check.CheckInvariants(Keeps(noteMegabytes: 20, awaySeconds))).Means;

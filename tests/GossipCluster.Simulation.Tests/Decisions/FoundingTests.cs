@@ -104,7 +104,7 @@ public sealed class FoundingTests
 
         var sentence = Assert.IsType<WriteReply.Unavailable>(s.Run(s.C, "INCR").Reply).Sentence;
 
-        Assert.Contains("for a new n_val: of those for n_val 3", sentence, StringComparison.Ordinal);
+        Assert.Contains("the nodes that would store the key with n_val 3", sentence, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -13,8 +13,9 @@ namespace GossipCluster.Core.Data.Redis;
 /// </remarks>
 internal sealed class RemovalGuard
 {
-    private const string Refusal = "ERR Nothing was changed: this request returns what it removes, which a failure would lose with "
-        + "regions=all, or with pw or node_confirms above a majority. Read first and remove in a second request, or change that property.";
+    private const string Refusal = "ERR Nothing was changed: this request returns what it removes. "
+        + "With regions=all, or with pw or node_confirms above a majority, it could fail after the removal, and the value would be lost. "
+        + "Read first and remove in a second request, or change that property.";
 
     // The name, the rights, the script, the number of keys, and the key.
     private const int WordsBeforeArguments = 5;

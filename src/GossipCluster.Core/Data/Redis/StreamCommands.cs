@@ -57,7 +57,7 @@ internal static class StreamCommands
 
     private static Sliced<RedisReply> Entries(KeyDraft key, IEnumerable<ScoredMember> members) => key.Many(members.Select(member =>
         StreamEntry.TryRead(ElementOf(key, member))?.ToReply()
-        ?? throw new RedisCommandException("ERR The stream has an element that is no entry. Was it changed over HTTP?")));
+        ?? throw new RedisCommandException("ERR The stream has an element that is not a stream entry. Was it changed over HTTP?")));
 
     private static async Sliced<RedisReply> Add(KeyDraft key, Arguments args)
     {

@@ -53,7 +53,7 @@ public abstract partial record Operation
             type == DataType.Limit
                 ? new(OperationProblem.WrongType, "A limit takes no condition and does not decide. It never goes below zero anyway.", type)
             : depth > 0 || Inner is Conditional or RunCommands or OnBucket
-                ? new(OperationProblem.WrongType, "A condition applies to one operation on a whole datum.", type)
+                ? new(OperationProblem.WrongType, "A condition applies to one operation on a whole key.", type)
             : Inner is null ? null : OperationValidator.Check(type, Inner, depth, ref budget);
 
         internal override void Write(WireWriter writer)

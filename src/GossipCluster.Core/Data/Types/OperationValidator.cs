@@ -16,9 +16,9 @@ public static class OperationValidator
         operation.Type is { } wanted && wanted != type
             ? new OperationError(OperationProblem.WrongType, $"An operation for a {Name(wanted)} was sent to a {Name(type)}.", type)
         : operation is Operation.Delete && depth > 0
-            ? new OperationError(OperationProblem.WrongType, "Delete applies to a whole datum. Remove a field with the remove operation of its map.", type)
+            ? new OperationError(OperationProblem.WrongType, "Delete applies to a whole key. Remove a field with the remove operation of its map.", type)
         : operation is Operation.Touch && depth > 0
-            ? new OperationError(OperationProblem.WrongType, "Only a whole datum can expire, not a field of a map.", type)
+            ? new OperationError(OperationProblem.WrongType, "Only a whole key can expire, not a field of a map.", type)
         : depth > OperationLimits.DepthMax
             ? new OperationError(OperationProblem.TooDeep, $"Maps are nested more than {OperationLimits.DepthMax} deep.", DataType.Map)
         : operation is Operation.Conditional conditional ? conditional.Check(type, depth, ref budget)

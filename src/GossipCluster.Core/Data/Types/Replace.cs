@@ -40,7 +40,7 @@ public abstract partial record Operation
         internal override OperationError? Check(int depth, ref OperationBudget budget)
         {
             if (depth > 0 || Content is { Type: null } or Replace or RunCommands or ChangeRights)
-                return new(OperationProblem.WrongType, "A replacement gives a whole datum a value.", Type.GetValueOrDefault());
+                return new(OperationProblem.WrongType, "A replacement must set the value of a whole key.", Type.GetValueOrDefault());
             if (Content.Check(depth, ref budget) is { } invalid) return invalid;
             return Content is ChangeLimit limit && limit.Initial + limit.By is < 0 or > ChangeLimit.StockMax ? ChangeLimit.Overflow : null;
         }

@@ -39,7 +39,7 @@ public abstract partial record Operation
             Room == 0 ? Commands : [Utf8(RoomCommand, Room.ToString(CultureInfo.InvariantCulture)), .. Commands];
 
         internal override OperationError? Check(int depth, ref OperationBudget budget) =>
-            depth == 0 ? null : new OperationError(OperationProblem.WrongType, "Commands apply to a whole datum.", DataType.Map);
+            depth == 0 ? null : new OperationError(OperationProblem.WrongType, "Commands apply to a whole key.", DataType.Map);
 
         internal override void Write(WireWriter writer) => Form.Write(writer, this);
 

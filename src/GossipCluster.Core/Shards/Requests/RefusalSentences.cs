@@ -34,8 +34,9 @@ internal static class RefusalSentences
 
     /// <summary>Why primaries cannot vote or sell, although they run.</summary>
     public static string NoEarlierVoters(int n) =>
-        $"too few of the earlier primaries can be reached{(n == 3 ? null : " (for a new n_val: of those for n_val 3)")}. "
-        + "If they are lost, every member must answer once";
+        "too few of the earlier primaries can be reached to hand over this key. "
+        + (n == 3 ? null : "If this n_val is new, the earlier primaries are the nodes that would store the key with n_val 3. ")
+        + "Start these nodes. If their disks are lost, start or remove every member that is down";
 
     private static string OfQuorum(WriteOutcome.Unsatisfied unmet, WriteQuorum quorum)
     {

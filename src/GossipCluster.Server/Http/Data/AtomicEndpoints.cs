@@ -124,7 +124,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
     }
 
     private static Refusal NoSnapshot(bool isOfThisNode) => Refusal.Unavailable(isOfThisNode
-        ? "This node is no primary of the bucket in its home region, or is sending too many snapshots and backups."
+        ? "This node is not a primary of the bucket in its home region, or is sending too many snapshots and backups."
         : "A snapshot needs a majority of the bucket's primaries in its home region. Run gossip doctor.");
 
     /// <summary>The results of a change are never refused, because that would hide that it was applied.</summary>

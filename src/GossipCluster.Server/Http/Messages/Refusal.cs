@@ -75,7 +75,8 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
 
     public static Refusal OneKeyForABatch { get; } = new(400, "bad-idempotency-key", "A batch has no Idempotency-Key. Give each operation its own idempotency_key.");
 
-    public const string ExpiredAdvice = "The write was not applied now. It may have been applied when it was sent before: read the key, then decide.";
+    public const string ExpiredAdvice =
+        "The write was not applied now. It may have been applied when it was sent before, so read the key before you write again.";
 
     public static Refusal IdempotencyKeyExpired(string sentence) => new(400, "idempotency-key-expired", sentence);
 

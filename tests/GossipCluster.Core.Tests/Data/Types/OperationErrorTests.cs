@@ -22,7 +22,7 @@ public sealed class OperationErrorTests
             OperationProblem.WrongType, DataType.Flag, "An operation for a counter was sent to a flag.");
         AssertRefused(
             TestReplicas.New(0), DataType.Map, Operation.UpdateField(DataType.Set, "f", Operation.Delete.Instance),
-            OperationProblem.WrongType, DataType.Set, "Delete applies to a whole datum. Remove a field with the remove operation of its map.");
+            OperationProblem.WrongType, DataType.Set, "Delete applies to a whole key. Remove a field with the remove operation of its map.");
     }
 
     [Fact(DisplayName = "A key of another type cannot be written, but it can be deleted")]
