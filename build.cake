@@ -232,6 +232,18 @@ Task("Publish")
         Run($"{tool}/installed/gossip", "serve --version");
     });
 
+Task("Docs")
+    .Description("The manual as a site with search and the .NET API, into artifacts/site. With --serve, also on http://localhost:8080.")
+    .Does(() =>
+    {
+        // docfx is not in the tool manifest, because it is a large download that no other target needs.
+        const string docfx = "tool exec docfx@2.81.0 --yes --";
+        CleanDirectory("artifacts/site");
+        CleanDirectory($"{work}/api");
+        Run("dotnet", $"{docfx} .docfx.json --warningsAsErrors");
+        if (HasArgument("serve")) Run("dotnet", $"{docfx} serve artifacts/site");
+    });
+
 Task("Format")
     .Description("Formats the tree after .editorconfig.")
     .Does(() => Run("dotnet", "format GossipCluster.sln"));

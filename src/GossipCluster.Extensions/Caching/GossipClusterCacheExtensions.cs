@@ -15,7 +15,7 @@ public static class GossipClusterCacheExtensions
     public static IServiceCollection AddGossipClusterCache(this IServiceCollection services, string bucket) =>
         services.AddGossipClusterCache(bucket, tagLifetime: TimeSpan.FromDays(1));
 
-    /// <inheritdoc cref="AddGossipClusterCache(IServiceCollection, string)"/>
+    /// <summary>Like <see cref="AddGossipClusterCache(IServiceCollection, string)"/>, with your own lifetime of tags.</summary>
     /// <param name="services">The services of the application.</param>
     /// <param name="bucket">The bucket of the type <c>caches</c>.</param>
     /// <param name="tagLifetime">
