@@ -39,6 +39,7 @@
     - href: operate/regions.md
     - href: operate/cli.md
     - href: operate/dashboard.md
+    - href: operate/slow-requests.md
     - href: operate/petabridge-cmd.md
     - href: operate/benchmarks.md
 - name: Incidents

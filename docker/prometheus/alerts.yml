@@ -46,7 +46,7 @@ groups:
         expr: histogram_quantile(0.99, sum by (le) (rate(gossipcluster_store_write_duration_seconds_bucket[5m]))) > 1
         for: 10m
         annotations:
-          runbook: docs/reference/metrics.md#requests
+          runbook: docs/operate/slow-requests.md#where-the-time-went
           summary: "One write in a hundred takes more than {{ $value | humanizeDuration }}. Check disks, network and processors."
 
       - alert: MemoryIsNearlyFull

@@ -65,7 +65,8 @@ internal static partial class NodeHost
         builder.Services.AddSingleton(settings).AddSingleton(options).AddSingleton(exit);
         builder.Services.AddSingleton(directory).AddSingleton<Actors.Store.ISchema>(directory);
         var watch = Actors.Configuration.HoconOptions.Read<Actors.Feeds.WatchOptions>(settings.Config, []);
-        var store = new Actors.Store.NodeStore(directory, watch);
+        var store = new Actors.Store.NodeStore(directory, watch) { Profile = new(clock) };
+        builder.Services.AddSingleton(store.Profile).AddSingleton(store.Sizes);
         builder.Services.AddSingleton(store).AddSingleton(StoreFor(store, settings.Testing.Mutant)).AddSingleton(watch);
         builder.Services.AddSingleton(store.Feeds).AddSingleton(store.Repairs).AddSingleton(store.Audits).AddSingleton(store.Exports);
         var cluster = new Actors.Hosting.NodeCluster(directory, store);
@@ -93,6 +94,7 @@ internal static partial class NodeHost
         builder.Services.AddHostedService(services => services.GetRequiredService<NodeRuntime>());
 
         var app = builder.Build();
+        Configure(store.Profile.Slow, settings, app.Services.GetRequiredService<ILoggerFactory>());
         if (options.Open) SayOpen(app.Services.GetRequiredService<ILogger<NodeRuntime>>());
         if (embedder is not null) app.Use(embedder.Receive);
         app.Use(next => request => SetDate(request, clock, next));
@@ -134,6 +136,12 @@ internal static partial class NodeHost
     {
         if (clock.MachineAhead is not null) http.Response.GetTypedHeaders().Date = clock.GetUtcNow();
         return next(http);
+    }
+
+    private static void Configure(Actors.Profiling.SlowLog slow, NodeSettings settings, ILoggerFactory loggers)
+    {
+        slow.Threshold = Actors.Configuration.HoconOptions.Read<Core.Shards.Hosting.ShardOptions>(settings.Config, []).SlowRequestTime;
+        slow.Observer = new SlowRequestLogger(settings.Options.Name, loggers.CreateLogger("gossip/requests")).Note;
     }
 
     private static void ConfigureLogging(ILoggingBuilder logging, string format)

@@ -25,6 +25,7 @@ public sealed class ArchitectureTests
             "Storage.Recovery",
             "Storage.Service",
             "Feeds",
+            "Profiling",
             "Shards",
             "AntiEntropy",
             "Store",

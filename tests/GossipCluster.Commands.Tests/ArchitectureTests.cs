@@ -15,6 +15,7 @@ public sealed class ArchitectureTests
             "Types",
             "Cluster",
             "Repairs",
+            "Top",
             "Doctor",
             "Catalog"));
 }

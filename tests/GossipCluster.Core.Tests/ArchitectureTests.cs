@@ -75,6 +75,7 @@ public sealed class ArchitectureTests
             "Shards.Atomic",
             "Shards.Watching",
             "Shards.Upkeep",
+            "Shards.Profiling",
             "Shards.Operations",
             "Shards"));
 

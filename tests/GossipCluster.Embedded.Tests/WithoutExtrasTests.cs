@@ -27,7 +27,8 @@ public sealed class WithoutExtrasTests(Application application) : IClassFixture<
     [InlineData("commands", HttpStatusCode.OK, "doctor")]
     [InlineData("cluster/nodes/n1/cluster/members", HttpStatusCode.OK, "n1")]
     [InlineData("cluster/nodes/n2/cluster/members", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
-    [InlineData("metrics", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
+    [InlineData("metrics", HttpStatusCode.OK, "# TYPE gossipcluster_node_ready gauge")]
+    [InlineData("cluster/top", HttpStatusCode.OK, "hot_keys")]
     [InlineData("openapi/v1.json", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     [InlineData("docs", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     public async Task An_address_is_served_or_names_the_package_that_it_needs(string path, HttpStatusCode status, string text)

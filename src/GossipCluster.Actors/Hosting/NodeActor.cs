@@ -213,7 +213,8 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         [
             .. Enumerable.Range(0, count).Select(index =>
             {
-                var props = ShardActor.CreateProps(_self, index, count, _parts.Shards, _storage, _links, _parts.Clock);
+                var props = ShardActor.CreateProps(
+                    _self, index, count, _parts.Shards, _storage, _links, _parts.Clock, _parts.Store.Profile);
                 var shard = StartPart(props, $"shard-{index}", loop: index);
                 shard.Tell(adopt);
                 return shard;

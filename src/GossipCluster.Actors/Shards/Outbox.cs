@@ -2,10 +2,13 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Links;
+using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -32,6 +35,9 @@ internal sealed class Outbox : IShardEffects
 
     public JoinTraces Joins { get; } = new();
 
+    /// <summary>Null if nobody asks for slow requests or hot keys.</summary>
+    public RequestRecorder? Recorder { get; set; }
+
     /// <summary>Remembers a request until it is answered.</summary>
     public void Expect(IPendingRequest request) => _requests.Add(request);
 
@@ -46,6 +52,9 @@ internal sealed class Outbox : IShardEffects
     public void PutFact(string name, ReadOnlyMemory<byte> value) => _facts.Add(new StorageProtocol.PutFact(name, value));
 
     public void Report(RepairReport report) => _reports.Add(report);
+
+    public void Coordinated(NodeName origin, Key key, Operation operation, RequestTimer timer) =>
+        Recorder?.End(new ProfiledRequest(key, operation, Source: null, origin), timer, timer.StartedAt, NodeClock.Now);
 
     public void Notify(in FeedNotice notice) => ((FeedHub)notice.Reader).Post(notice);
 

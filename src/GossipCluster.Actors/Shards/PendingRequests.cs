@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Threading.Channels;
 using Akka.Actor;
+using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
@@ -58,8 +59,12 @@ internal sealed class PendingRead(ReadCommand command, ReplicaAddress address) :
     private readonly long _since = Stopwatch.GetTimestamp();
     private readonly ActivityContext _trace = Spans.Here;
 
-    public override void Start(Shard shard, Outbox outbox) =>
-        shard.Read(this, command, address, _trace == default ? null : ReadTrace.Begin(_trace));
+    public override void Start(Shard shard, Outbox outbox)
+    {
+        var request = new ProfiledRequest(command.Key, Operation: null, command.Source);
+        var reply = TimedReply<ReadReply>.Begin(this, outbox.Recorder, request, _since);
+        shard.Read(reply, command, address, _trace == default ? null : ReadTrace.Begin(_trace));
+    }
 
     protected override void Answered(ReadReply reply) => StoreMetrics.Ended(reply, Stopwatch.GetElapsedTime(_since));
 }

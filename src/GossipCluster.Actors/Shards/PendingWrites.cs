@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
+using GossipCluster.Actors.Links;
+using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Types;
@@ -29,8 +31,11 @@ internal sealed class PendingWrite(WriteCommand command, ReplicaAddress address)
         ? InterruptedRead
         : InterruptedWrite;
 
-    public override void Start(Shard shard, Outbox outbox) =>
-        shard.Write(this, command, address, WriteTrace.Begin(_trace, address, outbox));
+    public override void Start(Shard shard, Outbox outbox)
+    {
+        var reply = TimedReply<WriteReply>.Begin(this, outbox.Recorder, ProfiledRequest.Of(command), _since);
+        shard.Write(reply, command, address, WriteTrace.Begin(_trace, address, outbox));
+    }
 
     protected override void Answered(WriteReply reply) => StoreMetrics.Ended(reply, Stopwatch.GetElapsedTime(_since), command);
 }
@@ -40,7 +45,7 @@ internal sealed class PendingWrites(WriteCommand[] commands, Ring ring, Immutabl
     : TaskCompletionSource<WriteReply[]>(TaskCreationOptions.RunContinuationsAsynchronously)
 {
     private readonly WriteReply[] _replies = new WriteReply[commands.Length];
-    private readonly long _since = Stopwatch.GetTimestamp();
+    private readonly TimeSpan _sentAt = NodeClock.Now;
     private readonly ActivityContext _trace = Spans.Here;
     private int _open = commands.Length;
 
@@ -60,7 +65,7 @@ internal sealed class PendingWrites(WriteCommand[] commands, Ring ring, Immutabl
     {
         for (var i = 0; i < commands.Length; i++)
         {
-            if (shard is null || shard == ShardOf(i)) Answer(i, PendingWrite.Interrupted(commands[i]));
+            if (shard is null || shard == ShardOf(i)) Answer(i, PendingWrite.Interrupted(commands[i]), NodeClock.Now);
         }
     }
 
@@ -72,15 +77,18 @@ internal sealed class PendingWrites(WriteCommand[] commands, Ring ring, Immutabl
         {
             if (ShardOf(i) != number) continue;
             var address = new ReplicaAddress(commands[i].Quorum.N, ring.PartitionOf(commands[i].Key.PlacementHash));
-            shard.Write(new Reply(this, i), commands[i], address, WriteTrace.Begin(_trace, address, outbox));
+            outbox.Recorder?.Begin(RequestAt(i));
+            shard.Write(new Reply(this, i, outbox.Recorder, shard.Clock), commands[i], address, WriteTrace.Begin(_trace, address, outbox));
             shard.RunEffects();
         }
     }
 
-    private void Answer(int index, WriteReply reply)
+    private ProfiledRequest RequestAt(int index) => ProfiledRequest.Of(commands[index]);
+
+    private void Answer(int index, WriteReply reply, TimeSpan now)
     {
         if (Interlocked.CompareExchange(ref _replies[index], reply, null) is not null) return;
-        StoreMetrics.Ended(reply, Stopwatch.GetElapsedTime(_since), commands[index]);
+        StoreMetrics.Ended(reply, now - _sentAt, commands[index]);
         if (Interlocked.Decrement(ref _open) == 0) SetResult(_replies);
     }
 
@@ -93,8 +101,15 @@ internal sealed class PendingWrites(WriteCommand[] commands, Ring ring, Immutabl
         public void Abandon() => writes.Abandon(number);
     }
 
-    private sealed class Reply(PendingWrites writes, int index) : IReply<WriteReply>
+    /// <summary>Unlike a <see cref="TimedReply{T}"/>, it adds no object and no reading of the clock to each command.</summary>
+    private sealed class Reply(PendingWrites writes, int index, RequestRecorder? recorder, InputClock clock)
+        : RequestTimer(clock), IReply<WriteReply>
     {
-        public void Send(WriteReply reply) => writes.Answer(index, reply);
+        public void Send(WriteReply reply)
+        {
+            var now = NodeClock.Now;
+            recorder?.End(writes.RequestAt(index), this, writes._sentAt, now);
+            writes.Answer(index, reply, now);
+        }
     }
 }

@@ -7,6 +7,7 @@ using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Memory;
+using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
@@ -54,11 +55,14 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     private IActorRef? _drainer;
     private ReplicaId? _ownIdentity;
 
-    public ShardActor(NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links, TimeProvider clock)
+    public ShardActor(
+        NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links, TimeProvider clock,
+        RequestProfile profile)
     {
         (_self, _index, _count, _options, _storage, _links) = (self, index, count, options, storage, links);
         _metrics = new ShardMetrics(index);
         _shard = CreateShard(self, index, count, options, _outbox, clock, _log);
+        _outbox.Recorder = new RequestRecorder(profile, _shard.Clock);
         _inbox = new ShardInbox(_shard, _outbox);
         _memory = new ShardMemory(_shard, HeapUse.OfProcess, _log);
         Become(Recovering);
@@ -69,10 +73,12 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     public IStash Stash { get; set; } = null!;
 
     public static Props CreateProps(
-        NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links, TimeProvider? clock = null)
+        NodeName self, int index, int count, ShardOptions options, IActorRef storage, IActorRef links, TimeProvider? clock = null,
+        RequestProfile? profile = null)
     {
         var timeOfDay = clock ?? TimeProvider.System;
-        return Props.Create(() => new ShardActor(self, index, count, options, storage, links, timeOfDay));
+        profile ??= new RequestProfile(timeOfDay);
+        return Props.Create(() => new ShardActor(self, index, count, options, storage, links, timeOfDay, profile));
     }
 
     public static Shard CreateShard(

@@ -3,7 +3,9 @@ using System.Threading.Channels;
 using Akka.Actor;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Membership;
+using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Shards;
+using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
@@ -25,6 +27,7 @@ public sealed class NodeStore : IStore
         _repairs = new StoreRepairs(_shards, Traffic);
         (Audits, Exports) = (new StoreAudits(_shards), new StoreExports(_shards));
         _offered = new OfferedTypes(schema);
+        Sizes = new StoreSizes(() => _shards.AskAllAsync<Sizes>((parts, reply) => parts.Sizes.Begin(reply)), TimeProvider.System);
     }
 
     /// <inheritdoc/>
@@ -47,6 +50,12 @@ public sealed class NodeStore : IStore
 
     /// <summary>Copies of replicas for backups.</summary>
     public IExports Exports { get; }
+
+    /// <summary>Slow requests and hot keys.</summary>
+    public RequestProfile Profile { get; init; } = new(TimeProvider.System);
+
+    /// <summary>Big keys, and memory by bucket.</summary>
+    public StoreSizes Sizes { get; }
 
     /// <inheritdoc cref="StoreRepairs.HandoffAsync"/>
     internal ValueTask<HandoffState?> HandoffAsync(TimeSpan timeout, CancellationToken cancel) => _repairs.HandoffAsync(timeout, cancel);

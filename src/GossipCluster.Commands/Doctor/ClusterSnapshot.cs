@@ -95,6 +95,9 @@ internal sealed record NodeSnapshot(string Name, bool IsMember = true)
     /// <summary>How it serves its clients. An older node reports only a part of this.</summary>
     public ServiceAnswer Service { get; init; } = new();
 
+    /// <summary>Its slow requests and hot keys; null from an older node.</summary>
+    public Top.TopReport? Top { get; init; }
+
     /// <summary>True if it has reported that its disk accepts no writes.</summary>
     public bool DiskFails => Self?.Disk.Trouble.Length > 0;
 

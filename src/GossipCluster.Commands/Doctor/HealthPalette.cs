@@ -9,6 +9,7 @@ public static class HealthPalette
     public static CommandPalette Create() => new("health", "Checks the health of the cluster, and compares replicas.",
     [
         DoctorCommand.Definition,
+        Top.TopCommand.Definition,
         EntropyCommand.Definition,
         AuditCommand.Definition,
     ])

@@ -80,6 +80,7 @@ internal static class SnapshotReader
                 Replicas = await ReplicasAsync(node, cancel),
                 RefusedCommands = [.. (await IfServedAsync<RedisAnswer>(client, "/cluster/redis", cancel))?.Refused ?? []],
                 Service = await ServiceAsync(client, cancel),
+                Top = await IfServedAsync<Top.TopReport>(client, SlowKeyCheck.Path, cancel),
                 Audits = await AuditsAsync(node, cancel),
                 Types = [.. (await client.GetAsync<TypesAnswer>("/types", cancel)).Types.Select(type => $"{type.Name} ({type.Datatype}, n_val {type.NVal})")],
             };

@@ -39,6 +39,8 @@ internal sealed class Shard
 
     public Routes Routes { get; } = new();
 
+    public InputClock Clock => _shard.Clock;
+
     /// <summary>The monotonic time of the next input. It never goes back.</summary>
     public TimeSpan Now
     {

@@ -4,6 +4,7 @@ using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Limits;
 using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Upkeep;
@@ -70,6 +71,7 @@ internal sealed class ShardParts
         Add(new MissedRemoves(shard, Replicas));
         Add(new StalledTransfers(shard, Replicas));
         Snapshots = new Snapshots(Replicas);
+        Sizes = new SizeSurveys(shard, Replicas, Work);
 
         Invariants = Add(new InvariantChecks(shard, Replicas, journal));
         Audits = Add(new Audits(shard, Replicas, Work, Invariants, journal));
@@ -124,6 +126,8 @@ internal sealed class ShardParts
     public Reclaiming Reclaiming { get; }
 
     public Snapshots Snapshots { get; }
+
+    public SizeSurveys Sizes { get; }
 
     public InvariantChecks Invariants { get; }
 

@@ -23,7 +23,7 @@ internal static class DashboardEndpoints
     /// <param name="method">The HTTP method.</param>
     /// <param name="target">Path and query, still percent-encoded.</param>
     public static bool Uses(string method, string target) => (method, target.Split('?', '#')[0].Split('/', StringSplitOptions.RemoveEmptyEntries)) is
-        ("GET" or "HEAD", ["dashboard" or "types", ..] or ["search"] or ["cluster", "overview" or "ring", ..])
+        ("GET" or "HEAD", ["dashboard" or "types", ..] or ["search"] or ["cluster", "overview" or "ring" or "top", ..])
         or ("POST", ["types", _, "buckets", _, "datatypes", _])
         or ("POST" or "PUT", ["cluster", "members", _, "leave" or "join" or "weight"] or ["commands", "health", "doctor"]);
 

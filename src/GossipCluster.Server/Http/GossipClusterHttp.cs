@@ -40,6 +40,8 @@ internal static class GossipClusterHttp
         services.AddHostedService(provider => provider.GetRequiredService<MemberAddresses>());
         services.AddSingleton<MemberReader>().AddSingleton<OverviewEndpoints>().AddSingleton<ReplicaEndpoints>();
         services.AddSingleton<NodeUsage>().AddSingleton<SearchEndpoints>();
+        services.TryAddSingleton<Actors.Profiling.RequestProfile>();
+        services.AddSingleton<NodeTop>().AddSingleton<TopEndpoints>();
         services.AddSingleton<TrafficHistory>().AddHostedService(provider => provider.GetRequiredService<TrafficHistory>());
         services.AddRoutingCore();
         services.AddRequestDecompression();
@@ -132,6 +134,7 @@ internal static class GossipClusterHttp
         app.MapRuntime();
         var cluster = app.MapGroup("/cluster").WithTags("Cluster").AddEndpointFilter(RequireJsonAsync).Needs(Access.Observe);
         services.GetRequiredService<OverviewEndpoints>().Map(cluster);
+        services.GetRequiredService<TopEndpoints>().Map(cluster);
         cluster.MapRing();
         cluster.MapMembers();
         cluster.MapTokens();

@@ -9,6 +9,11 @@ internal sealed class CommandCounts
     private long _hits;
     private long _misses;
 
+    // The latest calls of one command, which are not in its totals yet.
+    private CommandTotals? _repeated;
+    private long _repeats;
+    private TimeSpan _repeatsTime;
+
     public long Commands => _commands;
 
     public long Hits => _hits;
@@ -16,6 +21,15 @@ internal sealed class CommandCounts
     public long Misses => _misses;
 
     public void AddCommand() => _commands++;
+
+    public void AddCall(CommandTotals command, TimeSpan time, RedisReply? reply)
+    {
+        if (command != _repeated) MoveRepeats();
+        _repeated = command;
+        _repeats++;
+        _repeatsTime += time;
+        if (reply is RedisReply.Failure) command.AddFailed();
+    }
 
     /// <summary>Only reads of values count: a number does not show whether the key exists.</summary>
     public void AddRead(RedisReply reply)
@@ -31,5 +45,13 @@ internal sealed class CommandCounts
         if (_hits > 0) Interlocked.Add(ref total._hits, _hits);
         if (_misses > 0) Interlocked.Add(ref total._misses, _misses);
         (_commands, _hits, _misses) = (0, 0, 0);
+        MoveRepeats();
+    }
+
+    private void MoveRepeats()
+    {
+        if (_repeats > 0) _repeated!.Add(_repeats, _repeatsTime);
+        _repeats = 0;
+        _repeatsTime = TimeSpan.Zero;
     }
 }

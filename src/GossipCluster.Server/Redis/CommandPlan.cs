@@ -17,6 +17,9 @@ internal sealed class CommandPlan(KeyCall[] calls, Func<KeyCall[], RedisReply> c
     /// <summary>True if it is a script or made of other plans, whose errors already say what may have changed.</summary>
     public bool IsComposite { get; init; }
 
+    /// <summary>Where its call is counted; null if it is only a step of a command, or a refusal.</summary>
+    public CommandTotals? Totals { get; set; }
+
     public static CommandPlan Of(RedisReply reply) => new([], _ => reply);
 
     public static CommandPlan Of(KeyCall call) => new([call], static one => one[0].Reply);

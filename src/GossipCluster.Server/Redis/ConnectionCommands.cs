@@ -27,7 +27,7 @@ internal static class ConnectionCommands
         RedisCommand.Local("SELECT", 2, Select),
         RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())) with { FollowsKeys = true },
         ClientCommand.Command,
-        RedisCommand.Local("CONFIG", -2, Config, difference: "Only `GET`, for the few settings that clients read.")
+        RedisCommand.Local("CONFIG", -2, Config, difference: "Only `GET` of a few settings, and `SET slowlog-log-slower-than`.")
             with { FollowsKeys = true },
         RedisCommand.Local("COMMAND", -1, Command, difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty.")
             with { FollowsKeys = true },
@@ -48,7 +48,8 @@ internal static class ConnectionCommands
     {
         var tokens = client.Server.Tokens;
         if (!tokens.AreRequired) return Ok;
-        if (tokens.Find(Encoding.UTF8.GetString(password.Span)) is not { } caller)
+        var token = Encoding.UTF8.GetString(password.Span);
+        if (tokens.Find(token) is not { } caller)
         {
             if (!tokens.AreKnown) throw new RedisCommandException("LOADING This node is starting and does not know the access tokens yet.");
             client.Server.Audit.Refused(client.Address, null, "Redis", "AUTH", "token-refused");
@@ -58,6 +59,7 @@ internal static class ConnectionCommands
         // Otherwise the subscriptions would outlast the token that allowed them.
         if (client.Subscriber.Count > 0) client.Require(Core.Cluster.Metadata.Access.Read, ChannelCommands.Bucket, caller);
         client.Caller = caller;
+        client.Token = token;
         return Ok;
     }
 
@@ -98,6 +100,7 @@ internal static class ConnectionCommands
         {
             client.AnonymousSince = client.Server.Clock.GetTimestamp();
             client.Caller = null;
+            client.Token = null;
         }
 
         return new Status("RESET");
@@ -136,11 +139,15 @@ internal static class ConnectionCommands
         ("maxmemory-policy", client.EvictionPolicy), ("timeout", "0"),
         ("maxmemory", HeapUse.OfProcess.Use.WritableBytes.ToString(CultureInfo.InvariantCulture)),
         ("maxclients", client.Server.ConnectionsMax.ToString(CultureInfo.InvariantCulture)),
+        (SlowLogCommand.ThresholdName, Text(SlowLogCommand.ThresholdOf(client.Server.SlowLog))),
+        ("slowlog-max-len", Text(Actors.Profiling.SlowLog.CountMax)),
     ];
 
     private static RedisReply Config(RedisConnection client, Arguments args)
     {
-        if (args.NextWord() is not "GET" and var other) throw Unknown(args, other);
+        var verb = args.NextWord();
+        if (verb == "SET" && args.Left == 2 && args.Take(SlowLogCommand.ThresholdName)) return SlowLogCommand.SetThreshold(client, args);
+        if (verb != "GET") throw Unknown(args, verb);
         var patterns = Array.ConvertAll(args.Rest(), pattern => new Glob(pattern));
         var found = SettingsOf(client)
             .Where(setting => patterns.Any(pattern => pattern.Matches(Encoding.ASCII.GetBytes(setting.Name))));

@@ -42,6 +42,8 @@ internal static class InfoCommand
         var isAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
         var texts = Sections.Where(section => isAll || wanted.Contains(section.Name))
             .Select(section => Text(section.Name, section.Lines(client))).ToList();
+        if (wanted.Overlaps(["all", "everything", "commandstats"]))
+            texts.Add(Text("Commandstats", client.Server.Statistics.Commands().Select(command => command.Line)));
         if (isAll || wanted.Contains("Keyspace"))
         {
             var readable = (await client.Server.Sizes.ReadAsync())

@@ -44,7 +44,8 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
 
     /// <summary>Runs the calls of different keys at the same time, and gives them their replies.</summary>
     /// <returns>Whether a decision was refused; null if no group had to decide.</returns>
-    public async ValueTask<bool?> RunAsync(string bucket, KeyGroup[] groups, TimeSpan timeout, bool waitsForMajority)
+    public async ValueTask<bool?> RunAsync(
+        string bucket, KeyGroup[] groups, TimeSpan timeout, bool waitsForMajority, IRequestSource? source = null)
     {
         var (startedAt, isRefused) = (clock.GetTimestamp(), default(bool?));
         while (true)
@@ -54,7 +55,8 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             var replies = directory.Find(offered.Name) is null && await CreateTypeAsync(offered, Left()) is { } noType
                 ? Enumerable.Repeat(noType, groups.Length).ToArray()
                 : await new OnLoop<WriteReply[]>(
-                    store.WriteAllAsync(commands = Admit(offered, bucket, ref groups, Left(), waitsForMajority)), options.AnswersOnLoop);
+                    store.WriteAllAsync(commands = Admit(offered, bucket, ref groups, Left(), waitsForMajority, source)),
+                    options.AnswersOnLoop);
             List<KeyGroup>? again = null;
             for (var i = 0; i < groups.Length; i++)
             {
@@ -109,7 +111,8 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
     private static BucketType TypeOf(bool isAtomic) => isAtomic ? BucketType.RedisAtomic : BucketType.Redis;
 
     /// <summary>Makes a command for the store of each group. Those that must not run fail, and are removed.</summary>
-    private WriteCommand[] Admit(BucketType offered, string bucket, ref KeyGroup[] groups, TimeSpan timeout, bool waitsForMajority)
+    private WriteCommand[] Admit(
+        BucketType offered, string bucket, ref KeyGroup[] groups, TimeSpan timeout, bool waitsForMajority, IRequestSource? source)
     {
         var type = directory.Find(offered.Name)!;
         var properties = directory.PropertiesOf(type, bucket);
@@ -132,6 +135,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
             new(key, DataType.Map, group.ToOperation(read.R), group.OnlyReads ? write with { Pw = 0, NodeConfirms = 0 } : write)
             {
                 Timeout = timeout,
+                Source = source,
                 Deciding = properties.DecidesAll ? Deciding.Always : group.Deciding,
                 WaitsForMajority = waitsForMajority || (group.Deciding == Deciding.IfPossible && !properties.DecidesAll),
                 TimeToLive = new TimeToLive(type.Properties.TimeToLive),

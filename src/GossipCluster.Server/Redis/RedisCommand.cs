@@ -31,7 +31,7 @@ internal sealed record RedisCommand(string Name, int Arity, string? Difference =
     /// <summary>The commands of a plain database. See also <see cref="AtomicCommands.All"/>.</summary>
     public static FrozenDictionary<string, RedisCommand> All { get; } =
         new[] { MultiKeyCommands.All, DatabaseCommands.All, ConnectionCommands.All, Transaction.Commands, ChannelCommands.All }
-            .SelectMany(group => group).Concat(ScriptCommands.All)
+            .SelectMany(group => group).Concat(ScriptCommands.All).Concat(KeyInspection.All).Append(SlowLogCommand.Command)
             .UnionBy(KeyCommand.All.Values.Where(IsPlain).Select(OnOneKey), command => command.Name, StringComparer.Ordinal)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 

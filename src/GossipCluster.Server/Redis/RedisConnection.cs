@@ -5,6 +5,7 @@ using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Security;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -17,15 +18,16 @@ namespace GossipCluster.Node.Redis;
 /// a <see cref="KeyGroup"/>, and <see cref="Keyspace"/> passes all of them to the store. The reply goes into <see cref="Output"/>.
 /// At the second port, <paramref name="firstDatabase"/> is the first atomic database. The client calls it 0.
 /// </remarks>
-internal sealed class RedisConnection(RedisListener server, ConnectionContext connection, long id, int firstDatabase)
+internal sealed class RedisConnection(RedisListener server, ConnectionContext connection, long id, int firstDatabase) : IRequestSource
 {
     // Larger replies are not encoded on an event loop.
     private const int LargeReplyBytes = 64 << 10;
 
-    private static readonly CommandPlan Queued = CommandPlan.Of(new RedisReply.Status("QUEUED"));
+    private static readonly RedisReply Queued = new RedisReply.Status("QUEUED");
 
     private readonly CommandInput _input = new(connection.Transport.Input, server.Memory, server.Clock, server.Stopping);
     private RedisCommand? _lastCommand;
+    private CommandTotals? _totals;
     private Subscriber? _subscriber;
     private Queue<(ReadOnlyMemory<byte> Channel, ReadOnlyMemory<byte> Text)>? _unpublished;
     private long _heldBytes;
@@ -49,7 +51,14 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     /// <summary>Null until the client has sent a valid token.</summary>
     public Caller? Caller { get; set; } = server.Tokens.AreRequired ? null : Caller.Anybody;
 
+    /// <summary>The token of <see cref="Caller"/>, for questions to other nodes; null if none is needed.</summary>
+    public string? Token { get; set; }
+
     public ReadOnlyMemory<byte>? Name { get; set; }
+
+    public string? ClientAddress => connection.RemoteEndPoint?.ToString();
+
+    public string ClientName => Name is { } name ? Encoding.ASCII.GetString(name.Span) : Caller?.Name ?? string.Empty;
 
     /// <summary>The name and the version of the client's library, if it has sent them.</summary>
     public (string Name, string Version) Library { get; set; } = (string.Empty, string.Empty);
@@ -94,6 +103,9 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     public bool IsAtomic => firstDatabase + Database >= RedisLimits.Databases;
 
+    /// <summary>The bucket type of the selected database.</summary>
+    public string TypeName => IsAtomic ? BucketType.RedisAtomic.Name : BucketType.Redis.Name;
+
     /// <summary>Keys of atomic databases are never evicted. Job queues check that.</summary>
     public string EvictionPolicy => IsAtomic ? "noeviction" : server.Keyspace.EvictionPolicy;
 
@@ -108,7 +120,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     /// <summary>Cancelled when the client has closed the connection.</summary>
     public CancellationToken Closed => connection.ConnectionClosed;
 
-    public Batch Batch => field ??= new Batch(server, Output);
+    public Batch Batch => field ??= new Batch(server, Output, this);
 
     public bool HasQuit { get; set; }
 
@@ -237,20 +249,26 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     {
         var (args, wasSkipped) = (new Arguments(words), words.Length == 0);
         var fits = !wasSkipped && server.Memory.TryHold(ref _heldBytes, Batch.Bytes + (Transaction?.Bytes ?? 0) + _input.CommandBytes);
+        CommandTotals? totals = null;
         try
         {
             if (wasSkipped || (!fits && _input.CommandBytes > RedisMemory.SmallBytes)) throw server.Memory.Refusal();
             var command = Find(words[0].Span, args);
+            totals = _totals!;
+            Check(command, args);
+            if (LastSubcommand is { } subcommand) totals = server.Statistics.TotalsOf(subcommand);
             Batch.Counts.AddCommand();
             if (Transaction is null ? command.Run is not null : command.AlsoRuns.HasFlag(ClientState.InTransaction))
-                return RunAloneAsync(command, args);
+                return RunAloneAsync(command, args, totals);
             if (!fits && Transaction is not null) throw server.Memory.Refusal();
             Transaction?.Add(command, args, _input.CommandBytes);
-            if (Transaction is null) Batch.Add(Admit(command.PlanOf(this, args), Bucket), _input.CommandBytes);
-            else Batch.Add(Queued);
+            var plan = Transaction is null ? Admit(command.PlanOf(this, args), Bucket) : CommandPlan.Of(Queued);
+            plan.Totals = totals;
+            Batch.Add(plan, Transaction is null ? _input.CommandBytes : 0);
         }
         catch (RedisCommandException error)
         {
+            totals?.AddRejected();
             Transaction?.HasFailed = true;
             Batch.Add(CommandPlan.Of(Refuse(args, error)));
         }
@@ -261,8 +279,16 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     private RedisCommand Find(ReadOnlySpan<byte> name, Arguments args)
     {
         // After SELECT, which is the same everywhere, the next other command is looked up for the new database.
-        if (_lastCommand is null || !Ascii.EqualsIgnoreCase(name, _lastCommand.Name)) _lastCommand = RedisCommand.Find(args, IsAtomic);
-        var command = _lastCommand;
+        if (_lastCommand is not null && Ascii.EqualsIgnoreCase(name, _lastCommand.Name)) return _lastCommand;
+
+        _lastCommand = RedisCommand.Find(args, IsAtomic);
+        _totals = server.Statistics.TotalsOf(_lastCommand.Name);
+        return _lastCommand;
+    }
+
+    /// <summary>Throws unless the client may send this command now.</summary>
+    private void Check(RedisCommand command, Arguments args)
+    {
         if (args.Left > 0 && command.Name == "EXEC") throw Transaction.AbortForArguments(this);
         args.CheckArity(command.Arity);
         LastSubcommand = command.Subcommands?.Check(args);
@@ -278,7 +304,6 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         if (Transaction is not null && command is { HasPlan: false, FollowsKeys: false }
             && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
             throw RefusedInTransaction(command);
-        return command;
     }
 
     private static RedisCommandException RefusedInTransaction(RedisCommand command)
@@ -287,10 +312,20 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         return new($"ERR {command.Name} is refused in a transaction. Send it before MULTI or after EXEC.{remedy}");
     }
 
-    private async ValueTask RunAloneAsync(RedisCommand command, Arguments args)
+    private async ValueTask RunAloneAsync(RedisCommand command, Arguments args, CommandTotals totals)
     {
         await RunBatchAsync(isFollowed: true);
-        if (await ReplyOfAsync(command, args) is { } reply) await ReplyAsync(reply, isFollowed: false);
+        var startedAt = server.Clock.GetTimestamp();
+        var earlierTimeout = BlockTimeout;
+        var reply = await ReplyOfAsync(command, args);
+
+        // The client of a blocking command wants it to take long.
+        var took = BlockTimeout == earlierTimeout ? server.Clock.GetElapsedTime(startedAt) : TimeSpan.Zero;
+        totals.Add(calls: 1, took);
+        if (reply is RedisReply.Failure) totals.AddFailed();
+        SlowLogCommand.NoteIfListing(this, command, took);
+
+        if (reply is not null) await ReplyAsync(reply, isFollowed: false);
         else _ = Replies.Pass();
         if (Output.IsFull || Caller is null) await Output.DrainAsync();
     }
@@ -300,12 +335,16 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     {
         if (Batch.Count > 0)
         {
+            var startedAt = server.Clock.GetTimestamp();
             await Batch.BeginAsync(Bucket);
+            var timeOfEach = server.Clock.GetElapsedTime(startedAt) / Batch.Count;
             while (Batch.Count > 0)
             {
                 var plan = await Batch.NextAsync(Bucket);
                 if (plan.Calls is [_, _, ..] or [{ Reply.Size: > LargeReplyBytes }]) await Task.Yield();
-                await ReplyAsync(plan.Reply(), isFollowed || Batch.Count > 0);
+                var reply = plan.Reply();
+                if (plan.Totals is { } totals) Batch.Counts.AddCall(totals, timeOfEach, reply);
+                await ReplyAsync(reply, isFollowed || Batch.Count > 0);
             }
 
             Batch.End();

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using GossipCluster.Actors.Profiling;
 using GossipCluster.Node.Network;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Settings;
@@ -16,7 +17,8 @@ namespace GossipCluster.Node.Redis;
 internal sealed class RedisListener(
     NodeOptions options, HttpOptions http, Keyspace keyspace, Channels channels, AccessTokens tokens, AuditLog audit, RedisMemory memory,
     PopWaiters waiters, DatabaseSizes sizes, RedisStatistics statistics, AddressConnections connections, TimeProvider clock,
-    IHostApplicationLifetime lifetime)
+    IHostApplicationLifetime lifetime,
+    RequestProfile profile, KeyFrequencies frequencies)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -33,6 +35,10 @@ internal sealed class RedisListener(
     public RedisStatistics Statistics => statistics;
 
     public Channels Channels => channels;
+
+    public SlowLog SlowLog => profile.Slow;
+
+    public KeyFrequencies Frequencies => frequencies;
 
     public ScriptCache Scripts { get; } = new();
 
@@ -59,7 +65,7 @@ internal sealed class RedisListener(
 
     public static void AddTo(IServiceCollection services) =>
         services.AddSingleton<RedisListener>().AddSingleton<Keyspace>().AddSingleton<Channels>().AddSingleton<RedisMemory>()
-            .AddSingleton<PopWaiters>().AddSingleton<DatabaseSizes>().AddSingleton<RedisStatistics>();
+            .AddSingleton<PopWaiters>().AddSingleton<DatabaseSizes>().AddSingleton<RedisStatistics>().AddSingleton<KeyFrequencies>();
 
     /// <summary>Kestrel takes either URLs or endpoints, so this address is a URL too.</summary>
     public static string[] UrlsOf(NodeOptions options) =>

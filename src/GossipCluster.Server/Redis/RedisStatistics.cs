@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Node.Redis;
@@ -17,7 +18,7 @@ internal sealed class RedisStatistics(TimeProvider clock)
     private const int NameLengthMax = 24;
 
     // Clients and exporters send these to learn about the server, and expect errors.
-    private static readonly string[] Probes = ["CLUSTER", "SENTINEL", "READONLY", "READWRITE", "SLOWLOG", "LATENCY", "MODULE"];
+    private static readonly string[] Probes = ["CLUSTER", "SENTINEL", "READWRITE", "LATENCY", "MODULE"];
 
     private static readonly string[] ErrorCodes =
     [
@@ -29,6 +30,7 @@ internal sealed class RedisStatistics(TimeProvider clock)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (long Count, long At, string Reason)> _refused = new(StringComparer.Ordinal);
     private readonly long[] _errors = new long[ErrorCodes.Length];
+    private readonly ConcurrentDictionary<string, CommandTotals> _byCommand = new(StringComparer.Ordinal);
     private long _errorCount;
     private long _opened;
     private long _closed;
@@ -47,6 +49,14 @@ internal sealed class RedisStatistics(TimeProvider clock)
     public long Open() => Interlocked.Increment(ref _opened);
 
     public void Close() => Interlocked.Increment(ref _closed);
+
+    /// <summary>The name must be that of a known command or subcommand, so that their number is bounded.</summary>
+    public CommandTotals TotalsOf(string name) => _byCommand.GetOrAdd(name, static known => new CommandTotals(known.ToLowerInvariant()));
+
+    /// <summary>The commands that clients have sent, by name.</summary>
+    public IEnumerable<CommandTotals> Commands() =>
+        _byCommand.Where(entry => !entry.Value.IsEmpty).OrderBy(entry => entry.Key, StringComparer.OrdinalIgnoreCase)
+            .Select(entry => entry.Value);
 
     /// <summary>Counts an error reply by its first word. Only known words have a count, because those of scripts may be data.</summary>
     public void CountError(string error)

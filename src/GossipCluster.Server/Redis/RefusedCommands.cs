@@ -20,10 +20,11 @@ internal static class RefusedCommands
         ("SAVE BGSAVE BGREWRITEAOF LASTSAVE DUMP MIGRATE", "Every write is on disk before its reply. To copy data, use gossip backup."),
         ("RESTORE RESTORE-ASKING", $"A node cannot read the format of DUMP. {UseImport}"),
         ("REPLICAOF SLAVEOF", $"A node cannot be a replica of Redis. {UseImport}"),
-        ("CLUSTER SENTINEL ASKING READONLY READWRITE REPLCONF SYNC PSYNC FAILOVER",
+        ("CLUSTER SENTINEL ASKING READWRITE REPLCONF SYNC PSYNC FAILOVER",
             "Every node serves every key. Connect as to a single server, and manage nodes with gossip cluster."),
         ("ACL", "Use gossip token."),
-        ("DEBUG OBJECT MEMORY LATENCY SLOWLOG MONITOR MODULE SHUTDOWN LOLWUT PFDEBUG PFSELFTEST", "It is about the internals of Redis. Use the dashboard, /metrics or gossip doctor."),
+        ("DEBUG LATENCY MONITOR MODULE SHUTDOWN LOLWUT PFDEBUG PFSELFTEST",
+            "It is about the internals of Redis. Use gossip top, /metrics or gossip doctor."),
     ];
 
     /// <summary>Why the database of a client does not have a command; null if Redis does not have it either.</summary>

@@ -14,8 +14,11 @@ internal sealed class Subcommands
             + "setname 3, tracking -3, trackinginfo 2, unblock -3, unpause 2"),
         new("COMMAND", "count 2, docs -2, getkeys -4, getkeysandflags -4, info -2, list -2"),
         new("CONFIG", "get -3, resetstat 2, rewrite 2, set -4"),
+        new("MEMORY", "doctor 2, malloc-stats 2, purge 2, stats 2, usage -3"),
+        new("OBJECT", "encoding 3, freq 3, idletime 3, refcount 3"),
         new("PUBSUB", "channels -2, numpat 2, numsub -2, shardchannels -2, shardnumsub -2"),
         new("SCRIPT", "debug 3, exists -3, flush -2, kill 2, load 3"),
+        new("SLOWLOG", "get -2, len 2, reset 2"),
         new("XINFO", "consumers 4, groups 3, stream -3"),
     }.ToFrozenDictionary(all => all._command, StringComparer.Ordinal);
 

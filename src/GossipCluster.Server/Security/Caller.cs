@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using System.Security.Claims;
+using System.Text;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Node.Security;
 
@@ -38,6 +41,14 @@ internal sealed class Caller(string id, string name, ImmutableArray<Permission> 
         return false;
     }
 
+    /// <summary>Whether the caller can list the keys of a bucket, over HTTP or as a Redis client.</summary>
+    /// <remarks>Redis clients have their permissions for atomic databases under the type of the plain ones.</remarks>
+    public bool MaySee(string type, string bucket) =>
+        May(Access.Read, type, bucket) || (IsAtomicDatabase(type, bucket) && May(Access.Read, BucketType.Redis.Name, bucket));
+
     /// <summary>Whether the caller may read at least one bucket of a type.</summary>
     public bool MayReadPartOf(string type) => permissions.Any(permission => (permission with { Bucket = null }).Allows(Access.Read, type));
+
+    private static bool IsAtomicDatabase(string type, string bucket) =>
+        type == BucketType.RedisAtomic.Name && RedisText.IntegerOf(Encoding.UTF8.GetBytes(bucket)) is >= 16 and <= 31;
 }

@@ -12,7 +12,8 @@ public sealed partial class VerbTests : ClusterTest
 {
     // Members that the output does not always have.
     private static readonly string[] AtTimes =
-        ["load", "memory", "oldest_age_seconds", "result", "at", "with", "keys", "differences", "repaired", "bytes", "took_ms", "outcomes"];
+        ["load", "memory", "oldest_age_seconds", "result", "at", "with", "keys", "differences", "repaired", "bytes", "took_ms", "outcomes",
+        "slow_requests"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gossip-backups-");
 
@@ -65,6 +66,7 @@ public sealed partial class VerbTests : ClusterTest
         ("delete counters pages home", "Deleted.", "delete sets carts ann"),
         ("token create shop write:sets/cart-* read:counters --days 30", "gct_", null),
         ("token list", "write:sets/cart-* read:counters", null),
+        ("top", "maps/users/alice", null),
         ("entropy", "oldest", null),
         ("hints show --all", "kept for", null),
         ("hints pause --all", "The delivery of hints is paused on n1, n2, n3.", null),
@@ -184,7 +186,7 @@ public sealed partial class VerbTests : ClusterTest
     /// <summary>Ignores a test machine that is nearly full or slow, and changes that are still on their way after a write.</summary>
     private static bool IsWell((int Code, string Output, string Errors) answer, string line) => line switch
     {
-        "entropy" or "cluster status" => answer.Code is ExitCode.Done or ExitCode.WithFailures,
+        "entropy" or "top" or "cluster status" => answer.Code is ExitCode.Done or ExitCode.WithFailures,
         "doctor" when answer.Output.StartsWith('{') =>
             answer.Output.Split("\"id\":\"").Skip(1).All(finding => finding.Split('"')[0] is "disk-full" or "node-slow"),
         "doctor" => answer.Code is ExitCode.Done or ExitCode.WithFailures,

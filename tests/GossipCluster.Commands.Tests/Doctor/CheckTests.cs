@@ -43,6 +43,8 @@ public sealed class CheckTests
     [
         ("node-down", snapshot => Away(snapshot, "n3", isHanging: false)),
         ("node-hangs", snapshot => Away(snapshot, "n3", isHanging: true)),
+        ("slow-key", snapshot =>
+            Change(snapshot, "n1", node => node with { Top = new() { SlowRequests = [SlowKeyCheckTests.LargeWrite] } })),
         ("node-silent", snapshot => Change(snapshot, "n3", node => node with { Self = null, Peers = [], Replicas = null, Error = "Connection refused" })),
         ("link-down", snapshot => Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3", false)] })),
         ("token-refused", snapshot => Change(Away(snapshot, "n3", isHanging: false), "n3", node => node with { RefusesToken = true })),

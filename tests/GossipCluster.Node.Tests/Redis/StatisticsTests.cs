@@ -40,6 +40,27 @@ public sealed class StatisticsTests(RedisNode node)
     }
 
     [Fact]
+    public async Task INFO_commandstats_counts_calls_their_time_refusals_and_errors()
+    {
+        using var client = await node.EmptyAsync();
+        await client.RunAsync("SET text a; HLEN k");
+        var before = await FiguresAsync();
+
+        await client.RunAsync("HLEN k; hlen k; GET k; HLEN text; HLEN; CLIENT ID");
+
+        var growth = (await FiguresAsync()).Zip(before, (now, then) => now - then).ToArray();
+        Assert.True(growth is [3, > 0, _, 1, 1], string.Join(' ', growth));
+        Assert.Contains("cmdstat_client|id:calls=", await client.RunAsync("INFO all"), StringComparison.Ordinal);
+        Assert.Null(await RedisNode.InfoAsync(client, "cmdstat_hlen"));
+
+        async Task<double[]> FiguresAsync()
+        {
+            var line = (await client.RunAsync("INFO commandstats")).Split("cmdstat_hlen:")[1].Split('\r')[0];
+            return [.. line.Split(',').Select(field => double.Parse(field.Split('=')[1], CultureInfo.InvariantCulture))];
+        }
+    }
+
+    [Fact]
     public async Task INFO_counts_the_keys_of_each_database()
     {
         using var client = await node.EmptyAsync();

@@ -35,7 +35,9 @@ internal sealed record SourceState(IReadOnlyDictionary<string, string> Info, boo
             return $"has run {emptied.ToUpperInvariant()}";
 
         // Without statistics of commands, a flush shows only in the number of keys.
-        var hasStatistics = Info.Keys.Any(name => name.StartsWith("cmdstat_", StringComparison.Ordinal));
+        // Those of a GossipCluster node lack the commands that other nodes have received.
+        var hasStatistics = Field("gossipcluster_id") is null
+            && Info.Keys.Any(name => name.StartsWith("cmdstat_", StringComparison.Ordinal));
         var expired = Number("expired_keys") - start.Number("expired_keys");
         return !hasStatistics && 2 * (Keys + expired) < start.Keys ? "has lost more than half of its keys" : null;
     }

@@ -62,7 +62,7 @@ public readonly struct Key : IEquatable<Key>
     public ulong PlacementHash => AfterBucket is [AtomicMark, ..] rest ? HashOf(Flat[..^rest.Length]) : Hash;
 
     /// <summary>True for what the store keeps in an atomic bucket for itself. Clients never see such a key.</summary>
-    internal bool IsHidden => AfterBucket is [AtomicMark, AtomicMark, ..];
+    internal bool IsHidden => IsHiddenName(AfterBucket);
 
     /// <summary>True in the two bucket types that hold the databases of Redis clients.</summary>
     internal bool IsOfRedis => TypeBytes.SequenceEqual("redis"u8) || TypeBytes.SequenceEqual("redis-atomic"u8);
@@ -125,6 +125,9 @@ public readonly struct Key : IEquatable<Key>
 
     /// <summary>Like <see cref="OfFlat"/>, from two parts of the flat form.</summary>
     internal static Key OfParts(ReadOnlySpan<byte> start, ReadOnlySpan<byte> rest) => new([.. start, .. rest]);
+
+    /// <summary><see cref="IsHidden"/>, for the part of a flat form that follows the bucket.</summary>
+    internal static bool IsHiddenName(ReadOnlySpan<byte> afterBucket) => afterBucket is [AtomicMark, AtomicMark, ..];
 
     /// <summary>Returns true if the bytes are the flat form of a key.</summary>
     internal static bool IsFlat(ReadOnlySpan<byte> flat)

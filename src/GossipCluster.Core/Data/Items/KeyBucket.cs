@@ -143,6 +143,19 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>Other buckets have taken over the keys and their ends.</summary>
     public void Retire() => _ends?.Clear();
 
+    /// <summary>Reports each key, without an allocation.</summary>
+    public void Measure(IKeySizes sizes)
+    {
+        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), tree.ByteCount);
+
+        Span<byte> room = stackalloc byte[Key.FlatBytesMax];
+        for (var place = 0; place < _page.Count; place++)
+        {
+            if (_vacated?[place] == true) continue;
+            sizes.Add(_page.FlatAt(place, room), _page.EntryAt(place).Length + IndexBytes, _page.LeafBytesAt(place));
+        }
+    }
+
     public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator()
     {
         foreach (var entry in _loose) yield return entry;

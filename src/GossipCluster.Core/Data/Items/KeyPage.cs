@@ -43,6 +43,14 @@ internal sealed class KeyPage(uint[] index, byte[] entries, KeyModel[] models)
 
     public Key KeyAt(int place) => Key.OfParts(ReadKey(place, out var rest, out _), rest);
 
+    /// <summary>The flat form of a key, in the caller's buffer if it fits.</summary>
+    public ReadOnlySpan<byte> FlatAt(int place, Span<byte> room)
+    {
+        var start = ReadKey(place, out var rest, out _);
+        var fits = start.TryCopyTo(room) && rest.TryCopyTo(room[start.Length..]);
+        return fits ? room[..(start.Length + rest.Length)] : KeyAt(place).Flat;
+    }
+
     /// <summary>Unpacks the items into a new leaf.</summary>
     public ItemTree TreeAt(int place)
     {

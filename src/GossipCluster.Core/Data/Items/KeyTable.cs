@@ -136,6 +136,14 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         return bucket;
     }
 
+    /// <summary>A step of a <see cref="Walk"/> that reads only names and sizes. Returns the position of the next step.</summary>
+    public ulong Measure(ulong position, IKeySizes sizes)
+    {
+        BucketOf(Reverse((uint)position)).Measure(sizes);
+        Walk(position, out _, out var next);
+        return next;
+    }
+
     /// <summary>The position at which a <see cref="Walk"/> finds a key, in any table.</summary>
     public static ulong PositionOf(Key key) => Reverse((uint)key.Hash);
 

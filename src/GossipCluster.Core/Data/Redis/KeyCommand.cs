@@ -39,6 +39,7 @@ public sealed class KeyCommand
         new[] { StringCommands.All, ExpiryCommands.All, HashCommands.All, SetCommands.All, ListCommands.All, SortedSetCommands.All }
             .SelectMany(group => group).Concat(HllCommands.All).Concat(KeyScript.Commands).Append(ReplyRoom.Command)
             .Concat(KeyVersion.Commands).Concat(SortCommands.All).Concat(ListEditCommands.All).Concat(StreamCommands.All)
+            .Append(SizeCommand.Command)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>

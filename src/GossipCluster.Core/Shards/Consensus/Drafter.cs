@@ -50,6 +50,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         while (count < commands.Count && bytes < BatchBytesMax && _shard.Now < endsAt)
         {
             var command = commands[count];
+            hosted.Protocol.Commit.WorksFor = command.Request;
             var start = _drafts.Savepoint;
             command.Result = parts.IsAwaited(command) ? await Run(command, slicer) : default;
             if (limit?.TryAdmit(command.Write.Operation, start) == false)

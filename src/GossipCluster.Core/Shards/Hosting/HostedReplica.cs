@@ -70,6 +70,9 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <summary>True if the shard's last write, or the running write of this replica, is too slow for a node that leads.</summary>
     public bool HasSlowDisk => _shard.Now < _shard.DiskSlowUntil || (Protocol.Commit.IsWriting && IsWriteSlow);
 
+    /// <summary>How long the running write of this replica has taken so far; zero if there is none.</summary>
+    public TimeSpan WriteTime => Protocol.Commit.IsWriting ? _shard.Now - _writingSince : TimeSpan.Zero;
+
     /// <summary>False after <see cref="StopDeciding"/>.</summary>
     public bool MayDecide => Replica.Ballots.BrokenInvariant is null;
 

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Wire;
@@ -34,6 +36,11 @@ internal interface IShardEffects
 
     /// <summary>Sends a report to this node's actors of anti-entropy.</summary>
     void Report(RepairReport report);
+
+    /// <summary>A request that another node has forwarded has ended here. For telemetry only.</summary>
+    void Coordinated(NodeName origin, Key key, Operation operation, RequestTimer timer)
+    {
+    }
 }
 
 /// <summary>Takes the reply to one request of this node. It must not call the shard back.</summary>

@@ -83,7 +83,13 @@ internal sealed class ShardContext(
     public ShardRules Rules { get; init; } = ShardRules.Default;
 
     /// <summary>The monotonic time of the current input.</summary>
-    public TimeSpan Now { get; set; }
+    public TimeSpan Now
+    {
+        get => Clock.Now;
+        set => Clock.AdvanceTo(value);
+    }
+
+    public InputClock Clock { get; } = new();
 
     public ShardView View
     {

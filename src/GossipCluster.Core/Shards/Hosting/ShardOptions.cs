@@ -30,6 +30,11 @@ public sealed record ShardOptions
     /// <summary>Whether a write goes to the other primaries while the own disk writes it. Default: true.</summary>
     public bool SendEarly { get; init; } = true;
 
+    /// <summary>A request that takes this long is kept for <c>gossip top</c> and <c>SLOWLOG</c>.</summary>
+    /// <value>0 to 1 hour. Default: 100 ms, far more than a disk and a round trip take within a region.</value>
+    [Range(typeof(TimeSpan), "00:00:00", "01:00:00")]
+    public TimeSpan SlowRequestTime { get; init; } = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Settings of repairs, in a section of their own.</summary>
     public RepairOptions Repair { get; init; } = new();
 

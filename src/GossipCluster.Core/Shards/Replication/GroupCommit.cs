@@ -49,6 +49,9 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     /// <summary>Identifies the work that has more slices; null if there is none, also while its result waits for the disk.</summary>
     public object? PausedWork => replica.Staging.IsPaused ? _afterPause : null;
 
+    /// <summary>The request of this node to which the latest work belongs; 0 for other work. For telemetry only.</summary>
+    public ulong WorksFor { get; set; }
+
     /// <summary>True while a batch is being written.</summary>
     public bool IsWriting => _inFlight is not null;
 
@@ -80,8 +83,13 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
 
     /// <summary>Returns the slicer for the work of one input. The work must then be passed to <c>Then</c>. Ordinary writes and parts of a sync fit into its first slice.</summary>
     /// <remarks>Deferred inputs share one first slice, so a long queue is also worked off in slices.</remarks>
-    public Slicer StartSlices() =>
-        IsPaused ? throw new InvalidOperationException("Other work on the replica is paused.") : _isRunningDeferred ? replica.Staging : replica.Staging.Reset(replica.Options.LargeKeyBytes);
+    public Slicer StartSlices(ulong request = 0)
+    {
+        if (IsPaused) throw new InvalidOperationException("Other work on the replica is paused.");
+
+        WorksFor = request;
+        return _isRunningDeferred ? replica.Staging : replica.Staging.Reset(replica.Options.LargeKeyBytes);
+    }
 
     /// <summary>Passes on the result of some work: at once if it has not paused, otherwise after its last slice. <paramref name="state"/> saves a closure.</summary>
     public void Then<TState, T>(Sliced<T> work, TState state, Action<TState, T> then)

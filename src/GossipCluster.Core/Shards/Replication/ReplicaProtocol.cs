@@ -93,7 +93,7 @@ internal sealed class ReplicaProtocol
         if (Commit.MustDefer) Defer(op, type, WriteLater(op, type, key, operation, context, isWanted));
         else if (context.Id is { } id && Settling.IsExpired(id))
             Refuse(op, type, OperationProblem.Expired, ExpiredId);
-        else Commit.Then(Replica.Stage(type, key, operation, InRole(context), Commit.StartSlices()), (this, op), Report);
+        else Commit.Then(Replica.Stage(type, key, operation, InRole(context), Commit.StartSlices(op)), (this, op), Report);
     }
 
     /// <summary>Answers like <see cref="Write"/> once the changes of a clock are durable, or refuses if they have not arrived.</summary>

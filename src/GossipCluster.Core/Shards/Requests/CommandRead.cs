@@ -30,6 +30,12 @@ internal sealed class CommandRead : KeyRequest
 
     public override TimeSpan NextDeadline => _diskLateAt < _coordinator.NextDeadline ? _diskLateAt : _coordinator.NextDeadline;
 
+    /// <summary>Only a read of a large key stays in its last phase.</summary>
+    public override TimeUse CurrentUse =>
+        Phase != RequestPhase.Completing ? base.CurrentUse
+        : Parts.LargeReads.GetValueOrDefault(Hosted)?.FirstOrDefault() == this ? TimeUse.Run
+        : TimeUse.Queue;
+
     public override void Advance(in WriteInput input)
     {
         if (Shard.Now >= _diskLateAt) AskAnotherPrimary();

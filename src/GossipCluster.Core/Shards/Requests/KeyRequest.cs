@@ -58,6 +58,9 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
+    // A decision waits for the own disk and for other voters at once. After this time, the disk gets the blame.
+    private static readonly TimeSpan LongWriteTime = TimeSpan.FromMilliseconds(10);
+
     // A decision goes to its home region. Its time then says nothing about the load of this node.
     private bool _hasLeftRegion;
     private TimeSpan _extension;
@@ -88,7 +91,32 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
     public RegionRoute Region { get; set; }
 
-    public RequestPhase Phase { get; protected set; }
+    public RequestPhase Phase
+    {
+        get;
+        protected set
+        {
+            field = value;
+            Timer?.Enter(UseOfPhase);
+        }
+    }
+
+    /// <summary>Null if nobody asks where the time goes.</summary>
+    public RequestTimer? Timer { get; set; }
+
+    /// <summary>What the request is spending its time on.</summary>
+    public virtual TimeUse CurrentUse
+    {
+        get
+        {
+            var use = UseOfPhase;
+            if (use is not (TimeUse.Disk or TimeUse.Vote)) return use;
+
+            var commit = hosted.Protocol.Commit;
+            if (commit.PausedWork is not null) return commit.WorksFor == Number ? TimeUse.Run : TimeUse.Queue;
+            return hosted.WriteTime >= LongWriteTime ? TimeUse.Disk : use;
+        }
+    }
 
     /// <summary>When <see cref="WriteInput.Tick"/> is due.</summary>
     public abstract TimeSpan NextDeadline { get; }
@@ -122,6 +150,15 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     protected RequestParts Parts => parts;
 
     protected ShardContext Shard => parts.Shard;
+
+    /// <summary>After its end, a request may still have to read a large value for its answer.</summary>
+    private TimeUse UseOfPhase => Phase switch
+    {
+        RequestPhase.Admitting when Decides => TimeUse.Vote,
+        RequestPhase.Staging => TimeUse.Disk,
+        RequestPhase.Ended => TimeUse.Run,
+        _ => TimeUse.Peers,
+    };
 
     private bool OriginHasLargeKeys => Origin is not null && Shard.View.Can(Origin.Node, Capability.LargeKeys);
 
@@ -256,6 +293,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         Phase = RequestPhase.Routing;
         _hasLeftRegion |= !hosted.Protocol.Role.IsLocal(to);
         Trace?.Call("forward", to, Number);
+        if (Origin is null) Timer?.Call = Number;
         Shard.Effects.Send(to, hosted.Address, new CoordinationMessage.Forward(
             Number, Key, Command.Type, Operation, Command.Quorum, left, beginBy, Prerequisite.Clock, Command.ReturnValue, Id,
             Command.TimeToLive)
@@ -307,6 +345,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     {
         Retire();
         Trace?.End(outcome);
+        if (Origin is not null && Timer is not null) Shard.Effects.Coordinated(Origin.Node, Key, Operation, Timer);
     }
 
     protected void Reply(CoordinationMessage message) => Shard.Effects.Send(Origin!.Node, hosted.Address, message);

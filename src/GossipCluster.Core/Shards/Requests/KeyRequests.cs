@@ -67,6 +67,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     {
         foreach (var request in parts.Running.All)
         {
+            request.Timer?.Sample(request.CurrentUse);
             if (request.NextDeadline <= shard.Now) request.Advance(WriteInput.Tick);
         }
     }
@@ -138,6 +139,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         request.Client = client;
         request.Origin = origin;
         request.Trace = trace;
+        request.Timer = origin is null ? client as RequestTimer : new RequestTimer(shard.Clock) { Call = origin.Call };
         request.Region = region;
         request.Prerequisite = prerequisite ?? request.Prerequisite;
         parts.Running.Add(request);

@@ -21,6 +21,9 @@ public sealed record ReadCommand(Key Key, ReadQuorum Quorum)
 
     /// <summary>If primaries lack part of the value, answer only once they are repaired, and fail if that takes too long.</summary>
     public bool AwaitRepair { get; init; }
+
+    /// <summary>The client; null for a request of the node itself. It does not travel to other nodes.</summary>
+    public IRequestSource? Source { get; init; }
 }
 
 /// <summary>The result of a read.</summary>

@@ -212,11 +212,14 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private void AnswerOwnAfterScan(RunningRead read, in KeySnapshot snapshot, bool isBehind)
     {
         var scan = snapshot.PrepareScan(withValue: true);
+        read.Timer?.Enter(TimeUse.Queue);
         work.AddRead(Run, snapshot.ByteCount, read.EndsAt);
 
         async Sliced Run(Slicer slicer)
         {
+            read.Timer?.Enter(TimeUse.Run);
             var scanned = await scan(slicer);
+            read.Timer?.Enter(TimeUse.Peers);
             if (!read.Machine.IsAnswered) AnswerOwn(read, scanned, isBehind);
         }
     }
@@ -326,6 +329,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
         async Sliced Run(Slicer slicer)
         {
+            read.Timer?.Enter(TimeUse.Run);
             foreach (var (state, clock) in states.Zip(clocks))
             {
                 await reader.Join(state is LocalState local ? await local.Snapshot.Encode(slicer) : ((CoordinationMessage.StateRead)state).State, clock, slicer);
@@ -333,6 +337,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             }
 
             await reader.Scan(slicer);
+            read.Timer?.Enter(TimeUse.Peers);
             then(read, states, reader);
         }
     }

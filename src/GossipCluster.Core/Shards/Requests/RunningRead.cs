@@ -37,6 +37,8 @@ internal sealed class RunningRead(
 
     public IReadTrace? Trace { get; init; }
 
+    public RequestTimer? Timer => Client as RequestTimer;
+
     /// <summary>What the answer has seen, if several states were joined.</summary>
     public DotSet? Joined { get; set; }
 

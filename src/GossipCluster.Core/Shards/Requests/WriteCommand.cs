@@ -35,6 +35,9 @@ public sealed record WriteCommand(Key Key, DataType Type, Operation Operation, W
 
     /// <summary>True if a decision is repeated also while no majority can be reached, because its client would not do that.</summary>
     public bool WaitsForMajority { get; init; }
+
+    /// <summary>The client; null for a request of the node itself. It does not travel to other nodes.</summary>
+    public IRequestSource? Source { get; init; }
 }
 
 /// <summary>Whether a request decides. The requests that decide on one key are linearizable and atomic.</summary>

@@ -11,11 +11,12 @@ import * as key from './key.js';
 import * as nodes from './nodes.js';
 import * as regions from './regions.js';
 import * as ring from './ring.js';
+import * as top from './top.js';
 import * as traffic from './traffic.js';
 import * as zones from './zones.js';
 
-const pages = { overview: [zones, nodes, regions, divergence, doctor], ring: [ring], data: [data, key], traffic: [traffic] };
-const causes = { served: 'traffic', errors: 'traffic', stalled: 'traffic', behind: 'divergence', moving: 'ring', upgrade: 'nodes' };
+const pages = { overview: [zones, nodes, regions, divergence, doctor], ring: [ring], data: [data, key], traffic: [traffic], top: [top] };
+const causes = { served: 'traffic', errors: 'traffic', stalled: 'top', behind: 'divergence', moving: 'ring', upgrade: 'nodes' };
 
 let page;
 let overview;

@@ -69,6 +69,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
             Id = id,
             TimeToLive = null,
             Deciding = Deciding.Always,
+            Source = new HttpSource(http),
         };
         var reply = await gateway.Store.WriteAsync(command);
         return reply is WriteReply.Written { Replies: { } results }

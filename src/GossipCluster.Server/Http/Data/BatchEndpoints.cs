@@ -50,7 +50,8 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         if (Conditions.AreIn(http.Request)) return Conditions.InBatch;
         using var body = await gateway.Bodies.ReadAsync(http, options.BatchBodyBytesMax);
         List<BatchEntry> entries = [];
-        var bad = body.Refusal ?? new BatchParser(gateway, parameters, (Caller)http.User, body).Parse(isLines, entries);
+        var parser = new BatchParser(gateway, parameters, (Caller)http.User, body, new HttpSource(http));
+        var bad = body.Refusal ?? parser.Parse(isLines, entries);
         bad ??= RefuseGrowth(entries);
         if (large is not null && bad == RequestBodies.MemoryShort) return Refusal.Again("memory-short", bad.Sentence);
         if (bad is not null) return bad;

@@ -14,7 +14,7 @@ namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Parses a batch: <c>{"operations":[…]}</c>, or one operation on each line.</summary>
 /// <remarks>Invalid JSON refuses the whole batch before any operation runs. An invalid operation refuses only that operation.</remarks>
-internal sealed class BatchParser(StoreGateway gateway, RequestParameters parameters, Caller caller, RequestBody request)
+internal sealed class BatchParser(StoreGateway gateway, RequestParameters parameters, Caller caller, RequestBody request, HttpSource source)
 {
     // The depth of an operation plus the levels around it.
     private const int JsonDepthMax = (2 * OperationLimits.DepthMax) + 12;
@@ -140,7 +140,13 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         if (given.Read)
         {
             if (parameters.ResolveRead(type, properties, out var decides) is { } cannotDecide) return new BatchEntry(cannotDecide);
-            var read = new ReadCommand(key, target.Reads) { Timeout = timeout, AtLeast = clock, AwaitRepair = parameters.AwaitRepair };
+            var read = new ReadCommand(key, target.Reads)
+            {
+                Timeout = timeout,
+                AtLeast = clock,
+                AwaitRepair = parameters.AwaitRepair,
+                Source = source,
+            };
             return new(null, type, read) { ReadDecides = decides };
         }
 
@@ -151,6 +157,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             Id = id,
             TimeToLive = StoreGateway.TimeToLiveOf(type, ttl),
             ReturnValue = parameters.ReturnBody && !given.Delete,
+            Source = source,
         };
         var writeDecides = parameters.WritesDecide || properties.DecidesAll || (given.Replace && type.DataType != DataType.Limit);
         return new(null, type, Write: default(Conditions).ApplyTo(write, writeDecides));

@@ -71,7 +71,13 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (gateway.Decode(key, context, out var atLeast, out _) is { } badToken) return badToken;
         if (parameters.ResolveRead(place.Type, place.Properties, out var decides) is { } cannotDecide) return cannotDecide;
 
-        var read = new ReadCommand(key, quorum) { Timeout = parameters.Timeout, AtLeast = atLeast, AwaitRepair = parameters.AwaitRepair };
+        var read = new ReadCommand(key, quorum)
+        {
+            Timeout = parameters.Timeout,
+            AtLeast = atLeast,
+            AwaitRepair = parameters.AwaitRepair,
+            Source = new HttpSource(http),
+        };
         var reply = decides
             ? await gateway.DecideAsync(read, place.Type)
             : await new OnLoop<ReadReply>(gateway.Store.ReadAsync(read), gateway.Options.AnswersOnLoop);
@@ -130,6 +136,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             Observed = observed,
             Id = id,
             TimeToLive = StoreGateway.TimeToLiveOf(place.Type, renewed: null),
+            Source = new HttpSource(http),
         };
         command = conditions.ApplyTo(command, parameters.WritesDecide || place.Properties.DecidesAll);
         return await AnswerAsync(http, command, await gateway.Store.WriteAsync(command), parameters, location: null);
@@ -166,6 +173,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             Id = id,
             TimeToLive = StoreGateway.TimeToLiveOf(place.Type, parameters.TimeToLive),
             ReturnValue = parameters.ReturnBody,
+            Source = new HttpSource(http),
         };
         command = conditions.ApplyTo(command, parameters.WritesDecide || place.Properties.DecidesAll);
         var reply = await new OnLoop<WriteReply>(gateway.Store.WriteAsync(command), gateway.Options.AnswersOnLoop && !parameters.ReturnBody);

@@ -49,6 +49,7 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
             TimeToLive = TimeToLiveOf(type, renewed: null),
             ReturnValue = true,
             Deciding = Deciding.Always,
+            Source = read.Source,
         };
         return await store.WriteAsync(command) switch
         {

@@ -16,14 +16,19 @@ internal sealed class MemberReader(RelayClient client)
     private static readonly UriCreationOptions AsItIs = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     /// <summary>Returns null if the node gives no valid answer in time.</summary>
-    public async Task<T?> GetAsync<T>(NodeState node, string target, HttpContext caller)
+    public Task<T?> GetAsync<T>(NodeState node, string target, HttpContext caller)
+        where T : class =>
+        GetAsync<T>(node, target, caller.Request.Headers.Authorization is [var token] ? token : null, caller.RequestAborted);
+
+    /// <summary>The same, with the header that has the token.</summary>
+    public async Task<T?> GetAsync<T>(NodeState node, string target, string? authorization, CancellationToken cancel)
         where T : class
     {
         // The address of a node that has left may belong to a stranger by now, who must not get the token.
         if (node is { Standing: Core.Cluster.Metadata.RingStanding.Left, IsReachable: false } || MemberUrl.Of(node.Facts?.Http, node.Facts?.Remote.ToString()) is not { } address) return null;
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(address.GetLeftPart(UriPartial.Authority) + target, AsItIs));
-        if (caller.Request.Headers.Authorization is [var token]) request.Headers.TryAddWithoutValidation("Authorization", token);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(caller.RequestAborted);
+        if (authorization is not null) request.Headers.TryAddWithoutValidation("Authorization", authorization);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Timeout);
         try
         {

@@ -1,5 +1,7 @@
+using System.Text;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;
+using GossipCluster.Node.Telemetry;
 
 namespace GossipCluster.Node.Http.Server;
 
@@ -27,9 +29,7 @@ internal interface INodeExtras
         private static readonly Refusal Missing = new(
             404, "unknown-path", "This node is part of an application. To serve this address, add the package GossipCluster.Node to it.");
 
-        public void AddTo(IServiceCollection services)
-        {
-        }
+        public void AddTo(IServiceCollection services) => services.AddSingleton<EmbeddedMetrics>();
 
         public void AddExport(IServiceCollection services, string node)
         {
@@ -37,7 +37,9 @@ internal interface INodeExtras
 
         public void Map(IEndpointRouteBuilder routes, HttpOptions options)
         {
-            foreach (var path in (string[])["/metrics", "/openapi/v1.json", "/docs"]) routes.MapRead(path, () => Missing);
+            var metrics = routes.ServiceProvider.GetRequiredService<EmbeddedMetrics>();
+            routes.MapRead("/metrics", () => new Answer(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(metrics.Scrape())));
+            foreach (var path in (string[])["/openapi/v1.json", "/docs"]) routes.MapRead(path, () => Missing);
         }
     }
 }

@@ -12,8 +12,8 @@ public sealed class KeyCommandTests
 
     private static readonly KeyCommand[] Commands =
     [
-        // A version depends on dots, and a failed check ends its request. So both differ by design when commands run one by one.
-        .. KeyCommand.All.Values.Where(one => one.Name is not (ReplyRoom.Name or KeyVersion.Read or KeyVersion.Check))
+        // A version and a size depend on dots, and a failed check ends its request. So they differ by design when commands run one by one.
+        .. KeyCommand.All.Values.Where(one => one.Name is not (ReplyRoom.Name or KeyVersion.Read or KeyVersion.Check or SizeCommand.Name))
             .OrderBy(one => one.Name, StringComparer.Ordinal),
     ];
 

@@ -23,7 +23,7 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/cluster/report GET", "/cluster/ring GET", "/cluster/ring/memory GET",
                 "/cluster/ring/partitions/{partition} GET", "/cluster/ring/plan GET",
                 "/cluster/self GET", "/cluster/sync POST",
-                "/cluster/tokens GET", "/cluster/tokens POST", "/cluster/tokens/{id} DELETE",
+                "/cluster/tokens GET", "/cluster/tokens POST", "/cluster/tokens/{id} DELETE", "/cluster/top GET",
                 "/commands GET", "/commands/{palette}/{command} POST", "/health/live GET", "/health/ready GET", "/metrics GET", "/ping GET", "/search GET", "/stats GET", "/types GET",
                 "/types/{type} PUT", "/types/{type}/buckets GET",
                 "/types/{type}/buckets/{bucket}/batch POST",

@@ -1,0 +1,31 @@
+using GossipCluster.Actors.Links;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Profiling;
+
+namespace GossipCluster.Actors.Profiling;
+
+/// <summary>The slow requests and the hot keys of a node. All shards share it, and it outlives their restarts. Thread-safe.</summary>
+public sealed class RequestProfile(TimeProvider clock)
+{
+    private readonly Lock _gate = new();
+    private readonly HotKeys _hotKeys = new();
+
+    /// <summary>The latest slow requests.</summary>
+    public SlowLog Slow { get; } = new(clock);
+
+    /// <summary>The keys that the clients of this node have used most in the last minute.</summary>
+    public RecentTraffic ReadTraffic()
+    {
+        lock (_gate) return _hotKeys.Read(NodeClock.Now);
+    }
+
+    /// <summary>Counts the request of a client. A read over HTTP has no operation.</summary>
+    internal void Count(Key key, Operation? operation, TimeSpan now)
+    {
+        var weight = _hotKeys.WeightOf(now, Random.Shared.Next());
+        if (weight == 0) return;
+
+        lock (_gate) _hotKeys.Add(key, operation, weight, now);
+    }
+}

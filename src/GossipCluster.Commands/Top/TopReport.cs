@@ -1,0 +1,49 @@
+namespace GossipCluster.Commands.Top;
+
+/// <summary>The answer of <c>/cluster/top</c>, for one node or for all.</summary>
+internal sealed record TopReport
+{
+    public const int LimitDefault = 10;
+    public const int LimitMax = 1000;
+
+    /// <summary>The nodes whose figures it has.</summary>
+    public IReadOnlyList<string> Nodes { get; init; } = [];
+
+    /// <summary>The nodes that did not answer, or that are too old to have these figures.</summary>
+    public IReadOnlyList<string> Silent { get; init; } = [];
+
+    /// <summary>The nodes whose sizes are missing, because they are starting or still measuring.</summary>
+    public IReadOnlyList<string> Measuring { get; init; } = [];
+
+    /// <summary>True if the token may not read all buckets, so that names can be missing.</summary>
+    public bool Filtered { get; init; }
+
+    /// <summary>From this time on a request is slow; null if no node keeps slow requests.</summary>
+    public double? SlowMs { get; init; }
+
+    public IReadOnlyList<SlowEntry> SlowRequests { get; init; } = [];
+
+    public IReadOnlyList<HotKey> HotKeys { get; init; } = [];
+
+    public IReadOnlyList<BigKey> BigKeys { get; init; } = [];
+
+    public IReadOnlyList<BigBucket> Buckets { get; init; } = [];
+
+    /// <summary>The requests for all keys in the last minute; null unless the token may observe.</summary>
+    public long? Requests { get; init; }
+
+    /// <summary>The age of the oldest size.</summary>
+    public double SizesAgeSeconds { get; init; }
+
+    /// <summary>True if there are so many buckets that their figures can be too low.</summary>
+    public bool BucketsEstimated { get; init; }
+}
+
+/// <summary>A key and its requests in the last minute.</summary>
+internal sealed record HotKey(string Type, string Bucket, string Key, int Partition, long Reads, long Writes, double PerSecond);
+
+/// <summary>A key and the memory of its largest copy.</summary>
+internal sealed record BigKey(string Type, string Bucket, string Key, int Partition, long Bytes);
+
+/// <summary>A bucket, its keys, and the memory of all their copies.</summary>
+internal sealed record BigBucket(string Type, string Bucket, long Keys, long Bytes);

@@ -1,0 +1,79 @@
+using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Profiling;
+using GossipCluster.Actors.Store;
+using GossipCluster.Commands.Top;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Shards.Profiling;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Security;
+using GossipCluster.Node.Telemetry;
+
+namespace GossipCluster.Node.Http.Overview;
+
+/// <summary>This node's part of <c>/cluster/top</c>. Names that the caller may not read never leave this class.</summary>
+internal sealed class NodeTop(ICluster cluster, RequestProfile profile, TimeProvider clock, StoreSizes? sizes = null)
+{
+    /// <summary>The lists are neither sorted nor cut: see <see cref="TopMerge"/>.</summary>
+    public async Task<TopReport> ReadAsync(Caller caller, bool withSizes, CancellationToken cancel)
+    {
+        var measured = withSizes && sizes is not null ? await sizes.ReadAsync(cancel) : null;
+        var shards = measured?.Shards ?? [];
+        var traffic = profile.ReadTraffic();
+        var threshold = profile.Slow.Threshold;
+        var state = cluster.State;
+        var self = state.Self.Text;
+        return new TopReport
+        {
+            Nodes = [self],
+            Measuring = withSizes && measured is null ? [self] : [],
+            Filtered = !caller.May(Access.Read),
+            SlowMs = threshold == TimeSpan.MaxValue ? null : threshold.TotalMilliseconds,
+            SlowRequests = [.. SlowRequests(caller, self, state.Ring)],
+            HotKeys = [.. HotKeys(caller, traffic, state.Ring)],
+            BigKeys = [.. BigKeys(caller, shards, state.Ring)],
+            Buckets = [.. Buckets(caller, shards)],
+            Requests = caller.May(Access.Observe) ? traffic.Requests : null,
+            SizesAgeSeconds = Math.Round(measured?.Age.TotalSeconds ?? 0, 1),
+            BucketsEstimated = shards.Any(shard => !shard.IsExact),
+        };
+    }
+
+    /// <summary>A token that observes sees the times of all requests, because they show a slow disk or network.</summary>
+    private IEnumerable<SlowEntry> SlowRequests(Caller caller, string self, Ring ring)
+    {
+        var now = clock.GetUtcNow();
+        return
+            from request in profile.Slow.Read()
+            let mayRead = MayRead(caller, request.Key)
+            where mayRead || caller.May(Access.Observe)
+            let entry = mayRead ? SlowEntries.Named(self, request) : SlowEntries.Anonymous(self, request)
+            select entry with
+            {
+                At = Answer.Time(request.At),
+                SecondsAgo = Math.Round(Math.Max(0, (now - request.At).TotalSeconds), 3),
+                Partition = request.IsListing ? null : ring.PartitionOf(request.Key.PlacementHash),
+            };
+    }
+
+    private static IEnumerable<HotKey> HotKeys(Caller caller, RecentTraffic traffic, Ring ring) =>
+        from used in traffic.Keys
+        let key = used.Key
+        where MayRead(caller, key)
+        let perSecond = (used.Reads + used.Writes) / traffic.Period.TotalSeconds
+        select new HotKey(key.Type, key.Bucket, key.Name, ring.PartitionOf(key.PlacementHash), used.Reads, used.Writes, perSecond);
+
+    private static IEnumerable<BigKey> BigKeys(Caller caller, IReadOnlyList<Sizes> shards, Ring ring) =>
+        from size in shards.SelectMany(shard => shard.Keys)
+        let key = size.Key
+        where MayRead(caller, key)
+        select new BigKey(key.Type, key.Bucket, key.Name, ring.PartitionOf(key.PlacementHash), size.Bytes);
+
+    private static IEnumerable<BigBucket> Buckets(Caller caller, IReadOnlyList<Sizes> shards) =>
+        from size in shards.SelectMany(shard => shard.Buckets)
+        where caller.MaySee(size.Type, size.Bucket)
+        select new BigBucket(size.Type, size.Bucket, size.Keys, size.Bytes);
+
+    private static bool MayRead(Caller caller, Key key) => caller.MaySee(key.Type, key.Bucket);
+}

@@ -1,0 +1,40 @@
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Redis;
+
+namespace GossipCluster.Node.Redis;
+
+/// <summary>The commands with which <c>redis-cli</c> looks for big and hot keys.</summary>
+internal static class KeyInspection
+{
+    public static RedisCommand[] All =>
+    [
+        new("MEMORY", -2, "Only `USAGE`: the bytes of one copy, before small keys are packed.") { ClientPlan = Memory },
+        new("OBJECT", -2, "Only `FREQ`: the key's requests on all nodes in the last minute, or 0 if it is not among the hot keys.")
+        {
+            Run = FrequencyAsync,
+            Admit = client => client.Require(Access.Read, client.Bucket),
+            FollowsKeys = true,
+        },
+
+        // Newer versions of redis-cli send this before they scan, and stop at an error.
+        RedisCommand.Local("READONLY", 1, (_, _) => RedisReply.Ok, difference: "Has no effect, because every node serves reads."),
+    ];
+
+    private static CommandPlan Memory(RedisConnection client, Arguments args)
+    {
+        if (!args.Take("USAGE")) throw new RedisCommandException("ERR MEMORY is refused without USAGE. Use INFO memory, or gossip top.");
+
+        var key = args.Next();
+        while (args.Take("SAMPLES"))
+        {
+            if (args.NextInteger() < 0) throw RedisCommandException.Syntax;
+        }
+
+        args.End();
+        return CommandPlan.Of(client.IsAtomic ? KeyCall.Atomic(SizeCommand.Name, key) : new KeyCall(SizeCommand.Name, key));
+    }
+
+    private static async ValueTask<RedisReply?> FrequencyAsync(RedisConnection client, Arguments args) => args.Take("FREQ")
+        ? RedisReply.Of(await client.Server.Frequencies.OfAsync(client, KeyCall.KeyOf(args.Next())))
+        : throw new RedisCommandException("ERR OBJECT is refused without FREQ. The rest is about the internals of Redis.");
+}
