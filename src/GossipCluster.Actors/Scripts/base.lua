@@ -77,6 +77,7 @@ end
 
 function library.tonumber(...)
   local value, base = ...
+  if value ~= nil and base == nil then return asNumber(value) end
   base = int(base, 10)
   if base == 10 then return asNumber(anyValue(...)) end
   value = text(value)

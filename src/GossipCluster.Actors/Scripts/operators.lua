@@ -125,6 +125,7 @@ local function length(value)
 end
 
 local function join(a, b)
+  if type(a) == 'string' and type(b) == 'string' then return a .. b end
   local x, y = asText(a), asText(b)
   if x and y then return x .. y end
   if x then return byHandler(a, b, '__concat', 'concatenate', b) end

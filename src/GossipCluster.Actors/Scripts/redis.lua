@@ -1,5 +1,5 @@
 -- The table `redis`. A command is a yield to LuaInterpreter, with the version of the protocol for its reply.
-local yield = coroutine.yield
+local yield, type, select, format = coroutine.yield, type, select, string.format
 local redis = {
   LOG_DEBUG = 0.0, LOG_VERBOSE = 1.0, LOG_NOTICE = 2.0, LOG_WARNING = 3.0,
   REPL_NONE = 0.0, REPL_AOF = 1.0, REPL_SLAVE = 2.0, REPL_REPLICA = 2.0, REPL_ALL = 3.0,
@@ -14,12 +14,15 @@ local function isOneString(...) return select('#', ...) == 1 and type((...)) == 
 
 function errorIn(value) return type(value) == 'table' and type(rawget(value, 'err')) == 'string' and value.err end
 
+-- Formatting an integer is several times faster than formatting a float. Zero has a sign, so it stays a float.
+local function wordOf(n) return format(n >= 1 and n < 2 ^ 53 and n % 1 == 0 and '%d' or '%.17g', n) end
+
 function redis.pcall(...)
   local words, count = { ... }, select('#', ...)
   if count == 0 then return failure('Please specify at least one argument for this redis lib call') end
   for i = 1, count do
     local kind = type(words[i])
-    if kind == 'number' then words[i] = string.format('%.17g', words[i])
+    if kind == 'number' then words[i] = wordOf(words[i])
     elseif kind ~= 'string' then return failure('Lua redis lib command arguments must be strings or integers') end
   end
   return (yield(words, protocol))

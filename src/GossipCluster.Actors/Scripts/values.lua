@@ -73,10 +73,14 @@ function parseNumber(word)
   return number and sign == '-' and -number or number
 end
 
+-- A float holds each whole number with so many digits.
+local EXACT_DIGITS_MAX = 15
+
 -- The value as a number if Lua 5.1 can calculate with it, otherwise nil.
 function asNumber(value)
   if numberType(value) then return value end
   if type(value) ~= 'string' then return nil end
+  if #value <= EXACT_DIGITS_MAX and find(value, '^%d+$') then return tonumber(value) + 0.0 end
   spend(2 * #value)
   local _, spaces = find(value, '^%s*')
   local word, after = match(value, '^([^%s\0]*)%s*()', spaces + 1)

@@ -140,6 +140,24 @@ public sealed class LuaEngineTests
         Assert.Equal(before, engine.Memory.TakenBytes);
     }
 
+    [Theory]
+    [InlineData("007", "7")]
+    [InlineData("-0", "-0")]
+    [InlineData("1.5", "1.5")]
+    [InlineData("999999999999999", "999999999999999")]
+    [InlineData("9007199254740993", "9007199254740992")]
+    [InlineData("100000000000000000", "1e+17")]
+    [InlineData("inf", "inf")]
+    public void A_number_in_a_command_is_written_as_a_float_with_17_digits(string argument, string expected)
+    {
+        using var run = Start(LuaEngine.Shared, "redis.call('echo', tonumber(ARGV[1]))", argument);
+
+        var step = run.Advance(null);
+        while (step is { Command: null, Result: null }) step = run.Advance(null);
+
+        Assert.Equal(expected, Encoding.ASCII.GetString(step.Command![1].Span));
+    }
+
     private static IScriptRun Start(LuaEngine engine, string script, string argument = "") =>
         engine.Start(Encoding.ASCII.GetBytes(script), [], [Encoding.ASCII.GetBytes(argument)], seed: 1);
 

@@ -1,6 +1,6 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Hashing;
-using System.Text.Unicode;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
@@ -77,7 +77,10 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public Key HiddenKey(char letter, ulong number)
     {
         Span<byte> name = stackalloc byte[1 + (2 * sizeof(ulong))];
-        Utf8.TryWrite(name, CultureInfo.InvariantCulture, $"{letter}{number:x16}", out _);
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, number);
+        name[0] = (byte)letter;
+        Convert.TryToHexStringLower(bytes, name[1..], out _);
         return bucket.HiddenSibling(name);
     }
 

@@ -11,9 +11,7 @@ internal static class TreeDifference
         {
             if (leftHeight >= rightHeight) left = ChildrenOf(left);
             if (rightHeight >= leftHeight) right = ChildrenOf(right);
-            var onlyLeft = new HashSet<object>(left, ReferenceEqualityComparer.Instance);
-            right.RemoveAll(onlyLeft.Remove);
-            left.RemoveAll(node => !onlyLeft.Contains(node));
+            RemoveShared(left, right);
         }
 
         using IEnumerator<ItemView> before = ItemsOf(left), after = ItemsOf(right);
@@ -27,6 +25,28 @@ internal static class TreeDifference
         }
     }
 
+    private static void RemoveShared(List<object> left, List<object> right)
+    {
+        // Most nodes keep their index. Hashing them would load each one from memory.
+        var commonCount = Math.Min(left.Count, right.Count);
+        var keptCount = 0;
+        for (var i = 0; i < commonCount; i++)
+        {
+            if (ReferenceEquals(left[i], right[i])) continue;
+            left[keptCount] = left[i];
+            right[keptCount] = right[i];
+            keptCount++;
+        }
+
+        left.RemoveRange(keptCount, commonCount - keptCount);
+        right.RemoveRange(keptCount, commonCount - keptCount);
+        if (left.Count <= 1 && right.Count <= 1) return;
+
+        var onlyLeft = new HashSet<object>(left, ReferenceEqualityComparer.Instance);
+        right.RemoveAll(onlyLeft.Remove);
+        left.RemoveAll(node => !onlyLeft.Contains(node));
+    }
+
     private static int HeightOf(List<object> nodes)
     {
         var height = 0;
@@ -34,7 +54,12 @@ internal static class TreeDifference
         return height;
     }
 
-    private static List<object> ChildrenOf(List<object> branches) => [.. branches.SelectMany(branch => ((ItemTree.Branch)branch).Children)];
+    private static List<object> ChildrenOf(List<object> branches)
+    {
+        List<object> children = [];
+        foreach (var branch in branches) children.AddRange(((ItemTree.Branch)branch).Children);
+        return children;
+    }
 
     private static IEnumerator<ItemView> ItemsOf(List<object> leaves)
     {

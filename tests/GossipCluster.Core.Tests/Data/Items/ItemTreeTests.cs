@@ -37,6 +37,29 @@ public sealed class ItemTreeTests
         times: 150);
 
     [Fact]
+    public void The_difference_of_two_versions_has_exactly_the_paths_that_changed()
+    {
+        var editor = new ItemTreeEditor();
+        var model = new Model();
+        var random = new Random(1);
+        var tree = ItemTree.Empty;
+        for (var round = 0; round < 200; round++)
+        {
+            var count = round % 20 == 0 ? 100 : random.Next(1, 4);
+            var edits = Enumerable.Range(0, count).Select(_ => (random.Next(4) > 0 ? 1 : 0, BitConverter.GetBytes(random.Next()), 100));
+            var changed = model.All().ToHashSet(StringComparer.Ordinal);
+
+            var next = editor.Apply(tree, model.Edit([.. edits]));
+
+            changed.SymmetricExceptWith(model.All());
+            var found = TreeDifference.Of(tree, next)
+                .Select(item => Model.Text(item.Path, item.Slot, item.Counter, item.StoredPayload.Span));
+            Assert.Equal(changed.Order(StringComparer.Ordinal), found.Order(StringComparer.Ordinal));
+            tree = next;
+        }
+    }
+
+    [Fact]
     public void One_edit_can_make_300000_leaves()
     {
         const int Count = 300_000;
