@@ -12,7 +12,10 @@ internal static class SecretCommand
 
     public static Command Create()
     {
-        var file = new Option<string?>("--file") { Description = "Write the secret to this file. If the file has a secret, it is kept." };
+        var file = new Option<string?>("--file")
+        {
+            Description = "Write the secret to this file. If the file already has a secret, the file stays unchanged.",
+        };
         var variable = new Option<string?>("--from-env")
         {
             Description = "With --file: the name of an environment variable. If it has a value, that replaces the secret in the file.",

@@ -36,9 +36,14 @@ internal static class BenchCommand
             if (result.Tokens is [var text] && Durations.TryParse(text.Value, out var time) && time == TimeSpan.Zero)
                 result.AddError("--timeout must be above 0.");
         });
-        var rate = Parsed("--rate", "Operations per second, whether or not the cluster keeps up; latency counts from when one is due. [default: as fast as answered]", ParseRate);
-        var batch = Number("--batch", "Operations per request. More than one are sent to /batch.", 1, 10_000);
-        var valueSize = Number("--value-size", "Bytes of an element or text.", 16, 1_000_000);
+        var rate = Parsed(
+            "--rate",
+            "Operations per second, on a fixed schedule. "
+            + "Each latency counts from the scheduled time, even if the cluster falls behind. "
+            + "[default: send the next request when the last is answered]",
+            ParseRate);
+        var batch = Number("--batch", "Operations per request. With more than 1, the requests use the route /batch.", 1, 10_000);
+        var valueSize = Number("--value-size", "Size in bytes of each set element or register value.", 16, 1_000_000);
         var pids = Parsed("--pids", "Process ids of the nodes, separated by commas, to measure their CPU time.", ParsePids);
         var output = OutputFormats.Option("For people, or for programs: one JSON object. Progress goes to standard error.");
 

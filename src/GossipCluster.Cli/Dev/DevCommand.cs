@@ -15,7 +15,8 @@ internal static class DevCommand
         var nodes = new Option<int>("--nodes") { Description = $"Number of nodes, 1 to {DevSettings.NodeCountMax}.", DefaultValueFactory = _ => 3 };
         var regions = new Option<string?>("--regions")
         {
-            Description = "Names of regions, such as eu,us. Each gets three nodes, or an equal share of --nodes.",
+            Description =
+                "Names of regions, such as eu,us. Each gets three nodes. If you give --nodes, that number is divided among the regions.",
         };
         var latency = DurationOptions.Create("--latency", "Round-trip time between regions, such as 80ms. [default: 0]");
         var port = new Option<int>("--port") { Description = "HTTP port of the first node. The other nodes use the next ports.", DefaultValueFactory = _ => 8091 };
@@ -23,7 +24,7 @@ internal static class DevCommand
         var redisPort = new Option<int?>("--redis-port") { Description = "Port on which the first node serves Redis clients, such as 6379. The other nodes use the next ports. [default: off]" };
         var dashboardPort = new Option<int?>("--dashboard-port")
         {
-            Description = "Port of the dashboard; 0 for any. [default: the port below --port, or any if that is in use]",
+            Description = "Port of the dashboard; 0 selects a free port. [default: --port minus 1, or a free port if that is in use]",
         };
         var data = new Option<string>("--data") { Description = "Directory for the data and logs of all nodes. It is kept when the command ends.", DefaultValueFactory = _ => DevSettings.DataFolderDefault };
         var fresh = new Option<bool>("--fresh") { Description = "Delete the existing data of these nodes first." };

@@ -18,14 +18,20 @@ internal static class KubernetesPalette
         "kubernetes",
         "Steps that the Helm chart runs in its pods.",
         [
-            new("zone", "Writes the zone of a machine as a setting. The chart runs it before a node.", ZoneAsync, Machine, Label, Target),
+            new(
+                "zone",
+                "Writes the zone of a machine into a settings file. The Helm chart runs it in each pod before the node starts.",
+                ZoneAsync, Machine, Label, Target),
             new(
                 "shrink",
-                "Removes the pods beyond a size from the ring, one at a time, and waits until their data has moved. "
-                    + "The chart runs it before an upgrade. Exit code 6: that is not safe now.",
+                "Removes the pods with the number SIZE or higher from the ring, one at a time, and waits until their data has moved. "
+                + "The chart runs it before an upgrade. "
+                + "Exit code 6: a pod is down or starting, fewer nodes than a key has copies would remain, or the data would not fit.",
                 ShrinkAsync, Release, Size, IfReady),
             new(
-                "grow", "Waits until all pods are members, and adds those that have left. The chart runs it after an upgrade.",
+                "grow",
+                "Waits until all pods are members of the ring, and lets pods that had left it join again. "
+                + "The chart runs it after an upgrade.",
                 GrowAsync, Release, Size),
         ]));
 

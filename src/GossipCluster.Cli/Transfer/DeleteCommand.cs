@@ -14,9 +14,10 @@ internal static class DeleteCommand
 
     private static readonly CommandArgument Prefix = new("--prefix", "Instead of KEY: all keys that start with this text.");
     private static readonly CommandArgument Yes =
-        new("--yes", "Do not ask. Without a terminal, --all and --prefix need it.", ArgumentKind.Flag);
+        new("--yes", "Do not ask for confirmation. Without a terminal, --all and --prefix need this option.", ArgumentKind.Flag);
 
-    private static readonly CommandArgument DryRun = new("--dry-run", "Only count the keys of --all or --prefix.", ArgumentKind.Flag);
+    private static readonly CommandArgument DryRun =
+        new("--dry-run", "Count the keys that --all or --prefix selects, and delete nothing.", ArgumentKind.Flag);
     private static readonly CommandArgument[] ForMany = [All, Prefix, Yes, DryRun];
 
     /// <summary>Extends the command <c>delete</c> if the palette has it.</summary>
@@ -28,7 +29,9 @@ internal static class DeleteCommand
     /// <param name="ask">Returns the user's answer to a question; null if there is no terminal.</param>
     public static CommandDefinition Extend(CommandDefinition one, Func<string, CancellationToken, Task<string?>> ask) => one with
     {
-        Description = $"{one.Description} With --all or --prefix, it counts the keys, asks, and deletes them; no keys are no error.",
+        Description =
+            $"{one.Description} With --all or --prefix, it counts the keys, asks you to confirm, and deletes them. "
+            + "If no key matches, it exits with 0.",
         Arguments = [.. one.Arguments.Select(given => given.Name == KeyName ? given with { IsRequired = false } : given), .. ForMany],
         Handler = (run, cancel) => IsForOneKey(run, one) ? one.Handler(run, cancel) : DeleteManyAsync(run, one, ask, cancel),
     };

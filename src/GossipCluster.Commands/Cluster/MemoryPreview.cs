@@ -14,7 +14,9 @@ internal static class MemoryPreview
     private static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(10);
 
     public static CommandArgument IfFits { get; } = new(
-        "--if-fits", "Change nothing, and exit with 6, unless the estimate says that the data fits into memory.", ArgumentKind.Flag);
+        "--if-fits",
+        "Make the change only if the data is estimated to fit into the memory of the nodes. Otherwise exit with 6.",
+        ArgumentKind.Flag);
 
     /// <summary>Prints the estimate of a plan. A large cluster gets only its fullest members.</summary>
     public static void Show(ICommandOutput output, JsonElement plan)

@@ -12,7 +12,10 @@ internal static class RingChange
     private const int ReceiverChecks = 12;
 
     private static readonly CommandArgument Wait = new("--wait", "Wait until the data has moved. Progress goes to standard error.", ArgumentKind.Flag);
-    private static readonly CommandArgument Timeout = new("--timeout", "Time limit for the wait; implies --wait. [default: 10m]", ArgumentKind.Duration);
+    private static readonly CommandArgument Timeout = new(
+        "--timeout",
+        "How long to wait; implies --wait. After that, the exit code is 4, and the data keeps moving. [default: 10m]",
+        ArgumentKind.Duration);
     private static readonly TimeSpan PatienceStandard = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 

@@ -17,7 +17,8 @@ public static class RingPalette
 
     private static readonly CommandArgument PlanRegion = new("--region", "The region of the nodes in --join. It may be a new one.");
     private static readonly CommandArgument HomeType = new("TYPE", "The bucket type. [default: all]") { Names = KnownNames.BucketTypes };
-    private static readonly CommandArgument HomeRegion = new("REGION", "Its new home. All members must be reachable.");
+    private static readonly CommandArgument HomeRegion =
+        new("REGION", "Its new home. In every region, a majority of each partition's primaries must be reachable.");
     private static readonly CommandArgument Name = new("NAME", "The member.") { IsRequired = true, Names = KnownNames.Nodes };
     private static readonly CommandArgument Weight = new("W", "Its weight, 1 to 10000. A member with weight 200 gets about twice as much data as one with 100.", ArgumentKind.Number) { IsRequired = true };
 
@@ -29,7 +30,7 @@ public static class RingPalette
             "plan", "Shows how much data a change would move, and how full each node would be, without making the change.",
             PlanAsync, PlanLeave, PlanLeaveRegion, PlanWeight, PlanJoin, PlanRegion, PlanDead),
         new(
-            "weight", "Changes the weight of a member. Only the difference in data moves.",
+            "weight", "Changes the weight of a member. Only the partitions that it gains or loses are moved.",
             SetWeightAsync, [Name, Weight, .. RingChange.Arguments]),
         new("home", "Shows or moves the home of a bucket type: the region that votes on its decisions.", HomeAsync, HomeType, HomeRegion),
     ]);

@@ -5,11 +5,15 @@ namespace GossipCluster.Commands.Cluster;
 /// <summary>The command <c>cluster status</c>: says whether all members are reachable, and all data is where it belongs.</summary>
 internal static class StatusCommand
 {
-    private static readonly CommandArgument All = new("--all", "List every node, also in a cluster of more than 20.", ArgumentKind.Flag);
+    private static readonly CommandArgument All =
+        new("--all", "List every node. Without it, more than 20 nodes are summarized by zone.", ArgumentKind.Flag);
 
     public static CommandDefinition Definition { get; } = new(
-        "status", "Shows every node and whether all data is on the nodes where it belongs. Exit code 3: data is still moving, "
-            + "a member is unreachable, or the ring has fewer members than copies while removed nodes run.", StatusAsync, All);
+        "status",
+        "Shows every node and whether all data is on the nodes where it belongs. "
+        + "Exit code 3: data is still moving, a member is unreachable, or the ring has fewer members than a key needs copies although "
+        + "removed nodes still run and could join again.",
+        StatusAsync, All);
 
     private static async Task<int> StatusAsync(CommandRun run, CancellationToken cancel)
     {

@@ -8,7 +8,12 @@ namespace GossipCluster.Commands.Cluster;
 internal static class TokenPalette
 {
     private static readonly CommandArgument Name = new("NAME", "Who uses the token, such as the name of an application.") { IsRequired = true };
-    private static readonly CommandArgument Permissions = new("PERMISSION", "read, write, observe or admin. Limit all but observe to a bucket type, a bucket or a prefix: write:carts, write:carts/shop-*.") { IsRequired = true, IsRepeated = true };
+    private static readonly CommandArgument Permissions = new(
+        "PERMISSION",
+        "read, write, observe or admin. "
+        + "You can limit read, write and admin to a bucket type, a bucket, or the buckets with a prefix: write:carts, "
+        + "write:carts/shop-*.")
+    { IsRequired = true, IsRepeated = true };
     private static readonly CommandArgument Days = new("--days", "The days after which the token expires. [default: 90]", ArgumentKind.Number);
     private static readonly CommandArgument Id =
         new("ID", "The id or the name of the token, as shown by: token list") { IsRequired = true };
@@ -17,7 +22,7 @@ internal static class TokenPalette
     public static CommandPalette Create() => new("token", "Creates, lists and revokes access tokens for clients.",
     [
         new("create", "Creates an access token and shows it. It cannot be shown again.", CreateAsync, Name, Permissions, Days),
-        new("list", "Lists the tokens with their permissions. It does not show the tokens themselves.", ListAsync),
+        new("list", "Lists the tokens with their permissions. It does not show their secret text.", ListAsync),
         new("revoke", "Revokes a token on all nodes. Exit code 3: some nodes are away, and may still accept it.", RevokeAsync, Id),
     ]);
 

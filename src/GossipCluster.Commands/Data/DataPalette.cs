@@ -16,11 +16,16 @@ public static class DataPalette
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket.") { IsRequired = true };
     private static readonly CommandArgument Key = new("KEY", "Key.") { IsRequired = true };
     private static readonly CommandArgument Field = new("FIELD", "For maps: the field, such as visits, or address/street for a field of the inner map address.");
-    private static readonly CommandArgument Context = new("--context", "Remove only changes that this context covers. It comes from an earlier answer for the key. [default: from a read just before]");
+    private static readonly CommandArgument Context = new(
+        "--context",
+        "The context from an earlier answer for the key. Only what that answer had seen is removed. "
+        + "[default: read the key first, and use that context]");
     private static readonly CommandArgument AtLeast = new("--at-least", "Context from an earlier answer for the key. The read returns a value at least as new.");
     private static readonly CommandArgument Timeout = new("--timeout", "How long the node may wait for replicas. [default: the node's setting, 5s]", ArgumentKind.Duration);
     private static readonly CommandArgument TimeToLive = new(
-        "--ttl", "The key expires after this time, counted from now; 0s for never. [default: leave it as it is]", ArgumentKind.Duration);
+        "--ttl",
+        "The key expires after this time, counted from now; 0s for never. [default: keep the key's expiry]",
+        ArgumentKind.Duration);
     private static readonly CommandArgument NewTimeToLive = new("TTL", "The time from now, such as 30m; 0s if the key shall not expire.", ArgumentKind.Duration) { IsRequired = true };
     private static readonly CommandArgument R = QuorumOption("--r", "How many replicas must answer");
     private static readonly CommandArgument PR = QuorumOption("--pr", "How many primaries must answer");
@@ -28,13 +33,15 @@ public static class DataPalette
     private static readonly CommandArgument DW = QuorumOption("--dw", "How many copies must be on disk");
     private static readonly CommandArgument PW = QuorumOption("--pw", "How many primaries must acknowledge the write");
     private static readonly CommandArgument Regions = new(
-        "--regions", "With all, wait for every region; with local, only for the node's own.") { Choices = ["local", "all"] };
+        "--regions",
+        "With all, wait for replicas in every region. With local, wait only for those in the node's own region.")
+    { Choices = ["local", "all"] };
     private static readonly CommandArgument Decide = new(
         "--decide", "Make the request linearizable. It then needs a majority of the key's primaries.", ArgumentKind.Flag);
     private static readonly CommandArgument IfMatch = new(
-        "--if-match", "Only if the key still has this etag, from get --output json. Otherwise exit code 6.");
+        "--if-match", "Change the key only if it still has this etag, which 'get --output json' shows. Otherwise exit with 6.");
     private static readonly CommandArgument IfAbsent = new(
-        "--if-absent", "Only if the key does not exist. Otherwise exit code 6.", ArgumentKind.Flag);
+        "--if-absent", "Write only if the key does not exist. Otherwise exit with 6.", ArgumentKind.Flag);
 
     /// <summary>Creates the palette.</summary>
     public static CommandPalette Create() =>

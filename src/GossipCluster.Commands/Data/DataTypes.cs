@@ -22,7 +22,11 @@ internal static class DataTypes
     /// <summary>The commands that change data.</summary>
     public static ImmutableArray<ChangeVerb> Verbs { get; } =
     [
-        new("inc", "Increments a counter, a limit, or counters in a map. A negative amount takes stock from a limit, and fails if there is too little.", ["counter", "limit"], Fields, (run, _) => Operation.Increment(run.NumberOf(By) ?? 1)) { Options = [By] },
+        new(
+            "inc",
+            "Increments a counter, a limit, or counters in a map. "
+            + "A negative amount takes stock from a limit, and fails if less than that amount is available.",
+            ["counter", "limit"], Fields, (run, _) => Operation.Increment(run.NumberOf(By) ?? 1)) { Options = [By] },
         new(
             "add", "Adds elements to a set, a grow-only set, a HyperLogLog, or sets in a map.",
             ["set", "gset", "hll"], Values("ELEMENT", "The element to add. For a set in a map: FIELD=ELEMENT."), (_, elements) => Operation.Add(elements)),

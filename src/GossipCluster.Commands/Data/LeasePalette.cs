@@ -8,20 +8,28 @@ internal static class LeasePalette
 {
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket of the type registers.") { IsRequired = true };
     private static readonly CommandArgument Key = new("KEY", "Key.") { IsRequired = true };
-    private static readonly CommandArgument Fence = new("FENCE", "The number from acquire.", ArgumentKind.Number) { IsRequired = true };
+    private static readonly CommandArgument Fence =
+        new("FENCE", "The fencing number that 'lease acquire' printed.", ArgumentKind.Number) { IsRequired = true };
     private static readonly CommandArgument For = new("--for", "How long the lease lasts from now. [default: 30s]", ArgumentKind.Duration);
-    private static readonly CommandArgument Owner = new("--owner", "The name that show prints. [default: the name of this machine]");
+    private static readonly CommandArgument Owner =
+        new("--owner", "The holder's name, which 'lease show' prints. [default: the name of this machine]");
 
     public static CommandPalette Create() => new("lease", "Takes, renews and releases locks that end by themselves.",
     [
-        new("acquire", "Takes a lease and prints its fencing number. Exit code 6: it is held.", AcquireAsync, Bucket, Key, For, Owner),
+        new(
+            "acquire",
+            "Takes a lease and prints its fencing number. Exit code 6: somebody already holds the lease.",
+            AcquireAsync, Bucket, Key, For, Owner),
         new(
             "renew",
             "Extends a lease, even an expired one that nobody else has taken. Never shortens it. "
-                + "Exit code 6: it was released, or has another holder.",
+            + "Exit code 6: the lease was already released, or has another holder.",
             RenewAsync, Bucket, Key, Fence, For),
-        new("release", "Ends a lease. Exit code 6: it was released, or has another holder.", ReleaseAsync, Bucket, Key, Fence),
-        new("show", "Shows who holds a lease. Exit code 5: it is free.", ShowAsync, Bucket, Key),
+        new(
+            "release",
+            "Ends a lease. Exit code 6: the lease was already released, or has another holder.",
+            ReleaseAsync, Bucket, Key, Fence),
+        new("show", "Shows who holds a lease. Exit code 5: nobody holds it.", ShowAsync, Bucket, Key),
     ]);
 
     private static async Task<int> AcquireAsync(CommandRun run, CancellationToken cancel)

@@ -13,7 +13,7 @@ internal static class Backlog
     private static readonly TimeSpan ForecastMax = TimeSpan.FromDays(365);
 
     public static Check Check { get; } = new(
-        "backlog-large", $"What waits for members that are away takes less than {LargePercent} % of each node's memory.", Large);
+        "backlog-large", $"The data that is kept for unreachable members takes less than {LargePercent} % of each node's memory.", Large);
 
     /// <summary>Some sentences for a finding about members that are away.</summary>
     public static string Describe(ClusterSnapshot snapshot)

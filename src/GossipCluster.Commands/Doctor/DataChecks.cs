@@ -13,9 +13,12 @@ internal static class DataChecks
     public static ImmutableArray<Check> All { get; } =
     [
         new("audit-differs", "Audits find no differences between replicas.", Audits),
-        new("entropy-stuck", "A reachable replica receives missing changes within seconds.", Entropy),
+        new("entropy-stuck", "A reachable replica receives missing changes within 30 seconds.", Entropy),
         new("never-synced", "Every replica has received all data of its partition.", Unsynced),
-        new("hints-full", "There is room for hints: writes that a node keeps for nodes that are away.", HintsFull),
+        new(
+            "hints-full",
+            "Each node's hints (writes kept for nodes that are away) take less than half of their limit, and it has refused none.",
+            HintsFull),
         Backlog.Check,
         new("idempotency-full", "Counters and limits have room for the idempotency keys of their writes.", IdempotencyFull),
         new("handoff-paused", "The delivery of hints is not paused.", Paused),

@@ -22,7 +22,11 @@ internal static class DecisionChecks
         new("decisions-off", "All members have version 0.4 or later, which decisions need.", Off),
         new("no-majority", "Every node reaches a majority of each partition's primaries in the home region.", ByHome(NoMajority)),
         new("too-few-voters", "A majority of each partition's primaries can vote on decisions.", ByHome(TooFewVoters)),
-        new("commands-refused", "Redis clients do not keep sending commands that are refused.", CommandsRefused),
+        new(
+            "commands-refused",
+            "Redis clients send no unsupported commands. "
+            + "A command is reported after ten refusals, or after one if it needs an atomic database.",
+            CommandsRefused),
     ];
 
     private static IEnumerable<Finding> Off(ClusterSnapshot snapshot)

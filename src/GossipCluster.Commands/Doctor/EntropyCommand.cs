@@ -25,8 +25,9 @@ internal static class EntropyCommand
 
     public static CommandDefinition Definition { get; } = new(
         "entropy",
-        "Shows the divergence of all replicas: how many changes are not on all replicas yet, and for how long. It waits up to 30 s for "
-            + "changes that are on their way. Exit code 3: a replica lacks a change from before the command, or a node does not answer.",
+        "Shows how many changes have not reached all replicas yet, and how old the oldest of them is. "
+        + "It waits up to 30 s for changes that are on their way. "
+        + "Exit code 3: a replica lacks a change from before the command, or a node does not answer.",
         RunAsync, Watch);
 
     private static async Task<int> RunAsync(CommandRun run, CancellationToken cancel)

@@ -16,12 +16,12 @@ internal static class MachineChecks
     public static ImmutableArray<Check> All { get; } =
     [
         new("disk-fails", "Every node can write to its disk.", DiskFails),
-        new("disk-full", "Every disk has free space: a tenth of its size, or 20 GiB.", DiskFull),
-        new("node-slow", $"Every node writes to its disk within {Headroom.SlowWriteMs} ms, and its shards answer in time.", Slow),
+        new("disk-full", "Every disk has at least 10 % or 20 GiB free, whichever is less.", DiskFull),
+        new("node-slow", $"Every node writes to its disk within {Headroom.SlowWriteMs} ms, and its shards answer within 1 s.", Slow),
         new("memory-short", $"Every node uses at most {Headroom.MemoryPercentMax} % of its memory.", MemoryShort),
-        new("log-shortened", "No database has lost confirmed writes in the last 7 days.", LogShortened),
-        new("certificate-ends", "Every certificate is valid for at least 10 more days.", Certificates),
-        new("open", "No node lets everybody in.", Open),
+        new("log-shortened", "No node's SQLite or PostgreSQL database has lost committed writes in the last 7 days.", LogShortened),
+        new("certificate-ends", "The HTTPS certificate of every node is valid for at least 10 more days.", Certificates),
+        new("open", "No node has turned authentication off with the setting 'open'.", Open),
     ];
 
     private static IEnumerable<Finding> DiskFails(ClusterSnapshot snapshot) =>

@@ -16,14 +16,17 @@ internal static class NodeChecks
     public static ImmutableArray<Check> All { get; } =
     [
         new("node-down", "Every member of the ring is running.", Down),
-        new("node-hangs", "No node hangs.", Hanging),
+        new("node-hangs", "No node hangs. A node hangs if it accepts connections, but answers neither clients nor other nodes.", Hanging),
         new("node-silent", "Every running node answers over HTTP.", Silent),
         new("token-refused", "Every node accepts the token of this command.", Refusing),
         new("link-down", "All running nodes can connect to each other.", Links),
         new("not-ready", "Every node that answers is ready.", NotReady),
         new("outside-ring", "No node that was removed from the ring has been started again without joining.", Outside),
         new("name-twice", "No two processes use the same node name.", Twins),
-        new("restart-loop", "No node restarts again and again.", Restarts),
+        new(
+            "restart-loop",
+            "No node has started four or more times in the last 30 minutes, unless it has now run for 10 minutes.",
+            Restarts),
     ];
 
     private static IEnumerable<Finding> Down(ClusterSnapshot snapshot)

@@ -11,7 +11,10 @@ internal static class PartitionCheck
     private const int MembersMin = 10;
 
     public static Check Instance { get; } =
-        new("too-few-partitions", "With ten or more members in a region, there are at least three partitions for each.", Find);
+        new(
+            "too-few-partitions",
+            "If a region has ten or more members, the cluster has at least three times as many partitions as that region has members.",
+            Find);
 
     private static IEnumerable<Finding> Find(ClusterSnapshot snapshot)
     {

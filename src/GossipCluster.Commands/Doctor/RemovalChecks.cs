@@ -10,7 +10,7 @@ internal static class RemovalChecks
     public static ImmutableArray<Check> All { get; } =
     [
         new("removal-planned", "The cluster is not about to remove a member by itself.", Planned),
-        new("removal-held", "No guard holds back the removal of a dead member.", Held),
+        new("removal-held", "No automatic removal of a dead member is postponed because it would be unsafe.", Held),
     ];
 
     private static IEnumerable<Finding> Planned(ClusterSnapshot snapshot) => Report(

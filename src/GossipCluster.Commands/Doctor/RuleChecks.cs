@@ -24,7 +24,9 @@ internal static class RuleChecks
             "items-changed", "items-as-written", "Replicas hold exactly the data that was written.", "On NODES there is data that differs from what was written",
             $"Clients may see wrong values. {Fault}", Repair, "Check the memory of the machine: journalctl -k | grep -i 'hardware error'", Report),
         Broken(
-            "sent-too-early", "durable-before-sent", "A write is on the disk of the node that made it before other nodes get it.", "Other nodes have writes made by NODES that are missing on its disk",
+            "sent-too-early", "durable-before-sent",
+            "No node lacks a write that it made itself and reported to other nodes as stored.",
+            "Other nodes have writes made by NODES that are missing on its disk",
             "The machine or disk was restored to an earlier state while the node was running, or the disk lost data that it had confirmed. New writes may be mistaken for the missing ones, and one of the two may be lost.",
             "Stop this node now, and start it with an empty data directory. It gets its data from the other nodes.", "If nobody restored it, do not trust its disk: smartctl -a /dev/DISK"),
         Broken(
@@ -37,7 +39,7 @@ internal static class RuleChecks
             "log-hole", "log-is-whole", "Every replica can determine which writes another one is missing.", "On NODES the log no longer has writes that other replicas may be missing",
             $"Those replicas get a full copy instead of only the missing writes. This is slower, but nothing is lost. {Fault}", "Restart this node at a convenient time. It rebuilds the log from its disk.", Report),
         Broken(
-            "voting-stopped", "votes-are-sound", "Every replica keeps the rules of voting.",
+            "voting-stopped", "votes-are-sound", "No replica has stopped voting on decisions because of an internal error.",
             "On NODES a replica has found a broken rule of voting, and has stopped voting",
             $"Locks and transactions go on while the other primaries are a majority. An earlier decision may have been wrong. {Fault}",
             "Restart this node. If the finding returns, start the node with an empty data directory.", Report),

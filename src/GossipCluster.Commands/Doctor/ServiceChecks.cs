@@ -16,9 +16,9 @@ internal static class ServiceChecks
     public static ImmutableArray<Check> All { get; } =
     [
         new("none-ready", "At least one member is ready.", NoneReady),
-        new("writes-refused", "Every node accepts writes, or passes them on.", WritesRefused),
+        new("writes-refused", "Every node stores its clients' writes, or forwards them to a node that does.", WritesRefused),
         new("keys-away", "Every node reaches a copy of each key.", KeysAway),
-        new("requests-fail", "Less than 1 % of the requests of the last 10 seconds have failed, or only a few.", RequestsFail),
+        new("requests-fail", "In the last 10 seconds, fewer than 10 requests have failed, or less than 1 % of all requests.", RequestsFail),
     ];
 
     /// <summary>The failed requests of the last sample; null if there are none.</summary>

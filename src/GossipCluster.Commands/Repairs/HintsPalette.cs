@@ -16,7 +16,11 @@ public static class HintsPalette
         new("show", "Shows the hints (writes kept for nodes that are away): how many, for which nodes, and how old they are.", ShowAsync, All),
         new("pause", "Stops the delivery of hints until it is resumed or the node restarts. The node still keeps and accepts hints within its limits.", Order("pause", "The delivery of hints is paused"), All),
         new("resume", "Resumes the delivery of hints.", Order("resume", "The delivery of hints is resumed"), All),
-        new("drop", "Drops hints for writes that are already on a write quorum of nodes. The other nodes get these writes by synchronization. The only copy of a write is never dropped.", Order("drop", "Hints that are safe to drop were dropped"), All),
+        new(
+            "drop",
+            "Drops the hints whose writes a majority of the key's primaries already has. "
+            + "The remaining primaries later get these writes from that majority. The only copy of a write is never dropped.",
+            Order("drop", "Hints that are safe to drop were dropped"), All),
         new("wait", "Waits until all hints that exist now are delivered. Exit code 4: some were not delivered within the time limit.", WaitAsync, All, Timeout),
     ]);
 

@@ -9,7 +9,11 @@ public static class SyncPalette
 
     /// <summary>Creates the palette.</summary>
     public static CommandPalette Create() => new("sync", "Synchronizes replicas: nodes compare them and exchange missing changes.",
-        [new("now", "Starts the synchronization of all replicas now, within the configured speed of repairs. Nodes also do this regularly on their own. To see the progress: gossip entropy", NowAsync)]);
+        [new(
+            "now",
+            "Starts the synchronization of all replicas now, within the rate limit for repairs. "
+            + "Nodes also do this regularly on their own. To see the progress: gossip entropy",
+            NowAsync)]);
 
     private static async Task<int> NowAsync(CommandRun run, CancellationToken cancel)
     {

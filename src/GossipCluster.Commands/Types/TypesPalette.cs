@@ -14,10 +14,15 @@ public static class TypesPalette
     private static readonly CommandArgument DataType = new("DATATYPE", $"The data type of its keys: {string.Join(", ", DataTypes.Names)}. It cannot be changed later.") { IsRequired = true, Choices = DataTypes.Names };
     private static readonly CommandArgument Properties = new(
         "PROPERTY=VALUE",
-        "Properties, such as n_val=5 w=quorum pr=1 priority=10 atomic=true. n_val and atomic cannot be changed later. "
-        + "With ttl=1800, new keys expire after 1,800 seconds; with ttl=0, only if a write says so.") { IsRepeated = true };
+        "Properties, such as n_val=5 w=quorum pr=1 priority=9 atomic=true. n_val and atomic cannot be changed later. "
+        + "With ttl=1800, new keys expire after 1,800 seconds; with ttl=0, a key expires only if a write gives it a ttl.")
+    { IsRepeated = true };
 
-    private static readonly CommandArgument Changes = new("PROPERTY=VALUE", "Properties, such as w=all pw=quorum priority=10. With retired=true, keys can only be read and deleted; retired=false reverts that.") { IsRepeated = true, IsRequired = true };
+    private static readonly CommandArgument Changes = new(
+        "PROPERTY=VALUE",
+        "Properties, such as w=all pw=quorum priority=9. "
+        + "With retired=true, keys can only be read and deleted; retired=false reverts that.")
+    { IsRepeated = true, IsRequired = true };
     private static readonly CommandArgument Bucket = new("--bucket", "Change only this bucket. [default: change the type and all its buckets without their own properties]");
 
     /// <summary>Creates the palette.</summary>

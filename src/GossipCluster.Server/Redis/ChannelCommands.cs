@@ -17,9 +17,11 @@ internal static class ChannelCommands
         RedisCommand.Local("PSUBSCRIBE", -2, (client, args) => Subscribe(client, args, isPattern: true), ClientState.Subscribed),
         RedisCommand.Local("UNSUBSCRIBE", -1, (client, args) => Unsubscribe(client, args, isPattern: false), ClientState.Subscribed),
         RedisCommand.Local("PUNSUBSCRIBE", -1, (client, args) => Unsubscribe(client, args, isPattern: true), ClientState.Subscribed),
-        RedisCommand.Local("PUBSUB", -2, Inspect, difference: "Only `CHANNELS`, `NUMSUB` and `NUMPAT`, for the clients of this node.")
+        RedisCommand.Local(
+            "PUBSUB", -2, Inspect,
+            difference: "Supports only `CHANNELS`, `NUMSUB` and `NUMPAT`. They cover only the clients of the node that answers.")
             with { FollowsKeys = true },
-        new("PUBLISH", 3, "Reaches the subscribers of all reachable nodes, but counts only those of this node.")
+        new("PUBLISH", 3, "Subscribers on all reachable nodes get the message, but the reply counts only those on the node that answers.")
             { Run = PublishAsync, FollowsKeys = true, Admit = client => client.Require(Access.Write, Bucket) },
     ];
 

@@ -7,8 +7,10 @@ namespace GossipCluster.Node.Redis;
 /// <summary>CLIENT: the settings of a connection. <see cref="OtherClients"/> has the subcommands about other connections.</summary>
 internal static class ClientCommand
 {
-    private const string Difference = "Without `PAUSE`, `TRACKING ON` and `NO-EVICT ON`. `LIST`, `KILL` and `UNBLOCK` know the clients of "
-        + "this node. The last two need the permission `admin`.";
+    private const string Difference =
+        "`PAUSE`, `TRACKING ON` and `NO-EVICT ON` are not supported. "
+        + "`LIST`, `KILL` and `UNBLOCK` cover only the clients of the node that answers. "
+        + "`KILL` and `UNBLOCK` need the permission `admin`.";
 
     private const string NoCaching =
         "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled";

@@ -27,15 +27,22 @@ internal static class ConnectionCommands
         RedisCommand.Local("SELECT", 2, Select),
         RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())) with { FollowsKeys = true },
         ClientCommand.Command,
-        RedisCommand.Local("CONFIG", -2, Config, difference: "Only `GET` of a few settings, and `SET slowlog-log-slower-than`.")
+        RedisCommand.Local(
+            "CONFIG", -2, Config,
+            difference: "`SET` accepts only `slowlog-log-slower-than`. `GET` knows only the settings that `CONFIG GET *` lists.")
             with { FollowsKeys = true },
-        RedisCommand.Local("COMMAND", -1, Command, difference: "Only `COUNT`, `LIST` and `INFO`, without flags. `DOCS` is empty.")
+        RedisCommand.Local(
+            "COMMAND", -1, Command,
+            difference: "Supports only `COUNT`, `LIST` and `INFO`. `INFO` reports no flags, and `DOCS` returns an empty reply.")
             with { FollowsKeys = true },
         InfoCommand.Command,
         RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master.")
             with { FollowsKeys = true },
         RedisCommand.Local("WAIT", 3, Wait,
-            difference: "Returns at once: how many other disks had confirmed each write since the last `WAIT`.")
+            difference:
+                "Does not wait. "
+                + "Of the connection's writes since its last `WAIT`, it takes the one that was acknowledged with the fewest copies, and "
+                + "returns that number minus one.")
             with { FollowsKeys = true },
     ];
 

@@ -9,13 +9,21 @@ namespace GossipCluster.Node.Redis;
 /// <summary>Commands on all keys. They go through the partitions in order. The number of the next one is the cursor, which works on every node.</summary>
 internal static class DatabaseCommands
 {
-    private const string OneByOne = "Deletes the keys one by one, also with `ASYNC`.";
+    private const string OneByOne =
+        "Outside a transaction, it deletes the keys in steps, not atomically. Even with `ASYNC`, it replies only when it has finished.";
 
     public static RedisCommand[] All =>
     [
-        new("SCAN", -2, "Returns whole partitions: by default at least 1/64 of all keys.") { Run = ScanAsync },
+        new(
+            "SCAN", -2,
+            "In the databases 0 to 15, each call goes through at least one whole partition, so it can return far more keys than "
+            + "`COUNT`. By default, a partition has 1/64 of the keys.")
+        { Run = ScanAsync },
         new("KEYS", 2) { Run = async (client, args) => (await ListAsync(client, new ScanOptions(0, new Glob(args.Next()), long.MaxValue))).Keys },
-        new("DBSIZE", 1, "As slow as `KEYS`.") { Run = async (client, _) => Of(await CountAsync(client, client.Bucket, "EXISTS")) },
+        new(
+            "DBSIZE", 1,
+            "Goes through all keys to count them, so it is as slow as `KEYS`.")
+        { Run = async (client, _) => Of(await CountAsync(client, client.Bucket, "EXISTS")) },
         new("FLUSHDB", -1, OneByOne) { Run = (client, args) => FlushAsync(client, args, isAll: false) },
         new("FLUSHALL", -1, OneByOne) { Run = (client, args) => FlushAsync(client, args, isAll: true) },
     ];

@@ -8,8 +8,15 @@ internal static class KeyInspection
 {
     public static RedisCommand[] All =>
     [
-        new("MEMORY", -2, "Only `USAGE`: the bytes of one copy, before small keys are packed.") { ClientPlan = Memory },
-        new("OBJECT", -2, "Only `FREQ`: the key's requests on all nodes in the last minute, or 0 if it is not among the hot keys.")
+        new(
+            "MEMORY", -2,
+            "Supports only `USAGE`, which returns the size of one copy. "
+            + "A small key can take less, because nodes pack small keys together.")
+        { ClientPlan = Memory },
+        new(
+            "OBJECT", -2,
+            "Supports only `FREQ`, which counts the requests for the key on all nodes in the last minute. "
+            + "It returns 0 if the key is not among the most requested ones.")
         {
             Run = FrequencyAsync,
             Admit = client => client.Require(Access.Read, client.Bucket),

@@ -8,7 +8,7 @@ internal static class MultiKeyCommands
     public static RedisCommand[] All =>
     [
         .. PlannedCommand.All.Select(Of),
-        new("MSETNX", -3, "Decides. Several keys need an atomic database.") { Plan = SetIfMissing, Keys = (1, -1, 2) },
+        new("MSETNX", -3, "Always decides. In the databases 0 to 15, it accepts only one key.") { Plan = SetIfMissing, Keys = (1, -1, 2) },
         .. PopCommands.All,
     ];
 

@@ -8,7 +8,8 @@ namespace GossipCluster.Node.Redis;
 internal static class PopCommands
 {
     private const string Difference =
-        "Pops like `LPOP` or `ZPOPMIN`, from one key at a time. In a plain transaction, it can have only one key.";
+        "In the databases 0 to 15, it tries its keys one after another, and accepts only one key inside `MULTI`. "
+        + "As with `LPOP`, two clients can get the same element there if no majority is reachable.";
 
     public static IEnumerable<RedisCommand> All => Pop.Commands.Select(command => Command(command.Name, command.Arity, command.Read));
 

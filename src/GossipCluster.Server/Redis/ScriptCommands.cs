@@ -9,7 +9,8 @@ namespace GossipCluster.Node.Redis;
 /// <summary>Lua scripts. This node finds the text and checks permissions. The text then goes to the replica that runs it.</summary>
 internal static class ScriptCommands
 {
-    private const string OneKey = "Outside atomic databases at most one key, which it must declare. See [scripts](../develop/scripts.md).";
+    private const string OneKey =
+        "In the databases 0 to 15, a script can use only one key, which you must pass in `KEYS`. See [scripts](../develop/scripts.md).";
 
     // A script without a key runs as a read of this key, which it cannot see. So it has the same limits as other scripts.
     private static readonly ReadOnlyMemory<byte> NoKey = "(script without a key)"u8.ToArray();
@@ -20,7 +21,10 @@ internal static class ScriptCommands
         new("EVAL_RO", -3, OneKey) { ClientPlan = (client, args) => Plan(client, Keep(client, args), args, onlyReads: true) },
         new("EVALSHA", -3, OneKey) { ClientPlan = (client, args) => Plan(client, Find(client, args), args, onlyReads: false) },
         new("EVALSHA_RO", -3, OneKey) { ClientPlan = (client, args) => Plan(client, Find(client, args), args, onlyReads: true) },
-        new("SCRIPT", -2, "Only `LOAD`, `EXISTS` and `FLUSH`. A script ends at its budget, so `KILL` finds none.") { Run = ManageAsync },
+        new(
+            "SCRIPT", -2,
+            "Supports only `LOAD`, `EXISTS` and `FLUSH`. `KILL` stops nothing: the node itself stops a script that exceeds its limits.")
+        { Run = ManageAsync },
     ];
 
     private static ReadOnlyMemory<byte> NextScript(RedisConnection client, Arguments args)

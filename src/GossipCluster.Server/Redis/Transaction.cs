@@ -7,7 +7,8 @@ namespace GossipCluster.Node.Redis;
 internal sealed class Transaction(RedisConnection client)
 {
     private const string Difference =
-        "Atomic across keys only in an atomic database. `PUBLISH`, `CLIENT` and other commands without keys run last. "
+        "Atomic across keys only in an atomic database. "
+        + "Commands without keys, such as `PUBLISH` and `CLIENT`, run after all commands with keys. "
         + "`SELECT`, `HELLO`, `AUTH`, `SCRIPT` and subscriptions are refused inside it.";
 
     private static readonly CommandPlan NotRun =

@@ -7,8 +7,11 @@ internal abstract class Watch(string bucket)
 {
     public static RedisCommand[] Commands =>
     [
-        new("WATCH", -2, "Decides. Outside atomic databases only one key, and the transaction can use no other. "
-                + "There, a write that changes nothing [can count differently](../develop/moving-from-redis.md#transactions).")
+        new(
+            "WATCH", -2,
+            "Always decides. In the databases 0 to 15, you can watch only one key, and the transaction can use no other key. "
+            + "There, a write that leaves the value unchanged has [other rules for aborting "
+            + "`EXEC`](../develop/moving-from-redis.md#transactions).")
             { Run = WatchAsync, AlsoRuns = ClientState.InTransaction, Keys = (1, -1, 1) },
         RedisCommand.Local("UNWATCH", 1, (client, _) => Unwatch(client)) with { Plan = _ => CommandPlan.Of(RedisReply.Ok) },
     ];

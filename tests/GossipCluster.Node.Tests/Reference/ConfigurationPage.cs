@@ -16,7 +16,7 @@ internal static class ConfigurationPage
 
         These are the settings that you may have a reason to change. [Expert settings](expert-settings.md) has the rest.
 
-        You can set `repair.hint-bytes-max`, for example, in these places. Later ones win:
+        You can set `repair.hint-bytes-max`, for example, in two places. If both set it, the environment wins:
 
         1. a file, given by `--config FILE`: `gossip-cluster { repair { hint-bytes-max = 1GiB } }`. It can also have settings of Akka.NET, in `akka { }`.
         2. the environment: `GOSSIPCLUSTER__REPAIR__HINT_BYTES_MAX=1GiB`. Write two underscores for a dot and one for a hyphen.
@@ -25,8 +25,9 @@ internal static class ConfigurationPage
         other users of the machine can see it.
 
         Durations are `250ms`, `5s`, `10m`, `1h`, `1d` or `00:00:05`. Sizes are `64KiB`, `16MiB`, `1.5GiB` or a number of bytes.
-        Switches are `on`, `true`, `yes`, `1` or their opposites, in any case.
-        A file can have `include "other.conf"`, `${VARIABLE}` and `${?VARIABLE}`.
+        Switches are `on`, `true`, `yes` or `1`, and `off`, `false`, `no` or `0`, in upper or lower case.
+        A file can read another file with `include "other.conf"`, and an environment variable with `${VARIABLE}`.
+        Write `${?VARIABLE}` if the variable may be unset.
 
         If a setting is unknown or out of bounds, or an included file is missing, the node reports all such errors and exits with code 2.
         Names in `akka { }` are not checked.

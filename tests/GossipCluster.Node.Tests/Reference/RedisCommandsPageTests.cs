@@ -11,15 +11,16 @@ public sealed class RedisCommandsPageTests
     public void The_page_lists_every_command() => ReferencePages.AssertIs("redis-commands.md", $"""
         # Redis commands
 
-        Every command is served as in Redis 7.0, differs, or is refused. For concurrent writes and limits, see [moving from Redis](../develop/moving-from-redis.md).
+        The commands under "Served" work as in Redis 7.0. The other sections list those that differ or are refused.
+        For concurrent writes and limits, see [moving from Redis](../develop/moving-from-redis.md).
         A test generates this page from the code.
 
         ## Served
 
         {Names(RedisCommand.All.Values.Where(command => command.Difference is null).Select(command => command.Name))}
 
-        `DELEX` and `DIGEST` are those of Redis 8.4, and `DELIFEQ` is that of Valkey. Some commands
-        [decide](../develop/moving-from-redis.md#commands-that-decide), and need a majority.
+        `DELEX` and `DIGEST` work as in Redis 8.4, and `DELIFEQ` works as in Valkey. If a command
+        [decides](../develop/moving-from-redis.md#commands-that-decide), a majority of the key's primaries must agree on it.
 
         ## Differs
 
@@ -40,7 +41,7 @@ public sealed class RedisCommandsPageTests
 
         ## Refused
 
-        The reply is an error with this text.
+        These commands get an error, which includes the text in the second column.
 
         | commands | reason and alternative |
         | --- | --- |

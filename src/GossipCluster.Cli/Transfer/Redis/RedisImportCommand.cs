@@ -9,9 +9,10 @@ namespace GossipCluster.Cli.Transfer.Redis;
 /// <summary>The command <c>gossip import redis</c>.</summary>
 internal static class RedisImportCommand
 {
-    private const string Description = "Copies a running Redis, Valkey or Garnet into the cluster, and compares both sides. "
-        + "It only reads the source, replaces keys that differ, and can be run again. "
-        + "Exit code 3: it has listed keys that were not copied or that differ, or keys have changed during a run with --delete.";
+    private const string Description =
+        "Copies a running Redis, Valkey or Garnet into the cluster, and then compares the two. "
+        + "It replaces the cluster's keys that differ, never writes to the source, and can be run again. "
+        + "Exit code 3: the keys that it lists were not copied or still differ, or the source changed during a run with --delete.";
 
     private static readonly CommandArgument Url = new(
         "URL", $"{SourceAddress.Form}, or rediss:// for TLS. Without a database, all are copied. "
@@ -21,12 +22,16 @@ internal static class RedisImportCommand
     };
 
     private static readonly CommandArgument Match = new("--match", "Only keys that match this pattern of SCAN, such as 'user:*'.");
-    private static readonly CommandArgument DryRun = new("--dry-run", "Read both sides and report, but write nothing.", ArgumentKind.Flag);
+    private static readonly CommandArgument DryRun =
+        new("--dry-run", "Report how the source and the cluster differ, but write nothing.", ArgumentKind.Flag);
     private static readonly CommandArgument Delete =
         new("--delete", "Also delete the Redis keys that only the cluster has, within the chosen database and pattern.", ArgumentKind.Flag);
 
     private static readonly CommandArgument Atomic =
-        new("--atomic", "Copy into the atomic databases, with streams: 0 becomes 16, 1 becomes 17, and so on.", ArgumentKind.Flag);
+        new(
+            "--atomic",
+            "Copy into the atomic databases: 0 becomes 16, 1 becomes 17, and so on. Streams are copied only with this option.",
+            ArgumentKind.Flag);
 
     private static readonly CommandArgument Authority = new("--cacert", "PEM file with the authority of the source's certificate.");
     private static readonly CommandArgument Certificate =

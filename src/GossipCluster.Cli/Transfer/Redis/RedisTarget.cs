@@ -58,7 +58,9 @@ internal sealed class RedisTarget : IAsyncDisposable
     public RedisTarget Atomic => field ??= new RedisTarget(this);
 
     public static CommandArgument Address { get; } =
-        new(RedisPort.Option, "HOST:PORT at which the cluster serves Redis clients, if ports are mapped. [default: what the node says]");
+        new(RedisPort.Option,
+            "HOST:PORT at which the cluster serves Redis clients, if you reach it through a tunnel or a mapped port. "
+            + "[default: the address that the node reports]");
 
     /// <summary>Connects to the port that <paramref name="node"/> names, or to <paramref name="address"/>.</summary>
     /// <exception cref="CommandException">The node has no such port, or another server answers there.</exception>

@@ -19,7 +19,11 @@ internal static class CopyCommands
     [
         new("RENAME", 3, KeyUse.Edit, (bucket, args) => Rename(bucket, args, replaces: true)) { Keys = (1, 2, 1) },
         new("RENAMENX", 3, KeyUse.Edit, (bucket, args) => Rename(bucket, args, replaces: false)) { Keys = (1, 2, 1) },
-        new("COPY", -3, KeyUse.Write, Copy) { Keys = (1, 2, 1), Difference = "Only within one database, and for a value of up to 12 MiB." },
+        new("COPY", -3, KeyUse.Write, Copy)
+        {
+            Keys = (1, 2, 1),
+            Difference = "Refuses to copy to another database, or to copy a value of more than 12 MiB.",
+        },
     ];
 
     private static async Sliced<bool> Exists(BucketDraft bucket, ReadOnlyMemory<byte> key) => await bucket.Call("EXISTS", key) == Of(true);

@@ -9,8 +9,11 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>What the commands of hashes, sets, sorted sets and lists have in common.</summary>
 internal static class Collections
 {
-    public const string TakenTwice = "Decides if a majority is reachable. Otherwise two clients can get the same value.";
-    public const string WholeScan = "Returns all matches in one reply, unless they have more than 32 MiB.";
+    public const string TakenTwice =
+        "Decides, so only one client gets the value. "
+        + "In the databases 0 to 15, it also runs if no majority is reachable, and two clients can then get the same value.";
+    public const string WholeScan =
+        "Ignores `COUNT`, and returns all matches in one reply. If they exceed 32 MiB, it returns pages of about 16 MiB.";
 
     private const int RepeatsMax = 100_000;
 

@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Data.Redis;
 internal static class HashCommands
 {
     private const DataType Hash = DataType.Map;
-    private const string ByName = "Fields are in the order of their names.";
+    private const string ByName = "The reply is sorted by the names of the fields.";
 
     public static KeyCommand[] All =>
     [

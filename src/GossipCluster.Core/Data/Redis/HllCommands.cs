@@ -11,7 +11,8 @@ internal static class HllCommands
 {
     private const DataType Hll = DataType.Hll;
     private const string NoString = "String commands cannot read or write a HyperLogLog.";
-    private const string ForImport = "Not in Redis. `gossip import` moves the hash function and the registers of a HyperLogLog with them.";
+    private const string ForImport =
+        "Redis does not have these commands. `gossip import` uses them to copy the internal state of a HyperLogLog.";
 
     public static KeyCommand[] All =>
     [

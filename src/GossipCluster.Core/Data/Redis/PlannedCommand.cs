@@ -12,7 +12,8 @@ namespace GossipCluster.Core.Data.Redis;
 public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arguments, KeyPlan> Plan)
 {
     private const string NotAtomic = "Atomic across keys only in an atomic database.";
-    private const string TwoHashes = "An element counts twice if it is in an imported HyperLogLog and in one that was created here.";
+    private const string TwoHashes =
+        "If you combine a HyperLogLog that was imported from Redis with one that was not, an element that is in both counts twice.";
 
     /// <summary>All such commands.</summary>
     public static IReadOnlyList<PlannedCommand> All { get; } =
@@ -24,7 +25,10 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
         new("MGET", -2, Read, GetAll),
         new("MSET", -3, Write, SetAll) { Keys = (1, -1, 2) },
         .. SetAlgebra.Commands,
-        new("PFCOUNT", -2, Read, Estimate) { Difference = $"The precision is the same, but not each estimate. {TwoHashes}" },
+        new("PFCOUNT", -2, Read, Estimate)
+        {
+            Difference = $"The estimate is as precise as in Redis, but can be a different number. {TwoHashes}",
+        },
         new("PFMERGE", -2, Write, Merge) { Stores = true, Difference = $"{NotAtomic} {TwoHashes}" },
     ];
 

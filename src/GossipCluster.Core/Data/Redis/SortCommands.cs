@@ -8,7 +8,8 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>Sorts the elements of one list, set or sorted set.</summary>
 internal static class SortCommands
 {
-    private const string Difference = "`GET`, `STORE` and patterns in `BY` need an atomic database. `ALPHA` compares bytes.";
+    private const string Difference =
+        "The options `GET` and `STORE`, and patterns in `BY`, need an atomic database. `ALPHA` sorts by bytes, not by locale.";
 
     private static readonly Comparer<ScoredMember> Order = Comparer<ScoredMember>.Create((x, y) =>
         x.Score.CompareTo(y.Score) is not 0 and var order ? order : x.Name.Span.SequenceCompareTo(y.Name.Span));

@@ -23,7 +23,10 @@ internal static class SortedSetCommands
 
     public static KeyCommand[] All =>
     [
-        new("ZADD", -4, Write, Add, "`NX`, `XX`, `GT` and `LT` do not see concurrent writes on other nodes. Of those, the last one wins."),
+        new(
+            "ZADD", -4, Write, Add,
+            "In the databases 0 to 15, `NX`, `XX`, `GT` and `LT` do not see a write that runs on another node at the same time. "
+            + "Both writes can then succeed, and the later score remains."),
         new("ZINCRBY", 4, Write, (key, args) => Increment(key, ReadMember(args), []), StringCommands.NotUnique),
         new("ZREM", -3, Edit, (key, args) => Collections.Remove(key, Sorted, Collections.Named(key, Sorted, args))),
         new("ZREMRANGEBYRANK", 4, Edit, (key, args) => RemoveRange(key, args, By.Rank)),

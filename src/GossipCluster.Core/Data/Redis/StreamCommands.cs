@@ -20,7 +20,9 @@ internal static class StreamCommands
         Command("XADD", -5, Write, Add),
         Command("XTRIM", -4, Edit, Trim),
         Command("XDEL", -3, Edit, Delete),
-        Command("XSETID", -3, Edit, SetLastId, "Without `ENTRIESADDED` and `MAXDELETEDID`. A new id counts for `WATCH`."),
+        Command(
+            "XSETID", -3, Edit, SetLastId,
+            "`ENTRIESADDED` and `MAXDELETEDID` are not supported. Changing the id aborts transactions that watch the stream."),
         Command("XLEN", 2, Read, (key, _) => Collections.Count(key, List)),
         Command("XRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: false)),
         Command("XREVRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: true)),

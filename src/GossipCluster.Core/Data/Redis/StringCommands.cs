@@ -10,9 +10,12 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>Strings and numbers.</summary>
 internal static class StringCommands
 {
-    public const string NotUnique = "All increments count, but clients of different nodes can get the same result.";
-    public const string Rounded = "Adds in decimal. Decimal places are rounded so that a result has at most 15 digits.";
-    private const string Rewrites = "Writes the whole string. Of concurrent writes on different nodes, the last one wins.";
+    public const string NotUnique =
+        "No increment is lost. But in the databases 0 to 15, clients of different nodes can get the same number as their reply.";
+    public const string Rounded =
+        "Uses decimal arithmetic, so 0.1 plus 0.2 is exactly 0.3. Decimal places after the 15th digit of a result are rounded off.";
+    private const string Rewrites =
+        "Stores the whole new string, as `SET` does. If two nodes change it at the same time, only the later change remains.";
 
     // A short command makes a whole new string: as it is built, as a delta, in the log, and for other nodes.
     private const int CopiesOfRewrite = 8;
@@ -24,14 +27,19 @@ internal static class StringCommands
         new("GETRANGE", 4, Read, (key, args) => GetRange(key, args)),
         new("SUBSTR", 4, Read, (key, args) => GetRange(key, args)),
         new("DIGEST", 2, Read, (key, _) => Search(key) is { } text ? Of(StringCondition.DigestOf(text)) : Nil),
-        new("SET", -3, Write, Set, "Decides with `NX`, `IFEQ`, `IFNE`, `IFDEQ` or `IFDNE`, but not with `XX`. `GET` is like `GETSET`.")
+        new(
+            "SET", -3, Write, Set,
+            "Decides with `NX`, `IFEQ`, `IFNE`, `IFDEQ` or `IFDNE`, but not with `XX`. With the option `GET`, it behaves like `GETSET`.")
         {
             DecidesWith = words => HasOption(words, "NX") || HasOption(words, StringCondition.Options),
             TakesWith = words => HasOption(words, "GET"),
         },
         new("SETNX", 3, Edit, SetIfMissing) { Grows = true, Decides = true },
         new("DELIFEQ", 3, Edit, (key, args) => DeleteIf(key, new StringCondition("IFEQ", args.Next()))) { Decides = true },
-        new("DELEX", -2, Edit, Delete, "Decides if it has a condition.") { DecidesWith = words => words.Length > 1 },
+        new(
+            "DELEX", -2, Edit, Delete,
+            "With a condition such as `IFEQ`, it decides. Without one, it is like `DEL`.")
+        { DecidesWith = words => words.Length > 1 },
         new("SETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "EX"), args.Next())),
         new("PSETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "PX"), args.Next())),
         new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice)
