@@ -97,6 +97,28 @@ services:
     ports: ["127.0.0.1:8093:8098", "127.0.0.1:6381:6379"]
     volumes: ["n3:/data", "secret:/secret:ro"]
 
+  # Nightly encrypted backups to S3. Its variables come from docker/.env: docs/operate/backup.md#docker-compose.
+  backup:
+    <<: *container
+    profiles: [backup]
+    pull_policy: never
+    depends_on:
+      n1: {condition: service_healthy}
+    restart: unless-stopped
+    entrypoint: [/usr/bin/tini, -s, --, gossip, backup]
+    command: [schedule, "${GOSSIP_BACKUP_TO:-}", "--cron=${GOSSIP_BACKUP_CRON:-0 3 * * *}", --keep-days=14, --keep-full=2]
+    environment:
+      GOSSIPCLUSTER_NODE: http://n1:8098
+      GOSSIPCLUSTER__CLUSTER_SECRET_FILE: /secret/cluster-secret
+      # The command refuses an empty key. For backups without encryption, remove this line.
+      GOSSIPCLUSTER_BACKUP_KEY: ${GOSSIPCLUSTER_BACKUP_KEY:-}
+      AWS_ACCESS_KEY_ID:
+      AWS_SECRET_ACCESS_KEY:
+      AWS_REGION:
+      AWS_ENDPOINT_URL:
+    healthcheck: {disable: true}
+    volumes: ["secret:/secret:ro"]
+
   prometheus:
     image: prom/prometheus:v3.5.0@sha256:63805ebb8d2b3920190daf1cb14a60871b16fd38bed42b857a3182bc621f4996
     restart: unless-stopped

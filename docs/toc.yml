@@ -35,6 +35,7 @@
     - href: operate/security.md
     - href: operate/operating.md
     - href: operate/backup.md
+    - href: operate/backup-storage.md
     - href: operate/upgrading.md
     - href: operate/regions.md
     - href: operate/cli.md

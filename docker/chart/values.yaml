@@ -72,6 +72,26 @@ region:
 # Other nodes reach a pod at POD.podDomain. Empty means RELEASE.NAMESPACE.svc.
 podDomain: ""
 
+# Regular backups to S3: docs/operate/backup.md.
+backup:
+  # An address such as s3://bucket/prefix. Empty means no backups.
+  to: ""
+  # A Secret with the environment of the command: GOSSIPCLUSTER_BACKUP_KEY, AWS_ACCESS_KEY_ID and so on. Empty means RELEASE-backup.
+  secret: ""
+  # With false, the Secret may lack the key. Backups are then not encrypted.
+  requireKey: true
+  # In UTC. Keep overdueHours a little above the longest pause between two backups.
+  schedule: 0 3 * * *
+  overdueHours: 26
+  keepDays: 14
+  keepFull: 2
+  fullDays: 7
+  # A ServiceAccount with a role for S3, in place of an access key.
+  serviceAccountName: ""
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 2Gi}
+
 # Objects for the Prometheus Operator.
 monitoring:
   enabled: false

@@ -98,3 +98,20 @@ tests:
             exp_annotations:
               runbook: docs/incidents/memory-full.md
               summary: "n1 refuses writes for lack of memory. Run gossip doctor."
+
+  - name: a backup is overdue only if no node knows a newer one
+    interval: 1m
+    input_series:
+      - series: gossipcluster_backup_overdue{instance="n1"}
+        values: 1x30
+      - series: gossipcluster_backup_overdue{instance="n2"}
+        values: 0x15 1x15
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: BackupIsOverdue
+      - eval_time: 25m
+        alertname: BackupIsOverdue
+        exp_alerts:
+          - exp_annotations:
+              runbook: docs/operate/backup.md#when-a-backup-is-overdue
+              summary: "The backup is overdue. Read the log of the job that makes it."

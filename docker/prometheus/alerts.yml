@@ -187,3 +187,11 @@ groups:
         annotations:
           runbook: docs/reference/metrics.md#change-feed
           summary: "{{ $labels.instance }} refuses watchers. Spread them over more nodes."
+
+      - alert: BackupIsOverdue
+        # One alert for the cluster. A node that is cut off may not know the newest backup.
+        expr: min without (instance, pod) (gossipcluster_backup_overdue) == 1
+        for: 5m
+        annotations:
+          runbook: docs/operate/backup.md#when-a-backup-is-overdue
+          summary: "The backup is overdue. Read the log of the job that makes it."

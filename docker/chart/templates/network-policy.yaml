@@ -15,6 +15,9 @@ spec:
       {{- with .Values.networkPolicy.clients }}
       from:
         - podSelector: {matchLabels: {app: {{ $.Release.Name }}-resize}}
+        {{- if $.Values.backup.to }}
+        - podSelector: {matchLabels: {app: {{ $.Release.Name }}-backup}}
+        {{- end }}
         {{- toYaml . | nindent 8 }}
       {{- end }}
     - ports: [{port: nodes}, {port: http}]

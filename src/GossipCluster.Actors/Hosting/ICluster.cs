@@ -39,6 +39,9 @@ public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> 
     /// <inheritdoc cref="Core.Shards.Hosting.ShardView.IsProvisional"/>
     public bool IsProvisional { get; init; }
 
+    /// <summary>Null if the cluster never had a verified backup.</summary>
+    public LastBackup? LastBackup { get; init; }
+
     /// <summary>The last report of each node about its memory.</summary>
     public ImmutableDictionary<NodeName, MemoryReport> Memory { get; init; } = ImmutableDictionary<NodeName, MemoryReport>.Empty;
 

@@ -68,7 +68,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _parts = parts;
         _self = parts.Node.Name;
         _readiness = new NodeReadiness(parts.Node) { Progress = "Recovering data from disk." };
-        _metrics = new NodeMetrics(() => parts.Store.Status);
+        _metrics = new NodeMetrics(() => parts.Store.Status, parts.Directory);
 
         Receive<StorageProtocol.Progress>(progress => ShowProgress(progress.Sentence));
         Receive<StorageProtocol.Damaged>(damaged => ReportDamage(damaged.Sentence));

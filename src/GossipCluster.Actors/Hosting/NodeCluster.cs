@@ -69,6 +69,7 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
             return new ClusterState(view.Self, view.Ring, view.NVals, [.. nodes.OrderBy(node => node.Member.Name)])
             {
                 IsProvisional = view.IsProvisional,
+                LastBackup = LastBackup.In(table),
                 Memory = MemoryReports.Current,
             };
         }

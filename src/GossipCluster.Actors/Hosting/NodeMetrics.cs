@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Actors.Telemetry;
+using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Hosting;
 
@@ -18,21 +20,32 @@ internal sealed class NodeMetrics : IDisposable
     public static readonly Tally PartRestarts = new(Meter, "gossipcluster.node.part.restarts", "{restart}", "Parts of the node that failed and were restarted.");
 
     private readonly Func<NodeStatus> _status;
+    private readonly ClusterDirectory _directory;
 
     static NodeMetrics()
     {
         Meter.CreateObservableGauge("gossipcluster.node.uptime", () => Stopwatch.GetElapsedTime(Began).TotalSeconds, "s", "Time since the process started to serve or to recover.");
         Meter.CreateObservableGauge("gossipcluster.node.ready", () => Nodes.Each(node => new Measurement<long>(node._status().IsReady ? 1 : 0)), "{node}", "1 if the node has recovered and knows its ring. /health/ready also checks whether its parts answer.");
         Meter.CreateObservableGauge("gossipcluster.node.members", () => Nodes.Many(node => node.Members()), "{node}", "Members of the ring, this node included, by whether links reach them.");
+        Meter.CreateObservableGauge(
+            "gossipcluster.backup.age", () => OfLastBackup(last => last.AgeSecondsAt(DateTimeOffset.UtcNow)), "s",
+            "Time since the last verified backup; 0 if there was none.");
+        Meter.CreateObservableGauge(
+            "gossipcluster.backup.overdue", () => OfLastBackup(last => last.IsOverdueAt(DateTimeOffset.UtcNow) ? 1 : 0), "{backup}",
+            "1 if the next backup is overdue.");
     }
 
-    public NodeMetrics(Func<NodeStatus> status)
+    public NodeMetrics(Func<NodeStatus> status, ClusterDirectory directory)
     {
         _status = status;
+        _directory = directory;
         Nodes.Add(this);
     }
 
     public void Dispose() => Nodes.Remove(this);
+
+    private static IEnumerable<Measurement<long>> OfLastBackup(Func<LastBackup, long> value) =>
+        Nodes.Each(node => new Measurement<long>(LastBackup.In(node._directory.Table) is { } last ? value(last) : 0));
 
     private Measurement<long>[] Members()
     {

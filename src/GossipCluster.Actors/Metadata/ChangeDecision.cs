@@ -44,6 +44,9 @@ internal static class ChangeDecision
                 return error is null ? Replace(table, put.EntryName, put.Token.ToValue(), self) : (null, error);
             case MetadataProtocol.NoteLoad load:
                 return (EntryOf(load, table, self), null);
+            case MetadataProtocol.NoteBackup note:
+                var backup = LastBackup.After(LastBackup.In(table), note.Now, note.OverdueHours);
+                return Replace(table, note.EntryName, backup.ToValue(), self);
             default:
                 throw new UnreachableException($"No decision for command {command.GetType().Name}.");
         }

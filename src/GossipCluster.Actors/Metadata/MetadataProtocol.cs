@@ -73,6 +73,13 @@ public static class MetadataProtocol
         public string EntryName => MetadataName.OriginPrefix;
     }
 
+    /// <summary>Notes a verified backup: see <see cref="LastBackup.After"/>.</summary>
+    public sealed record NoteBackup(DateTimeOffset Now, int? OverdueHours) : ICommand
+    {
+        /// <inheritdoc/>
+        public string EntryName => MetadataName.Backup;
+    }
+
     /// <summary>Stores an entry, unless the metadata has changed since the sender read it. No reply.</summary>
     /// <param name="Entry">A vote, or a ring entry that follows from votes.</param>
     /// <param name="Digest">The digest of the table that the sender read.</param>

@@ -51,9 +51,16 @@ internal sealed class BackupCatalog(IBackupStorage storage, IReadOnlyList<Catalo
         return chain;
     }
 
+    /// <exception cref="CommandException">The location is wrong, or no backup can be read for lack of its key.</exception>
+    public void RequireReadable()
+    {
+        RequireBackupFolder();
+        if (All.Count == 0 && entries.LastOrDefault(entry => entry.LacksKey) is { } locked) throw new CommandException(locked.Trouble!);
+    }
+
     /// <summary>An empty list would look like the truth about a folder whose name is mistyped, or that is not mounted.</summary>
     /// <exception cref="CommandException">The location does not exist, or is something else than a folder of backups.</exception>
-    public void RequireBackupFolder()
+    private void RequireBackupFolder()
     {
         if (entries.Count == 0 && storage.WhyWrong() is { } sentence) throw new CommandException(sentence);
     }

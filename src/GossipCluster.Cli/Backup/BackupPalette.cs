@@ -8,7 +8,6 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>The commands of <c>backup</c>. They use files and credentials of this machine, so a node cannot run them.</summary>
 internal static class BackupPalette
 {
-    private static readonly CommandArgument Full = new("--full", "Copy everything, so that older backups can be deleted. [default: only what has changed since the last backup]") { Kind = ArgumentKind.Flag };
     private static readonly CommandArgument Type = new("TYPE", "Bucket type.") { IsRequired = true };
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket.") { IsRequired = true };
     private static readonly CommandArgument Key = new("KEY", "Key. [default: all keys of the bucket]");
@@ -26,36 +25,33 @@ internal static class BackupPalette
     public static CommandPalette Create() => Commands.Catalog.Palettes.WithAdvice(new CommandPalette(
         "backup", "Backs up a cluster into a folder or to S3, and restores it.",
         [
-            Command("create", "Makes a backup while the cluster serves its clients.", CreateAsync, Full),
+            CreateCommands.Create,
+            CreateCommands.Schedule,
+            CreateCommands.Prune,
             Command("list", "Lists the backups.", ListAsync),
             Command("verify", "Checks that a backup, and those that it builds on, are complete and undamaged.", VerifyAsync, Id),
             Command("restore", "Writes a backup into an empty cluster of any size, or continues an interrupted restore.", RestoreAsync, Id),
+            RestoreKeysCommand.Definition,
             Command(
                 "show", "Shows keys as they were, one on each line, and can write them back.",
                 ShowAsync, Type, Bucket, Key, Prefix, Id, Put, Replace),
         ]));
 
-    private static async Task<int> CreateAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
+    /// <summary>A backup in the output as JSON.</summary>
+    public static object Describe(BackupManifest backup) => new
     {
-        using var copy = new BackupRun(run.Node, folder, run.Output.Progress);
-        return await Interruption.RunAsync(run.Output, () => copy.State, async stop =>
-        {
-            await using var alone = await folder.Storage.LockAsync(stop);
-            var backup = await copy.RunAsync(run.Has(Full), stop);
-            var since = backup.Parent is { } parent ? $" that may have changed since {parent}" : string.Empty;
-            if (run.IsJson) run.JsonLine(Describe(backup));
-            else run.Output.Line($"{backup.Id}: {KeyProgress.KeysOf(backup.KeyCount)}{since}");
-            return copy.IsTorn ? ExitCode.WithFailures : ExitCode.Done;
-        }, cancel);
-    }
+        id = backup.Id,
+        parent = backup.Parent,
+        keys = backup.KeyCount,
+        bytes = backup.ByteCount,
+        cluster = backup.Cluster,
+        encryption_key = backup.Key?.Id,
+    };
 
     private static async Task<int> ListAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
         var catalog = await folder.ReadAsync(cancel);
-        catalog.RequireBackupFolder();
-        if (catalog.All.Count == 0 && catalog.Finished.LastOrDefault(entry => entry.LacksKey) is { } encrypted)
-            throw new CommandException(encrypted.Trouble!);
-
+        catalog.RequireReadable();
         foreach (var unusable in catalog.Unusable) run.Output.Progress(unusable);
         if (run.IsJson) run.JsonLine(new { backups = catalog.All.Select(Describe) });
         else run.Output.Table(["backup", "builds on", "keys", "bytes", "cluster", "encryption key"], [.. catalog.All.Select(RowOf)]);
@@ -151,6 +147,4 @@ internal static class BackupPalette
         if (run.IsJson) run.JsonLine(new { key = key.Key, type = key.Datatype, value = key.Value, part = isPart });
         else run.Output.Line($"{(key.Key.Any(char.IsControl) ? JsonSerializer.Serialize(key.Key) : key.Key)}  {key.Value.GetRawText()}");
     }
-
-    private static object Describe(BackupManifest backup) => new { id = backup.Id, parent = backup.Parent, keys = backup.KeyCount, bytes = backup.ByteCount };
 }

@@ -86,7 +86,7 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
         XxHash128.HashToUInt128(JsonSerializer.SerializeToUtf8Bytes<string?[]>([key.BucketType, key.Bucket, key.Key]));
 
     private static CommandException HoldsData(string example) => new($"This cluster holds data already ({example}), so nothing was "
-        + "restored. Restore into a new cluster, or write single keys back: gossip backup show DIR TYPE BUCKET KEY --put");
+        + "restored. Restore into a new cluster, or write single keys back: gossip backup restore-keys DIR TYPE BUCKET KEY");
 
     private static CommandException OtherRestore(string claim) => new(claim.StartsWith(Exclusive, StringComparison.Ordinal)
         ? "This cluster has an unfinished restore that began with older nodes, and cannot be continued. "

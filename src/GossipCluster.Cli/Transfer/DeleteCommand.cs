@@ -22,7 +22,8 @@ internal static class DeleteCommand
 
     /// <summary>Extends the command <c>delete</c> if the palette has it.</summary>
     public static CommandPalette AddTo(CommandPalette palette) => palette.Commands.FirstOrDefault(one => one.Name == "delete") is { } delete
-        ? Commands.Catalog.Palettes.WithAdvice(palette with { Commands = palette.Commands.Replace(delete, Extend(delete, AskAsync)) })
+        ? Commands.Catalog.Palettes.WithAdvice(
+            palette with { Commands = palette.Commands.Replace(delete, Extend(delete, Confirmation.AskAsync)) })
         : palette;
 
     /// <param name="one">The command that deletes one key.</param>
@@ -76,7 +77,8 @@ internal static class DeleteCommand
             if (count > 0 && !run.Has(DryRun))
             {
                 run.Output.Progress($"Found {KeyProgress.KeysOf(count)} {scope}.");
-                if (!run.Has(Yes)) RequireYes(await ask($"Type yes to delete {(count == 1 ? "it" : "them")}: ", stop));
+                var answer = run.Has(Yes) ? "yes" : await ask($"Type yes to delete {(count == 1 ? "it" : "them")}: ", stop);
+                Confirmation.RequireYes(answer, "Nothing was deleted.");
                 deleted.Total = count;
                 await delete.RunAsync(stop);
                 count = deleted.Count;
@@ -86,22 +88,6 @@ internal static class DeleteCommand
             else run.Output.Line($"{(run.Has(DryRun) ? "Would delete" : "Deleted")} {KeyProgress.KeysOf(count)} {scope}.");
             return ExitCode.Done;
         }
-    }
-
-    private static void RequireYes(string? answer)
-    {
-        if (answer is null) throw Usage($"Nothing was deleted. There is no terminal to ask on, so add {Yes.Name}.");
-        if (!answer.Trim().Equals("yes", StringComparison.OrdinalIgnoreCase)) throw new CommandException("Nothing was deleted.");
-    }
-
-    private static async Task<string?> AskAsync(string question, CancellationToken cancel)
-    {
-        if (Console.IsInputRedirected || Console.IsErrorRedirected) return null;
-        await Console.Error.WriteAsync(question);
-
-        // A read cannot be cancelled, so it begins only with the first key. Otherwise it would take the next command of the shell.
-        while (!Console.KeyAvailable) await Task.Delay(TimeSpan.FromMilliseconds(20), cancel);
-        return await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(cancel) ?? string.Empty;
     }
 
     private static CommandException Usage(string sentence) => new(sentence, ExitCode.Usage);

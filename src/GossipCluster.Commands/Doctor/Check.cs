@@ -14,6 +14,7 @@ internal sealed record Check(string Id, string Invariant, Func<ClusterSnapshot, 
         .. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. RegionChecks.All, .. MachineChecks.All,
         .. DecisionChecks.All, .. ServiceChecks.All, .. RemovalChecks.All, .. RoomChecks.All, PartitionCheck.Instance,
         SlowKeyCheck.Instance,
+        BackupCheck.Instance,
     ];
 
     /// <summary>The findings of all problems: each cause, and then its effects.</summary>

@@ -217,6 +217,9 @@ internal sealed record SelfAnswer
     public bool Open { get; init; }
 
     public DateTimeOffset? CertificateEnd { get; init; }
+
+    /// <summary>Null if the cluster never had a verified backup, and from an older node.</summary>
+    public BackupAnswer? LastBackup { get; init; }
 }
 
 /// <summary>The cluster to which a node belongs.</summary>

@@ -139,6 +139,7 @@ internal static class GossipClusterHttp
         cluster.MapMembers();
         cluster.MapTokens();
         cluster.MapBackup();
+        cluster.MapLastBackup();
         cluster.MapLoads();
         Redis.RedisEndpoints.Map(cluster);
         app.MapGroup("/cluster").WithTags("Repair and audit").AddEndpointFilter(RequireJsonAsync).Needs(Access.Observe).MapRepairs();

@@ -78,6 +78,8 @@ public sealed partial class VerbTests : ClusterTest
         ("backup create FOLDER/text", "keys", "backup create FOLDER/json"),
         ("backup list FOLDER/text", "builds on", "backup list FOLDER/json"),
         ("backup verify FOLDER/text", "undamaged", "backup verify FOLDER/json"),
+        ("backup prune FOLDER/text --keep-days 14", "All backups are kept", "backup prune FOLDER/json --keep-days 14"),
+        ("backup restore-keys FOLDER/text maps users alice", "1 unchanged", "backup restore-keys FOLDER/json maps users alice"),
         ("backup show FOLDER/text maps users alice", "Main st 1", "backup show FOLDER/json maps users alice"),
         ("export counters pages --file FOLDER/text.csv", "Exported", "export counters pages --file FOLDER/pages.csv"),
         ("import FOLDER/text.csv --bucket text", "Imported", "import FOLDER/pages.csv --bucket copy"),
@@ -129,6 +131,10 @@ public sealed partial class VerbTests : ClusterTest
 
         // It needs an empty cluster: see BackupTests.
         examples["backup restore"] = "    $ gossip backup restore /backups/json --output json\n    {\"keys\":7,\"expired\":0}\n";
+
+        // It does not end: see BackupJobTests.
+        examples["backup schedule"] = "    $ gossip backup schedule /backups/shop --keep-days 14\n    20261220T141500Z: 7 keys\n"
+            + "    The next backup is at 2026-12-21 03:00:00Z.\n";
 
         // They need a pod: see the tests of the chart.
         examples["kubernetes zone"] =

@@ -91,6 +91,7 @@ public sealed class CheckTests
         ("disk-full", snapshot => Self(snapshot, "n2", self => self with { Disk = self.Disk with { FreeBytes = 1L << 30 } })),
         ("memory-short", snapshot => Self(snapshot, "n2", self => self with { MemoryPercent = 66 })),
         ("log-shortened", snapshot => Self(snapshot, "n2", self => self with { LogShortenedAt = Now.AddDays(-6) })),
+        ("backup-overdue", snapshot => Self(snapshot, "n2", self => self with { LastBackup = new(100_000, 26, Overdue: true) })),
         ("certificate-ends", snapshot => Self(snapshot, "n2", self => self with { CertificateEnd = Now.AddDays(9) })),
         ("open", snapshot => Self(snapshot, "n2", self => self with { Open = true })),
         ("too-few-voters", _ => CannotVote(CannotVote(Voting, "n1"), "n2")),
@@ -101,6 +102,14 @@ public sealed class CheckTests
 
     [Fact]
     public void A_healthy_cluster_has_no_findings() => Assert.Empty(Check.CheckInvariants(Healthy));
+
+    [Fact]
+    public void A_backup_is_not_overdue_if_any_node_knows_a_recent_one()
+    {
+        var stale = Self(Healthy, "n1", self => self with { LastBackup = new(100_000, 26, Overdue: true) });
+
+        Assert.Empty(Ids(Self(stale, "n2", self => self with { LastBackup = new(60, 26, Overdue: false) })));
+    }
 
     [Fact]
     public void Each_problem_has_its_own_finding_with_an_explanation_and_a_remedy()

@@ -53,6 +53,8 @@ public sealed class TemplateTests
     [InlineData("monitoring.enabled=true", "needs monitoring.tokenSecret")]
     [InlineData("region.name=us,region.join={a:1}", "existingSecret")]
     [InlineData("region.name=us,region.join={a:1},existingSecret=eu", "needs networkPolicy.otherRegions")]
+    [InlineData("backup.to=/backups", "backup/to")]
+    [InlineData("backup.keepFull=0", "keepFull")]
     [InlineData("podDomain=eu.example", "Set tls.existingSecret")]
     public async Task Wrong_values_are_refused_with_their_cause(string values, string cause)
     {
@@ -100,11 +102,36 @@ public sealed class TemplateTests
         Assert.True(Yaml.Read(Repository.PathOf(alerts))["groups"].Equals(rules["spec"]["groups"]));
     }
 
-    private static async Task<YamlNode> RenderAsync(string kind, string values, params string[] more)
+    [Fact]
+    public async Task One_value_schedules_encrypted_backups_and_prepares_a_restore_that_never_starts_by_itself()
+    {
+        const string values = "backup.to=s3://b/shop,networkPolicy.clients[0].podSelector.matchLabels.app=shop";
+
+        var jobs = (await RenderAllAsync("CronJob", values)).Select(job => (YamlMappingNode)job["spec"]).ToList();
+        var peers = (YamlSequenceNode)(await RenderAsync("NetworkPolicy", values))["spec"]["ingress"][0]["from"];
+
+        var pods = jobs.ConvertAll(job => job["jobTemplate"]["spec"]["template"]);
+        Assert.Equal([false, true], jobs.Select(job => job.Children.ContainsKey("suspend")));
+        Assert.Equal(
+            ["create s3://b/shop --keep-days=14 --keep-full=2 --full-days=7 --overdue-hours=26", "restore s3://b/shop"],
+            pods.Select(pod => string.Join(' ', Yaml.Texts(pod["spec"]["containers"][0]["args"]))));
+        Assert.All(pods, pod =>
+        {
+            Assert.Contains(peers, peer => peer["podSelector"]["matchLabels"].Equals(pod["metadata"]["labels"]));
+            var variables = (YamlSequenceNode)pod["spec"]["containers"][0]["env"];
+            var key = variables.Single(variable => variable["name"].ToString() == "GOSSIPCLUSTER_BACKUP_KEY");
+            Assert.Equal("gossip-backup", key["valueFrom"]["secretKeyRef"]["name"].ToString());
+        });
+    }
+
+    private static async Task<YamlNode> RenderAsync(string kind, string values, params string[] more) =>
+        Assert.Single(await RenderAllAsync(kind, values, more));
+
+    private static async Task<IEnumerable<YamlNode>> RenderAllAsync(string kind, string values, params string[] more)
     {
         using var output = new StringReader(await Command.SucceedAsync([.. Template, "--set", values, .. more]));
         var stream = new YamlStream();
         stream.Load(output);
-        return stream.Documents.Select(document => document.RootNode).Single(item => item["kind"].ToString() == kind);
+        return stream.Documents.Select(document => document.RootNode).Where(item => item["kind"].ToString() == kind);
     }
 }

@@ -44,7 +44,7 @@ public sealed class DockerFilesTests
         var nodes = _compose.Services.Select(service => service.Settings).Where(node => node["image"].ToString() == ComposeFile.Image);
 
         var builder = Assert.Single(nodes, node => node.ContainsKey("build"));
-        Assert.Equal(3, nodes.Count(node => node.GetValueOrDefault("pull_policy")?.ToString() == "never"));
+        Assert.Equal(4, nodes.Count(node => node.GetValueOrDefault("pull_policy")?.ToString() == "never"));
         Assert.DoesNotContain("pull_policy", builder.Keys);
     }
 

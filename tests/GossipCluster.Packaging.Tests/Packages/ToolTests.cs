@@ -47,6 +47,22 @@ public sealed class ToolTests : IDisposable
         Assert.DoesNotContain("gossip-cluster.service", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_timer_for_backups_is_valid_for_systemd()
+    {
+        string[] units = ["gossip-backup.service", "gossip-backup.timer"];
+        foreach (var unit in units)
+        {
+            var text = await File.ReadAllTextAsync(Repository.PathOf("docs", "samples", unit), Cancel);
+            var runnable = text.Replace(Installed, Platform.Require("true"), StringComparison.Ordinal);
+            await File.WriteAllTextAsync(Path.Combine(_folder, unit), runnable, Cancel);
+        }
+
+        var output = await Command.SucceedAsync(["systemd-analyze", "verify", .. units.Select(unit => Path.Combine(_folder, unit))]);
+
+        Assert.DoesNotContain("gossip-backup", output, StringComparison.Ordinal);
+    }
+
     public void Dispose()
     {
         _ports.Dispose();

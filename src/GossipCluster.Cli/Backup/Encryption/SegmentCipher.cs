@@ -31,7 +31,7 @@ internal sealed class SegmentCipher : IDisposable
     /// <exception cref="InvalidDataException">The header is damaged.</exception>
     public SegmentCipher(byte[] mainKey, string associatedData, byte[] header)
     {
-        if (header is not { Length: HeaderBytes } or not [HeaderBytes, ..]) throw new InvalidDataException("The header is damaged.");
+        if (header.Length != HeaderBytes || header[0] != HeaderBytes) throw new InvalidDataException("The header is damaged.");
 
         var salt = header[1..^PrefixBytes];
         var key = HKDF.DeriveKey(HashAlgorithmName.SHA256, mainKey, KeyBytes, salt, Encoding.UTF8.GetBytes(associatedData));

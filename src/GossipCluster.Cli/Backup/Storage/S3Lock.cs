@@ -1,6 +1,6 @@
 namespace GossipCluster.Cli.Backup.Storage;
 
-/// <summary>Lets one command at a time write below an S3 address (design entry 0070).</summary>
+/// <summary>Lets one command at a time write below an S3 address (docs/design.md#0070).</summary>
 /// <remarks>
 /// Each command writes an object of its own, and then lists them all. Of two commands, at least one sees the other and gives way.
 /// All times are those of the server, so the clocks of the commands do not matter.
@@ -66,7 +66,8 @@ internal sealed class S3Lock : IAsyncDisposable
                 throw new IOException($"The lock on {_objects.Address} has expired, because this command could not renew it in time.");
 
             _renewedAt = now;
-            return [.. locks.Where(one => Guid.TryParseExact(one.Key[Prefix.Length..], "N", out _)).Select(one => (one.Key, now - one.Value))];
+            var ofCommands = locks.Where(one => Guid.TryParseExact(one.Key[Prefix.Length..], "N", out _));
+            return [.. ofCommands.Select(one => (one.Key, now - one.Value))];
         }
         finally
         {

@@ -26,17 +26,8 @@ internal sealed class S3Objects(S3Address address, IAmazonS3 client) : IDisposab
     public static long PartBytesOf(long fileBytes) => Math.Max(PartBytesMin, (fileBytes + PartsMax - 1) / PartsMax);
 
     /// <summary>The objects whose names begin with a text, with the server's time of their last write.</summary>
-    public Task<Dictionary<string, DateTime>> ListAsync(string start, CancellationToken cancel) => RunAsync("list", string.Empty, async () =>
-    {
-        var found = new Dictionary<string, DateTime>(StringComparer.Ordinal);
-        var request = new ListObjectsV2Request { BucketName = address.Bucket, Prefix = address.Prefix + start };
-        await foreach (var page in client.Paginators.ListObjectsV2(request).Responses.WithCancellation(cancel))
-        {
-            foreach (var one in page.S3Objects ?? []) found[one.Key[address.Prefix.Length..]] = one.LastModified.GetValueOrDefault();
-        }
-
-        return found;
-    }, cancel);
+    public Task<Dictionary<string, DateTime>> ListAsync(string start, CancellationToken cancel) =>
+        RunAsync("list", string.Empty, () => ListPagesAsync(start, cancel), cancel);
 
     /// <summary>Begins a download at an offset. With a version (an ETag), it fails if the object was replaced.</summary>
     public Task<GetObjectResponse> GetAsync(string name, long offset, string? version, CancellationToken cancel)
@@ -71,6 +62,18 @@ internal sealed class S3Objects(S3Address address, IAmazonS3 client) : IDisposab
         RunAsync("delete", name, () => client.DeleteObjectAsync(address.Bucket, address.Prefix + name, cancel), cancel);
 
     public void Dispose() => client.Dispose();
+
+    private async Task<Dictionary<string, DateTime>> ListPagesAsync(string start, CancellationToken cancel)
+    {
+        var found = new Dictionary<string, DateTime>(StringComparer.Ordinal);
+        var request = new ListObjectsV2Request { BucketName = address.Bucket, Prefix = address.Prefix + start };
+        await foreach (var page in client.Paginators.ListObjectsV2(request).Responses.WithCancellation(cancel))
+        {
+            foreach (var one in page.S3Objects ?? []) found[one.Key[address.Prefix.Length..]] = one.LastModified.GetValueOrDefault();
+        }
+
+        return found;
+    }
 
     private async Task<CompleteMultipartUploadResponse> UploadInPartsAsync(string key, FileInfo file, CancellationToken cancel)
     {
@@ -117,12 +120,12 @@ internal sealed class S3Objects(S3Address address, IAmazonS3 client) : IDisposab
         }
         catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
         {
-            throw new FileNotFoundException($"{address.UrlOf(name)} is missing.");
+            throw new FileNotFoundException($"{address.UrlOf(name)} is missing.", missing);
         }
         catch (Exception failed) when (!cancel.IsCancellationRequested)
         {
             var server = client.Config.ServiceURL?.TrimEnd('/') ?? "Amazon S3";
-            throw new IOException($"Cannot {verb} {address.UrlOf(name)} at {server}. {CauseOf(failed)}");
+            throw new IOException($"Cannot {verb} {address.UrlOf(name)} at {server}. {CauseOf(failed)}", failed);
         }
     }
 

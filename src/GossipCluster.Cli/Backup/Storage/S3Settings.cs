@@ -10,7 +10,7 @@ internal static class S3Settings
 {
     private const string SecretVariable = "AWS_SECRET_ACCESS_KEY";
     private const string TokenVariable = "AWS_SESSION_TOKEN";
-    private const int Retries = 5;
+    private const int Retries = 9;
 
     /// <param name="endpoint">The URL of the server; null for that of the environment, or else Amazon S3.</param>
     /// <exception cref="CommandException">The endpoint is malformed.</exception>
@@ -46,6 +46,8 @@ internal static class S3Settings
         if (Variable("AWS_ACCESS_KEY_ID") is { } id && Variable(SecretVariable) is { } secret)
         {
             var token = Variable(TokenVariable);
+            if ($"{id}{secret}{token}".Any(char.IsControl))
+                throw new CommandException($"AWS_ACCESS_KEY_ID, {SecretVariable} and {TokenVariable} must each be one line of text.");
             return token is null ? new BasicAWSCredentials(id, secret) : new SessionAWSCredentials(id, secret, token);
         }
 

@@ -44,7 +44,8 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     {
         await Lock.RenewAsync(cancel);
         await objects.PutAsync($"{id}/{Marker}", [], cancel);
-        _staging ??= Directory.CreateTempSubdirectory("gossip-upload-");
+        DeleteStaging();
+        _staging = Directory.CreateTempSubdirectory("gossip-upload-");
         return _staging.FullName;
     }
 
@@ -60,6 +61,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
 
     public async Task FinishAsync(string id, byte[] manifest, CancellationToken cancel)
     {
+        DeleteStaging();
         await Lock.RenewAsync(cancel);
         await objects.PutAsync($"{id}/{BackupNames.Manifest}", manifest, cancel);
 
@@ -69,6 +71,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
 
     public async Task DeleteAsync(StoredBackup backup, CancellationToken cancel)
     {
+        DeleteStaging();
         await Lock.RenewAsync(cancel);
         await objects.PutAsync($"{backup.Id}/{Marker}", [], cancel);
         await objects.DeleteAsync($"{backup.Id}/{BackupNames.Manifest}", cancel);
@@ -82,6 +85,11 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     public void Dispose()
     {
         objects.Dispose();
+        DeleteStaging();
+    }
+
+    private void DeleteStaging()
+    {
         if (Directory.Exists(_staging?.FullName)) _staging.Delete(recursive: true);
     }
 

@@ -14,6 +14,9 @@ public static class MetadataName
     /// <summary>The prefix of each <see cref="ClusterOrigin"/>.</summary>
     public const string OriginPrefix = "origin/";
 
+    /// <summary>The <see cref="LastBackup"/>.</summary>
+    public const string Backup = "backup";
+
     /// <summary>The prefix of ring entries.</summary>
     public const string RingPrefix = "ring/";
 

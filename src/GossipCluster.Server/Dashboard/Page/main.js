@@ -1,5 +1,6 @@
 // Polls the overview while the page is visible, and passes it to the parts of the page.
 import { send } from './api.js';
+import { backupLine } from './backup.js';
 import { byId, h, render } from './dom.js';
 import { byName, colourOf, now, time } from './format.js';
 import { badge, healthOf } from './health.js';
@@ -70,7 +71,8 @@ function showState(overview) {
     h('h1', {}, statements.map(({ id, text, command }) => [h('a', { href: `#${causes[id] ?? 'doctor'}`, title: command }, text), ' '])),
     commands.length === 0
       ? h('p', {}, members === 1 ? 'The only node is running.' : `All ${members} nodes are running, and none is behind.`)
-      : h('p', {}, risk, ' ', h('span', { class: 'terminal' }, 'In a terminal: ', commands.map(command => h('code', {}, command)))));
+      : h('p', {}, risk, ' ', h('span', { class: 'terminal' }, 'In a terminal: ', commands.map(command => h('code', {}, command)))),
+    backupLine(overview));
 }
 
 function showSilence(error) {

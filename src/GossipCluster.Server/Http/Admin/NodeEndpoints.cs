@@ -144,6 +144,7 @@ internal static class NodeEndpoints
             facts.MemoryPercent,
             Open = facts.IsOpen,
             facts.HintBytesMax,
+            LastBackup = LastBackupEndpoints.Describe(state, clock.GetUtcNow()),
             CertificateEnd = facts.CertificateEnd is { } end ? Answer.Time(end) : null,
         });
     }

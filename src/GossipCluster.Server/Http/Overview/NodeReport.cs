@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GossipCluster.Commands.Doctor;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Telemetry;
 
@@ -36,6 +37,9 @@ internal sealed record NodeReport(string Node)
 
     /// <summary>The time since its start. Older versions send neither this nor the figures below.</summary>
     public long? UptimeSeconds { get; init; }
+
+    /// <summary>Null if the cluster never had a verified backup, and from an older node.</summary>
+    public BackupAnswer? LastBackup { get; init; }
 
     /// <summary>The keys in all its replicas; null if its shards did not answer.</summary>
     public long? Keys { get; init; }

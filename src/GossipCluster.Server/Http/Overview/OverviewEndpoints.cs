@@ -119,6 +119,7 @@ internal sealed class OverviewEndpoints(
             Disk = await disk,
             Regions = RegionReport.Of(entropy),
             Removals = PlannedRemoval.AllOf(cluster.State),
+            LastBackup = LastBackupEndpoints.Describe(cluster.State, clock.GetUtcNow()),
             NonVoters =
             [
                 .. from replica in replicas

@@ -63,6 +63,7 @@ internal sealed class MemoryCluster : ICluster
                 return new ClusterState(Self, _table.Ring(_partitions), [3], [.. nodes.OrderBy(node => node.Member.Name)])
                 {
                     Memory = Memory,
+                    LastBackup = LastBackup.In(_table),
                 };
             }
         }
@@ -106,6 +107,7 @@ internal sealed class MemoryCluster : ICluster
             else if (command is MetadataProtocol.MoveHome move)
                 (entry, error) = (_table.Next(move.EntryName, Self, Encoding.UTF8.GetBytes(move.Region)), null);
             else if (command is MetadataProtocol.NoteLoad) (entry, error) = (null, null);
+            else if (command is MetadataProtocol.NoteBackup note) (entry, error) = (EntryOf(note), null);
             else if (command is MetadataProtocol.RemoveMember remove) _table.TryRemove(remove.Node, Self, out entry, out error);
             else if (command is MetadataProtocol.ReturnMember back) _table.TryReturn(back.Node, Self, out entry, out error);
             else _table.TrySetWeight(((MetadataProtocol.SetWeight)command).Node, ((MetadataProtocol.SetWeight)command).Weight, Self, out entry, out error);
@@ -128,4 +130,7 @@ internal sealed class MemoryCluster : ICluster
         return new NodeState(
             _table.MemberOf(name, ring), ring.Standing, !Away.Contains(name.Text), Facts(facts), name == Self ? "up" : null, false);
     }
+
+    private MetadataEntry EntryOf(MetadataProtocol.NoteBackup note) =>
+        _table.Next(note.EntryName, Self, LastBackup.After(LastBackup.In(_table), note.Now, note.OverdueHours).ToValue());
 }

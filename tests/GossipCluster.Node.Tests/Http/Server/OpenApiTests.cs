@@ -14,7 +14,9 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
         var paths = JsonDocument.Parse(reply.Body).RootElement.GetProperty("paths");
         Assert.Equal(
             [
-                "/ GET", "/actors GET", "/actors/system GET", "/batch POST", "/cluster/akka GET", "/cluster/akka/down POST", "/cluster/akka/events GET", "/cluster/audit GET", "/cluster/audit POST", "/cluster/backup GET", "/cluster/backup/{n}/{partition} POST", "/cluster/convergence/{token} GET", "/cluster/entropy GET",
+                "/ GET", "/actors GET", "/actors/system GET", "/batch POST", "/cluster/akka GET", "/cluster/akka/down POST", "/cluster/akka/events GET", "/cluster/audit GET", "/cluster/audit POST", "/cluster/backup GET",
+                "/cluster/backup/verified POST",
+                "/cluster/backup/{n}/{partition} POST", "/cluster/convergence/{token} GET", "/cluster/entropy GET",
                 "/cluster/hints GET", "/cluster/hints/drop POST", "/cluster/hints/pause POST", "/cluster/hints/resume POST",
                 "/cluster/homes GET", "/cluster/homes/{name} PUT", "/cluster/invariants POST",
                 "/cluster/loads POST", "/cluster/members GET",

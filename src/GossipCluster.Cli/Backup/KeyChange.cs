@@ -1,0 +1,57 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+
+namespace GossipCluster.Cli.Backup;
+
+/// <summary>How a key in the cluster differs from the backup.</summary>
+/// <param name="Key">The name of the key.</param>
+/// <param name="Now">A short text for what the cluster has; null if it has no such key.</param>
+/// <param name="Backup">The same for the backup.</param>
+internal sealed record KeyChange(string Key, string? Now, string? Backup)
+{
+    public const string Create = "create";
+    public const string Replace = "replace";
+    public const string Delete = "delete";
+
+    private const int ShownBytesMax = 48;
+
+    public string Action => Now is null ? Create : Backup is null ? Delete : Replace;
+
+    /// <summary>Returns null if the key is as in the backup.</summary>
+    /// <param name="old">The key in the backup.</param>
+    /// <param name="now">The key in the cluster; null if it does not exist.</param>
+    public static KeyChange? Between(BackupKey old, BackupKey? now)
+    {
+        if (now is null) return new KeyChange(old.Key, null, Shorten(old.Value));
+
+        var isComparable = old.Parts is null && now.Value.ValueKind != JsonValueKind.Undefined;
+        if (!isComparable || old.Registers != now.Registers || !JsonElement.DeepEquals(old.Value, now.Value))
+            return new KeyChange(old.Key, Shorten(now.Value), Shorten(old.Value));
+        if (old.Initial != now.Initial) return new KeyChange(old.Key, $"initial stock {now.Initial}", $"initial stock {old.Initial}");
+        return ExpiryOf(old) == ExpiryOf(now) ? null : new KeyChange(old.Key, ExpiryOf(now), ExpiryOf(old));
+    }
+
+    public static KeyChange DeleteOf(BackupKey now) => new(now.Key, Shorten(now.Value), null);
+
+    private static string ExpiryOf(BackupKey key) =>
+        key.Expires is { } end && !BatchEntry.IsNever(end) ? $"expires {end.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff}Z" : "never expires";
+
+    private static string Shorten(JsonElement value)
+    {
+        if (value.ValueKind == JsonValueKind.Undefined) return "a very large value";
+        var json = JsonMarshal.GetRawUtf8Value(value);
+        return json.Length <= ShownBytesMax ? value.GetRawText() : $"{Encoding.UTF8.GetString(json[..ShownBytesMax]).TrimEnd('\uFFFD')}...";
+    }
+}
+
+/// <summary>What a restore of some keys will do.</summary>
+/// <param name="Changes">In the order of their keys.</param>
+/// <param name="Unchanged">How many keys of the backup exist and stay as they are.</param>
+/// <param name="Expired">How many keys of the backup have expired. They are left as they are.</param>
+internal sealed record RestorePlan(IReadOnlyList<KeyChange> Changes, long Unchanged, long Expired)
+{
+    public IEnumerable<string> KeysTo(string action) => Changes.Where(change => change.Action == action).Select(change => change.Key);
+
+    public int CountOf(string action) => KeysTo(action).Count();
+}

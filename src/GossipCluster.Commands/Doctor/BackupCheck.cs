@@ -1,0 +1,33 @@
+namespace GossipCluster.Commands.Doctor;
+
+/// <summary>What a node knows of the last verified backup.</summary>
+/// <param name="AgeSeconds">The time since it was verified.</param>
+/// <param name="OverdueHours">The age from which the next one is overdue; 0 for never.</param>
+/// <param name="Overdue">True if it has that age.</param>
+internal sealed record BackupAnswer(long AgeSeconds, long OverdueHours, bool Overdue);
+
+/// <summary>Finds a schedule of backups that has stopped working. A cluster that never had a backup passes.</summary>
+internal static class BackupCheck
+{
+    private const string Id = "backup-overdue";
+
+    public static Check Instance { get; } = new(Id, "If backups are expected, the last verified one is recent enough.", Find);
+
+    private static IEnumerable<Finding> Find(ClusterSnapshot snapshot)
+    {
+        // A node that is cut off may not know the newest backup.
+        var newest = snapshot.Answering.Select(node => node.Self!.LastBackup).OfType<BackupAnswer>().MinBy(backup => backup.AgeSeconds);
+        if (newest is not { Overdue: true }) yield break;
+
+        var age = Units.Duration(TimeSpan.FromSeconds(newest.AgeSeconds));
+        yield return new Finding(
+            Id, Gravity.Care, [],
+            $"The backup is overdue: the last verified one is {age} old, and the limit is {newest.OverdueHours} h.",
+            "A restore would lose all writes since then.",
+            "Read the log of the job that makes the backups, correct the cause, and run the job again.",
+            "If you have ended the schedule on purpose: gossip backup create DIR --overdue-hours 0")
+        {
+            Headline = new Statement(Id, "The backup is overdue."),
+        };
+    }
+}

@@ -1,0 +1,45 @@
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Cluster.Metadata;
+
+/// <summary>The last backup of the cluster that was read back and verified (docs/design.md#0071).</summary>
+/// <param name="VerifiedAt">In milliseconds since 1970 UTC, by the clock of the node that was told.</param>
+/// <param name="OverdueHours">The age from which the next backup is overdue; 0 if none is expected.</param>
+public readonly record struct LastBackup(long VerifiedAt, long OverdueHours)
+{
+    /// <summary>The greatest <see cref="OverdueHours"/>: ten years.</summary>
+    public const int OverdueHoursMax = 87_600;
+
+    // Later versions may add fields.
+    private static readonly Form<LastBackup> Form = Forms.Fields(
+        Forms.Long, Forms.Long, (at, hours) => new LastBackup(at, hours), backup => (backup.VerifiedAt, backup.OverdueHours));
+
+    /// <summary>Reads it from the metadata; null if the cluster never had a backup.</summary>
+    public static LastBackup? In(MetadataTable table)
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        if (table.Find(MetadataName.Backup) is not { } entry) return null;
+
+        var reader = new WireReader(entry.Value.Span);
+        var backup = Form.Read(ref reader);
+        return reader.Failed ? null : backup;
+    }
+
+    /// <summary>A new backup. Without hours it keeps the earlier ones, so that a backup by hand does not turn the alert off.</summary>
+    public static LastBackup After(LastBackup? earlier, DateTimeOffset now, int? overdueHours) =>
+        new(now.ToUnixTimeMilliseconds(), overdueHours ?? earlier?.OverdueHours ?? 0);
+
+    /// <summary>The time since the backup was verified.</summary>
+    public long AgeSecondsAt(DateTimeOffset now) => Math.Max(0, now.ToUnixTimeMilliseconds() - VerifiedAt) / 1000;
+
+    /// <summary>True if another backup should have followed by now.</summary>
+    public bool IsOverdueAt(DateTimeOffset now) => OverdueHours > 0 && AgeSecondsAt(now) / TimeSpan.SecondsPerHour >= OverdueHours;
+
+    /// <summary>Returns the value of its entry.</summary>
+    public byte[] ToValue()
+    {
+        var writer = new WireWriter(16);
+        Form.Write(writer, this);
+        return writer.ToArray();
+    }
+}
