@@ -37,6 +37,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan HandoffTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StorageBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProgressLogInterval = TimeSpan.FromSeconds(2);
 
     // How often one part, and all parts together, may restart within a minute.
     private const int PartRestartsMax = 20;
@@ -60,6 +61,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private int _lacking;
     private int _kept;
     private long _stopSince;
+    private long _progressLoggedAt = TimeProvider.System.GetTimestamp();
     private bool _isRestartingAll;
 
     /// <summary>See <see cref="CreateProps"/>.</summary>
@@ -70,7 +72,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _readiness = new NodeReadiness(parts.Node) { Progress = "Recovering data from disk." };
         _metrics = new NodeMetrics(() => parts.Store.Status, parts.Directory);
 
-        Receive<StorageProtocol.Progress>(progress => ShowProgress(progress.Sentence));
+        Receive<StorageProtocol.Progress>(ShowRecovery);
         Receive<StorageProtocol.Damaged>(damaged => ReportDamage(damaged.Sentence));
         Receive<StorageProtocol.Recovered>(Begin);
         Receive<StorageProtocol.DiskState>(SetDiskState);
@@ -269,6 +271,15 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _readiness.DiskTrouble = disk.Sentence;
         if (!_shards.IsEmpty) _metadata.Tell(disk);
         Publish();
+    }
+
+    private void ShowRecovery(StorageProtocol.Progress progress)
+    {
+        ShowProgress(progress.Sentence);
+        if (progress.Done <= 0 || TimeProvider.System.GetElapsedTime(_progressLoggedAt) < ProgressLogInterval) return;
+
+        _progressLoggedAt = TimeProvider.System.GetTimestamp();
+        _log.Info("{Sentence}", progress.Sentence);
     }
 
     private void ShowProgress(string progress)

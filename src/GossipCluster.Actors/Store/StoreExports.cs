@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Akka.Actor;
+using GossipCluster.Actors.Shards;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
@@ -12,12 +14,35 @@ internal sealed class StoreExports(RunningShards shards) : IExports
     public async IAsyncEnumerable<ExportPart?> ExportAsync(ReplicaAddress replica, ImmutableArray<UInt128> known, [EnumeratorCancellation] CancellationToken cancel)
     {
         var state = shards.Current;
-        var part = state.TakesRequests ? await AskAsync((shard, reply) => shard.Exports.Begin(reply, replica, known)) : null;
-        yield return part;
-        while (part is { Next: { } next } before)
-            yield return part = await AskAsync((shard, reply) => shard.Exports.Continue(reply, before.Export, next));
+        if (!state.TakesRequests)
+        {
+            yield return null;
+            yield break;
+        }
 
-        Task<ExportPart?> AskAsync(Action<ShardParts, IReply<ExportPart?>> start) =>
-            shards.AskAsync(state, replica.Partition, start).WaitAsync(cancel);
+        var asked = AskAsync((shard, reply) => shard.Exports.Begin(reply, replica, known));
+        try
+        {
+            while (true)
+            {
+                var part = await asked.WaitAsync(cancel);
+                yield return part;
+                if (part is not { Next: { } next }) yield break;
+
+                asked = AskAsync((shard, reply) => shard.Exports.Continue(reply, part.Export, next));
+            }
+        }
+        finally
+        {
+            _ = EndIfUnreadAsync(asked);
+        }
+
+        async Task EndIfUnreadAsync(Task<ExportPart?> last)
+        {
+            if (await last is not { Next: not null } part) return;
+            state.ShardOf(replica.Partition).Tell(new ShardCommand(shard => shard.Parts.Exports.End(part.Export)), ActorRefs.NoSender);
+        }
+
+        Task<ExportPart?> AskAsync(Action<ShardParts, IReply<ExportPart?>> start) => shards.AskAsync(state, replica.Partition, start);
     }
 }

@@ -12,6 +12,7 @@ internal sealed class LogTail(long stretchBytes)
 
     private readonly Queue<Stretch> _stretches = new();
     private readonly Dictionary<ReplicaAddress, ReplicaTail> _replicas = [];
+    private readonly Dictionary<ReplicaAddress, long> _compactedAt = [];
     private Stretch? _newest;
 
     /// <summary>Bytes of events that are not cut.</summary>
@@ -29,6 +30,9 @@ internal sealed class LogTail(long stretchBytes)
     /// <summary>The replicas that need a part of the log, the one with the oldest part first: after a snapshot of it, the log can be cut.</summary>
     public IEnumerable<(ReplicaAddress Replica, IActorRef? Owner)> OldestFirst =>
         _replicas.Where(entry => entry.Value.NeededFrom > 0).OrderBy(entry => entry.Value.NeededFrom).Select(entry => (entry.Key, entry.Value.Owner));
+
+    /// <summary>The replicas for which a start would repeat a compaction of ids, which rewrites all their keys.</summary>
+    public IReadOnlyCollection<ReplicaAddress> Compacted => _compactedAt.Keys;
 
     /// <summary>Few stretches, because a cut has a high fixed cost.</summary>
     public static LogTail For(StorageOptions options) => new(Math.Clamp(options.TailBytesMax / 16, 4 << 10, options.CutBytesMax));
@@ -58,10 +62,14 @@ internal sealed class LogTail(long stretchBytes)
         tail.Owner = owner ?? tail.Owner;
     }
 
+    /// <summary>The event at this position compacts ids of the replica.</summary>
+    public void NoteCompaction(ReplicaAddress replica, long position) => _compactedAt[replica] = position;
+
     /// <summary>A complete snapshot of the replica holds everything up to a position.</summary>
     public void Covered(ReplicaAddress replica, long position)
     {
         if (_replicas.TryGetValue(replica, out var tail)) tail.NeededFrom = tail.NeededFromAfter(position);
+        if (_compactedAt.GetValueOrDefault(replica) <= position) _compactedAt.Remove(replica);
     }
 
     /// <summary>The first position that any replica needs, once a snapshot of this one up to a position is complete.</summary>

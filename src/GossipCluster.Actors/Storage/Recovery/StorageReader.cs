@@ -55,8 +55,7 @@ internal sealed class StorageReader(
 
     private SnapshotCatalogue _catalogue = SnapshotCatalogue.Empty;
     private long _snapshotBytes;
-    private long _snapshotBytesRead;
-    private double _logShareRead;
+    private RecoveryProgress _progress = new(snapshotBytes: 0, eventCount: 0, _ => { });
 
     /// <summary>Reads everything in the scope.</summary>
     /// <exception cref="TooLittleMemoryException">The data does not fit into the memory.</exception>
@@ -92,6 +91,7 @@ internal sealed class StorageReader(
         var manifests = catalogue.Manifests.Values.Where(manifest => scope.Has(manifest.Replica));
         foreach (var manifest in manifests.OrderBy(manifest => manifest.Position)) _unread.Enqueue(manifest);
         _snapshotBytes = _unread.Sum(manifest => manifest.Bytes);
+        _progress = new RecoveryProgress(_snapshotBytes, eventCount: scope.To - catalogue.NeededFrom + 1, progress);
 
         var (reader, tail) = (new LogReader(catalogue), LogTail.For(options));
         reader.CheckEnd(await InTime(log.FindEnd()));
@@ -144,8 +144,7 @@ internal sealed class StorageReader(
             rebuild.Add(records, () => Where(manifest, index));
             memory.NoteRead(row.Bytes.Length);
             memory.Check();
-            var done = Interlocked.Add(ref _snapshotBytesRead, row.Bytes.Length);
-            Report($"Reading snapshots: {done >> 20} of {_snapshotBytes >> 20} MiB.");
+            _progress.NoteApplied(row.Bytes.Length);
         }
 
         if (hash.Value == manifest.Hash) return;
@@ -153,12 +152,6 @@ internal sealed class StorageReader(
         throw new StorageDamagedException(
             $"Snapshot {manifest.Set} of replica {manifest.Replica} is damaged: "
             + "its chunks are intact, but not the ones that were written.");
-    }
-
-    private void Report(string sentence)
-    {
-        var snapshotShare = _snapshotBytes == 0 ? 1 : (double)Volatile.Read(ref _snapshotBytesRead) / _snapshotBytes;
-        progress(new StorageProtocol.Progress((snapshotShare + _logShareRead) / 2, sentence));
     }
 
     private ReplicaRebuild NewRebuild(ReplicaAddress replica) => new(replica, replicaOptions, memory, LogBytesMax);
@@ -180,14 +173,13 @@ internal sealed class StorageReader(
     {
         await foreach (var window in Windows())
         {
+            var bytes = window.Sum(row => (long)row.Bytes.Length);
+            _progress.NoteFetched(window.Count, bytes);
             await ReadSnapshots(before: window[^1].Position);
             await Rebuild(Take(window, reader, tail));
             ShortenLogs();
             memory.Check();
-
-            var first = _catalogue.NeededFrom;
-            _logShareRead = (double)(reader.Position - first + 1) / Math.Max(1, scope.To - first + 1);
-            Report($"Reading the log: position {reader.Position} of {scope.To}.");
+            _progress.NoteApplied(bytes);
         }
     }
 
@@ -220,6 +212,7 @@ internal sealed class StorageReader(
                 if (!IsNeeded(replica, position)) return;
 
                 tail.Needs(replica, position);
+                if (Batch.IsCompaction(batch.Span)) tail.NoteCompaction(replica, position);
                 if (!batches.TryGetValue(replica, out var own)) batches[replica] = own = [];
                 own.Add((position, batch));
                 if (!_rebuilds.ContainsKey(replica)) _rebuilds[replica] = NewRebuild(replica);

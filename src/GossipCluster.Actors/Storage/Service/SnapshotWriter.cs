@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Recovery;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Storage.Service;
@@ -18,6 +19,9 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
+    // Each restart of a node causes a compaction. One round of snapshots serves all within this time.
+    private static readonly TimeSpan CompactionDelay = TimeSpan.FromMinutes(15);
+
     private readonly List<(int Shard, int ShardCount, IActorRef Owner)> _shards = [];
     private readonly SnapshotRenewal _renewal = new(slackBytes: options.TailBytesMax / 8);
     private SnapshotCatalogue _catalogue = SnapshotCatalogue.Empty;
@@ -26,6 +30,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     private long _lastSet;
     private TimeSpan _restUntil;
     private ImmutableArray<(string Name, long NumberMax)> _oldRows = [];
+    private TimeSpan? _compactedSince;
     private bool _isUntidy;
     private bool _isCleaningUp;
 
@@ -49,6 +54,13 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
 
         // The process before may have left free space.
         _isUntidy = _catalogueNumber > 0;
+    }
+
+    /// <summary>A batch is in the log. Call it before its shard learns that, because the shard reuses the batch.</summary>
+    public void NoteLogged(in StagedBatch staged, long position, IActorRef shard)
+    {
+        Tail.Needs(staged.Replica, position, shard);
+        if (staged.Batch is { IsAlone: true, Records: [{ Kind: RecordKind.IdCompaction }] }) Tail.NoteCompaction(staged.Replica, position);
     }
 
     /// <summary>A shard has reported the size of its data.</summary>
@@ -150,10 +162,18 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
             Rest(now);
         }
 
-        foreach (var replica in _renewal.Due(_catalogue))
+        foreach (var replica in _renewal.Due(_catalogue).Concat(DueAfterCompaction(now)))
         {
             if (TryBegin(replica, OwnerOf(replica), now)) return;
         }
+    }
+
+    private IReadOnlyCollection<ReplicaAddress> DueAfterCompaction(TimeSpan now)
+    {
+        // With little data, a start repeats a compaction in no time.
+        var isCostly = Tail.Compacted.Count > 0 && _snapshotBytes + Tail.Bytes > options.TailBytesMax / 8;
+        _compactedSince = isCostly ? _compactedSince ?? now : null;
+        return now - _compactedSince >= CompactionDelay ? Tail.Compacted : [];
     }
 
     private bool TryBegin(ReplicaAddress replica, IActorRef? owner, TimeSpan now)

@@ -235,7 +235,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         switch (request.Message)
         {
             case StorageProtocol.Append append:
-                foreach (ref readonly var staged in append.Batches.AsSpan()) _snapshots.Tail.Needs(staged.Replica, position, request.Sender);
+                foreach (ref readonly var staged in append.Batches.AsSpan()) _snapshots.NoteLogged(staged, position, request.Sender);
                 request.Sender.Tell(new StorageProtocol.Durable(append.Batches, position) { WriteTime = writeTime });
                 break;
             case StorageProtocol.PutFact fact:

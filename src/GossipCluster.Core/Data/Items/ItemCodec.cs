@@ -31,8 +31,11 @@ internal static class ItemCodec
             if (left < 0) left = reader.ReadCount(4);
             for (; left > 0 && !reader.Failed && reader.Position - start <= slicer.SliceBytes; left--)
             {
-                last = ReadOne(ref reader, input.Bytes, slots, table, last.Path.Span);
-                if (!reader.Failed) editor.Add(last);
+                var item = ReadItem(ref reader, slots, table, last.Path.Span);
+                if (reader.Failed) break;
+
+                last = ItemEdit.Add(PartOf(input.Bytes, item.Path), item.Slot, item.Counter, PartOf(input.Bytes, item.Payload));
+                editor.Add(last);
             }
 
             var bytes = input.Save(ref reader);
@@ -40,6 +43,27 @@ internal static class ItemCodec
         }
 
         return editor.Apply();
+    }
+
+    /// <summary>Reads items straight into one leaf. Returns null, and leaves the reader alone, if they need more or are malformed.</summary>
+    public static ItemTree? TryReadLeaf(ref WireReader input, int[] slots, ReplicaTable table, WireWriter leaf)
+    {
+        var reader = input;
+        var before = ReadOnlySpan<byte>.Empty;
+        leaf.Clear();
+        for (var left = reader.ReadCount(4); left > 0; left--)
+        {
+            var item = ReadItem(ref reader, slots, table, before);
+            if (reader.Failed || leaf.Length + item.Path.Length + item.Payload.Length > ItemTree.LeafBytesMax) return null;
+
+            ItemView.Write(leaf, item.Path, item.Slot, item.Counter, item.Payload);
+            before = item.Path;
+        }
+
+        if (leaf.Length is 0 or > ItemTree.LeafBytesMax) return null;
+
+        input = reader;
+        return new ItemTree(leaf.ToArray());
     }
 
     public static void WriteItem(WireWriter writer, in ItemView item, LocalIds ids)
@@ -80,17 +104,17 @@ internal static class ItemCodec
     }
 
     /// <summary>Reads the item after the one with the path <paramref name="before"/>.</summary>
-    private static ItemEdit ReadOne(ref WireReader reader, ReadOnlyMemory<byte> input, int[] slots, ReplicaTable table, scoped ReadOnlySpan<byte> before)
+    private static WireItem ReadItem(scoped ref WireReader reader, int[] slots, ReplicaTable table, scoped ReadOnlySpan<byte> before)
     {
-        var path = Slice(input, reader.ReadPrefixed(OperationLimits.PathBytesMax).Length, reader.Position);
+        var path = reader.ReadPrefixed(OperationLimits.PathBytesMax);
         var slot = slots.Length == 0 ? -1 : slots[reader.ReadInt(slots.Length - 1, "the number of a replica id of this message")];
         var counter = reader.ReadLong();
-        var payload = Slice(input, reader.ReadPrefixed().Length, reader.Position);
+        var payload = reader.ReadPrefixed();
         if (slot < 0 || counter is < 1 or > DotSet.CounterMax) reader.Fail("an item with a valid dot");
-        if (!reader.Failed && !ItemPath.IsValid(path.Span, payload.Span)) reader.Fail("an item with a path and payload of this version");
-        if (before.SequenceCompareTo(path.Span) > 0) reader.Fail("items in the order of their paths");
+        if (!reader.Failed && !ItemPath.IsValid(path, payload)) reader.Fail("an item with a path and payload of this version");
+        if (before.SequenceCompareTo(path) > 0) reader.Fail("items in the order of their paths");
         if (!reader.Failed) table.Resolve(ref slot, ref counter);
-        return ItemEdit.Add(path, slot, counter, payload);
+        return new WireItem { Path = path, Slot = slot, Counter = counter, Payload = payload };
     }
 
     public static Key ReadKey(ref WireReader reader)
@@ -100,5 +124,17 @@ internal static class ItemCodec
         return reader.Failed ? default : Key.OfFlat(flat);
     }
 
-    private static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> input, int length, int end) => input.Slice(end - length, length);
+    private static ReadOnlyMemory<byte> PartOf(ReadOnlyMemory<byte> input, ReadOnlySpan<byte> part) =>
+        input.Span.Overlaps(part, out var offset) ? input.Slice(offset, part.Length) : ReadOnlyMemory<byte>.Empty;
+
+    private readonly ref struct WireItem
+    {
+        public ReadOnlySpan<byte> Path { get; init; }
+
+        public int Slot { get; init; }
+
+        public long Counter { get; init; }
+
+        public ReadOnlySpan<byte> Payload { get; init; }
+    }
 }

@@ -150,13 +150,8 @@ internal sealed class ItemTreeEditor
     private static bool IsAddFor(in ItemEdit edit, byte[]? upper) =>
         edit.IsAdd && (upper is null || edit.Path.Span.SequenceCompareTo(upper) < 0);
 
-    private static void Write(WireWriter writer, in ItemEdit edit)
-    {
-        writer.WritePrefixed(edit.Path.Span);
-        writer.WriteCount(edit.Slot);
-        writer.WriteVarint((ulong)edit.Counter);
-        writer.WritePrefixed(edit.Payload.Span);
-    }
+    private static void Write(WireWriter writer, in ItemEdit edit) =>
+        ItemView.Write(writer, edit.Path.Span, edit.Slot, edit.Counter, edit.Payload.Span);
 
     /// <summary>Splits a leaf that is too large at item boundaries, into leaves of about two thirds of the maximum.</summary>
     private void SplitLeaf(WireWriter writer, byte[]? separator, List<Node> output)

@@ -1,3 +1,5 @@
+using GossipCluster.Core.Wire;
+
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>A view of one live item in its leaf. Copies nothing.</summary>
@@ -44,6 +46,15 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
         var payloadLength = (int)ReadVarint(leaf, ref offset);
         item = new ItemView(leaf, pathOffset, pathLength, slot, counter, offset, payloadLength);
         offset += payloadLength;
+    }
+
+    /// <summary>Appends an item to a leaf.</summary>
+    public static void Write(WireWriter leaf, ReadOnlySpan<byte> path, int slot, long counter, ReadOnlySpan<byte> payload)
+    {
+        leaf.WritePrefixed(path);
+        leaf.WriteCount(slot);
+        leaf.WriteVarint((ulong)counter);
+        leaf.WritePrefixed(payload);
     }
 
     /// <summary>Reads a length and so many bytes, which are known to be there.</summary>

@@ -51,7 +51,15 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     public bool ShouldPack => ChangedCount >= Math.Max(ChangesMin, Count / ChangedPart);
 
     /// <summary>True if one page may be too small for all small keys.</summary>
-    public bool MayOverflow => _packedBytes + _loose.Where(IsSmall).Sum(EntryBytesMax) > KeyPage.BytesMax;
+    public bool MayOverflow
+    {
+        get
+        {
+            var bytes = _packedBytes;
+            foreach (var entry in _loose) bytes += IsSmall(entry) ? EntryBytesMax(entry) : 0;
+            return bytes > KeyPage.BytesMax;
+        }
+    }
 
     private long LooseBytes { get; set; }
 
@@ -96,7 +104,86 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         return before.IsEmpty ? Vacate(key, expiring) : before.ByteCount;
     }
 
-    public KeyBucket Copy() => new(Range, _page, _ends, new Dictionary<Key, ItemTree>(_loose, Key.Comparer.Instance))
+    public KeyBucket Copy() => CopyWith(_ends);
+
+    /// <summary>Returns a copy for a reader, in which some keys have other items or none. Its keys have no ends.</summary>
+    public KeyBucket With(List<(Key Key, ItemTree Tree)> changes)
+    {
+        var copy = CopyWith(ends: null);
+        var unused = new ExpiryQueue();
+        foreach (var (key, tree) in changes) copy.Put(key, tree, unused);
+        return copy.ShouldPack ? copy.Packed(splits: false, unused)[0] : copy;
+    }
+
+    /// <summary>Returns a bucket with a new page, or one for each half of the range. Call <see cref="Retire"/> then.</summary>
+    /// <remarks>This bucket stays readable.</remarks>
+    public KeyBucket[] Packed(bool splits, ExpiryQueue expiring)
+    {
+        var ranges = splits ? Range.Halves() : [Range];
+        var (inFirst, others) = DividePlaces(ranges[0]);
+        var first = Packed(ranges[0], inFirst, expiring);
+        return splits ? [first, Packed(ranges[1], others, expiring)] : [first];
+    }
+
+    /// <summary>Other buckets have taken over the keys and their ends.</summary>
+    public void Retire() => _ends?.Clear();
+
+    /// <summary>Reports each key, without an allocation.</summary>
+    public void Measure(IKeySizes sizes)
+    {
+        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), tree.ByteCount);
+
+        Span<byte> room = stackalloc byte[Key.FlatBytesMax];
+        for (var place = 0; place < _page.Count; place++)
+        {
+            if (_vacated?[place] == true) continue;
+            sizes.Add(_page.FlatAt(place, room), _page.EntryAt(place).Length + IndexBytes, _page.LeafBytesAt(place));
+        }
+    }
+
+    /// <summary>The keys after so many, which are not unpacked. The <see cref="LooseTrees"/> come first.</summary>
+    public IEnumerable<KeyValuePair<Key, ItemTree>> After(int skipped)
+    {
+        foreach (var entry in _loose)
+        {
+            if (skipped > 0) skipped--;
+            else yield return entry;
+        }
+
+        for (var place = 0; place < _page.Count; place++)
+        {
+            if (_vacated?[place] == true) continue;
+            if (skipped > 0) skipped--;
+            else yield return KeyValuePair.Create(_page.KeyAt(place), _page.TreeAt(place));
+        }
+    }
+
+    public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator() => After(0).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) => entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax };
+
+    private static int EntryBytesMax(KeyValuePair<Key, ItemTree> entry) =>
+        entry.Key.Flat.Length + entry.Value.ByteCount + KeyPageBuilder.EntryOverheadMax;
+
+    private int PlaceOf(Key key) => _page.Find(key) is >= 0 and var place && _vacated?[place] != true ? place : -1;
+
+    /// <summary>Takes a key and its end out of the page. Returns the size of its items; 0 if it was not there.</summary>
+    private int Vacate(Key key, ExpiryQueue expiring)
+    {
+        var place = PlaceOf(key);
+        if (place < 0) return 0;
+
+        _vacated ??= new BitArray(_page.Count);
+        _vacated[place] = true;
+        _vacatedCount++;
+        _packedBytes -= _page.EntryAt(place).Length;
+        if (_ends is not null) expiring.Add(key, _ends.Take(place));
+        return _page.LeafBytesAt(place);
+    }
+
+    private KeyBucket CopyWith(PackedEnds? ends) => new(Range, _page, ends, new Dictionary<Key, ItemTree>(_loose, Key.Comparer.Instance))
     {
         _vacated = _vacated is null ? null : new BitArray(_vacated),
         _vacatedCount = _vacatedCount,
@@ -105,12 +192,11 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         LooseBytes = LooseBytes,
     };
 
-    /// <summary>Returns a bucket with a new page for a range. This one stays readable. Call <see cref="Retire"/> then.</summary>
-    public KeyBucket Packed(HashRange range, ExpiryQueue expiring)
+    private KeyBucket Packed(HashRange range, List<int> kept, ExpiryQueue expiring)
     {
-        var kept = PlacesIn(range);
+        var keptBytes = kept.Count == PackedCount ? _packedBytes : kept.Sum(place => _page.EntryAt(place).Length);
         var loose = new Dictionary<Key, ItemTree>(Key.Comparer.Instance);
-        var added = SmallKeysIn(range, kept.Sum(place => _page.EntryAt(place).Length), loose);
+        var added = SmallKeysIn(range, keptBytes, loose);
         var builder = KeyPageBuilder.OfThread;
         builder.Start(_page, added);
 
@@ -140,70 +226,26 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         };
     }
 
-    /// <summary>Other buckets have taken over the keys and their ends.</summary>
-    public void Retire() => _ends?.Clear();
-
-    /// <summary>Reports each key, without an allocation.</summary>
-    public void Measure(IKeySizes sizes)
+    private (List<int> Inside, List<int> Outside) DividePlaces(HashRange range)
     {
-        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), tree.ByteCount);
-
-        Span<byte> room = stackalloc byte[Key.FlatBytesMax];
+        var isWhole = range == Range;
+        var inside = new List<int>(PackedCount);
+        var outside = new List<int>();
+        var buffer = isWhole ? [] : new byte[Key.FlatBytesMax];
         for (var place = 0; place < _page.Count; place++)
         {
             if (_vacated?[place] == true) continue;
-            sizes.Add(_page.FlatAt(place, room), _page.EntryAt(place).Length + IndexBytes, _page.LeafBytesAt(place));
-        }
-    }
-
-    public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator()
-    {
-        foreach (var entry in _loose) yield return entry;
-        for (var place = 0; place < _page.Count; place++)
-        {
-            if (_vacated?[place] != true) yield return KeyValuePair.Create(_page.KeyAt(place), _page.TreeAt(place));
-        }
-    }
-
-    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
-
-    private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) => entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax };
-
-    private static int EntryBytesMax(KeyValuePair<Key, ItemTree> entry) =>
-        entry.Key.Flat.Length + entry.Value.ByteCount + KeyPageBuilder.EntryOverheadMax;
-
-    private int PlaceOf(Key key) => _page.Find(key) is >= 0 and var place && _vacated?[place] != true ? place : -1;
-
-    /// <summary>Takes a key and its end out of the page. Returns the size of its items; 0 if it was not there.</summary>
-    private int Vacate(Key key, ExpiryQueue expiring)
-    {
-        var place = PlaceOf(key);
-        if (place < 0) return 0;
-
-        _vacated ??= new BitArray(_page.Count);
-        _vacated[place] = true;
-        _vacatedCount++;
-        _packedBytes -= _page.EntryAt(place).Length;
-        if (_ends is not null) expiring.Add(key, _ends.Take(place));
-        return _page.LeafBytesAt(place);
-    }
-
-    private List<int> PlacesIn(HashRange range)
-    {
-        var places = new List<int>(PackedCount);
-        for (var place = 0; place < _page.Count; place++)
-        {
-            if (_vacated?[place] != true && (range == Range || range.Contains(_page.KeyAt(place)))) places.Add(place);
+            if (isWhole || range.Contains(Key.HashOf(_page.FlatAt(place, buffer)))) inside.Add(place);
+            else outside.Add(place);
         }
 
-        return places;
+        return (inside, outside);
     }
 
     /// <summary>Loose keys of a range that fit in a page beside so many bytes, by tag. Others go to <paramref name="rest"/>.</summary>
     private Span<KeyValuePair<Key, ItemTree>> SmallKeysIn(HashRange range, int bytes, Dictionary<Key, ItemTree> rest)
     {
         var small = new List<KeyValuePair<Key, ItemTree>>(_loose.Count);
-        var tags = new List<int>(_loose.Count);
         foreach (var entry in _loose)
         {
             if (!range.Contains(entry.Key)) continue;
@@ -215,11 +257,20 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
             bytes += EntryBytesMax(entry);
             small.Add(entry);
-            tags.Add(KeyPage.TagOf(entry.Key.Hash));
         }
 
-        var sorted = CollectionsMarshal.AsSpan(small);
-        CollectionsMarshal.AsSpan(tags).Sort(sorted);
+        return SortedByTag(small);
+    }
+
+    /// <summary>Sorts numbers that hold a tag and an index, because they are much cheaper to move than the entries.</summary>
+    private static KeyValuePair<Key, ItemTree>[] SortedByTag(List<KeyValuePair<Key, ItemTree>> entries)
+    {
+        var order = new long[entries.Count];
+        for (var i = 0; i < order.Length; i++) order[i] = ((long)KeyPage.TagOf(entries[i].Key.Hash) << 32) + i;
+        Array.Sort(order);
+
+        var sorted = new KeyValuePair<Key, ItemTree>[order.Length];
+        for (var i = 0; i < order.Length; i++) sorted[i] = entries[(int)order[i]];
         return sorted;
     }
 }

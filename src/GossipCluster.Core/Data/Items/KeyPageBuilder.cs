@@ -13,6 +13,7 @@ internal sealed class KeyPageBuilder
 
     // One of so many new keys is tried as a model.
     private const int KeysPerTrial = 128;
+    private const int SampledKeysMax = 64;
 
     private readonly WireWriter _entries = new(KeyPage.BytesMax + 512);
     private readonly List<uint> _index = [];
@@ -101,9 +102,11 @@ internal sealed class KeyPageBuilder
         var free = _models.IndexOf(KeyModel.None, 1);
         if (free < 0 && _models.Count == ModelsMax) return false;
 
-        var gain = 0;
-        for (var i = 0; i < added.Length; i++) gain += Math.Max(0, SavingOf(model, added[i]) - _choices[i].Saving);
-        if (gain < 2 * model.ByteCount) return false;
+        // Most trials fail, and a sample shows that. It is taken from the end, because the models are taken from the start.
+        var gainMin = 2 * model.ByteCount;
+        var sampled = Math.Min(added.Length, SampledKeysMax);
+        if (GainOf(model, added, from: added.Length - sampled) * added.Length / sampled < gainMin) return false;
+        if (GainOf(model, added, from: 0) < gainMin) return false;
 
         var number = free < 0 ? _models.Count : free;
         if (free < 0) _models.Add(model);
@@ -115,6 +118,13 @@ internal sealed class KeyPageBuilder
         }
 
         return true;
+    }
+
+    private int GainOf(KeyModel model, ReadOnlySpan<KeyValuePair<Key, ItemTree>> added, int from)
+    {
+        var gain = 0;
+        for (var i = from; i < added.Length; i++) gain += Math.Max(0, SavingOf(model, added[i]) - _choices[i].Saving);
+        return gain;
     }
 
     private static int SavingOf(KeyModel model, KeyValuePair<Key, ItemTree> entry) => model.Saving(entry.Key.Flat, LeafOf(entry.Value));

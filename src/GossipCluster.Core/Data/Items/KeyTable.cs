@@ -116,6 +116,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     {
         var buckets = new Queue<KeyBucket>(Buckets);
         _directory = [new KeyBucket()];
+        Expiring.Clear();
         while (buckets.TryDequeue(out var bucket))
         {
             foreach (var entry in bucket) yield return entry;
@@ -208,8 +209,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>Replaces a table by one with a new page, or by two.</summary>
     private void Pack(KeyBucket bucket)
     {
-        var ranges = MustSplit(bucket) ? bucket.Range.Halves() : [bucket.Range];
-        var successors = Array.ConvertAll(ranges, range => bucket.Packed(range, Expiring));
+        var successors = bucket.Packed(splits: MustSplit(bucket), Expiring);
         bucket.Retire();
         Subtract(bucket);
         foreach (var successor in successors)
@@ -246,7 +246,9 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
 /// <param name="Depth">The number of bits, 0 to 31.</param>
 internal readonly record struct HashRange(uint Bits, int Depth)
 {
-    public bool Contains(Key key) => ((uint)key.Hash & ((1u << Depth) - 1)) == Bits;
+    public bool Contains(Key key) => Contains(key.Hash);
+
+    public bool Contains(ulong hash) => ((uint)hash & ((1u << Depth) - 1)) == Bits;
 
     /// <summary>The two ranges that the next bit tells apart.</summary>
     public HashRange[] Halves() => [new(Bits, Depth + 1), new(Bits | (1u << Depth), Depth + 1)];

@@ -144,6 +144,9 @@ public sealed class Batch
         return !reader.Failed;
     }
 
+    /// <summary>True if the bytes of a batch have a compaction of ids, which is always the only record.</summary>
+    internal static bool IsCompaction(ReadOnlySpan<byte> bytes) => bytes is [Version, 1, (byte)RecordKind.IdCompaction, ..];
+
     /// <summary>The batches of a replica reuse a few of these in turn, so that a small batch allocates no collections.</summary>
     internal sealed class Contents
     {

@@ -49,16 +49,27 @@ internal sealed class CleanupQueues
         {
             if (!edit.IsAdd) continue;
             var path = edit.Path.Span;
-            var payload = edit.Content;
             if (ItemPath.HasLifespan(path)) table.Expiring.Add(key, Lifespan.Read(edit.Payload.Span).Until);
-            if (ItemPath.IsAboutRemoves(path) || ItemPath.IsNote(path, payload)) AddWithNotes(key);
-            if (ResetNote.Is(path, payload)) continue;
-            var ids = path[1] == ItemPath.Removed ? payload[1..] : WriteId.Of(path, payload);
-            if (!ids.IsEmpty && (path[1] == ItemPath.Removed || path[ItemPath.LastNodeOf(path, out _)] == ItemPath.Write))
-                _bytesSinceSettling += path.Length + edit.Payload.Length + ItemBytes;
-            for (; !ids.IsEmpty; ids = ids[WriteId.ByteCount..]) LastMadeAt = Math.Max(LastMadeAt, WriteId.MadeAtOf(ids));
+            NoteItem(key, path, edit.Content, path.Length + edit.Payload.Length);
         }
 
+        NoteKey(key, tree);
+    }
+
+    /// <summary>Notes a new item, apart from its end.</summary>
+    public void NoteItem(Key key, ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload, int storedBytes)
+    {
+        if (ItemPath.IsAboutRemoves(path) || ItemPath.IsNote(path, payload)) AddWithNotes(key);
+        if (ResetNote.Is(path, payload)) return;
+        var ids = path[1] == ItemPath.Removed ? payload[1..] : WriteId.Of(path, payload);
+        if (!ids.IsEmpty && (path[1] == ItemPath.Removed || path[ItemPath.LastNodeOf(path, out _)] == ItemPath.Write))
+            _bytesSinceSettling += storedBytes + ItemBytes;
+        for (; !ids.IsEmpty; ids = ids[WriteId.ByteCount..]) LastMadeAt = Math.Max(LastMadeAt, WriteId.MadeAtOf(ids));
+    }
+
+    /// <summary>Notes the items that a key has after a change.</summary>
+    public void NoteKey(Key key, ItemTree tree)
+    {
         // A key that consists only of the record of when it exists was renewed here and deleted elsewhere.
         // If only notes are left, they may have lost the share that needed them.
         var items = tree.GetEnumerator();

@@ -130,8 +130,7 @@ public sealed class FrozenReplica
         return places;
     }
 
-    /// <summary>The keys of each bucket are in the order of their hashes. The piece is null for a whole key.</summary>
-    /// <remarks>A bucket is unpacked again for each chunk. A node that keeps one for each of its transfers can run out of memory.</remarks>
+    /// <summary>The piece is null for a whole key.</summary>
     private IEnumerable<(Key Key, ItemTree Tree, int? Piece)> PlacesFrom(int place)
     {
         for (var i = 0; i < _buckets.Length; i++)
@@ -142,9 +141,10 @@ public sealed class FrozenReplica
                 continue;
             }
 
-            KeyValuePair<Key, ItemTree>[] sorted = [.. _buckets[i]];
-            Array.Sort(Array.ConvertAll(sorted, entry => entry.Key.Hash), sorted);
-            foreach (var (key, tree) in sorted)
+            // Without pieces, a place is a key. The keys of earlier chunks then need not be unpacked again.
+            var skipped = _placesOfBucket[i] == _buckets[i].Count ? place : 0;
+            place -= skipped;
+            foreach (var (key, tree) in _buckets[i].After(skipped))
             {
                 var count = _pieces.CountOf(tree);
                 for (var piece = place; piece < count; piece++) yield return (key, tree, _pieces.Divides(tree) ? piece : null);

@@ -74,7 +74,12 @@ internal sealed class IncomingTransfer
     private void Load((Key Key, ItemTree Items)[] entries)
     {
         var countAfter = _keys.Count + entries.Length;
-        foreach (var (key, items) in entries) _keys.Load(key, items);
+        foreach (var (key, items) in entries)
+        {
+            NoteEnds(key, items);
+            _keys.Load(key, items);
+        }
+
         _hasRepeats |= _keys.Count != countAfter;
     }
 
@@ -86,7 +91,17 @@ internal sealed class IncomingTransfer
 
         var editor = new KeyEditor().Start(before, Slicer.Unlimited);
         foreach (ref readonly var item in piece) editor.Add(ItemEdit.Add(item));
+        NoteEnds(key, piece);
         _keys.Load(key, editor.Apply());
+    }
+
+    /// <summary>An empty replica adopts the table. A page takes the ends of its keys when it is packed, so they are noted now.</summary>
+    private void NoteEnds(Key key, ItemTree items)
+    {
+        foreach (ref readonly var item in items)
+        {
+            if (item.HasLifespan) _keys.Expiring.Add(key, item.Lifespan.Until);
+        }
     }
 
     private void Discard()

@@ -25,7 +25,7 @@ internal sealed class KeyScan(Key key, ItemTree tree, ReplicaTable table, long n
         KeyEditor? visible = null;
 
         // A value can outlive the record of its key. A reader without a clock would take that record for the end of the value.
-        var dropsEnded = ValueReader.Exists(tree, names, now);
+        var dropsEnded = ValueReader.Exists(tree, notes);
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)

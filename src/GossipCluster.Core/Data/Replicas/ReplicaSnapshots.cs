@@ -24,24 +24,26 @@ internal sealed class ReplicaSnapshots(
     {
         var clock = durable.Clock.ToSet();
         var time = now();
-        var selected = new KeyTable();
+        var selected = new List<KeyBucket>();
 
         // Notes must be read with the names that the items have now.
         var names = new ReplicaTable(durable.Table);
         foreach (var part in leaves.Count > 0 ? durable.Keys.Freeze() : [])
         {
+            var changes = new List<(Key, ItemTree)>();
             foreach (var (key, tree) in part)
             {
                 var isWanted = leaves.Contains(MerkleTree.LeafOf(key.Hash)) && !key.IsHidden;
                 var visible = isWanted ? await KeyScan.VisibleOf(tree, names, time, slicer) : default;
-                if (!visible.IsEmpty) selected.Load(key, visible);
+                if (!visible.IsSameAs(tree)) changes.Add((key, visible));
                 await slicer.Visit(Slicer.LookupBytes);
             }
+
+            selected.Add(changes.Count == 0 ? part : part.With(changes));
         }
 
-        selected.EndLoad();
         var pieces = Pieces with { KeyBytesMax = durable.Options.Limits.WholeKeyBytesMax, AreReadable = true };
-        return new FrozenReplica(transfer, clock, durable.Table, selected.Freeze(), pieces, []);
+        return new FrozenReplica(transfer, clock, durable.Table, [.. selected], pieces, []);
     }
 
     /// <summary>The records from which a new replica gets the same state, each in its own batch. Null is a pause in a large key.</summary>

@@ -32,30 +32,27 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
     public bool DrainsTransfer { get; init; }
 
     /// <summary>All keys after the rewrite. Use this table only if it <see cref="HasChanges"/>.</summary>
-    public KeyTable Keys { get; } = new();
+    public KeyTable Keys { get; private set; } = new();
 
-    public bool HasChanges => _changed.Length > 0;
+    public bool HasChanges => IsAdopted || _changed.Length > 0;
 
     /// <summary>The keys whose items have changed.</summary>
-    public IEnumerable<Key> Changed
-    {
-        get
-        {
-            var flat = _changed.ToArray();
-            for (var offset = 0; offset < flat.Length;) yield return Key.OfFlat(ItemView.ReadPrefixed(flat, ref offset).Span);
-        }
-    }
+    public IEnumerable<Key> Changed => IsAdopted ? Keys.Select(entry => entry.Key) : KeysIn(_changed.ToArray());
 
     /// <summary>What must be added to the leaves of the replica's hash tree.</summary>
-    public MerkleTree Difference => field ??= new MerkleTree();
+    public MerkleTree Difference { get; private set; } = new();
 
     /// <summary>True if the transfer has an item whose dot is not in its clock. It must then be refused: rule 2 (clock = effect).</summary>
     public bool HasUnknownDots { get; private set; }
+
+    private bool IsAdopted => Keys == Transfer?.Keys;
 
     /// <summary>Renames the items of every key. Then joins every key with the transfer, including those that the sender does not have: rule 4 (key state).</summary>
     public async Sliced Build(KeyTable current, Slicer slicer)
     {
         if (Transfer is null && _renamings.Length == 0) return;
+        if (current.Count == 0 && Transfer is { Keys: { Count: > 0 } all } && await TryAdopt(all, slicer)) return;
+
         var editor = new KeyEditor(Edited);
         foreach (var (key, tree) in current.Freeze().SelectMany(part => part))
         {
@@ -73,6 +70,35 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
         Keys.EndLoad();
     }
 
+    private static IEnumerable<Key> KeysIn(byte[] flat)
+    {
+        for (var offset = 0; offset < flat.Length;) yield return Key.OfFlat(ItemView.ReadPrefixed(flat, ref offset).Span);
+    }
+
+    /// <summary>Uses the table of the transfer as it is, if all its items are new: docs/design.md#0074.</summary>
+    private async Sliced<bool> TryAdopt(KeyTable sent, Slicer slicer)
+    {
+        var hashes = new MerkleTree();
+        foreach (var (key, tree) in sent)
+        {
+            foreach (var slice in tree.Slices(slicer.SliceBytes))
+            {
+                if (!AreNew(slice)) return false;
+
+                hashes.Add(key.Hash, StateHash.Of(key, slice, names.Table));
+                foreach (ref readonly var item in slice) queues.NoteItem(key, item.Path, item.Payload, item.ByteCount);
+                await slicer.Visit(Slicer.LookupBytes + slice.ByteCount);
+            }
+
+            queues.NoteKey(key, tree);
+        }
+
+        sent.EndLoad();
+        Keys = sent;
+        Difference = hashes;
+        return true;
+    }
+
     private async Sliced Add(Key key, KeyEditor editor, ItemTree sent)
     {
         _key = key;
@@ -85,21 +111,27 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
         await editor.Visit(2 * Slicer.LookupBytes);
     }
 
-    /// <summary>True if the join would add every item, with the name that it has.</summary>
     private async Sliced<bool> IsNew(ItemTree sent, Slicer slicer)
     {
-        var clock = Transfer!.Value.Clock;
         foreach (var slice in sent.Slices(slicer.SliceBytes))
         {
-            foreach (ref readonly var item in slice)
-            {
-                var (slot, counter) = (item.Slot, item.Counter);
-                names.Table.Resolve(ref slot, ref counter);
-                if ((slot, counter) != (item.Slot, item.Counter)) return false;
-                if (_seen.Contains(names.Table[slot], counter) || !clock.Contains(names.Table[slot], counter)) return false;
-            }
-
+            if (!AreNew(slice)) return false;
             await slicer.Visit(slice.ByteCount / 4);
+        }
+
+        return true;
+    }
+
+    /// <summary>True if the join would add every item, with the name that it has.</summary>
+    private bool AreNew(ItemTree items)
+    {
+        var clock = Transfer!.Value.Clock;
+        foreach (ref readonly var item in items)
+        {
+            var (slot, counter) = (item.Slot, item.Counter);
+            names.Table.Resolve(ref slot, ref counter);
+            if ((slot, counter) != (item.Slot, item.Counter)) return false;
+            if (_seen.Contains(names.Table[slot], counter) || !clock.Contains(names.Table[slot], counter)) return false;
         }
 
         return true;

@@ -47,12 +47,15 @@ internal sealed record TransferChunk(ulong Transfer, int From, int Next, (Key Ke
         input.Save(ref head);
 
         var editor = new KeyEditor();
+        var leaf = new WireWriter(ItemTree.LeafBytesMax);
         for (var i = 0; i < entries.Length && input.Error is null; i++)
         {
             var reader = input.Open();
             var key = ItemCodec.ReadKey(ref reader);
+            var small = ItemCodec.TryReadLeaf(ref reader, slots, table, leaf);
             input.Save(ref reader);
-            entries[i] = (key, await ItemCodec.Read(input, slots, table, editor, slicer));
+            entries[i] = (key, small ?? await ItemCodec.Read(input, slots, table, editor, slicer));
+            await slicer.Visit(small?.ByteCount ?? 0);
         }
 
         if (!input.End("the end of a transfer chunk")) return null;

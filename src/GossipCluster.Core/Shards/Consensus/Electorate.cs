@@ -33,7 +33,15 @@ internal sealed class Electorate
     /// <summary>Those of the nodes that this node can reach, including itself.</summary>
     public IEnumerable<NodeName> Reachable => Nodes.Where(_parts.Shard.Reaches);
 
-    public bool HasMajority => Reachable.Count() >= Majority;
+    public bool HasMajority
+    {
+        get
+        {
+            var reachable = 0;
+            foreach (var node in Nodes) reachable += _parts.Shard.Reaches(node) ? 1 : 0;
+            return reachable >= Majority;
+        }
+    }
 
     /// <summary>Follows the ring and the configuration. Returns true if the acceptors have changed, and not only their order.</summary>
     public bool Update()

@@ -225,11 +225,20 @@ internal sealed class RunningDecision(
             return;
         }
 
-        var untried = acceptors.Reachable.Where(node => _refusals?.ContainsKey(node) != true);
-        _asked = Origin is not null ? Shard.Self : untried.Cast<NodeName?>().FirstOrDefault();
+        _asked = Origin is not null ? Shard.Self : FirstUntried();
         if (_asked is not { } next) RetryLater(_refusals!.Values.MinBy(Refusals.SeverityOf));
         else if (next == Shard.Self) Coordinate();
         else Forward(next, EndsAt);
+    }
+
+    private NodeName? FirstUntried()
+    {
+        foreach (var node in acceptors.Nodes)
+        {
+            if (Shard.Reaches(node) && _refusals?.ContainsKey(node) != true) return node;
+        }
+
+        return null;
     }
 
     /// <summary>A busy proposer is asked again, because the next one would end its term.</summary>

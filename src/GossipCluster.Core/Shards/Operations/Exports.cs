@@ -80,6 +80,9 @@ internal sealed class Exports(
         else request.Send(null);
     }
 
+    /// <summary>The reader of an export has left, so another export can take its place.</summary>
+    public void End(ulong number) => _exports.Remove(number);
+
     public override void AddRoutes(Routes routes)
     {
         routes.On<CoordinationMessage.ClockReply>(Received);

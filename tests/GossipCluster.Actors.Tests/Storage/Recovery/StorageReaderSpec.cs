@@ -83,6 +83,23 @@ public sealed class StorageReaderSpec
         shard.AssertSame((await ReadAsync(database, shard, limitBytes: 8 << 20)).Replicas);
     }
 
+    [Fact]
+    public async Task A_compaction_in_the_log_is_noted_for_a_snapshot()
+    {
+        using var database = TestDatabase.Create(StorageProvider.Sqlite);
+        await using var storage = Start(database.Options);
+        var shard = new TestShard(storage, await storage.Recover());
+        await WriteAsync(shard, First, keys: 1);
+        await WriteAsync(shard, Second, keys: 1);
+        var replica = shard.Replicas[Second];
+        replica.OwnRecords.StageIdentity(replica.Self with { Generation = replica.Self.Generation + 1 });
+        await shard.Flush();
+        Assert.True(replica.Stage(replica.Compactions.OfRetiredIds()!.Value, out _));
+        await shard.Flush();
+
+        Assert.Equal([Second], (await ReadAsync(database, shard, limitBytes: 8 << 20)).Tail.Compacted);
+    }
+
     private static async Task WriteAsync(TestShard shard, ReplicaAddress address, int keys)
     {
         await shard.Open(address);

@@ -4,6 +4,8 @@ using Akka.Event;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Service;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Tests.Storage.Service;
@@ -61,6 +63,35 @@ public sealed class SnapshotWriterTests
         Assert.Empty(_store.Saved);
         _snapshots.Proceed(isIdle: true, Options.SnapshotTimeout + TimeSpan.FromSeconds(10));
         Assert.Equal(2, _snapshots.Current?.Set);
+    }
+
+    [Fact]
+    public void A_compaction_of_ids_calls_for_a_snapshot_that_includes_it_unless_there_is_little_data()
+    {
+        var compaction = new Batch(1, new Batch.Contents());
+        compaction.AddAlone(new(RecordKind.IdCompaction, default), () => { });
+        _snapshots.Register(shard: 0, shardCount: 1, ActorRefs.Nobody);
+        Log(1, Old, 1 << 10);
+        _snapshots.NoteLogged(new StagedBatch(New, compaction), position: 2, ActorRefs.Nobody);
+        Assert.Null(DueAt(minute: 0));
+        Assert.Null(DueAt(minute: 60));
+
+        Log(3, Old, 4 << 10);
+        Assert.Null(DueAt(minute: 60));
+        Assert.Equal(New, DueAt(minute: 75));
+        Complete(chunkCount: 1, position: 1);
+        CleanUp();
+        Assert.Equal(New, DueAt(minute: 75));
+
+        Complete(chunkCount: 1, position: 3);
+        CleanUp();
+        Assert.Null(DueAt(minute: 120));
+    }
+
+    private ReplicaAddress? DueAt(int minute)
+    {
+        _snapshots.Proceed(isIdle: true, TimeSpan.FromMinutes(minute));
+        return _snapshots.Current?.Replica;
     }
 
     private void Log(long position, ReplicaAddress replica, int bytes)

@@ -92,6 +92,18 @@ public sealed class ExportsTests
         Assert.Null(world.Ask<ExportPart?>(world[0], (shard, request) => shard.Parts.Exports.Continue(request, first.Export, next)));
     }
 
+    [Fact]
+    public void An_export_whose_reader_has_left_makes_room_for_another()
+    {
+        var world = LargeWorld();
+        var running = Enumerable.Range(0, Exports.CountMax).Select(_ => Begin(world, world[0])).ToList();
+        Assert.Null(world.Ask<ExportPart?>(world[0], (shard, request) => shard.Parts.Exports.Begin(request, Address, [])));
+
+        world[0].Shard.Parts.Exports.End(running[0].Export);
+
+        Assert.Equal(Sets, Begin(world, world[0]).KeyCount);
+    }
+
     private static Key SetOf(int number) => Key.Of("sets", "b", $"k{number}");
 
     private static Scenario LargeWorld()
