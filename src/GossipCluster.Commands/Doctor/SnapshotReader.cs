@@ -30,14 +30,20 @@ internal static class SnapshotReader
     /// <exception cref="GossipClusterException">The node that receives the command does not answer.</exception>
     public static async Task<ClusterSnapshot> ReadAsync(CommandRun run, bool skipsData, CancellationToken cancel)
     {
-        using var nodes = await NodeSet.FindAsync(run, isWanted: _ => true, Patience, cancel);
+        var cluster = await run.Node.GetAsync<ClusterAnswer>("/cluster/members", cancel);
+        await using var nodes = new RollCall(run.Node, cluster.All, Patience, cancel);
+        await nodes.WaitAsync();
 
         // The slowest request comes first, so that the other answers are from about the same moment.
-        var rules = skipsData ? new InvariantsAnswer?[nodes.All.Length] : await Task.WhenAll(nodes.All.Select(node => RulesAsync(node, cancel)));
+        var rules = skipsData
+            ? new InvariantsAnswer?[nodes.Members.Length]
+            : await Task.WhenAll(nodes.Members.Select(member => RulesAsync(nodes.Find(member), cancel)));
         var snapshots = await CheckAsync();
         if (snapshots.Any(node => node.Self is null && snapshots.Any(other => other.Reaches(node.Name))))
         {
             await Task.Delay(Noticing, cancel);
+            nodes.CallSilentOnesAgain();
+            await nodes.WaitAsync();
             snapshots = await CheckAsync();
         }
 
@@ -53,16 +59,17 @@ internal static class SnapshotReader
             At = DateTimeOffset.UtcNow,
         };
 
-        Task<NodeSnapshot[]> CheckAsync() => Task.WhenAll(nodes.All.Select(node => NodeAsync(node, cancel)));
+        Task<NodeSnapshot[]> CheckAsync() => Task.WhenAll(nodes.Members.Select(member => NodeAsync(member, nodes.Find(member), cancel)));
     }
 
-    private static async Task<NodeSnapshot> NodeAsync(NodeInSet node, CancellationToken cancel)
+    private static async Task<NodeSnapshot> NodeAsync(Member listed, NodeInSet? node, CancellationToken cancel)
     {
-        var snapshot = new NodeSnapshot(node.Member.Name, node.Member.Standing == "member")
+        var snapshot = new NodeSnapshot(listed.Name, listed.Standing == "member")
         {
-            Region = node.Member.Region,
-            Zone = node.Member.Zone,
+            Region = listed.Region,
+            Zone = listed.Zone,
         };
+        if (node is null) return snapshot with { Error = $"{listed.Http} did not answer in time.", IsHanging = true };
         if (node.Client is not { } client) return snapshot with { Error = "Its HTTP address is not known." };
         var watch = Stopwatch.StartNew();
         try
@@ -166,10 +173,12 @@ internal static class SnapshotReader
         return (partitions.Count(partition => partition.Result == "repaired"), partitions.Count(partition => partition.Result == "differs"));
     }
 
-    private static async Task<InvariantsAnswer?> RulesAsync(NodeInSet node, CancellationToken cancel)
+    private static async Task<InvariantsAnswer?> RulesAsync(NodeInSet? node, CancellationToken cancel)
     {
+        if (node?.Client is not { } client) return null;
+
         // This request has a short time limit, so that a node that hangs is skipped early.
-        if (node.Client is not { } client || await node.AskAsync(one => one.GetAsync("/cluster/self", cancel)) is not { Error: null }) return null;
+        if (await node.AskAsync(one => one.GetAsync("/cluster/self", cancel)) is not { Error: null }) return null;
         using var patient = client.ForOther(client.Nodes[0], InvariantCheckPatience);
         try
         {
