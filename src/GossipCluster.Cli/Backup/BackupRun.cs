@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text.Json;
+using System.Threading.RateLimiting;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 
@@ -12,15 +13,21 @@ namespace GossipCluster.Cli.Backup;
 internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, Action<string> progress) : IDisposable
 {
     private const int RoundsMax = 5;
-    private static readonly TimeSpan PartitionTimeout = TimeSpan.FromMinutes(10);
+
+    // A shard runs four exports at most. One is left for others.
+    private const int ParallelMax = 3;
+
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<string, GossipClusterClient> _members = new(StringComparer.Ordinal);
-    private readonly byte[] _buffer = new byte[64 << 10];
+    private readonly Dictionary<string, ExportingNode> _members = new(StringComparer.Ordinal);
+
+    // Unless the cluster is idle, one partition is copied at a time.
+    private readonly ConcurrencyLimiter _turns = new(new ConcurrencyLimiterOptions { PermitLimit = 1, QueueLimit = ParallelMax });
     private int _tornCount;
+    private volatile bool _hasFailed;
 
     /// <summary>True if a partition was copied without a majority, so that it may have half of a transaction.</summary>
     public bool IsTorn => _tornCount > 0;
@@ -30,6 +37,10 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
 
     /// <summary>The age of the last full backup at which the next one is due; null for never.</summary>
     public TimeSpan? FullAfter { get; init; }
+
+    /// <summary>True if no node has clients. After a failure it is false: a node may run too many exports.</summary>
+    private bool IsIdle =>
+        !_hasFailed && _members.Values.Any(member => member.IsIdle == true) && _members.Values.All(member => member.IsIdle != false);
 
     /// <summary>Makes a backup. The storage must be locked.</summary>
     /// <param name="isFull">True to copy everything, although an earlier backup exists.</param>
@@ -43,7 +54,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         var content = await node.JsonAsync(HttpMethod.Get, "/cluster/backup", cancel: cancel);
         foreach (var route in await MemberRoutes.FindAllAsync(node, cancel))
         {
-            _members[route.Node] = node.ForOther(route.Address, PartitionTimeout);
+            _members[route.Node] = new ExportingNode(node, route.Address);
         }
 
         var cluster = content.GetProperty("cluster").GetString()!;
@@ -72,6 +83,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     public void Dispose()
     {
         foreach (var member in _members.Values) member.Dispose();
+        _turns.Dispose();
     }
 
     private async Task<IReadOnlyList<BackupFile>> CopyAllAsync(
@@ -79,18 +91,30 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     {
         var files = new List<BackupFile>();
         var (done, next) = (0, DateTime.UtcNow + ProgressInterval);
-        foreach (var partition in partitions)
+        NoteState();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
+        await Parallel.ForEachAsync(partitions, options, async (partition, stop) =>
         {
-            State = $"No backup was made; it had {done} of {partitions.Length} partitions. Earlier backups are unchanged. Run it again.";
-            if (await CopyAsync(partition, chain, draft, cancel) is { } file) files.Add(file);
-            done++;
-            if (DateTime.UtcNow < next) continue;
-            next = DateTime.UtcNow + ProgressInterval;
-            progress($"{done} of {partitions.Length} partitions, {KeyProgress.KeysOf(files.Sum(one => one.Keys))}");
-        }
+            var file = await CopyAsync(partition, chain, draft, stop);
+            lock (files) NoteCopied(file);
+        });
 
         if (_tornCount > 0) progress(BackupHead.WarningFor(_tornCount));
         return [.. files.OrderBy(file => (file.NVal, file.Partition))];
+
+        void NoteState() =>
+            State = $"No backup was made; it had {done} of {partitions.Length} partitions. Earlier backups are unchanged. Run it again.";
+
+        void NoteCopied(BackupFile? file)
+        {
+            if (file is not null) files.Add(file);
+            done++;
+            NoteState();
+            if (DateTime.UtcNow < next) return;
+
+            next = DateTime.UtcNow + ProgressInterval;
+            progress($"{done} of {partitions.Length} partitions, {KeyProgress.KeysOf(files.Sum(one => one.Keys))}");
+        }
     }
 
     /// <summary>Copies a partition. Returns null if nothing has changed since the last backup.</summary>
@@ -101,19 +125,25 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         var known = before.File is null ? null : (await BackupReader.HeadOfAsync(folder.SourceOf(before.Backup, before.File), cancel)).Leaves;
         var name = BackupFile.NameOf(partition.NVal, partition.Number);
         var trouble = "None of its nodes has a known address.";
+        var hasTornCopy = false;
         for (var round = 0; round < RoundsMax; round++)
         {
-            if (round > 0) await Task.Delay(RetryAfter, cancel);
+            // After a torn copy, there is nothing to wait for: its node is asked again.
+            if (round > 0 && !hasTornCopy) await Task.Delay(RetryAfter, cancel);
+            hasTornCopy = false;
 
-            // Each partition begins with another node, so that all of them share the work.
-            for (var place = 0; place < partition.Nodes.Length; place++)
+            using var turn = IsIdle ? null : await _turns.AcquireAsync(cancellationToken: cancel);
+            var members = await NodesOfAsync(partition, round, cancel);
+            foreach (var member in members)
             {
-                if (!_members.TryGetValue(partition.Nodes[(partition.Number + place) % partition.Nodes.Length], out var member)) continue;
                 try
                 {
                     var head = await ReceiveAsync(member, partition, known, draft, cancel);
-                    if (head.Torn && round == 0 && place + 1 < partition.Nodes.Length) continue;
-                    if (head.Torn) _tornCount++;
+                    var triesOthers = head.Torn && round == 0 && member != members[^1];
+                    hasTornCopy |= triesOthers;
+                    if (triesOthers) continue;
+
+                    if (head.Torn) Interlocked.Increment(ref _tornCount);
                     if (head.Changed.Length > 0) return await draft.KeepAsync(partition.NVal, partition.Number, head.Keys, cancel);
                     draft.Discard(name);
                     return null;
@@ -121,6 +151,8 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
                 catch (Exception failed) when (failed is GossipClusterException or HttpRequestException && !cancel.IsCancellationRequested)
                 {
                     trouble = failed is GossipClusterException refused ? refused.Sentence : failed.Message;
+                    member.ForgetProbe();
+                    _hasFailed = true;
                 }
             }
         }
@@ -128,11 +160,24 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         throw new CommandException($"Partition {partition.Number} could not be copied from any of {string.Join(", ", partition.Nodes)}: {trouble} To find the cause: gossip doctor");
     }
 
-    private async Task<BackupHead> ReceiveAsync(
-        GossipClusterClient from, Partition partition, string? known, BackupDraft draft, CancellationToken cancel)
+    /// <summary>The nodes to ask for a partition. In the last round, also those that seem to hang: they may only be slow.</summary>
+    private async Task<ExportingNode[]> NodesOfAsync(Partition partition, int round, CancellationToken cancel)
     {
-        var request = JsonSerializer.Serialize(new { known });
-        using var response = await from.SendAsync(HttpMethod.Post, $"/cluster/backup/{partition.NVal}/{partition.Number}", request, HttpCompletionOption.ResponseHeadersRead, cancel);
+        // Each partition begins with another node, so that all of them share the work.
+        var names = partition.Nodes.Select((_, place) => partition.Nodes[(partition.Number + place) % partition.Nodes.Length]);
+        ExportingNode[] members = [.. names.Select(_members.GetValueOrDefault).OfType<ExportingNode>()];
+        if (round > 0) Array.ForEach(members, member => member.ForgetProbe());
+
+        var answers = await Task.WhenAll(members.Select(member => member.AnswersAsync(cancel)));
+        var answering = members.Where((_, place) => answers[place]);
+        return round == RoundsMax - 1 ? [.. answering.Union(members)] : [.. answering];
+    }
+
+    private async Task<BackupHead> ReceiveAsync(
+        ExportingNode from, Partition partition, string? known, BackupDraft draft, CancellationToken cancel)
+    {
+        var request = JsonSerializer.Serialize(new { known, idle = IsIdle });
+        using var response = await from.ExportAsync(partition.NVal, partition.Number, request, cancel);
         await using var source = await response.Content.ReadAsStreamAsync(cancel);
         var name = BackupFile.NameOf(partition.NVal, partition.Number);
         await using var file = draft.Create(name);
@@ -141,12 +186,13 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         // The last bytes say whether the export is complete.
         var tail = Array.Empty<byte>();
         var keys = 0L;
-        for (int length; (length = await ReadAsync(source, _buffer, cancel)) > 0;)
+        var buffer = new byte[64 << 10];
+        for (int length; (length = await ReadAsync(source, buffer, cancel)) > 0;)
         {
-            await packed.WriteAsync(_buffer.AsMemory(0, length), cancel);
-            byte[] seam = [.. tail.TakeLast(KeyStart.Length - 1), .. _buffer.AsSpan(0, Math.Min(length, KeyStart.Length - 1))];
-            keys += seam.AsSpan().Count(KeyStart) + _buffer.AsSpan(0, length).Count(KeyStart);
-            tail = [.. tail, .. _buffer.AsSpan(Math.Max(0, length - End.Length), Math.Min(length, End.Length))];
+            await packed.WriteAsync(buffer.AsMemory(0, length), cancel);
+            byte[] seam = [.. tail.TakeLast(KeyStart.Length - 1), .. buffer.AsSpan(0, Math.Min(length, KeyStart.Length - 1))];
+            keys += seam.AsSpan().Count(KeyStart) + buffer.AsSpan(0, length).Count(KeyStart);
+            tail = [.. tail, .. buffer.AsSpan(Math.Max(0, length - End.Length), Math.Min(length, End.Length))];
             tail = tail[Math.Max(0, tail.Length - End.Length)..];
         }
 

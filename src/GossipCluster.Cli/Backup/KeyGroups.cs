@@ -5,7 +5,8 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Divides keys into groups that fit into one request, so that only one group at a time is in memory.</summary>
 internal static class KeyGroups
 {
-    public static async IAsyncEnumerable<List<BackupKey>> InGroupsAsync(this IAsyncEnumerable<BackupKey> keys)
+    public static async IAsyncEnumerable<List<BackupKey>> InGroupsAsync(
+        this IAsyncEnumerable<BackupKey> keys, int countMax = BatchSender.WritesMax)
     {
         var group = new List<BackupKey>();
         var bytes = 0L;
@@ -13,7 +14,7 @@ internal static class KeyGroups
         {
             group.Add(key);
             bytes += JsonMarshal.GetRawUtf8Value(key.Value).Length + (key.Registers?.Length ?? 0);
-            if (group.Count < BatchSender.WritesMax && bytes < BatchSender.LengthMax) continue;
+            if (group.Count < countMax && bytes < BatchSender.LengthMax) continue;
             yield return group;
             group = [];
             bytes = 0;

@@ -12,6 +12,9 @@ internal static class Rebuild
     private const int ItemsMax = 1_000;
     private const int LengthMax = 1 << 18;
 
+    // The operations of a smaller map cannot reach that length, even if every character is escaped.
+    private const int UnmeasuredBytesMax = LengthMax / 16;
+
     /// <summary>The operations that make the value of a key, as for <c>op</c> of a batch. They keep what is there.</summary>
     /// <exception cref="CommandException">The data type is unknown, or the value does not fit it.</exception>
     public static IReadOnlyList<JsonNode> OperationsOf(BackupKey key)
@@ -66,11 +69,12 @@ internal static class Rebuild
     {
         var update = new JsonObject();
         var (isFirst, length) = (true, 0);
+        var mayBeLong = JsonMarshal.GetRawUtf8Value(map).Length > UnmeasuredBytesMax;
         foreach (var field in map.EnumerateObject())
         {
             foreach (var operation in OperationsOf(field.Name[(field.Name.LastIndexOf('_') + 1)..], field.Value))
             {
-                var added = field.Name.Length + operation.ToJsonString().Length;
+                var added = mayBeLong ? field.Name.Length + operation.ToJsonString().Length : 0;
                 if (update.ContainsKey(field.Name) || update.Count >= ItemsMax || (update.Count > 0 && length + added > LengthMax))
                 {
                     yield return update;

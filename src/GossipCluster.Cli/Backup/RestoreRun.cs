@@ -11,6 +11,9 @@ namespace GossipCluster.Cli.Backup;
 /// <param name="progress">Receives sentences about the progress.</param>
 internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, Action<string> progress)
 {
+    // More keys in flight only make the garbage collector of a node copy them.
+    private const int GroupKeysMax = 250;
+    private const int ParallelPerNode = 4;
     private const int ParallelMax = 8;
 
     private readonly KeyProgress _restored = new("restored", progress);
@@ -30,23 +33,28 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     /// <exception cref="CommandException">The cluster holds other data, the backup is damaged, or the cluster refuses a value.</exception>
     public async Task<(long Keys, long Expired)> RunAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
     {
-        await RequireUndamagedAsync(chain, cancel);
+        await _restored.DuringAsync("Checking the files of the backup", RequireUndamagedAsync(chain, cancel));
         if (await BackupReader.CountTornAsync(folder, chain, cancel) is > 0 and var torn) progress(BackupHead.WarningFor(torn));
 
         var target = new RestoreTarget(node, chain[0], Times);
         var partitions = BackupReader.PartitionsOf(chain)
             .Select(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))
             .Select(keys => keys.Where(key => key.Name != RestoreTarget.Marker));
-        await target.CheckAsync(partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
+        var check = target.CheckAsync(partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
+        await _restored.DuringAsync("Checking the keys of the cluster", check);
         await LoadNotice.SendAsync(node, cancel);
         await target.ClaimAsync(cancel);
 
         _hasBegun = true;
+        _restored.PartitionCount = BackupReader.PartitionsOf(chain).Count;
+
+        // Later backups repeat an unknown number of keys.
+        _restored.Total = chain is [var full] ? full.KeyCount : null;
         await CreateTypesAsync(chain[0], cancel);
         await WriteAsync(partitions, target, cancel);
 
         // The files may have changed since the first check.
-        await RequireUndamagedAsync(chain, cancel);
+        await _restored.DuringAsync("Checking the files of the backup", RequireUndamagedAsync(chain, cancel));
         await SetPropertiesAsync(chain[0], cancel);
         await target.ReleaseAsync(cancel);
         return (_restored.Count, _expired);
@@ -76,22 +84,24 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     {
         using var cluster = await WholeClusterAsync(cancel);
         using var writer = new KeyWriter(cluster, Times, progress);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
+        var parallel = Math.Min(ParallelMax, ParallelPerNode * cluster.Options.Nodes.Count);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = cancel };
         await Parallel.ForEachAsync(partitions, options, async (keys, stop) =>
         {
-            await foreach (var group in keys.InGroupsAsync()) await Task.WhenAll(group.Select(key => WriteOneAsync(key, stop)));
+            await foreach (var group in keys.InGroupsAsync(GroupKeysMax)) await WriteGroupAsync(group, stop);
+            _restored.EndPartition();
         });
 
-        async Task WriteOneAsync(BackupKey key, CancellationToken stop)
+        async Task WriteGroupAsync(List<BackupKey> group, CancellationToken stop)
         {
-            if (key.Expires <= DateTimeOffset.UtcNow)
-            {
-                Interlocked.Increment(ref _expired);
-                return;
-            }
+            var now = DateTimeOffset.UtcNow;
+            var expired = group.RemoveAll(key => key.Expires <= now);
+            Interlocked.Add(ref _expired, expired);
+            _restored.LeaveOut(expired);
 
-            if (!target.Has(key)) await writer.ReplaceAsync(key, stop);
-            _restored.Add(1);
+            var left = await GroupWriter.TryReplaceAsync(cluster, group.FindAll(key => !target.Has(key)), stop);
+            await Task.WhenAll(left.Select(key => writer.ReplaceAsync(key, stop)));
+            _restored.Add(group.Count);
         }
     }
 

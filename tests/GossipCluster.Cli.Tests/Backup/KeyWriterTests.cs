@@ -139,6 +139,32 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
         Assert.Contains("too old", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_group_leaves_out_limits_and_large_values_and_returns_what_was_refused()
+    {
+        var small = KeyOf("maps", "map", new { n_counter = 5, s_register = "\"é\n" });
+        var refused = KeyOf("no-such-type", "counter", 1);
+        var limit = KeyOf("limits", "limit", 1) with { Initial = 1 };
+
+        var left = await GroupWriter.TryReplaceAsync(Node.Client, [limit, refused, ListOf(megabytes: 1), small], Cancel);
+
+        Assert.Equal("limits lists no-such-type", string.Join(' ', left.Select(key => key.Type)));
+        await AssertHasAsync(small);
+    }
+
+    [Fact]
+    public async Task A_group_whose_answer_is_lost_is_returned_and_counts_once_when_it_is_written_again()
+    {
+        var key = KeyOf("counters", "counter", 5);
+        using var relay = new HttpRelay(Node, async (_, forward) => throw new IOException(await forward()));
+        using var client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url] });
+
+        var left = await GroupWriter.TryReplaceAsync(client, [key], Cancel);
+        await ReplaceAsync(Assert.Single(left), (_, forward) => forward());
+
+        await AssertHasAsync(key);
+    }
+
     private BackupKey KeyOf(string type, string datatype, object value) =>
         new(0, type, _bucket, "k", datatype, JsonSerializer.SerializeToElement(value));
 

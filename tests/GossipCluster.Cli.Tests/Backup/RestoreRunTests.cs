@@ -35,7 +35,8 @@ public sealed class RestoreRunTests : ClusterTest
         await node.WaitReadyAsync(Patience, Cancel);
 
         var ended = await InterruptionTests.InterruptAsync(node, Restore, request => InterruptionTests.Writes(request, "k7"), kills: false);
-        Assert.Matches("^Interrupted. The restore is incomplete: at least [0-9]+ (key is|keys are) restored.*same command", ended.Errors);
+        Assert.Matches(
+            "(?m)^Interrupted. The restore is incomplete: at least [0-9]+ (key is|keys are) restored.*same command", ended.Errors);
         await InterruptionTests.InterruptAsync(node, Restore, request => InterruptionTests.Writes(request, "running"), kills: true);
 
         Assert.Contains("another backup", await RunAsync(node, ExitCode.Failed, [.. Restore, "--backup", other]), StringComparison.Ordinal);
@@ -106,6 +107,14 @@ public sealed class RestoreRunTests : ClusterTest
         {
             var key = new BackupKey(0, "counters", "b", "k0", "counter", JsonElement.Parse("7"));
             await Assert.ThrowsAsync<CommandException>(() => writer.ReplaceAsync(key, Cancel));
+
+            List<BackupKey> group =
+            [
+                key,
+                key with { Type = "lists", Datatype = "list", Value = JsonElement.Parse("[\"y\"]") },
+                key with { Type = "limits", Datatype = "limit", Initial = 7 },
+            ];
+            Assert.Equal(group.Count, (await GroupWriter.TryReplaceAsync(client, group, Cancel)).Count);
         }
 
         foreach (var node in cluster.Skip(1)) await node.RestartAsync();

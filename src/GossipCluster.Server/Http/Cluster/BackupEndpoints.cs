@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
@@ -22,6 +23,14 @@ namespace GossipCluster.Node.Http.Cluster;
 internal static class BackupEndpoints
 {
     private const int LeafBytes = 16;
+    private const string IdleHeader = "GossipCluster-Idle";
+    private const long ExportsAtOnce = 3;
+
+    // As a chunk, as items, as a value and as JSON, some of them in buffers that double.
+    private const int CopiesOfExportedKey = 8;
+
+    // Most keys of Redis clients never expire.
+    private static readonly string Never = Answer.Time(DateTimeOffset.MaxValue);
 
     public static void MapBackup(this IEndpointRouteBuilder cluster)
     {
@@ -63,6 +72,8 @@ internal static class BackupEndpoints
     /// `"torn":true` in the first line says that no majority has confirmed that atomic buckets have only whole transactions.
     /// A Redis key of more than 72 MiB has several lines in a row. Each has a `part` of the map in place of `value`, and all but
     /// the first have `"continues":true`.
+    /// An export pauses, so that it does not delay clients. A node without clients, and with much free memory, answers with the
+    /// header `GossipCluster-Idle`. If all nodes do, send `"idle":true`: the export then pauses only if this node gets clients.
     /// </remarks>
     internal static async Task<IResult> ExportAsync(
         int n, int partition, ExportRequest body, HttpContext http, ICluster cluster, IExports exports, TrafficHistory traffic)
@@ -80,6 +91,7 @@ internal static class BackupEndpoints
             if (!http.Response.HasStarted)
             {
                 http.Response.ContentType = Negotiation.JsonLines;
+                if (IsIdle(traffic)) http.Response.Headers[IdleHeader] = "true";
                 json.Raw("{"u8).Name("leaves"u8).String(Convert.ToBase64String(MemoryMarshal.AsBytes(part.Leaves.AsSpan()))).Name("changed"u8).Raw((byte)'[');
                 foreach (var leaf in part.Changed) json.Comma().Number(leaf);
                 json.Raw("]"u8).Name("keys"u8).Number(part.KeyCount);
@@ -97,11 +109,20 @@ internal static class BackupEndpoints
             var work = Stopwatch.GetElapsedTime(since);
             await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
             json.Clear();
-            if (part.Next is not null) await pace.PauseAsync(work, traffic.HasClients, http.RequestAborted);
+            var pauses = traffic.HasClients || !body.Idle;
+            if (pauses && part.Next is not null) await pace.PauseAsync(work, traffic.HasClients, http.RequestAborted);
             since = Stopwatch.GetTimestamp();
         }
 
         return Results.Empty;
+    }
+
+    /// <summary>A backup asks an idle node for several exports at once, and each can hold a large key several times.</summary>
+    private static bool IsIdle(TrafficHistory traffic)
+    {
+        var memory = HeapUse.OfProcess.Use;
+        var largestKeys = Math.Min(memory.UsedBytes, ExportsAtOnce * OperationLimits.Default.WholeKeyBytesMax);
+        return !traffic.HasClients && memory.LimitBytes - memory.UsedBytes > CopiesOfExportedKey * largestKeys;
     }
 
     private static void Write(JsonBuffer json, ExportedValue exported, bool isPart, bool continues)
@@ -111,10 +132,11 @@ internal static class BackupEndpoints
         json.Name("type"u8).String(key.Type).Name("bucket"u8).String(key.Bucket).Name("key"u8).String(key.Name);
         json.Name("datatype"u8).String(TypeJson.Of(value.Type).Name).Name(isPart ? "part"u8 : "value"u8);
         FullView.Write(json, value, allVersions: false);
-        if (expiresAt is { } end) json.Name("expires"u8).String(Answer.Time(end));
+        if (expiresAt is { } end) json.Name("expires"u8).String(end == DateTimeOffset.MaxValue ? Never : Answer.Time(end));
         json.Raw("}\n"u8);
     }
 
     /// <param name="Known">The leaves of an earlier export; null for all keys.</param>
-    internal sealed record ExportRequest(byte[]? Known);
+    /// <param name="Idle">True if no other node has clients, whose requests this one would have to serve.</param>
+    internal sealed record ExportRequest(byte[]? Known, bool Idle = false);
 }
