@@ -16,6 +16,13 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- capacity --help           keys that fit under a memory limit
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- margin --help             ordinary operations under that limit
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- redis-load 6379 16 'WAIT 1 0'    SET: port, pipeline, its last command
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- restart --help            start, backup and restore beside Redis
+if (args is ["restart", .. var restart])
+{
+    Environment.ExitCode = await GossipCluster.Benchmarks.Restart.RestartBenchmark.RunAsync(restart);
+    return;
+}
+
 if (args is ["compare", .. var versions])
 {
     Environment.ExitCode = await GossipCluster.Benchmarks.Compare.Comparison.RunAsync(versions);
