@@ -35,6 +35,21 @@ internal static class CSharpExample
         return CSharpCompilation.Create("Example", files, References, Options);
     }
 
+    /// <summary>Writes the program of a block over the previous one. Returns the arguments of <c>dotnet</c> that run it.</summary>
+    public static string[] Build(Page page, string block)
+    {
+        // The program must be beside the tests to use their libraries.
+        var tests = typeof(CSharpExample).Assembly.Location;
+        var program = Path.Combine(AppContext.BaseDirectory, "Example.dll");
+        using var file = File.Create(program);
+        Assert.True(Compile(page, block).Emit(file, cancellationToken: TestContext.Current.CancellationToken).Success);
+        return
+        [
+            "exec", "--runtimeconfig", Path.ChangeExtension(tests, "runtimeconfig.json"),
+            "--depsfile", Path.ChangeExtension(tests, "deps.json"), program,
+        ];
+    }
+
     /// <summary>Those of the template that a reader would choose: web, app host or console.</summary>
     private static string ImplicitUsingsOf(string block) =>
         block.Contains("WebApplication.", StringComparison.Ordinal) ? $"{ConsoleUsings} {HostUsings} {WebUsings}"

@@ -14,6 +14,8 @@ public sealed class ClusterExampleTests
     // The comments of these pages show values that the examples of other pages would change.
     private static readonly string[] First = ["docs/develop/http.md", "docs/develop/moving-from-redis.md", "README.md"];
 
+    private static readonly Page[] Recipes = [.. Page.All.Where(page => page.Name.StartsWith("docs/recipes/", StringComparison.Ordinal))];
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -26,7 +28,7 @@ public sealed class ClusterExampleTests
         await cluster.ReadyAsync(Cancel);
 
         List<string> problems = [];
-        var pages = First.Select(Page.Of).Union(Page.All);
+        var pages = First.Select(Page.Of).Union(Page.All).Except(Recipes);
         foreach (var page in pages.Where(page => page.Name != Healing && page.BlocksIn("bash").Count > 0))
         {
             problems.AddRange(await ShellExample.RunAsync(page, cluster));
@@ -52,6 +54,28 @@ public sealed class ClusterExampleTests
         Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
 
+    [Fact]
+    public async Task The_programs_and_commands_of_the_recipes_print_what_their_comments_say()
+    {
+        LongTests.Require();
+        RequireShell();
+        Platform.Require("redis-cli");
+        await using var cluster = new GossipDev();
+        await cluster.ReadyAsync(Cancel);
+
+        Assert.NotEmpty(Recipes);
+        foreach (var page in Recipes)
+        {
+            var program = ShellExample.ForTest(page.BlocksIn("csharp").Single(), cluster);
+            var printing = program.Split('\n').Where(line => line.Contains("Console.WriteLine", StringComparison.Ordinal));
+
+            var output = await Command.SucceedAsync(["dotnet", .. CSharpExample.Build(page, program)]);
+
+            Assert.Equal(printing.Select(line => line.Split("// ")[1]), output.TrimEnd().Split('\n'));
+            Assert.All(await ShellExample.RunAsync(page, cluster), Assert.Fail);
+        }
+    }
+
     private static void RequireShell()
     {
         Platform.RequireLinux("the shell examples");
@@ -61,21 +85,12 @@ public sealed class ClusterExampleTests
     /// <summary>Runs the page's application, and sends more requests than the windows of that time allow.</summary>
     private static async Task<HttpStatusCode?> FirstRefusalAsync(Page page, GossipDev cluster)
     {
-        // The program must be beside the tests to use their libraries.
-        var tests = typeof(ClusterExampleTests).Assembly.Location;
-        var program = Path.Combine(AppContext.BaseDirectory, "Example.dll");
-        await using (var file = File.Create(program))
-        {
-            Assert.True(CSharpExample.Compile(page, page.BlocksIn("csharp").Single()).Emit(file, cancellationToken: Cancel).Success);
-        }
-
         using var ports = PortRange.Take();
         using var http = new HttpClient { BaseAddress = new Uri(UrlOf(ports.First)) };
         var folder = Directory.CreateTempSubdirectory("gossip-example-");
         string[] arguments =
         [
-            "exec", "--runtimeconfig", Path.ChangeExtension(tests, "runtimeconfig.json"),
-            "--depsfile", Path.ChangeExtension(tests, "deps.json"), program,
+            .. CSharpExample.Build(page, page.BlocksIn("csharp").Single()),
             $"--urls={UrlOf(ports.First)}", $"--ConnectionStrings:store={UrlOf(cluster.HttpPort)}", "--Logging:LogLevel:Default=Error",
         ];
         using var application = Platform.Start(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder.FullName });

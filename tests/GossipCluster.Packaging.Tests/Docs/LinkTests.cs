@@ -30,6 +30,24 @@ public sealed partial class LinkTests
         Assert.All(citations.Where(citation => !Exists(citation.Target)), citation => Assert.Fail($"{citation.File}: {citation.Target}"));
     }
 
+    [Fact]
+    public void Every_alert_names_the_page_that_says_what_to_do()
+    {
+        var alerts = File.ReadAllText(Repository.PathOf("docker", "prometheus", "alerts.yml")).Split("- alert: ")[1..];
+
+        Assert.NotEmpty(alerts);
+        Assert.All(alerts, alert => Assert.Matches(@"runbook: ""?docs/[\w/-]+\.md", alert));
+    }
+
+    [Fact]
+    public void The_contents_of_the_site_list_every_page_of_the_manual()
+    {
+        var listed = File.ReadLines(Repository.PathOf("docs", "toc.yml")).Select(line => $"docs/{line.Split("href: ")[^1]}");
+        var pages = Page.All.Where(page => page.Name.StartsWith("docs/", StringComparison.Ordinal) && !page.HasMoved);
+
+        Assert.Empty(pages.Select(page => page.Name).Except([.. listed, "docs/site/index.md"], StringComparer.Ordinal));
+    }
+
     /// <summary>Messages, alerts, packages and deployment files of 0.2 to 0.4 name these pages. The list may only grow.</summary>
     [Theory]
     [InlineData("docs/architecture.md")]

@@ -7,7 +7,7 @@ namespace GossipCluster.Packaging.Tests.Docs;
 /// <summary>Runs the <c>bash</c> blocks of a page as one script, with the ports of a test cluster in place of the usual ones.</summary>
 /// <remarks>
 /// Every command must exit with 0. A comment after <c>curl</c> or <c>redis-cli</c> can begin with the expected answer: a status, JSON with
-/// <c>...</c> for any text, or a Redis number. Without a status, it must be below 400.
+/// <c>...</c> for any text, or a Redis reply. Without a status, it must be below 400.
 /// </remarks>
 internal static partial class ShellExample
 {
@@ -74,7 +74,8 @@ internal static partial class ShellExample
         return lines;
     }
 
-    private static string ForTest(string script, GossipDev cluster) => UsualPort()
+    /// <summary>Replaces the usual ports and folder by those of the test.</summary>
+    public static string ForTest(string script, GossipDev cluster) => UsualPort()
         .Replace(script, match => PortOf(cluster, match.Value).ToString(CultureInfo.InvariantCulture))
         .Replace(DataFolder, $"'{cluster.DataFolder}'", StringComparison.Ordinal)
         .Replace("--duration 10s", "--duration 1s", StringComparison.Ordinal);
@@ -99,7 +100,12 @@ internal static partial class ShellExample
         string? Read(string kind) => File.Exists($"{files}.{kind}") ? File.ReadAllText($"{files}.{kind}").Trim() : null;
         var expected = ExpectedAnswer().Match(line).Groups;
         var (number, json) = (expected["number"].Value, expected["json"].Value);
-        if (Read("redis") is { } reply) return number.Length == 0 || reply == number ? null : $"the reply is {reply}";
+        if (Read("redis") is { } reply)
+        {
+            var shown = ExpectedReply().Match(line);
+            return !shown.Success || reply == shown.Groups["reply"].Value ? null : $"the reply is {reply}";
+        }
+
         if (Read("status") is not { } status) return null;
 
         var body = Read("body") ?? string.Empty;
@@ -120,4 +126,8 @@ internal static partial class ShellExample
 
     [GeneratedRegex(@"\s# (?<number>\d+)? ?(?<json>\{.*\})?", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex ExpectedAnswer();
+
+    /// <summary>Into a pipe, redis-cli writes a string without quotes, and nothing for nil.</summary>
+    [GeneratedRegex(@"\s# ((?<reply>\d+|OK)|""(?<reply>[^""]*)""|\(nil\))", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex ExpectedReply();
 }
