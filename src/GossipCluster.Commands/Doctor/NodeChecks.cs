@@ -46,7 +46,7 @@ internal static class NodeChecks
             "node-down", Gravity.Data, names, $"{what} {string.Join(' ', errors)}", Missing(snapshot),
             $"Start {(down.Length == 1 ? names[0] : "them")} again{(party.IsRegions ? ", or repair the network" : string.Empty)}. "
                 + $"Missed changes are transferred automatically. If {itDoes} not keep running, the end of the log says why.",
-            "If a disk is lost, start a node with the same name and an empty data directory. It gets its data from the other nodes.",
+            $"If a disk is lost, start a node with the same name and {EmptyStorage}. It gets its data from the other nodes.",
             down.Length == 1
                 ? $"If {names[0]} will not come back: gossip cluster leave {names[0]} --wait"
                 : "If one of them will not come back: gossip cluster leave NAME --wait")

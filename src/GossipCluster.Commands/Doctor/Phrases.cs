@@ -8,6 +8,9 @@ internal static class Phrases
     /// <summary>The most things that a sentence lists.</summary>
     public const int ListedMax = 12;
 
+    /// <summary>What a node needs to start without its data. In PostgreSQL, it would find its old rows by its name.</summary>
+    public const string EmptyStorage = "an empty data directory (with PostgreSQL, also an empty database)";
+
     /// <summary>The distinct names in order.</summary>
     public static ImmutableArray<string> Names(IEnumerable<string> names) => [.. names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 

@@ -28,7 +28,8 @@ internal static class RuleChecks
             "No node lacks a write that it made itself and reported to other nodes as stored.",
             "Other nodes have writes made by NODES that are missing on its disk",
             "The machine or disk was restored to an earlier state while the node was running, or the disk lost data that it had confirmed. New writes may be mistaken for the missing ones, and one of the two may be lost.",
-            "Stop this node now, and start it with an empty data directory. It gets its data from the other nodes.", "If nobody restored it, do not trust its disk: smartctl -a /dev/DISK"),
+            $"Stop this node now, and start it with {EmptyStorage}. It gets its data from the other nodes.",
+            "If nobody restored it, do not trust its disk: smartctl -a /dev/DISK"),
         Broken(
             "id-used-twice", "one-item-a-dot", "Every write has a unique id.", "On NODES two items have the same id",
             $"If one of them is removed, the other may disappear too. {Fault}", Repair, Report),
@@ -42,7 +43,7 @@ internal static class RuleChecks
             "voting-stopped", "votes-are-sound", "No replica has stopped voting on decisions because of an internal error.",
             "On NODES a replica has found a broken rule of voting, and has stopped voting",
             $"Locks and transactions go on while the other primaries are a majority. An earlier decision may have been wrong. {Fault}",
-            "Restart this node. If the finding returns, start the node with an empty data directory.", Report),
+            $"Restart this node. If the finding returns, start the node with {EmptyStorage}.", Report),
         Broken(
             "went-back", "counted-is-there", "A node keeps every write that it has confirmed.", "On PEERS writes are missing that were there before",
             "The disk was probably replaced or restored to an earlier state. The node gets the writes again from the other nodes.",
