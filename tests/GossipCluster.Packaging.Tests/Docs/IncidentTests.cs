@@ -94,11 +94,11 @@ public sealed class IncidentTests : ClusterTest
     public async Task Data_is_deleted_by_mistake()
     {
         TakesLong();
-        const string restore = "backup restore-keys /backups/shop sets carts --all --keep-new --backup 20261220T031500Z";
+        const string restore = "backup restore-keys /backups/shop sets carts --all --only-missing --backup 20261220T031500Z";
         var cluster = await StartAsync(Plan);
         var page = new IncidentPage("deleted-by-mistake", cluster);
         var folder = $"{cluster[0].DataFolder}-backups";
-        Assert.Equal(0, (await GossipCli.RunAsync(cluster[0], ["backup", "create", folder], Cancel)).ExitCode);
+        await page.RunAsync("backup create /backups/shop", OwnValueOf);
 
         await WriteAsync(cancel => cluster.Client.DeleteAsync(new DataKey("sets", "carts", "ann"), cancel: cancel));
         await WriteAsync(cancel => cluster.Client.Sets.AddAsync("carts", "bob", "rice", cancel: cancel));
@@ -106,6 +106,7 @@ public sealed class IncidentTests : ClusterTest
         await page.RunAsync("backup list /backups/shop", OwnValueOf);
         await page.RunAsync($"{restore} --dry-run", OwnValueOf);
         await HasCartAsync(cluster[0], string.Empty);
+        await page.RunAsync("backup create /backups/shop", OwnValueOf);
         await page.RunAsync($"{restore} --yes", OwnValueOf);
 
         await page.IsOverAsync();
@@ -115,7 +116,7 @@ public sealed class IncidentTests : ClusterTest
         string OwnValueOf(string word) => word switch
         {
             "/backups/shop" => folder,
-            "20261220T031500Z" => Path.GetFileName(Directory.GetDirectories(folder).Single()),
+            "20261220T031500Z" => Path.GetFileName(Directory.GetDirectories(folder, "2*").Order(StringComparer.Ordinal).First()),
             _ => word,
         };
     }
