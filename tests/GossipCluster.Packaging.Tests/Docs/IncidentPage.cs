@@ -103,7 +103,7 @@ internal sealed partial class IncidentPage(string name, ProcessCluster cluster)
     [GeneratedRegex(".{1,92}( |$)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Row();
 
-    [GeneratedRegex(@"\bn\d is (slow|almost full):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\bn\d is (slow|almost full):| slows partition ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex OfTestMachine();
 
     /// <summary>A number with its unit, or the forecast for memory, whose sentence depends on how long a node has been away.</summary>
