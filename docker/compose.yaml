@@ -103,19 +103,22 @@ services:
     profiles: [backup]
     pull_policy: never
     depends_on:
-      n1: {condition: service_healthy}
+      secret: {condition: service_completed_successfully}
     restart: unless-stopped
     entrypoint: [/usr/bin/tini, -s, --, gossip, backup]
     command: [schedule, "${GOSSIP_BACKUP_TO:-}", "--cron=${GOSSIP_BACKUP_CRON:-0 3 * * *}", --keep-days=14, --keep-full=2]
     environment:
-      GOSSIPCLUSTER_NODE: http://n1:8098
+      GOSSIPCLUSTER_NODE: http://${GOSSIP_BACKUP_NODE:-n1}:8098
       GOSSIPCLUSTER__CLUSTER_SECRET_FILE: /secret/cluster-secret
       # The command refuses an empty key. For backups without encryption, remove this line.
       GOSSIPCLUSTER_BACKUP_KEY: ${GOSSIPCLUSTER_BACKUP_KEY:-}
       AWS_ACCESS_KEY_ID:
       AWS_SECRET_ACCESS_KEY:
+      AWS_SESSION_TOKEN:
       AWS_REGION:
       AWS_ENDPOINT_URL:
+      # Files wait here for their upload. /tmp is in memory.
+      TMPDIR: /data
     healthcheck: {disable: true}
     volumes: ["secret:/secret:ro"]
 

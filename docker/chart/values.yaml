@@ -86,11 +86,15 @@ backup:
   keepDays: 14
   keepFull: 2
   fullDays: 7
+  # With true, no backups are made. Set it for a copy of the cluster that only restores from this address.
+  suspend: false
+  # The backup that the Job for a restore takes. Empty means the newest.
+  restoreId: ""
   # A ServiceAccount with a role for S3, in place of an access key.
   serviceAccountName: ""
   resources:
     requests: {cpu: 100m, memory: 256Mi}
-    limits: {memory: 2Gi}
+    limits: {memory: 4Gi}
 
 # Objects for the Prometheus Operator.
 monitoring:

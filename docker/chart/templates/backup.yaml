@@ -15,6 +15,8 @@ spec:
   {{- if eq $job "restore" }}
   # It never runs by itself. It is the template for: kubectl create job restore --from=cronjob/NAME
   suspend: true
+  {{- else }}
+  suspend: {{ $backup.suspend }}
   {{- end }}
   jobTemplate:
     spec:
@@ -48,6 +50,8 @@ spec:
                 - --keep-full={{ $backup.keepFull }}
                 - --full-days={{ $backup.fullDays }}
                 - --overdue-hours={{ $backup.overdueHours }}
+                {{- else if $backup.restoreId }}
+                - --backup={{ $backup.restoreId }}
                 {{- end }}
               envFrom:
                 - secretRef: {name: {{ quote $secret }}, optional: true}

@@ -14,6 +14,8 @@ internal sealed class BackupBase(BackupFolder folder, BackupCatalog catalog, Act
     /// <exception cref="CommandException">The last backup is encrypted with a key that the command does not have.</exception>
     public void RequireKey(bool isFull)
     {
+        if (!isFull && catalog.Finished is [.., { HasReadError: true } unknown])
+            throw new CommandException($"{unknown.Trouble} If that does not pass, run 'gossip backup create' with --full once.");
         if (catalog.Finished.LastOrDefault(entry => entry.LacksKey || entry.Manifest is not null) is not { LacksKey: true } last) return;
         if (folder.Key is null) throw new CommandException($"{last.Trouble} For backups without encryption, use another folder.");
         if (!isFull) throw new CommandException($"{last.Trouble} To change the key, give the new one and the old one, or add --full.");
@@ -34,7 +36,7 @@ internal sealed class BackupBase(BackupFolder folder, BackupCatalog catalog, Act
             if (chain.Any(backup => backup.Key?.Id != folder.Key?.Id)) return None("The encryption key is new.");
             return await folder.VerifyAsync(chain, cancel) is [var wrong, ..] ? None(wrong) : chain;
         }
-        catch (CommandException incomplete)
+        catch (Exception incomplete) when (incomplete is CommandException or IOException)
         {
             return None(incomplete.Message);
         }

@@ -12,6 +12,9 @@ internal sealed record CatalogEntry(StoredBackup Stored, BackupManifest? Manifes
 
     /// <summary>True if it is encrypted with a key that the command does not have.</summary>
     public bool LacksKey { get; init; }
+
+    /// <summary>True if the storage did not deliver its manifest, so nothing is known about it.</summary>
+    public bool HasReadError { get; init; }
 }
 
 /// <summary>The backups of a <see cref="BackupFolder"/> at one moment, the oldest first.</summary>
@@ -51,11 +54,12 @@ internal sealed class BackupCatalog(IBackupStorage storage, IReadOnlyList<Catalo
         return chain;
     }
 
-    /// <exception cref="CommandException">The location is wrong, or no backup can be read for lack of its key.</exception>
+    /// <exception cref="CommandException">The location is wrong, or the key or the storage lets no backup be read.</exception>
     public void RequireReadable()
     {
         RequireBackupFolder();
-        if (All.Count == 0 && entries.LastOrDefault(entry => entry.LacksKey) is { } locked) throw new CommandException(locked.Trouble!);
+        if (All.Count == 0 && entries.LastOrDefault(entry => entry.LacksKey || entry.HasReadError) is { } last)
+            throw new CommandException(last.Trouble!);
     }
 
     /// <summary>An empty list would look like the truth about a folder whose name is mistyped, or that is not mounted.</summary>

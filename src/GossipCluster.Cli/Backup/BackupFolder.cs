@@ -133,6 +133,11 @@ internal sealed class BackupFolder(IBackupStorage storage, IReadOnlyList<Encrypt
         {
             return Damaged();
         }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            // An old backup that was archived, for example, must not block the others.
+            return Unusable(failed.Message) with { HasReadError = true };
+        }
 
         CatalogEntry Parse(byte[] file, EncryptionKey? key) =>
             BackupManifest.TryRead(file) is { } backup && backup.Id == stored.Id ? new(stored, backup with { Key = key }) : Damaged();

@@ -22,7 +22,7 @@ internal sealed class BackupJob(GossipClusterClient node, BackupFolder folder, B
         _state = () => copy.State;
         var backup = await copy.RunAsync(isFull, cancel);
 
-        _state = () => $"The backup {backup.Id} was written, but not verified. No backup was deleted.";
+        _state = () => $"The backup {backup.Id} was written, but not verified. Earlier backups are unchanged.";
         await VerifyAsync(backup, cancel);
         if (copy.IsTorn) return (backup, true);
 
@@ -40,7 +40,7 @@ internal sealed class BackupJob(GossipClusterClient node, BackupFolder folder, B
     /// <summary>After a disaster, a schedule may run before the restore. Its empty backup would be the one that a restore takes.</summary>
     private async Task RefuseUnrestoredClusterAsync(CancellationToken cancel)
     {
-        if ((await NewestAsync(cancel))?.Manifest is not { } last) return;
+        if ((await folder.ReadAsync(cancel)).All is not [.., var last]) return;
         var self = await node.GetAsync("/cluster/self", cancel);
         if (self.GetProperty("cluster").TextOf("id") == last.Cluster) return;
 
@@ -68,17 +68,18 @@ internal sealed class BackupJob(GossipClusterClient node, BackupFolder folder, B
     /// <summary>The backups that it builds on were verified before it began.</summary>
     private async Task VerifyAsync(BackupManifest backup, CancellationToken cancel)
     {
-        var newest = await NewestAsync(cancel);
-        if (newest?.Id != backup.Id)
-            throw new CommandException($"{folder.Storage.Location} does not list {backup.Id} as its newest backup.");
-        if (newest.Manifest is null) throw new CommandException(newest.Trouble!);
-        if (await folder.VerifyAsync([newest.Manifest], cancel) is [var wrong, ..]) throw new CommandException(wrong);
-    }
+        var stored = (await folder.Storage.ListAsync(cancel)).LastOrDefault(one => one.IsFinished && one.Id == backup.Id)
+            ?? throw new CommandException($"{folder.Storage.Location} does not list {backup.Id}.");
+        var entry = await folder.EntryOfAsync(stored, cancel);
+        if (entry.HasReadError) throw new CommandException(entry.Trouble!);
 
-    private async Task<CatalogEntry?> NewestAsync(CancellationToken cancel)
-    {
-        var stored = await folder.Storage.ListAsync(cancel);
-        return stored.LastOrDefault(backup => backup.IsFinished) is { } newest ? await folder.EntryOfAsync(newest, cancel) : null;
+        var troubles = entry.Manifest is { } manifest ? await folder.VerifyAsync([manifest], cancel) : [entry.Trouble!];
+        if (troubles.Count == 0) return;
+
+        // As the newest backup, it would be the one that a restore takes.
+        await folder.Storage.DeleteAsync(stored, cancel);
+        _state = () => "The new backup was damaged, and is deleted. Earlier backups are unchanged.";
+        throw new CommandException(troubles[0]);
     }
 
     /// <summary>The backup is good even if the cluster cannot note it, so a failure is only a warning.</summary>

@@ -48,7 +48,7 @@ internal static class FolderArguments
 
         foreach (var unusable in catalog.Unusable) run.Output.Progress(unusable);
         if (!run.Has(Id) && catalog.All.LastOrDefault(backup => backup.Cluster != chain[0].Cluster) is { } other)
-            run.Output.Progress($"Using the newest backup, {chain[0].Id}. The last backup of an earlier cluster is {other.Id}.");
+            run.Output.Progress($"Using the newest backup, {chain[0].Id}. The last backup of another cluster is {other.Id}.");
         return chain;
     }
 

@@ -47,7 +47,7 @@ internal sealed record KeyChange(string Key, string? Now, string? Backup)
 
 /// <summary>What a restore of some keys will do.</summary>
 /// <param name="Changes">In the order of their keys.</param>
-/// <param name="Unchanged">How many keys of the backup exist and stay as they are.</param>
+/// <param name="Unchanged">How many keys are as in the backup.</param>
 /// <param name="Expired">How many keys of the backup have expired. They are left as they are.</param>
 internal sealed record RestorePlan(IReadOnlyList<KeyChange> Changes, long Unchanged, long Expired)
 {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Commands.Data;
@@ -9,6 +10,9 @@ internal sealed class RestoreKeysRun(
     GossipClusterClient node, BackupFolder folder, IReadOnlyList<BackupManifest> chain, KeyScope scope, Action<string> progress)
 {
     private KeyProgress? _changed;
+    private List<BackupKey> _largeInProgress = [];
+
+    public RetryTimes Times { get; init; } = RetryTimes.Default;
 
     /// <summary>True to keep the keys that the backup does not have.</summary>
     public bool KeepsNew { get; init; }
@@ -18,17 +22,24 @@ internal sealed class RestoreKeysRun(
 
     /// <summary>What is done and what to do, if the run ends now; null before the first write.</summary>
     public string? State => _changed?.Total is not { } total ? null
-        : $"At least {KeyProgress.KeysAre(_changed.Count, total)} restored. For the others, run it again with --backup {chain[0].Id}.";
+        : $"At least {KeyProgress.KeysAre(_changed.Count, total)} restored. For the others, run it again with --backup {chain[0].Id}."
+            + string.Concat(_largeInProgress.Select(key =>
+                $" '{key.Key}' may be incomplete or deleted: restore it by its name, without --only-missing."));
+
+    /// <summary>A limit is the only type that takes no decisions.</summary>
+    private bool Decides => DatatypeInBackup() != "limit";
+
+    private PresentKeys Present => field ??= new PresentKeys(node, scope, Decides, Times);
 
     /// <summary>Compares the cluster with the backup, and changes nothing.</summary>
     /// <exception cref="CommandException">The backup is damaged or has none of the keys, or the bucket type differs.</exception>
     public async Task<RestorePlan> PlanAsync(CancellationToken cancel)
     {
         await RequireSameTypeAsync(cancel);
+        await WarnOfOtherClusterAsync(cancel);
         if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
         if (await BackupReader.CountTornAsync(folder, chain, cancel) is > 0 and var torn) progress(BackupHead.WarningFor(torn));
 
-        using var present = new PresentKeys(node, scope);
         var compared = new KeyProgress("compared", progress);
         var inBackup = new HashSet<string>(StringComparer.Ordinal);
         var changes = new List<KeyChange>();
@@ -36,8 +47,11 @@ internal sealed class RestoreKeysRun(
         {
             inBackup.UnionWith(group.Select(key => key.Key));
             var live = group.FindAll(key => !HasExpired(key));
-            var found = await Task.WhenAll(live.Select(key => present.ReadAsync(key.Key, cancel)));
-            changes.AddRange(live.Zip(found, KeyChange.Between).OfType<KeyChange>());
+            var differing = await Present.CompareAsync(live, cancel);
+            foreach (var large in WantedOf(live, differing).Where(MayNeedParts))
+                progress($"Warning: '{large.Key}' is large, and may be written in parts. If that fails, its present value is lost.");
+
+            changes.AddRange(differing);
             compared.Add(live.Count);
         }
 
@@ -46,9 +60,10 @@ internal sealed class RestoreKeysRun(
         if (compared.Count == 0)
             throw new CommandException($"These keys of {chain[0].Id} have all expired, so nothing was changed.", ExitCode.WithFailures);
 
-        if (CreatesOnly) changes.RemoveAll(change => change.Action != KeyChange.Create);
         var unchanged = compared.Count - changes.Count;
-        if (!KeepsNew && !CreatesOnly) changes.AddRange(await DeletesAsync(present, inBackup, cancel));
+        var kept = changes.RemoveAll(change => !IsWanted(change));
+        if (kept > 0) progress($"Different from the backup, and kept because of --only-missing: {KeyProgress.KeysOf(kept)}.");
+        if (!KeepsNew && !CreatesOnly) changes.AddRange(await DeletesAsync(inBackup, cancel));
         changes.Sort((one, other) => string.CompareOrdinal(one.Key, other.Key));
         return new RestorePlan(changes, unchanged, Expired: inBackup.Count - compared.Count);
     }
@@ -60,19 +75,20 @@ internal sealed class RestoreKeysRun(
         await LoadNotice.SendAsync(node, cancel);
         _changed = new KeyProgress("changed", progress) { Total = plan.Changes.Count };
 
-        using var present = new PresentKeys(node, scope);
-        using var writer = new KeyWriter(node, RetryTimes.Default, progress);
+        using var writer = new KeyWriter(node, Times, progress);
         var toWrite = plan.KeysTo(KeyChange.Create).Concat(plan.KeysTo(KeyChange.Replace)).ToHashSet(StringComparer.Ordinal);
         await foreach (var group in KeysAsync(cancel).Where(key => toWrite.Contains(key.Key)).InGroupsAsync())
         {
-            var keys = CreatesOnly ? await StillMissingAsync(present, group, cancel) : group;
+            var keys = CreatesOnly ? await StillMissingAsync(group, cancel) : group;
+            _largeInProgress = keys.FindAll(MayNeedParts);
             await Task.WhenAll(keys.Select(key => writer.ReplaceAsync(key, cancel)));
+            _largeInProgress = [];
             _changed.Add(keys.Count);
         }
 
-        // A delete that decides removes everything that was acknowledged, like a replacement. Limits do not decide.
-        var quorum = DatatypeInBackup() == "limit" ? "quorum" : "decide";
-        using var deletes = new BatchSender(node, RetryTimes.Default, $"include_context=false&timeout=25000&w={quorum}");
+        // A delete that decides removes everything that was acknowledged, like a replacement.
+        var quorum = Decides ? "decide" : "quorum";
+        using var deletes = new BatchSender(node, Times, $"include_context=false&timeout=25000&w={quorum}");
         foreach (var keys in plan.KeysTo(KeyChange.Delete).Chunk(BatchSender.WritesMax))
         {
             await Task.WhenAll(keys.Select(key => DeleteAsync(deletes, scope.NameOf(key), cancel)));
@@ -84,15 +100,14 @@ internal sealed class RestoreKeysRun(
 
     private static bool HasExpired(BackupKey key) => key.Expires <= DateTimeOffset.UtcNow;
 
-    private static async Task<List<KeyChange>> DeletesAsync(PresentKeys present, HashSet<string> inBackup, CancellationToken cancel)
+    /// <summary>A node that is short of memory takes such a key only in parts, and every node takes the largest keys that way.</summary>
+    private static bool MayNeedParts(BackupKey key) => !KeyWriter.FitsOneWrite(key);
+
+    private async Task<List<KeyChange>> DeletesAsync(HashSet<string> inBackup, CancellationToken cancel)
     {
         var deletes = new List<KeyChange>();
-        await foreach (var names in present.NamesAsync(cancel).Where(name => !inBackup.Contains(name)).Chunk(BatchSender.WritesMax))
-        {
-            var found = await Task.WhenAll(names.Select(name => present.ReadAsync(name, cancel)));
-            deletes.AddRange(found.OfType<BackupKey>().Select(KeyChange.DeleteOf));
-        }
-
+        var added = Present.NamesAsync(cancel).Where(name => !inBackup.Contains(name));
+        await foreach (var names in added.Chunk(BatchSender.WritesMax)) deletes.AddRange(await Present.DeletesOfAsync(names, cancel));
         return deletes;
     }
 
@@ -104,11 +119,29 @@ internal sealed class RestoreKeysRun(
     }
 
     /// <summary>A client may have created a key while the user read the plan.</summary>
-    private async Task<List<BackupKey>> StillMissingAsync(PresentKeys present, List<BackupKey> keys, CancellationToken cancel)
+    private async Task<List<BackupKey>> StillMissingAsync(List<BackupKey> keys, CancellationToken cancel)
     {
-        var found = await Task.WhenAll(keys.Select(key => present.ReadAsync(key.Key, cancel)));
-        foreach (var key in found.OfType<BackupKey>()) progress($"'{key.Key}' exists by now, and keeps its value.");
-        return [.. keys.Where((_, index) => found[index] is null)];
+        var changes = await Present.CompareAsync(keys, cancel);
+        foreach (var change in changes.Where(change => !IsWanted(change))) progress($"'{change.Key}' exists by now, and keeps its value.");
+        return [.. WantedOf(keys, changes)];
+    }
+
+    private bool IsWanted(KeyChange change) => !CreatesOnly || change.Action == KeyChange.Create;
+
+    private IEnumerable<BackupKey> WantedOf(List<BackupKey> keys, List<KeyChange> changes) =>
+        keys.IntersectBy(changes.Where(IsWanted).Select(change => change.Key), key => key.Key, StringComparer.Ordinal);
+
+    private async Task WarnOfOtherClusterAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var cluster = (await node.GetAsync("/cluster/self", cancel)).GetProperty("cluster").TextOf("id");
+            if (cluster != chain[0].Cluster) progress($"Warning: {chain[0].Id} is not a backup of the cluster at {node.Nodes[0]}.");
+        }
+        catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.Forbidden)
+        {
+            progress($"Make sure that {node.Nodes[0]} is the right cluster. To check that, the token needs the permission 'observe'.");
+        }
     }
 
     private string DatatypeInBackup()

@@ -56,7 +56,7 @@ public sealed class BackupJobTests(S3Server server) : ClusterTest
         losesFiles = true;
         await Assert.ThrowsAsync<CommandException>(() => job.RunAsync(isFull: false, Cancel));
         Assert.Null(await OverdueHoursAsync(node));
-        Assert.Equal(3, (await storage.ListAsync(Cancel)).Count);
+        Assert.Equal([1, 2], await folder.SoundDaysAsync());
 
         losesFiles = false;
         var (backup, _) = await job.RunAsync(isFull: false, Cancel);

@@ -106,6 +106,24 @@ public sealed class RestoreKeysTests : ClusterTest
         Assert.Equal(9, (await node.Client.Counters.ReadAsync("b", "k", cancel: Cancel)).Value);
     }
 
+    [Fact]
+    public async Task A_node_without_a_majority_does_not_say_that_keys_are_unchanged()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(2, Plan with { IsPatient = false });
+        await cluster[0].Client.Counters.IncrementAsync("b", "k", cancel: Cancel);
+        await RunAsync(cluster[0], ExitCode.Done, "create");
+        var folder = new BackupFolder(_path);
+        var chain = (await folder.ReadAsync(Cancel)).ChainOf(null);
+        var once = RetryTimes.Default with { Patience = TimeSpan.Zero };
+        var restore = new RestoreKeysRun(cluster[0].Client, folder, chain, new KeyScope("counters", "b", "k"), _ => { }) { Times = once };
+
+        await cluster[1].KillAsync();
+
+        var refusal = await Assert.ThrowsAsync<CommandException>(() => restore.PlanAsync(Cancel));
+        Assert.EndsWith("gossip doctor", refusal.Message, StringComparison.Ordinal);
+    }
+
     protected override ValueTask CleanUpAsync()
     {
         Directory.Delete(_path, recursive: true);

@@ -107,11 +107,11 @@ public sealed class TemplateTests
     {
         const string values = "backup.to=s3://b/shop,networkPolicy.clients[0].podSelector.matchLabels.app=shop";
 
-        var jobs = (await RenderAllAsync("CronJob", values)).Select(job => (YamlMappingNode)job["spec"]).ToList();
+        var jobs = (await RenderAllAsync("CronJob", values)).Select(job => job["spec"]).ToList();
         var peers = (YamlSequenceNode)(await RenderAsync("NetworkPolicy", values))["spec"]["ingress"][0]["from"];
 
         var pods = jobs.ConvertAll(job => job["jobTemplate"]["spec"]["template"]);
-        Assert.Equal([false, true], jobs.Select(job => job.Children.ContainsKey("suspend")));
+        Assert.Equal(["false", "true"], jobs.Select(job => job["suspend"].ToString()));
         Assert.Equal(
             ["create s3://b/shop --keep-days=14 --keep-full=2 --full-days=7 --overdue-hours=26", "restore s3://b/shop"],
             pods.Select(pod => string.Join(' ', Yaml.Texts(pod["spec"]["containers"][0]["args"]))));

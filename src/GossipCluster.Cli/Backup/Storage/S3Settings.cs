@@ -19,6 +19,10 @@ internal static class S3Settings
         var config = new AmazonS3Config { ConnectTimeout = TimeSpan.FromSeconds(10), Timeout = TimeSpan.FromMinutes(2) };
         if (Variable("AWS_MAX_ATTEMPTS") is null) config.MaxErrorRetry = Retries;
 
+        // Not every server knows Amazon's newer checksums. The signature covers each body, and a backup has checksums of its own.
+        config.RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED;
+        config.ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED;
+
         endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL") ?? config.ServiceURL;
         var region = Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION")
             ?? FallbackRegionFactory.GetRegionEndpoint(includeInstanceMetadata: endpoint is null)?.SystemName
@@ -32,10 +36,8 @@ internal static class S3Settings
         config.ServiceURL = UrlOf(endpoint);
         config.AuthenticationRegion = region;
 
-        // Other servers seldom have a DNS name for each bucket, or Amazon's newer checksums. A backup has checksums of its own.
+        // Other servers seldom have a DNS name for each bucket.
         config.ForcePathStyle = true;
-        config.RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED;
-        config.ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED;
         return config;
     }
 

@@ -15,6 +15,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
 
     private S3Lock? _lock;
     private DirectoryInfo? _staging;
+    private DateTime _markedAt;
 
     public string Location => objects.Address.ToString();
 
@@ -43,7 +44,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     public async Task<string> BeginAsync(string id, CancellationToken cancel)
     {
         await Lock.RenewAsync(cancel);
-        await objects.PutAsync($"{id}/{Marker}", [], cancel);
+        await MarkAsync(id, cancel);
         DeleteStaging();
         _staging = Directory.CreateTempSubdirectory("gossip-upload-");
         return _staging.FullName;
@@ -52,7 +53,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     public async Task StoreAsync(string id, string name, CancellationToken cancel)
     {
         // A command that took an expired lock has deleted the marker. Without it, this file would look like a damaged backup.
-        await objects.PutAsync($"{id}/{Marker}", [], cancel);
+        if (DateTime.UtcNow - _markedAt > S3Lock.Expiry / 2) await MarkAsync(id, cancel);
 
         var file = new FileInfo(Path.Combine(_staging!.FullName, name));
         await objects.UploadAsync($"{id}/{name}", file, cancel);
@@ -73,7 +74,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     {
         DeleteStaging();
         await Lock.RenewAsync(cancel);
-        await objects.PutAsync($"{backup.Id}/{Marker}", [], cancel);
+        await MarkAsync(backup.Id, cancel);
         await objects.DeleteAsync($"{backup.Id}/{BackupNames.Manifest}", cancel);
 
         var files = (await FilesByIdAsync($"{backup.Id}/", cancel))[backup.Id].Where(name => name != Marker);
@@ -86,6 +87,12 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     {
         objects.Dispose();
         DeleteStaging();
+    }
+
+    private Task MarkAsync(string id, CancellationToken cancel)
+    {
+        _markedAt = DateTime.UtcNow;
+        return objects.PutAsync($"{id}/{Marker}", [], cancel);
     }
 
     private void DeleteStaging()

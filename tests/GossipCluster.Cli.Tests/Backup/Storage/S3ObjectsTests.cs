@@ -31,6 +31,7 @@ public sealed class S3ObjectsTests(S3Server server) : S3Test(server)
         {
             if (!requests.Add($"{request.Method} {request.RequestUri}")) return await forward();
             if (requests.Count == 1) return await RefuseAsync(HttpStatusCode.ServiceUnavailable, "SlowDown");
+            if (requests.Count == 2) return await RefuseAsync(HttpStatusCode.TooManyRequests, "TooManyRequests");
 
             // S3 can report the failure of the last step in the body of a success.
             if (request.Method == HttpMethod.Post) return await RefuseAsync(HttpStatusCode.OK, "InternalError");

@@ -61,6 +61,24 @@ public sealed class S3StorageTests(S3Server server) : S3Test(server)
         Assert.Equal([1, 2], await Folder().SoundDaysAsync());
     }
 
+    [Fact]
+    public async Task An_archived_backup_blocks_no_other_one_and_is_not_deleted()
+    {
+        await Folder().AddAsync(1);
+        var folder = Folder((request, forward) => request.RequestUri!.AbsolutePath.Contains(IdOf(1), StringComparison.Ordinal)
+            ? RefuseAsync(HttpStatusCode.Forbidden, "InvalidObjectState")
+            : forward());
+        var next = new BackupBase(folder, await folder.ReadAsync(Cancel), _ => { });
+        Assert.Throws<CommandException>(() => next.RequireKey(isFull: false));
+        await folder.AddAsync(2);
+
+        var catalog = await folder.ReadAsync(Cancel);
+
+        Assert.Empty(await folder.VerifyAsync(catalog.ChainOf(null), Cancel));
+        Assert.Contains("InvalidObjectState", Assert.Single(catalog.Unusable), StringComparison.Ordinal);
+        Assert.Equal([1, 2], await folder.PruneAsync());
+    }
+
     private BackupFolder StoppingAfter(int writes) => Folder((request, forward) =>
     {
         var counts = request.Method != HttpMethod.Get && !request.RequestUri!.AbsolutePath.Contains(".lock", StringComparison.Ordinal);
