@@ -9,7 +9,7 @@ internal static class PopCommands
 {
     private const string Difference =
         "In the databases 0 to 15, it tries its keys one after another, and accepts only one key inside `MULTI`. "
-        + "As with `LPOP`, two clients can get the same element there if no majority is reachable.";
+        + "In these databases, two clients can get the same element if no majority is reachable.";
 
     public static IEnumerable<RedisCommand> All => Pop.Commands.Select(command => Command(command.Name, command.Arity, command.Read));
 
