@@ -64,7 +64,11 @@ internal sealed class LocalStorage(string path) : IBackupStorage
     {
         await File.WriteAllBytesAsync(Path.Combine(Unfinished(id), BackupNames.Manifest), manifest, cancel);
         await StoreAsync(id, BackupNames.Manifest, cancel);
+
+        // Retention may delete the older backups next, so this one must survive a power failure.
+        FolderEntries.Flush(Unfinished(id));
         Directory.Move(Unfinished(id), Path.Combine(path, id));
+        FolderEntries.Flush(path);
     }
 
     public Task DeleteAsync(StoredBackup backup, CancellationToken cancel)
