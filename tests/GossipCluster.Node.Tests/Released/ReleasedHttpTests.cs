@@ -59,6 +59,7 @@ public sealed partial class ReleasedHttpTests(WatchedServer server) : IClassFixt
         "/cluster/overview GET answers 200 .risk: string",
         "/batch POST answers 200 .results[].idempotency: string",
         "/cluster/backup/{n}/{partition} POST answers 200 .torn: boolean",
+        "/cluster/backup/{n}/{partition} POST answers header GossipCluster-Idle",
         $"/types/{{type}}/buckets/{{bucket}}/datatypes/{{key}} POST answers header {Answer.IdempotencyStateHeader}",
         .. from id in (string?[])["a", null]
            from member in JsonMembers.OfEvents(Encoding.UTF8.GetString(WatchForm.Position(id)))
