@@ -17,8 +17,11 @@ internal sealed partial class SlowRequestLogger(string node, ILogger log)
     {
         if (request.Times.Total < LoggedMsMin || !_byCause[(int)request.Kind].IsDue()) return;
 
+        // A name can be a secret, such as the id of a session. It helps nobody if the request has only waited.
         var entry = SlowEntries.Named(node, request);
-        var key = Printable.Line(entry.Place());
+        if (request.Kind != TimeUse.Run) entry = entry with { Key = null };
+
+        var key = Printable.Line(entry.Place()) + (entry is { SeveralKeys: true, Key: not null } ? " and other keys" : null);
         var client = Printable.Line(entry.Sender());
         var parts = entry.Ms.ToString();
         SaySlow(log, entry.Command, key, client, (long)entry.Ms.Total, parts);

@@ -17,15 +17,17 @@ public sealed class RequestProfile(TimeProvider clock)
     /// <summary>The keys that the clients of this node have used most in the last minute.</summary>
     public RecentTraffic ReadTraffic()
     {
-        lock (_gate) return _hotKeys.Read(NodeClock.Now);
+        RecentTraffic windows;
+        lock (_gate) windows = _hotKeys.Read(NodeClock.Now);
+        return windows.Summed();
     }
 
-    /// <summary>Counts the request of a client. A read over HTTP has no operation.</summary>
-    internal void Count(Key key, Operation? operation, TimeSpan now)
-    {
-        var weight = _hotKeys.WeightOf(now, Random.Shared.Next());
-        if (weight == 0) return;
+    /// <inheritdoc cref="HotKeys.WeightOf"/>
+    internal int WeightOf(TimeSpan now, int random) => _hotKeys.WeightOf(now, random);
 
+    /// <inheritdoc cref="HotKeys.Add"/>
+    internal void Count(Key key, Operation? operation, int weight, TimeSpan now)
+    {
         lock (_gate) _hotKeys.Add(key, operation, weight, now);
     }
 }

@@ -20,6 +20,7 @@ internal sealed class RequestRecorder(RequestProfile profile, InputClock clock)
 {
     private const int ScriptStartBytes = 80;
 
+    private readonly Random _random = new();
     private TimeSpan _answeredAt;
 
     public InputClock Clock => clock;
@@ -27,7 +28,8 @@ internal sealed class RequestRecorder(RequestProfile profile, InputClock clock)
     /// <summary>Requests without a source are the node's own, and make no key hot.</summary>
     public void Begin(in ProfiledRequest request)
     {
-        if (request.Source is not null) profile.Count(request.Key, request.Operation, clock.Now);
+        var weight = profile.WeightOf(clock.Now, _random.Next());
+        if (weight > 0 && request.Source is not null) profile.Count(request.Key, request.Operation, weight, clock.Now);
     }
 
     /// <param name="request">The request.</param>
@@ -48,28 +50,28 @@ internal sealed class RequestRecorder(RequestProfile profile, InputClock clock)
         // One input can answer many requests. Only the time since the previous answer is the work of this one.
         var runsSince = _answeredAt > clock.Now ? _answeredAt : clock.Now;
         timer.Enter(TimeUse.Run);
-        var isSliced = timer[TimeUse.Run] > 0;
         timer.Add(TimeUse.Queue, timer.StartedAt - sentAt);
         timer.Add(TimeUse.Queue, runsSince - clock.Now);
         timer.Add(TimeUse.Run, now - runsSince);
 
         RequestTimes times = new(timer[TimeUse.Queue], timer[TimeUse.Run], timer[TimeUse.Disk], timer[TimeUse.Peers], timer[TimeUse.Vote]);
-        if (profile.Slow.Admits(times.Cause, SlowRequest.KindOf(times, isSliced), now) && Describe(request, times) is { } slow)
-            profile.Slow.Keep(slow with { Call = timer.Call, IsSliced = isSliced }, now);
+        if (profile.Slow.Admits(times.Cause, SlowRequest.KindOf(times, timer.IsSliced), now) && Describe(request, times) is { } slow)
+            profile.Slow.Keep(slow with { Call = timer.Call, IsSliced = timer.IsSliced }, now);
     }
 
-    /// <summary>Commands that ran together are named after their first script, or else after the first command.</summary>
+    /// <summary>Commands that ran together are named after the likely culprit: a script, or the longest command.</summary>
     private static SlowRequest? Describe(in ProfiledRequest request, RequestTimes times)
     {
         var commands = KeyAccess.AllOf(request.Key, request.Operation).ToList();
         if (commands.Count == 0) return null;
 
-        var named = commands.FirstOrDefault(command => !command.Script.IsEmpty, commands[0]);
+        var named = commands.MaxBy(command => (command.Script.Length, command.WordCount));
         var script = named.Script.Span;
         var start = script[..Math.Min(script.Length, ScriptStartBytes)];
         return new SlowRequest(named.Key, named.Command, times)
         {
             Commands = commands.Count,
+            HasSeveralKeys = commands.Exists(command => command.Key != named.Key),
             Script = script.IsEmpty ? null : (LuaEngine.Sha1Of(script), Encoding.UTF8.GetString(start)),
             ClientAddress = request.Source?.ClientAddress,
             ClientName = request.Source?.ClientName ?? string.Empty,

@@ -10,15 +10,16 @@ public sealed class SlowLog(TimeProvider clock)
     /// <summary>How many requests are kept for each cause.</summary>
     public const int PerCauseMax = 128;
 
-    // On an overloaded node, every request is slow. A queue is renewed at most once in this time.
-    private static readonly TimeSpan KeptMin = TimeSpan.FromMilliseconds(250);
+    // On an overloaded node, every request is slow. A full queue takes one in this time, so it costs little and covers many seconds.
+    private static readonly TimeSpan IntervalWhenFull = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeUse[] Causes = Enum.GetValues<TimeUse>();
     private static readonly Meter Meter = new("GossipCluster.Store");
     private static readonly long[] CountsOfProcess = PublishCounts();
 
     private readonly Lock _gate = new();
-    private readonly Queue<(SlowRequest Request, TimeSpan At)>[] _queues = [.. Causes.Select(_ => new Queue<(SlowRequest, TimeSpan)>())];
+    private readonly Queue<SlowRequest>[] _queues = [.. Causes.Select(_ => new Queue<SlowRequest>())];
+    private readonly TimeSpan[] _closedUntil = new TimeSpan[Causes.Length];
 
     // Reading the field publishes the metric before the first slow request.
     private readonly long[] _counts = CountsOfProcess;
@@ -36,13 +37,17 @@ public sealed class SlowLog(TimeProvider clock)
     /// <summary>The newest request comes first.</summary>
     public IReadOnlyList<SlowRequest> Read()
     {
-        lock (_gate) return [.. _queues.SelectMany(queue => queue, (_, kept) => kept.Request).OrderByDescending(request => request.Id)];
+        lock (_gate) return [.. _queues.SelectMany(queue => queue).OrderByDescending(request => request.Id)];
     }
 
     /// <summary>Forgets all requests.</summary>
     public void Reset()
     {
-        lock (_gate) Array.ForEach(_queues, queue => queue.Clear());
+        lock (_gate)
+        {
+            Array.ForEach(_queues, queue => queue.Clear());
+            Array.Clear(_closedUntil);
+        }
     }
 
     /// <summary>Adds a request that no single shard has timed.</summary>
@@ -57,8 +62,7 @@ public sealed class SlowLog(TimeProvider clock)
     internal bool Admits(TimeUse cause, TimeUse kind, TimeSpan now)
     {
         Interlocked.Increment(ref _counts[(int)cause]);
-        var queue = _queues[(int)kind];
-        lock (_gate) return queue.Count < PerCauseMax || now - queue.Peek().At >= KeptMin;
+        return now >= _closedUntil[(int)kind];
     }
 
     internal void Keep(SlowRequest request, TimeSpan now)
@@ -69,7 +73,8 @@ public sealed class SlowLog(TimeProvider clock)
             request = request with { Id = _nextId, At = clock.GetUtcNow() };
             _nextId++;
             if (queue.Count == PerCauseMax) queue.Dequeue();
-            queue.Enqueue((request, now));
+            queue.Enqueue(request);
+            if (queue.Count == PerCauseMax) _closedUntil[(int)request.Kind] = now + IntervalWhenFull;
         }
 
         Observer?.Invoke(request);

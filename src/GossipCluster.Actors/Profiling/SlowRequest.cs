@@ -18,6 +18,9 @@ public sealed record SlowRequest(Key Key, string Command, RequestTimes Times)
     /// <summary>How many commands of a pipeline or transaction ran together with it, including itself.</summary>
     public int Commands { get; init; } = 1;
 
+    /// <summary>True if these commands have different keys, so that another key may be the slow one.</summary>
+    public bool HasSeveralKeys { get; init; }
+
     /// <summary>True if it was so much work that it ran in slices.</summary>
     public bool IsSliced { get; init; }
 

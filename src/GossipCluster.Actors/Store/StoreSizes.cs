@@ -8,11 +8,17 @@ public sealed record NodeSizes(IReadOnlyList<Sizes> Shards, TimeSpan Age);
 /// <summary>Has the shards measure their keys when someone asks, and reuses the result, so that asking often costs no more.</summary>
 public sealed class StoreSizes
 {
-    // More than a hundred times as long as the visit of a key.
-    private static readonly TimeSpan ReusePerKey = TimeSpan.FromMicroseconds(10);
+    // With more buckets than fit, each key adds an entry and drops another.
+    private const int ManyBucketsFactor = 5;
+
+    // About a hundred times as long as the visit of a key.
+    private static readonly TimeSpan ReusePerKey = TimeSpan.FromMicroseconds(30);
 
     // Shorter than other nodes wait for the answer.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+
+    // An older result would mislead someone who looks for a new key.
+    private static readonly TimeSpan OverdueMax = TimeSpan.FromMinutes(1);
 
     private readonly Func<Task<Sizes[]?>> _measure;
     private readonly TimeProvider _clock;
@@ -26,10 +32,9 @@ public sealed class StoreSizes
         _clock = clock;
     }
 
-    private bool IsDue =>
-        _last is not { } last || _clock.GetElapsedTime(last.At) >= ReusePerKey * last.Shards.Sum(shard => shard.KeysVisited);
+    private bool IsDue => _last is not { } last || _clock.GetElapsedTime(last.At) >= last.ReusedFor;
 
-    /// <summary>A new result if one is due and ends soon, otherwise the last one; null if there is none yet.</summary>
+    /// <summary>A new result if one is due and ends soon, otherwise the last one; null if there is no recent one.</summary>
     public async Task<NodeSizes?> ReadAsync(CancellationToken cancel)
     {
         Task measuring;
@@ -40,7 +45,10 @@ public sealed class StoreSizes
         }
 
         await measuring.WaitAsync(Patience, _clock, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return _last is { } last ? new NodeSizes(last.Shards, _clock.GetElapsedTime(last.At)) : null;
+        if (_last is not { } last) return null;
+
+        var age = _clock.GetElapsedTime(last.At);
+        return age < last.ReusedFor + OverdueMax ? new NodeSizes(last.Shards, age) : null;
     }
 
     private async Task MeasureAsync()
@@ -48,5 +56,8 @@ public sealed class StoreSizes
         if (await _measure() is { } shards) _last = new Result(shards, _clock.GetTimestamp());
     }
 
-    private sealed record Result(Sizes[] Shards, long At);
+    private sealed record Result(Sizes[] Shards, long At)
+    {
+        public TimeSpan ReusedFor => ReusePerKey * Shards.Sum(shard => shard.KeysVisited * (shard.IsExact ? 1 : ManyBucketsFactor));
+    }
 }

@@ -13,15 +13,21 @@ internal static class SlowKeyCheck
     private const string Id = "slow-key";
     private const int FindingsMax = 3;
     private const int RecentSeconds = 120;
-    private const int TotalMsMin = 1000;
-    private const int RunMsMin = 100;
 
-    // A pause of the process looks like work, but seldom hits the same key so often.
+    // One large request is enough.
+    private const int LargeTotalMsMin = 1000;
+    private const int LargeRunMsMin = 250;
+
+    // Smaller ones must add up.
+    private const int RunMsMin = 10;
+    private const int RunSumMsMin = 2000;
     private const int RepeatsMin = 5;
 
     private const int HotPerSecondMin = 1000;
-    private const int WaitersMin = 50;
     private const int HotSeconds = 60;
+
+    // One pause of the process delays all open requests, but only once.
+    private const int QueueSecondsMin = 5;
 
     public static Check Instance { get; } = new(Id, "No key has slowed its partition in the last 2 minutes.", Find);
 
@@ -33,17 +39,22 @@ internal static class SlowKeyCheck
 
     private static IEnumerable<Finding> Heavy(TopReport top) =>
         from entry in top.SlowRequests
-        where entry is { SecondsAgo: < RecentSeconds, Ms.Run: >= RunMsMin, Partition: not null } && 5 * entry.Ms.Run >= entry.Ms.Total
+        where entry is { SecondsAgo: < RecentSeconds, Ms.Run: >= RunMsMin, Partition: not null }
         group entry by (entry.Partition, entry.Type, entry.Bucket, entry.Key) into requests
-        let totalMs = requests.Sum(entry => entry.Ms.Total)
-        where totalMs >= TotalMsMin && (requests.Any(entry => entry.Sliced || entry.Command == "EVAL") || requests.Count() >= RepeatsMin)
-        orderby totalMs descending
+        where requests.Any(IsLarge) || AddUp([.. requests.Select(entry => entry.Ms.Run)])
+        orderby requests.Sum(entry => entry.Ms.Run) descending
         select HeavyKey([.. requests]);
+
+    private static bool IsLarge(SlowEntry entry) => entry is { Sliced: true, Ms: { Run: >= LargeRunMsMin, Total: >= LargeTotalMsMin } };
+
+    /// <summary>The longest time is left out, because a pause of the process looks like work.</summary>
+    private static bool AddUp(double[] runMs) => runMs.Length >= RepeatsMin && runMs.Sum() - runMs.Max() >= RunSumMsMin;
 
     private static Finding HeavyKey(SlowEntry[] requests)
     {
-        var worst = requests.MaxBy(entry => entry.Ms.Total)!;
+        var worst = requests.MaxBy(entry => entry.Ms.Run)!;
         var key = worst.Type is null ? "A key that this token may not read" : $"The key {worst.Place()}";
+        if (worst.SeveralKeys) key += Invariant($", or another key of the {worst.Commands} commands that ran together,");
         var request = worst.ScriptSha1 is { } sha1 ? $"the script {sha1}" : $"a request ({worst.Command})";
         var client = worst.Type is null ? null : $" from {worst.Sender()}";
         var others = requests.Length > 1 ? Invariant($" {requests.Length} of its recent requests were slow.") : null;
@@ -63,7 +74,7 @@ internal static class SlowKeyCheck
         from key in top.HotKeys
         where key.PerSecond >= HotPerSecondMin && 2 * (key.Reads + key.Writes) > top.Requests
         let waiters = top.SlowRequests.Where(entry => HasWaitedBeside(entry, key)).ToArray()
-        where waiters.Length >= WaitersMin
+        where waiters.DistinctBy(entry => (int)entry.SecondsAgo).Count() >= QueueSecondsMin
         select new Finding(
             Id,
             Gravity.Care,

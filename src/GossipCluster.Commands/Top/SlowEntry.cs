@@ -23,6 +23,9 @@ internal sealed record SlowEntry(string Node, string Command, TimeSplit Ms)
     /// <summary>How many commands ran together with it, including itself.</summary>
     public int Commands { get; init; } = 1;
 
+    /// <summary>True if these commands have different keys, so that another key may be the slow one.</summary>
+    public bool SeveralKeys { get; init; }
+
     public string? ScriptSha1 { get; init; }
 
     public string? ScriptStart { get; init; }

@@ -9,6 +9,7 @@ namespace GossipCluster.Commands.Top;
 internal static class TopCommand
 {
     private const int ShortSha1Length = 8;
+    private const int DisksShown = 6;
 
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
 
@@ -83,6 +84,9 @@ internal static class TopCommand
         var scripts = report.SlowRequests.Where(entry => entry.ScriptSha1 is not null);
         foreach (var entry in scripts.DistinctBy(entry => entry.ScriptSha1, StringComparer.Ordinal))
             output.Line($"Script {entry.ScriptSha1} begins: {entry.ScriptStart}");
+
+        var disks = report.Disks.Take(DisksShown).Select(disk => $"{disk.Node} {TimeSplit.Text(disk.WriteMs)}");
+        if (report.Disks.Count > 0) output.Line($"A write to disk takes (slowest node first): {string.Join(", ", disks)}");
     }
 
     private static string[] RowOf(SlowEntry entry)

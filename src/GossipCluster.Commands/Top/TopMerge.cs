@@ -12,6 +12,7 @@ internal static class TopMerge
         Filtered = reports.Any(report => report.Filtered),
         SlowMs = reports.Min(report => report.SlowMs),
         SlowRequests = [.. Latest(JoinForwarded([.. reports.SelectMany(report => report.SlowRequests)]), limit)],
+        Disks = [.. reports.SelectMany(report => report.Disks).OrderByDescending(disk => disk.WriteMs)],
         HotKeys = [.. Hottest(reports.SelectMany(report => report.HotKeys)).Take(limit)],
         BigKeys = [.. Biggest(reports.SelectMany(report => report.BigKeys)).Take(limit)],
         Buckets = [.. Biggest(reports.SelectMany(report => report.Buckets)).Take(limit)],

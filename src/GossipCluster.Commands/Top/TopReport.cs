@@ -23,6 +23,9 @@ internal sealed record TopReport
 
     public IReadOnlyList<SlowEntry> SlowRequests { get; init; } = [];
 
+    /// <summary>The slowest comes first. A quorum hides a slow disk from all requests but those of its own node.</summary>
+    public IReadOnlyList<DiskTime> Disks { get; init; } = [];
+
     public IReadOnlyList<HotKey> HotKeys { get; init; } = [];
 
     public IReadOnlyList<BigKey> BigKeys { get; init; } = [];
@@ -38,6 +41,9 @@ internal sealed record TopReport
     /// <summary>True if there are so many buckets that their figures can be too low.</summary>
     public bool BucketsEstimated { get; init; }
 }
+
+/// <summary>The usual time of the latest writes to the disk of a node.</summary>
+internal sealed record DiskTime(string Node, double WriteMs);
 
 /// <summary>A key and its requests in the last minute.</summary>
 internal sealed record HotKey(string Type, string Bucket, string Key, int Partition, long Reads, long Writes, double PerSecond);

@@ -41,6 +41,7 @@ internal static class GossipClusterHttp
         services.AddSingleton<MemberReader>().AddSingleton<OverviewEndpoints>().AddSingleton<ReplicaEndpoints>();
         services.AddSingleton<NodeUsage>().AddSingleton<SearchEndpoints>();
         services.TryAddSingleton<Actors.Profiling.RequestProfile>();
+        services.AddSingleton(provider => provider.GetRequiredService<TrafficHistory>().Disk);
         services.AddSingleton<NodeTop>().AddSingleton<TopEndpoints>();
         services.AddSingleton<TrafficHistory>().AddHostedService(provider => provider.GetRequiredService<TrafficHistory>());
         services.AddRoutingCore();

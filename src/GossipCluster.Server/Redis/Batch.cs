@@ -10,7 +10,7 @@ namespace GossipCluster.Node.Redis;
 /// First all commands run at once, each with a little room for its reply. A command that needs more reports its size, and it runs
 /// again when its reply is next and the memory is free. The later commands of its key wait with it.
 /// </remarks>
-internal sealed class Batch(RedisListener server, ReplyBuffer output, IRequestSource source)
+internal sealed class Batch(RedisListener server, ReplyBuffer output)
 {
     // Enough for a number or a short value.
     private const int RoomMin = 256;
@@ -31,6 +31,9 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output, IRequestSo
     public int? FewestCopies { get; set; }
 
     public CommandCounts Counts { get; } = new();
+
+    /// <summary>The client; null during one of the <see cref="Listings"/>.</summary>
+    public IRequestSource? Source { get; set; }
 
     public int Count => _plans.Count;
 
@@ -101,7 +104,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output, IRequestSo
             var groups = count == all.Length ? all : all[from..(from + count)];
             var (startedAt, timeout) = (server.Clock.GetTimestamp(), Deadline.Left - waited);
             bool? isRefused = null;
-            if (timeout > TimeSpan.Zero) isRefused = await server.Keyspace.RunAsync(bucket, groups, timeout, !_lacksMajority, source);
+            if (timeout > TimeSpan.Zero) isRefused = await server.Keyspace.RunAsync(bucket, groups, timeout, !_lacksMajority, Source);
             else Array.ForEach(groups, group => group.Fail("TRYAGAIN An earlier command timed out, so this one did not run."));
             _lacksMajority = isRefused ?? _lacksMajority;
             Deadline.Note(startedAt, timeout, hasFailed: isRefused != true && Array.Exists(groups, group => group.HasFailed));

@@ -35,6 +35,9 @@ internal sealed class KeyFrequencies(TopEndpoints top, TimeProvider clock) : IDi
         var report = await top.ReadAllAsync(caller, token is null ? null : $"Bearer {token}", TopReport.LimitMax, withSizes: false, cancel);
         var counts = report.HotKeys.ToDictionary(hot => (hot.Type, hot.Bucket, hot.Key), hot => hot.Reads + hot.Writes);
         var reuse = ReuseMin + (ReuseFactor * clock.GetElapsedTime(startedAt));
+
+        // A full cache would drop the new list, and each key of the scan would then ask all nodes.
+        if (_lists.Count >= TokensMax) _lists.Compact(0.5);
         return _lists.Set(caller.Id, counts, new MemoryCacheEntryOptions { Size = 1, AbsoluteExpirationRelativeToNow = reuse });
     }
 }

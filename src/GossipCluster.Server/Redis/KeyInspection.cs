@@ -29,6 +29,7 @@ internal static class KeyInspection
 
     private static CommandPlan Memory(RedisConnection client, Arguments args)
     {
+        if (args.Take("HELP")) return CommandPlan.Of(Help("MEMORY USAGE <key>: the bytes of one copy of the key."));
         if (!args.Take("USAGE")) throw new RedisCommandException("ERR MEMORY is refused without USAGE. Use INFO memory, or gossip top.");
 
         var key = args.Next();
@@ -41,7 +42,10 @@ internal static class KeyInspection
         return CommandPlan.Of(client.IsAtomic ? KeyCall.Atomic(SizeCommand.Name, key) : new KeyCall(SizeCommand.Name, key));
     }
 
-    private static async ValueTask<RedisReply?> FrequencyAsync(RedisConnection client, Arguments args) => args.Take("FREQ")
-        ? RedisReply.Of(await client.Server.Frequencies.OfAsync(client, KeyCall.KeyOf(args.Next())))
+    private static async ValueTask<RedisReply?> FrequencyAsync(RedisConnection client, Arguments args) =>
+        args.Take("HELP") ? Help("OBJECT FREQ <key>: the requests for the key in the last minute.")
+        : args.Take("FREQ") ? RedisReply.Of(await client.Server.Frequencies.OfAsync(client, KeyCall.KeyOf(args.Next())))
         : throw new RedisCommandException("ERR OBJECT is refused without FREQ. The rest is about the internals of Redis.");
+
+    private static RedisReply Help(string line) => RedisReply.Many([new RedisReply.Status(line)]);
 }

@@ -120,7 +120,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     /// <summary>Cancelled when the client has closed the connection.</summary>
     public CancellationToken Closed => connection.ConnectionClosed;
 
-    public Batch Batch => field ??= new Batch(server, Output, this);
+    public Batch Batch => field ??= new Batch(server, Output) { Source = this };
 
     public bool HasQuit { get; set; }
 
@@ -317,13 +317,16 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         await RunBatchAsync(isFollowed: true);
         var startedAt = server.Clock.GetTimestamp();
         var earlierTimeout = BlockTimeout;
+        var isListing = Listings.Include(command);
+        if (isListing) Batch.Source = null;
         var reply = await ReplyOfAsync(command, args);
+        Batch.Source = this;
 
         // The client of a blocking command wants it to take long.
         var took = BlockTimeout == earlierTimeout ? server.Clock.GetElapsedTime(startedAt) : TimeSpan.Zero;
         totals.Add(calls: 1, took);
         if (reply is RedisReply.Failure) totals.AddFailed();
-        SlowLogCommand.NoteIfListing(this, command, took);
+        if (isListing) Listings.Record(this, command, took);
 
         if (reply is not null) await ReplyAsync(reply, isFollowed: false);
         else _ = Replies.Pass();

@@ -3,7 +3,6 @@ using System.Text;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -39,21 +38,6 @@ internal static class SlowLogCommand
         var isOff = microseconds is < 0 or > long.MaxValue / TimeSpan.TicksPerMicrosecond;
         client.Server.SlowLog.Threshold = isOff ? TimeSpan.MaxValue : TimeSpan.FromMicroseconds(microseconds);
         return Ok;
-    }
-
-    /// <summary>A command on all keys consists of many quick requests, so no shard sees that it is slow.</summary>
-    public static void NoteIfListing(RedisConnection client, RedisCommand command, TimeSpan took)
-    {
-        var log = client.Server.SlowLog;
-        if (took < log.Threshold || command.Name is not ("KEYS" or "SCAN" or "DBSIZE" or "FLUSHDB" or "FLUSHALL")) return;
-
-        var database = Key.OfAtomicBucket(client.TypeName, client.Bucket);
-        log.Add(new SlowRequest(database, command.Name, new RequestTimes(Run: took.TotalMilliseconds))
-        {
-            IsListing = true,
-            ClientAddress = client.ClientAddress,
-            ClientName = client.ClientName,
-        });
     }
 
     private static RedisReply Run(RedisConnection client, Arguments args) => args.NextWord() switch

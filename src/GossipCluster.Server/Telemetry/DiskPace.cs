@@ -30,6 +30,20 @@ internal sealed class DiskPace(TimeProvider clock)
         }
     }
 
+    /// <summary>The median time of the last writes; null if there was none in the last minute.</summary>
+    public double? MedianWriteMs
+    {
+        get
+        {
+            lock (_lock)
+            {
+                var recent = _writes.Where(write => write.Ms > 0 && clock.GetElapsedTime(write.At) < KeptFor);
+                var times = recent.Select(write => write.Ms).Order().ToArray();
+                return times.Length == 0 ? null : times[times.Length / 2];
+            }
+        }
+    }
+
     public void Add(double seconds)
     {
         lock (_lock)

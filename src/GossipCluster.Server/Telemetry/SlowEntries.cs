@@ -14,6 +14,7 @@ internal static class SlowEntries
         return new SlowEntry(node, request.Command, new TimeSplit(times.Queue, times.Run, times.Disk, times.Peers, times.Vote).Rounded())
         {
             Commands = request.Commands,
+            SeveralKeys = request.HasSeveralKeys,
             ForwardedBy = request.Origin,
             Call = request.Call == 0 ? null : request.Call.ToString("x", CultureInfo.InvariantCulture),
             Sliced = request.IsSliced,

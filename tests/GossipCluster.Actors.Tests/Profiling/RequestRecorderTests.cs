@@ -21,12 +21,13 @@ public sealed class RequestRecorderTests
     public void Of_the_requests_in_one_long_input_only_the_culprit_has_run_and_it_is_not_pushed_out()
     {
         End(Request, atMs: 500);
-        for (var i = 1; i <= 1000; i++) End(Request, atMs: 500 + i);
+        for (var i = 1; i <= 2000; i++) End(Request, atMs: 500 + i);
 
         var kept = _profile.Slow.Read();
         Assert.Equal(SlowLog.PerCauseMax + 1, kept.Count);
         Assert.Equal(500, kept[^1].Times.Run, precision: 1);
-        Assert.All(kept.SkipLast(1), victim => Assert.True(victim.Times is { Cause: TimeUse.Queue, Total: > 1200 }));
+        Assert.All(kept.SkipLast(1), victim => Assert.Equal(TimeUse.Queue, victim.Times.Cause));
+        Assert.Equal([2428, 2328], kept.Take(2).Select(victim => Math.Round(victim.Times.Total)));
     }
 
     [Fact]

@@ -23,14 +23,18 @@ public sealed class StoreSizesTests
         _surveys[0].SetResult([new Sizes([], [], KeysVisited: 1_000_000, IsExact: true)]);
         Assert.Equal(TimeSpan.Zero, (await second)!.Age);
 
-        _clock.Advance(TimeSpan.FromSeconds(9));
+        _clock.Advance(TimeSpan.FromSeconds(29));
         Assert.NotNull(await sizes.ReadAsync(cancel));
         Assert.Single(_surveys);
 
         _clock.Advance(TimeSpan.FromSeconds(1));
         var late = sizes.ReadAsync(cancel);
         _clock.Advance(TimeSpan.FromSeconds(2));
-        Assert.Equal(TimeSpan.FromSeconds(12), (await late)!.Age);
+        Assert.Equal(TimeSpan.FromSeconds(32), (await late)!.Age);
+
+        var outdated = sizes.ReadAsync(cancel);
+        _clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Null(await outdated);
         Assert.Equal(2, _surveys.Count);
     }
 

@@ -32,18 +32,35 @@ public sealed class SlowKeyCheckTests
         ];
 
         Assert.All(harmless, entry => Assert.Empty(Find(new() { SlowRequests = [entry] })));
-        Assert.Single(Find(new() { SlowRequests = [.. Enumerable.Repeat(harmless[^1], 4)] }));
-        Assert.Single(Find(new() { SlowRequests = [LargeWrite with { Sliced = false, Command = "EVAL" }] }));
     }
+
+    [Theory]
+    [InlineData(128, 40, 1960, true)]
+    [InlineData(12, 110, 0, false)]
+    public void Small_requests_count_if_their_work_adds_up_however_long_they_wait(int count, int runMs, int queueMs, bool isNamed)
+    {
+        var small = LargeWrite with { Ms = new TimeSplit(queueMs, runMs), Sliced = false };
+        var paused = small with { Ms = new TimeSplit(Run: 9000) };
+
+        Assert.Equal(isNamed, Find(new() { SlowRequests = [paused, .. Enumerable.Repeat(small, count)] }).Any());
+    }
+
+    [Fact]
+    public void Among_several_keys_none_is_blamed_for_certain() => Assert.StartsWith(
+        "The key sets/b/k, or another key of the 2 commands that ran together, slows",
+        Assert.Single(Find(new() { SlowRequests = [LargeWrite with { Commands = 2, SeveralKeys = true }] })),
+        StringComparison.Ordinal);
 
     [Fact]
     public void A_hot_key_is_named_only_if_requests_queue_up_in_its_partition()
     {
         var hot = new TopReport { Requests = 100_000, HotKeys = [new("redis", "0", "hot", 7, 90_000, 0, 1500)] };
         var waiter = LargeWrite with { Ms = new TimeSplit(Queue: 200) };
+        SlowEntry[] lasting = [.. Enumerable.Range(0, 5).Select(ago => waiter with { SecondsAgo = ago })];
 
-        Assert.Empty(Find(hot with { SlowRequests = [.. Enumerable.Repeat(waiter with { Partition = 8 }, 50)] }));
-        var found = Assert.Single(Find(hot with { SlowRequests = [.. Enumerable.Repeat(waiter, 50)] }));
+        Assert.Empty(Find(hot with { SlowRequests = [.. Enumerable.Repeat(waiter, 100)] }));
+        Assert.Empty(Find(hot with { SlowRequests = [.. lasting.Select(entry => entry with { Partition = 8 })] }));
+        var found = Assert.Single(Find(hot with { SlowRequests = lasting }));
         Assert.StartsWith("The key redis/0/hot slows partition 7: it gets 1500 requests a second", found, StringComparison.Ordinal);
     }
 

@@ -18,6 +18,17 @@ public sealed class TopCommandTests
             output.Split('\n'));
     }
 
+    [Fact]
+    public async Task A_slow_disk_shows_although_no_request_was_slow()
+    {
+        const string answer = """{"slow_ms":100,"disks":[{"node":"n2","write_ms":200.4},{"node":"n1","write_ms":1.5}]}""";
+        _cluster.Answers["/cluster/top"] = () => new HttpResponseMessage { Content = new StringContent(answer) };
+
+        var (_, output) = await _cluster.RunAsync("health top", ("VIEW", "slow"));
+
+        Assert.Equal("Slow requests (100 ms or more): none.\nA write to disk takes (slowest node first): n2 200 ms, n1 1.5 ms", output);
+    }
+
     [Theory]
     [InlineData("0", ExitCode.Usage, "--limit must be 1 to 1000")]
     [InlineData("5", ExitCode.Failed, "Ask a node of version 0.5 or later")]

@@ -23,6 +23,7 @@ public sealed class TopPageSpec : ClusterTest
         await page.ShowsAsync("#slow-requests", @"report\s+redis / 0\s+EVAL\s+return '<img>'.* ms.*n1\s+127\.0\.0\.1:\d+\s+<img>");
         await page.ShowsAsync("#big-keys tbody tr:first-child", @"^report\s+redis / 0\s+50\.\d kB");
         await page.ShowsAsync("#big-buckets", @"redis / 0\s+2\s+5\d");
+        await page.ShowsAsync("#disk-times", @"n1 [\d.,]+ ms$");
         Assert.Equal(0, await page.Page.Locator("main img").CountAsync());
         await page.InspectAsync("top");
 

@@ -29,6 +29,8 @@ public sealed class KeyInspectionTests(RedisNode node)
     [InlineData("MEMORY.USAGE k", "-ERR unknown command")]
     [InlineData("OBJECT ENCODING k", "-ERR OBJECT is refused without FREQ")]
     [InlineData("OBJECT FREQ never-used", ":0")]
+    [InlineData("MEMORY HELP", "*[+MEMORY USAGE")]
+    [InlineData("OBJECT HELP", "*[+OBJECT FREQ")]
     [InlineData("READONLY", "+OK")]
     public async Task Other_forms_get_a_clear_reply(string command, string start)
     {

@@ -26,6 +26,8 @@ public sealed class SlowLogCommandTests(RedisNode node) : IAsyncLifetime
     [InlineData("SELECT 16; SET k secret", "SET k")]
     [InlineData("SELECT 16; EVAL return'a' 2 k j secret", "EVAL return'a' k")]
     [InlineData("MULTI; INCR k; EVAL return'a' 1 k; INCR k; EXEC", @"EVAL return'a' k \.\.\. \(2 more commands\)")]
+    [InlineData("SELECT 16; MULTI; GET config; SADD huge a b c; EXEC", @"SADD huge \.\.\. \(1 more commands\)")]
+    [InlineData("WATCH k; MULTI; INCR k; EXEC", "INCR k")]
     [InlineData("KEYS *", "KEYS")]
     public async Task An_entry_has_the_command_the_key_and_the_client_but_no_value(string commands, string words)
     {
@@ -44,6 +46,10 @@ public sealed class SlowLogCommandTests(RedisNode node) : IAsyncLifetime
         Assert.Equal("+OK", await _client.RunAsync($"CLIENT KILL {address}"));
         Assert.Equal(RedisClient.Closed, await culprit.ReadAsync());
     }
+
+    [Fact]
+    public async Task The_steps_of_a_listing_are_no_requests_of_its_client() =>
+        Assert.DoesNotMatch("listed", await _client.RunAsync("SET listed 1; SLOWLOG RESET; DBSIZE; SLOWLOG GET"));
 
     [Fact]
     public async Task A_negative_threshold_turns_the_log_off()

@@ -27,6 +27,7 @@ internal class RequestTimer(InputClock clock)
 {
     private Milliseconds _spent;
     private TimeUse _use = TimeUse.Peers;
+    private int _ticksOfWork;
     private TimeSpan _countedAt = clock.Now;
     private TimeSpan _stalled = clock.Stalled;
 
@@ -35,29 +36,42 @@ internal class RequestTimer(InputClock clock)
     /// <summary>The number under which the request was forwarded, which both nodes know; 0 if it was not.</summary>
     public ulong Call { get; set; }
 
+    /// <summary>True if its work has lasted for several ticks. A single tick can also find a small request at work.</summary>
+    public bool IsSliced => _ticksOfWork > 2;
+
     /// <summary>The milliseconds of one use, up to the last <see cref="Enter"/>.</summary>
     public double this[TimeUse use] => _spent[(int)use];
 
     /// <summary>The time up to the current input belongs to the previous use, and the time from now on to this one.</summary>
     public void Enter(TimeUse next)
     {
-        var stalled = clock.Stalled - _stalled;
-        Add(_use, clock.Now - _countedAt - stalled);
-        Add(_use == TimeUse.Run ? TimeUse.Run : TimeUse.Queue, stalled);
+        if (clock.Now != _countedAt) CountUpToNow();
         _use = next;
-        _countedAt = clock.Now;
-        _stalled = clock.Stalled;
     }
 
     /// <summary>A tick has found the request in this use. Work shows only when it pauses, so it has begun before.</summary>
     public void Sample(TimeUse seen)
     {
-        if (seen == TimeUse.Run) _use = seen;
+        if (seen == TimeUse.Run)
+        {
+            _use = seen;
+            _ticksOfWork++;
+        }
+
         Enter(seen);
     }
 
     /// <summary>Adds time that the shard's clock does not show: before the first input of the request, or within its last.</summary>
     public void Add(TimeUse use, TimeSpan time) => _spent[(int)use] += time.Ticks * (1f / TimeSpan.TicksPerMillisecond);
+
+    private void CountUpToNow()
+    {
+        var stalled = clock.Stalled - _stalled;
+        Add(_use, clock.Now - _countedAt - stalled);
+        Add(_use == TimeUse.Run ? TimeUse.Run : TimeUse.Queue, stalled);
+        _countedAt = clock.Now;
+        _stalled = clock.Stalled;
+    }
 
     [InlineArray((int)TimeUse.Vote + 1)]
     private struct Milliseconds

@@ -7,7 +7,19 @@ namespace GossipCluster.Core.Shards.Profiling;
 public sealed record KeyTraffic(Key Key, long Reads, long Writes);
 
 /// <summary>The most used keys, and the number of requests for all keys, in the last <paramref name="Period"/>.</summary>
-public sealed record RecentTraffic(IReadOnlyList<KeyTraffic> Keys, long Requests, TimeSpan Period);
+public sealed record RecentTraffic(IReadOnlyList<KeyTraffic> Keys, long Requests, TimeSpan Period)
+{
+    /// <summary>The same with one entry for each key.</summary>
+    public RecentTraffic Summed() => this with
+    {
+        Keys =
+        [
+            .. from used in Keys
+               group used by used.Key into same
+               select new KeyTraffic(same.Key, same.Sum(one => one.Reads), same.Sum(one => one.Writes)),
+        ],
+    };
+}
 
 /// <summary>Finds the keys with the most requests in the last minute (docs/design.md#0073).</summary>
 /// <remarks>Each window counts its first requests exactly. Then it takes ever fewer samples, and gives each more weight.</remarks>
@@ -15,7 +27,7 @@ internal sealed class HotKeys
 {
     public const int KeysMax = 512;
 
-    private const int SamplesPerStride = 2048;
+    private const int CommandsPerStride = 256;
 
     private static readonly TimeSpan WindowTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PeriodMin = TimeSpan.FromSeconds(1);
@@ -41,9 +53,10 @@ internal sealed class HotKeys
             _windows.Enqueue(_newest);
         }
 
-        foreach (var access in KeyAccess.AllOf(key, operation)) _newest.Add(access, weight);
+        _newest.Add(KeyAccess.AllOf(key, operation), weight);
     }
 
+    /// <summary>Copies the entries of all windows. The caller adds them up, when it no longer holds a lock.</summary>
     public RecentTraffic Read(TimeSpan now)
     {
         DropOldWindows(now);
@@ -51,8 +64,7 @@ internal sealed class HotKeys
         var keys =
             from window in _windows
             from entry in window.Keys.Entries
-            group entry.Value by entry.Key into counts
-            select new KeyTraffic(counts.Key, counts.Sum(count => count.Reads), counts.Sum(count => count.Writes));
+            select new KeyTraffic(entry.Key, entry.Value.Reads, entry.Value.Writes);
         return new RecentTraffic([.. keys], _windows.Sum(window => window.Requests), period < PeriodMin ? PeriodMin : period);
     }
 
@@ -66,13 +78,17 @@ internal sealed class HotKeys
         public long Reads { get; set; }
 
         public long Writes { get; set; }
+
+        /// <summary>The number of the sample that has added the key.</summary>
+        public long FirstSample { get; set; }
     }
 
     private sealed class Window(TimeSpan startedAt)
     {
-        private const int StrideMax = 4096;
+        private const int StrideMax = 512;
 
         private long _samples;
+        private long _commandsAtStride;
 
         public TimeSpan StartedAt => startedAt;
 
@@ -85,21 +101,26 @@ internal sealed class HotKeys
         /// <summary>One of so many requests is a sample. A power of two.</summary>
         public int Stride { get; private set; } = 1;
 
-        public void Add(in KeyAccess access, int weight)
+        /// <summary>The stride doubles at most once, because one long pipeline must not hide the requests after it.</summary>
+        public void Add(IEnumerable<KeyAccess> sample, int weight)
         {
-            // The stride waits for the next sample, because one long pipeline must not hide the requests after it.
             _samples++;
-            if (_samples >= SamplesPerStride && weight == Stride && Stride < StrideMax)
-            {
-                Stride *= 2;
-                _samples = 0;
-            }
+            foreach (var access in sample) Add(access, weight);
+            if (_commandsAtStride < CommandsPerStride || Stride == StrideMax) return;
 
+            Stride *= 2;
+            _commandsAtStride = 0;
+        }
+
+        private void Add(in KeyAccess access, int weight)
+        {
+            _commandsAtStride++;
             if (access.IsInspection || access.Key.IsHidden) return;
 
             // One sample proves only one request. With its full weight, a rare key would look hot.
             var counts = Keys.EntryOf(access.Key.Flat);
-            var requests = counts.Weight == 0 ? 1 : weight;
+            if (counts.Weight == 0) counts.FirstSample = _samples;
+            var requests = counts.FirstSample == _samples ? 1 : weight;
             if (access.IsRead) counts.Reads += requests;
             else counts.Writes += requests;
             counts.Weight += weight;

@@ -1,3 +1,4 @@
+using System.Text;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
@@ -18,14 +19,17 @@ internal readonly record struct KeyAccess(Key Key, string Command, bool IsRead)
     /// <summary>The text of a script; empty for other commands.</summary>
     public ReadOnlyMemory<byte> Script { get; init; }
 
-    /// <summary>True for what SCAN and the tools that look for big keys send to every key.</summary>
-    public bool IsInspection => Command is "TYPE" or SizeCommand.Name;
+    /// <summary>The length of a Redis command.</summary>
+    public int WordCount { get; init; }
+
+    /// <summary>True for what the tools that look for big keys send to every key.</summary>
+    public bool IsInspection => Command is "TYPE" or "MEMORY";
 
     /// <summary>The commands of a request. A read over HTTP has no operation.</summary>
     public static IEnumerable<KeyAccess> AllOf(Key key, Operation? operation) => operation switch
     {
-        Operation.RunCommands run => run.Commands.Select(words => OnKey(key, words)).Where(one => one.Command != ReplyRoom.Name),
-        Operation.RunInBucket run => run.Commands.Select(words => InBucket(key, words)),
+        Operation.RunCommands run => run.Commands.Where(IsOfClient).Select(words => OnKey(key, words)),
+        Operation.RunInBucket run => run.Commands.Where(IsOfClient).Select(words => InBucket(key, words)),
         Operation.AtomicBatch batch => batch.Steps.Select(step => OverHttp(SiblingOf(key, step.Name), step.Operation)),
         _ => [OverHttp(key, operation)],
     };
@@ -39,7 +43,7 @@ internal readonly record struct KeyAccess(Key Key, string Command, bool IsRead)
 
     private static KeyAccess OnKey(Key key, IReadOnlyList<ReadOnlyMemory<byte>> words)
     {
-        var command = words.Count > 0 ? KeyCommand.Find(words[0].Span) : null;
+        var command = KeyCommand.Find(words[0].Span);
         return Of(key, command?.Name, command?.Use, words);
     }
 
@@ -55,10 +59,29 @@ internal readonly record struct KeyAccess(Key Key, string Command, bool IsRead)
 
     private static KeyAccess Of(Key key, string? command, KeyUse? use, IReadOnlyList<ReadOnlyMemory<byte>> words) => IsScript(words)
         ? new(key, "EVAL", use == KeyUse.Read) { Script = words[ScriptWord] }
-        : new(key, command ?? "unknown", use == KeyUse.Read);
+        : new(key, NameForClients(command), use == KeyUse.Read) { WordCount = words.Count };
+
+    private static bool IsOfClient(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
+        words is [var name, ..] && !Ascii.Equals(name.Span, ReplyRoom.Name) && !Ascii.Equals(name.Span, KeyVersion.Check);
+
+    /// <summary>A name with a dot is a step of other commands. Operators see the command of Redis that does the same to one key.</summary>
+    private static string NameForClients(string? command) => command switch
+    {
+        null => "unknown",
+        "PF.GET" => "PFCOUNT",
+        "PF.MERGE" => "PFMERGE",
+        "S.STORE" => "SADD",
+        "Z.GET" => "ZRANGE",
+        "Z.STORE" => "ZADD",
+        "SCAN.DELETE" => "FLUSHDB",
+        "KEYS.READY" => "BLPOP",
+        "PENDING.ASK" or "PENDING.PLACE" or "PENDING.WITHDRAW" => "BLMOVE",
+        "X.AFTER" or "X.GET" or "X.LAST" => "XREAD",
+        _ => command.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? command[..dot] : command,
+    };
 
     private static bool IsScript(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
         words.Count > KeyCountWord && words[0].Span.StartsWith("EVAL."u8);
 
-    private static Key SiblingOf(Key bucket, string name) => bucket.AtomicSibling(System.Text.Encoding.UTF8.GetBytes(name));
+    private static Key SiblingOf(Key bucket, string name) => bucket.AtomicSibling(Encoding.UTF8.GetBytes(name));
 }

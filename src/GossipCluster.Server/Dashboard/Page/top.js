@@ -4,6 +4,7 @@ import { errorText, h, render } from './dom.js';
 import { bytes, count, duration, linkTo, now, percent, short } from './format.js';
 
 const intervalSeconds = 3;
+const disksShown = 6;
 const uses = ['queue', 'run', 'disk', 'peers', 'vote'];
 
 let askedAt = 0;
@@ -24,6 +25,8 @@ export async function show() {
 function draw(top) {
   render('top-notes', notes(top));
   render('slow-limit', top.slow_ms == null ? 'The nodes keep no slow requests.' : `The latest that took ${ms(top.slow_ms)} or more.`);
+  const disks = top.disks.slice(0, disksShown).map(disk => `${disk.node} ${ms(disk.write_ms)}`);
+  render('disk-times', disks.length > 0 && `A write to disk takes (slowest node first): ${disks.join(', ')}`);
   table('slow-requests', ['Key', 'Command', 'Took', 'Time went to', 'Node', 'Client', 'Ago'], top.slow_requests, slowCells);
   table('hot-keys', ['Key', 'Rate', 'Share', 'Writes'], top.hot_keys, key => hotCells(key, top.requests));
   table('big-keys', ['Key', 'Memory'], top.big_keys, key => [size(key, top.big_keys[0])]);

@@ -13,7 +13,7 @@ using GossipCluster.Node.Telemetry;
 namespace GossipCluster.Node.Http.Overview;
 
 /// <summary>This node's part of <c>/cluster/top</c>. Names that the caller may not read never leave this class.</summary>
-internal sealed class NodeTop(ICluster cluster, RequestProfile profile, TimeProvider clock, StoreSizes? sizes = null)
+internal sealed class NodeTop(ICluster cluster, RequestProfile profile, DiskPace disk, TimeProvider clock, StoreSizes? sizes = null)
 {
     /// <summary>The lists are neither sorted nor cut: see <see cref="TopMerge"/>.</summary>
     public async Task<TopReport> ReadAsync(Caller caller, bool withSizes, CancellationToken cancel)
@@ -31,6 +31,7 @@ internal sealed class NodeTop(ICluster cluster, RequestProfile profile, TimeProv
             Filtered = !caller.May(Access.Read),
             SlowMs = threshold == TimeSpan.MaxValue ? null : threshold.TotalMilliseconds,
             SlowRequests = [.. SlowRequests(caller, self, state.Ring)],
+            Disks = caller.May(Access.Observe) && disk.MedianWriteMs is { } ms ? [new DiskTime(self, Math.Round(ms, 1))] : [],
             HotKeys = [.. HotKeys(caller, traffic, state.Ring)],
             BigKeys = [.. BigKeys(caller, shards, state.Ring)],
             Buckets = [.. Buckets(caller, shards)],

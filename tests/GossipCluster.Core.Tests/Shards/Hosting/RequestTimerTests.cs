@@ -34,6 +34,7 @@ public sealed class RequestTimerTests
         timer.Sample(seen);
 
         Assert.Equal(times, Show(timer));
+        Assert.False(timer.IsSliced);
     }
 
     private static string Show(RequestTimer timer) =>

@@ -12,7 +12,7 @@ namespace GossipCluster.Node.Tests.Http.Overview;
 /// <summary>Plants trouble in a cluster, and finds it as docs/operate/slow-requests.md says.</summary>
 public sealed class TopSpec : ClusterTest
 {
-    private const string SlowScript = "for i = 1, 30000 do redis.call('INCR', KEYS[1]) end for i = 1, 5e7 do end";
+    private const string SlowScript = "for i = 1, 30000 do redis.call('INCR', KEYS[1]) end for i = 1, 2e7 do end";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
@@ -26,8 +26,7 @@ public sealed class TopSpec : ClusterTest
         await Eventually.EqualAsync("+OK", _ => redis.RunAsync("SET banner 1"), Patience, Cancel);
         await redis.RunAsync(string.Join("; ", Enumerable.Range(0, 3000).Select(i => $"SET other:{i} 1")));
 
-        await redis.RunAsync(string.Join("; ", Enumerable.Range(0, 3000).Select(i => $"GET other:{i}; GET banner")));
-        for (var i = 0; i < 1000; i++) await redis.RunAsync("GET banner");
+        for (var i = 0; i < 1000; i++) await redis.RunAsync($"GET other:{i}; GET banner");
         await ShowsAsync(cluster[0], "hot", @"key\n.* redis/0/banner\n");
 
         var members = JsonSerializer.Serialize(new { add_all = Enumerable.Range(0, 90_000).Select(i => $"{i}") });
@@ -90,19 +89,13 @@ public sealed class TopSpec : ClusterTest
         }
     }
 
-    /// <summary>At least two of the three nodes forward the script.</summary>
+    /// <summary>Two nodes forward the script, and its calls wait for each other.</summary>
     private static async Task FindSlowScriptAsync(ProcessCluster cluster)
     {
         await Eventually.TrueAsync(
             async cancel =>
             {
-                foreach (var node in cluster)
-                {
-                    using var client = await RedisClient.ConnectAsync(node.RedisPort);
-                    await client.RunAsync("CLIENT SETNAME reports; CONFIG SET slowlog-log-slower-than 20000");
-                    await client.CallAsync("EVAL", SlowScript, "1", "total");
-                }
-
+                await Task.WhenAll(cluster.Concat(cluster).Select(SendScriptAsync));
                 var doctor = await GossipCli.RunAsync(cluster[0], ["doctor", "--quick", "--output", "json"], cancel);
                 return doctor.Output.Contains("The key redis/0/total slows partition", StringComparison.Ordinal) ? null : doctor.Output;
             },
@@ -113,27 +106,60 @@ public sealed class TopSpec : ClusterTest
         await ShowsAsync(cluster[0], "slow", row + @"(.*\n)*Script \k<sha1>\w{32} begins: for i = 1");
     }
 
-    /// <summary>A node cannot commit while another connection has a transaction on its log.</summary>
+    private static async Task SendScriptAsync(ClusterNode node)
+    {
+        using var client = await RedisClient.ConnectAsync(node.RedisPort);
+        await client.RunAsync("CLIENT SETNAME reports");
+        await client.CallAsync("EVAL", SlowScript, "1", "total");
+    }
+
     private static async Task FindSlowDiskAsync(ProcessCluster cluster)
     {
-        await using var log = new SqliteConnection($"Data Source={Path.Combine(cluster[2].DataFolder, "log.db")};Pooling=False");
+        await WriteBesideSlowDiskAsync(cluster[2], asked: cluster[2], cause: "disk");
+        await ShowsAsync(cluster[0], "slow", @"ms +disk \d+ ms.* n3 +write +counters/pages/home +127\.0\.0\.1:\d+\n");
+        Assert.Matches(@"Slow request: \w+ \S+/\S+ from .* took \d+ ms \(disk ", await cluster[2].LogAsync(Cancel));
+
+        await WriteBesideSlowDiskAsync(cluster[2], asked: cluster[0], cause: "peers");
+
+        // With the usual quorum, no request waits for that disk.
+        await using var log = await OpenLogAsync(cluster[2]);
+        await Eventually.EqualAsync(true, IsSlowestAfterDelayAsync, Patience, Cancel);
+
+        async Task<bool> IsSlowestAfterDelayAsync(CancellationToken cancel)
+        {
+            await using var hang = await log.BeginTransactionAsync(cancel);
+            await cluster[0].Client.Counters.IncrementAsync("pages", "home", cancel: cancel);
+            await Task.Delay(TimeSpan.FromMilliseconds(400), cancel);
+            return (await TopAsync(cluster[0].Client, "sizes=false")).Disks is [{ Node: "n3", WriteMs: >= 200 }, _, _];
+        }
+    }
+
+    private static async Task<SqliteConnection> OpenLogAsync(ClusterNode node)
+    {
+        var log = new SqliteConnection($"Data Source={Path.Combine(node.DataFolder, "log.db")};Pooling=False");
         await log.OpenAsync(Cancel);
+        return log;
+    }
+
+    /// <summary>A node cannot commit while another connection has a transaction on its log. The write needs all three copies.</summary>
+    private static async Task WriteBesideSlowDiskAsync(ClusterNode slow, ClusterNode asked, string cause)
+    {
+        const string path = "/types/counters/buckets/pages/datatypes/home?pw=3";
+        await using var log = await OpenLogAsync(slow);
         await Eventually.TrueAsync(
             async cancel =>
             {
                 await using var hang = await log.BeginTransactionAsync(cancel);
-                var write = cluster[2].Client.Counters.IncrementAsync("pages", "home", cancel: cancel);
+                var write = asked.Client.JsonAsync(HttpMethod.Post, path, "1", cancel: cancel);
                 await Task.Delay(TimeSpan.FromSeconds(1.5), cancel);
                 await hang.RollbackAsync(cancel);
                 await write;
-                var slow = (await TopAsync(cluster[2].Client, "local=true")).SlowRequests;
-                return slow.Any(entry => entry is { Key: "home", Cause: "disk", Ms.Total: >= 1000 }) ? null : string.Join('\n', slow);
+                var entries = (await TopAsync(asked.Client, "local=true")).SlowRequests;
+                var isFound = entries.Any(entry => entry is { Key: "home", Ms.Total: >= 1000 } && entry.Cause == cause);
+                return isFound ? null : string.Join('\n', entries);
             },
             Patience,
             Cancel);
-
-        await ShowsAsync(cluster[0], "slow", @"ms +disk \d+ ms.* n3 +write +counters/pages/home +127\.0\.0\.1:\d+\n");
-        Assert.Matches(@"Slow request: \w+ \S+/\S+ from .* took \d+ ms \(disk ", await cluster[2].LogAsync(Cancel));
     }
 
     private static Task ShowsAsync(ClusterNode node, string view, string pattern) => Eventually.TrueAsync(
