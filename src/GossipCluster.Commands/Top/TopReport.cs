@@ -42,7 +42,7 @@ internal sealed record TopReport
     public bool BucketsEstimated { get; init; }
 }
 
-/// <summary>The usual time of the latest writes to the disk of a node.</summary>
+/// <summary>The mean time of the latest writes to the disk of a node.</summary>
 internal sealed record DiskTime(string Node, double WriteMs);
 
 /// <summary>A key and its requests in the last minute.</summary>

@@ -20,6 +20,22 @@ public sealed class DiskPaceTests
     }
 
     [Fact]
+    public void The_mean_shows_a_disk_that_hangs_between_quick_writes_and_then_its_recovery()
+    {
+        var clock = new FakeTimeProvider();
+        var pace = new DiskPace(clock);
+        Assert.Null(pace.MeanWriteMs);
+
+        Array.ForEach([0.496, 0.001, 0.001, 0.001, 0.001], pace.Add);
+        Assert.Equal(100, pace.MeanWriteMs!.Value, precision: 0);
+
+        clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Null(pace.MeanWriteMs);
+        pace.Add(0.002);
+        Assert.Equal(2, pace.MeanWriteMs!.Value, precision: 0);
+    }
+
+    [Fact]
     public void Old_writes_say_nothing_about_the_disk()
     {
         var clock = new FakeTimeProvider();

@@ -31,7 +31,7 @@ internal sealed class NodeTop(ICluster cluster, RequestProfile profile, DiskPace
             Filtered = !caller.May(Access.Read),
             SlowMs = threshold == TimeSpan.MaxValue ? null : threshold.TotalMilliseconds,
             SlowRequests = [.. SlowRequests(caller, self, state.Ring)],
-            Disks = caller.May(Access.Observe) && disk.MedianWriteMs is { } ms ? [new DiskTime(self, Math.Round(ms, 1))] : [],
+            Disks = caller.May(Access.Observe) && disk.MeanWriteMs is { } ms ? [new DiskTime(self, Math.Round(ms, 1))] : [],
             HotKeys = [.. HotKeys(caller, traffic, state.Ring)],
             BigKeys = [.. BigKeys(caller, shards, state.Ring)],
             Buckets = [.. Buckets(caller, shards)],

@@ -130,7 +130,7 @@ public sealed class TopSpec : ClusterTest
             await using var hang = await log.BeginTransactionAsync(cancel);
             await cluster[0].Client.Counters.IncrementAsync("pages", "home", cancel: cancel);
             await Task.Delay(TimeSpan.FromMilliseconds(400), cancel);
-            return (await TopAsync(cluster[0].Client, "sizes=false")).Disks is [{ Node: "n3", WriteMs: >= 200 }, _, _];
+            return (await TopAsync(cluster[0].Client, "sizes=false")).Disks is [{ Node: "n3", WriteMs: >= 100 }, _, _];
         }
     }
 
