@@ -57,8 +57,9 @@ internal sealed class Snapshots(GossipClusterClient node)
                 client.Dispose();
                 if (failed.Failure == Failure.Refused) throw;
 
-                // A node that has answered knows more about the cause than a refused connection.
-                if (failed.Status is not null || failure?.Status is null) failure = failed;
+                // A node that has answered knows more about the cause than a refused connection, direct or through another node.
+                var hasAnswered = failed is { Status: not null, Title: not "member-unreachable" };
+                if (hasAnswered || failure?.Status is null) failure = failed;
             }
         }
 

@@ -97,7 +97,7 @@ internal static class SnapshotReader
             return snapshot with
             {
                 Error = failed.Sentence,
-                IsHanging = failed.Status is null && watch.Elapsed >= Patience,
+                IsHanging = failed.InnerException is OperationCanceledException,
                 RefusesToken = failed.Status == HttpStatusCode.Unauthorized,
             };
         }
