@@ -315,7 +315,9 @@ internal sealed class ReplicaProtocol
     {
         Transfers.NoteClock(from, stamp.Clock);
         Role.NoteStamp(from, stamp);
-        Watermarks.NoteHolder(from, stamp);
+
+        // A former primary can sync with itself while it still votes. Its own disk is no second one: rule 8 (causal order).
+        if (from != Role.Self) Watermarks.NoteHolder(from, stamp);
         if (!_rules.Learn(Watermarks, Replica, from, stamp)) return;
         if (!IsPrimary) Fallback.TryEmpty();
         else if (Replica.Log.EntryCount >= _trimAt) TrimLog();
