@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Text;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Actors.Metadata;
 
@@ -32,7 +34,7 @@ internal static class ChangeDecision
             case MetadataProtocol.MoveHome move:
                 return Replace(table, move.EntryName, Encoding.UTF8.GetBytes(move.Region), self);
             case MetadataProtocol.PutType put:
-                error = Schema.Of(table).Refuse(put.Type);
+                error = Schema.Of(table).Refuse(put.Type) ?? RefuseForOlderNodes(table, put.Type);
                 return error is null ? Replace(table, put.EntryName, SchemaValue.Of(put.Type), self) : (null, error);
             case MetadataProtocol.PutBucket put:
                 error = Schema.Of(table).Refuse(put.Type, put.Properties);
@@ -50,6 +52,15 @@ internal static class ChangeDecision
             default:
                 throw new UnreachableException($"No decision for command {command.GetType().Name}.");
         }
+    }
+
+    private static MetadataError.OlderNodes? RefuseForOlderNodes(MetadataTable table, BucketType type)
+    {
+        if (type.DataType != DataType.Document) return null;
+
+        var members = table.Ring(partitionCount: 1).Members.Select(member => member.Name);
+        var older = members.Where(member => PeerFactsValue.In(table, member)?.Capabilities.Has(Capability.Documents) != true).ToList();
+        return older.Count == 0 ? null : new MetadataError.OlderNodes("documents", [.. older]);
     }
 
     private static MetadataEntry EntryOf(MetadataProtocol.NoteLoad load, MetadataTable table, NodeName author)

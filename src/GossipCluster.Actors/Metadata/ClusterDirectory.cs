@@ -148,7 +148,10 @@ public sealed class ClusterDirectory : ISchema
     private static SchemaReply SchemaReplyOf(ChangeReply reply) => reply switch
     {
         ChangeReply.Done done => new SchemaReply(null, done.Nodes),
-        ChangeReply.Refused refused => new SchemaReply(refused.Error.Sentence, 0),
+        ChangeReply.Refused refused => new SchemaReply(refused.Error.Sentence, 0)
+        {
+            NeedsUpgrade = refused.Error is MetadataError.OlderNodes,
+        },
         ChangeReply.Undecided undecided => new SchemaReply(undecided.Sentence, 0) { IsTemporary = true, MayStillHappen = true },
         _ => throw new UnreachableException(reply.GetType().Name),
     };

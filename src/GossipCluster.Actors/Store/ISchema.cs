@@ -42,6 +42,9 @@ public readonly record struct SchemaReply(string? Refusal, int Nodes)
 
     /// <summary>True if the node has begun the change, and does not know its result.</summary>
     public bool MayStillHappen { get; init; }
+
+    /// <summary>True if the change is refused until all members are upgraded.</summary>
+    public bool NeedsUpgrade { get; init; }
 }
 
 /// <summary>A bucket type: the data type and the replication of all its buckets.</summary>
@@ -84,6 +87,7 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     {
         "lists" => new(name, DataType.List, 3, BucketProperties.Standard),
         "sortedsets" => new(name, DataType.SortedSet, 3, BucketProperties.Standard),
+        "documents" => new(name, DataType.Document, 3, BucketProperties.Standard),
         _ => null,
     };
 

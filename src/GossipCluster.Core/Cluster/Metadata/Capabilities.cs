@@ -15,6 +15,9 @@ public enum Capability : byte
 
     /// <summary>As a voter, remembers the primaries of rings that got no configuration, and fetches their plain writes.</summary>
     PastPrimaries = 31,
+
+    /// <summary>Stores documents, and answers queries on indexes.</summary>
+    Documents = 32,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -29,7 +32,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-deltas", "change-feed", "type-priorities", "retired-types", "retry-windows", "expiry", "limits", "direct-links",
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
-        "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries",
+        "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -70,6 +70,14 @@ public abstract record MetadataError
         public override string Sentence => $"These members have version 0.3 or older: {string.Join(", ", Nodes)}. {Advice}";
     }
 
+    /// <summary>Some members run a version that could not read what the change allows.</summary>
+    public sealed record OlderNodes(string Feature, ImmutableArray<NodeName> Nodes) : MetadataError
+    {
+        /// <inheritdoc/>
+        public override string Sentence =>
+            $"These members run a version without {Feature}: {string.Join(", ", Nodes)}. Upgrade them first.";
+    }
+
     /// <summary>The region of a node does not fit the ring.</summary>
     public sealed record Region(string Reason) : MetadataError
     {

@@ -36,6 +36,9 @@ public enum DataType : byte
 
     /// <summary>Byte strings with a score each. The last score wins, all increments count, and an add wins over a concurrent remove.</summary>
     SortedSet = 10,
+
+    /// <summary>A JSON object whose members merge one by one. It cannot be a field of a map.</summary>
+    Document = 11,
 }
 
 /// <summary>Which items a key or field of a type can have.</summary>
@@ -75,6 +78,7 @@ internal static class DataTypeItems
         DataType.SortedSet when node == ItemPath.Element && Share.IsValid(payload) => true,
         DataType.SortedSet => (node == ItemPath.Presence && IsEmptyOrId(payload))
             || (node == ItemPath.Element && WriteId.Skip(payload) is ([1, ..] and { Length: 17 }) or ([2, ..] and { Length: 9 })),
+        DataType.Document => DocumentItem.IsValid(node, payload),
         _ => throw new UnreachableException($"No items for type {type}."),
     };
 

@@ -106,12 +106,17 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     }
 
     /// <summary>Adds a group of dots that have no item, or no longer have one, so that clocks have no gap where they are.</summary>
-    public void SupersedeVoid(DotSet dots)
+    public void SupersedeVoid(DotSet dots) => WriteGroup([], isBelow: false, dots);
+
+    /// <summary>Adds a group of dots whose items are below a path. This replica need not have them.</summary>
+    public void SupersedeBelow(ReadOnlySpan<byte> path, DotSet dots) => WriteGroup(path, isBelow: true, dots);
+
+    private void WriteGroup(ReadOnlySpan<byte> path, bool isBelow, DotSet dots)
     {
         if (dots.IsEmpty) return;
         _groupCount++;
-        _groups.WriteByte(0);
-        _groups.WritePrefixed([]);
+        _groups.WriteByte(isBelow ? (byte)1 : (byte)0);
+        _groups.WritePrefixed(path);
         _ids.WriteDots(_groups, dots);
     }
 

@@ -53,14 +53,17 @@ internal static class ItemPath
 
         var reader = new WireReader(path);
         var type = TypeOf(reader.ReadByte());
-        for (var depth = 0; depth <= OperationLimits.DepthMax; depth++)
+
+        // The deepest member of a document can still have a counter.
+        var depthMax = OperationLimits.DepthMax + (type == DataType.Document ? 1 : 0);
+        for (var depth = 0; depth <= depthMax; depth++)
         {
             var node = reader.ReadByte();
             if (reader.Failed) return false;
             if (node != Field) return HasEnd(type, node, reader.Remaining, depth) && type.CanHave(node, payload);
             var below = reader.ReadByte();
             reader.ReadPrefixed(OperationLimits.FieldNameBytesMax);
-            if (reader.Failed || type != DataType.Map || !IsType(below) || below == (byte)DataType.Limit) return false;
+            if (reader.Failed || !IsType(below) || !CanContain(type, (DataType)below)) return false;
             type = (DataType)below;
         }
 
@@ -124,8 +127,13 @@ internal static class ItemPath
     public static bool IsPlaceOfShares(ReadOnlySpan<byte> path) =>
         (path[LastNodeOf(path, out var type)], type) is (Value, DataType.Counter) or (Element, DataType.SortedSet);
 
+    private static bool CanContain(DataType type, DataType field) =>
+        (type, field) is (DataType.Map, not (DataType.Limit or DataType.Document))
+            or (DataType.Document, DataType.Document or DataType.Counter);
+
     private static bool HasEnd(DataType type, byte node, int remaining, int depth) => node switch
     {
+        Element when type == DataType.Document => remaining == DocumentPath.PositionBytes,
         Element => type != DataType.List || remaining == PositionBytes,
         Write => remaining == WriteId.ByteCount,
         Removed or Unseen => depth == 0,

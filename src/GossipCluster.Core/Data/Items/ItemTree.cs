@@ -130,6 +130,29 @@ internal readonly struct ItemTree
         return default;
     }
 
+    /// <summary>The size of the items whose path is less than this one, in bytes. O(log n).</summary>
+    public int BytesBefore(ReadOnlySpan<byte> path)
+    {
+        var bytes = 0;
+        var node = _root;
+        while (node is Branch branch)
+        {
+            var child = branch.FirstFor(path);
+            for (var i = 0; i < child; i++) bytes += BytesOf(branch.Children[i]);
+            node = branch.Children[child];
+        }
+
+        var leaf = (byte[]?)node ?? [];
+        for (var offset = 0; offset < leaf.Length;)
+        {
+            var start = offset;
+            ItemView.Read(leaf, ref offset, out var item);
+            if (item.Path.SequenceCompareTo(path) >= 0) return bytes + start;
+        }
+
+        return bytes + leaf.Length;
+    }
+
     /// <summary>Adds up increments with ids, whether a note hides them or not. O(log n), see <see cref="IdTally"/>.</summary>
     /// <param name="pathFrom">The least path. It begins with the place of one counter and <see cref="ItemPath.Write"/>.</param>
     /// <param name="pathTo">The least path that is left out: at most that place and the byte after <see cref="ItemPath.Write"/>.</param>

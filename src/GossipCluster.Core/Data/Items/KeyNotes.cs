@@ -23,6 +23,7 @@ internal sealed class KeyNotes
     private readonly long _now;
     private readonly long _deletedAt;
     private readonly List<Unseen>? _unseen;
+    private readonly DocumentNotes? _document;
 
     // Nearly every key has one record of when it exists, which needs no list.
     private readonly Lifespan _onlyLife;
@@ -46,6 +47,7 @@ internal sealed class KeyNotes
         }
 
         HasRemoves = tree.Below([root, ItemPath.Removed]).MoveNext();
+        if (ItemPath.TypeOf(root) == DataType.Document) _document = new DocumentNotes(tree, root, this);
         if (_lives is not null) Join(_lives);
         if (hasCover) Covers = new Covers(tree.At([root, ItemPath.Cover]), table, this);
     }
@@ -119,8 +121,11 @@ internal sealed class KeyNotes
     }
 
     /// <summary>True if the item has expired.</summary>
-    public bool HasExpired(in ItemView item) =>
-        item.HasLifespan ? EndOf(item) <= _now : Covers is { } covers && Contains(covers.Expired, item);
+    public bool HasExpired(in ItemView item)
+    {
+        var hasEnded = item.HasLifespan ? EndOf(item) <= _now : Covers is { } covers && Contains(covers.Expired, item);
+        return hasEnded && _document?.HasLivingOwner(item) != true;
+    }
 
     /// <summary>True if an item does not count: it has expired, it was removed before it arrived, or the same write was removed elsewhere.</summary>
     public bool Has(in ItemView item) => HasExpired(item) || IsRemoved(item);
@@ -128,6 +133,8 @@ internal sealed class KeyNotes
     /// <summary>True if a note about a remove names the item.</summary>
     public bool IsRemoved(in ItemView item)
     {
+        if (_document is not null && DocumentPath.IsVersion(item.Path)) return _document.IsRemoved(item);
+
         var id = WriteId.Of(item.Path, item.Payload);
         if (HasId(item.Path, id) || IsReset(item)) return true;
         foreach (var (place, isBelow, dots, ids) in CollectionsMarshal.AsSpan(_unseen))

@@ -15,7 +15,9 @@ internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)
     /// <remarks>Such pieces overlap, so no replica can store them.</remarks>
     public bool AreReadable { get; init; }
 
-    public bool Divides(ItemTree tree) => tree.ByteCount > KeyBytesMax && tree.Root is ItemTree.Branch;
+    /// <summary>A part of a document cannot be read without the markers above it.</summary>
+    public bool Divides(ItemTree tree) =>
+        tree.ByteCount > KeyBytesMax && tree.Root is ItemTree.Branch && !(AreReadable && tree.Type == DataType.Document);
 
     public int CountOf(ItemTree tree) => Divides(tree) ? (int)((tree.ByteCount + PieceBytes - 1) / PieceBytes) : 1;
 
@@ -50,7 +52,7 @@ internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)
         first.MoveNext();
         var path = first.Current.Path;
         var lastNode = ItemPath.LastNodeOf(path, out var type);
-        var hasParts = type is DataType.List or DataType.Set or DataType.GSet or DataType.SortedSet or DataType.Map;
+        var hasParts = type is DataType.List or DataType.Set or DataType.GSet or DataType.SortedSet or DataType.Map or DataType.Document;
         return hasParts || !ItemPath.IsOfValue(path) ? path.ToArray() : path[..lastNode].ToArray();
     }
 

@@ -48,10 +48,15 @@ public sealed record OperationLimits
     /// <value>Default: 250,000, about 6 MB: seven hours of ten increments a second.</value>
     public int IncrementIdsMax { get; init; } = 250_000;
 
+    /// <summary>The longest scalar or array in a document. Concurrent appends can exceed it, so a replacement takes more.</summary>
+    internal int MemberBytesMax => IsForReplacement ? OperationBytesMax : RegisterBytesMax;
+
+    private bool IsForReplacement { get; init; }
+
     /// <summary>The limits of an <see cref="Operation.Replace"/>, which carries a whole value: a full key and one operation.</summary>
     /// <remarks>Only bytes are limited. Its delta has the same limit, because it must fit into one message between nodes.</remarks>
     public OperationLimits ForReplacement() =>
-        this with { OperationItemsMax = int.MaxValue, OperationBytesMax = KeyBytesMax + OperationBytesMax };
+        this with { OperationItemsMax = int.MaxValue, OperationBytesMax = KeyBytesMax + OperationBytesMax, IsForReplacement = true };
 
     /// <summary>True if a key is beyond <see cref="WholeKeyBytesMax"/>. Only keys of Redis clients grow so far.</summary>
     internal bool IsHuge(ItemTree tree) => tree.ByteCount > WholeKeyBytesMax && tree.Type == DataType.Map;

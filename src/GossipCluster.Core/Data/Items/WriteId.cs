@@ -38,8 +38,11 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
     /// </summary>
     internal bool IsOfNode => (Number & NodeBit) != 0;
 
+    /// <inheritdoc cref="NumberOf"/>
+    internal UInt128 AsNumber => ((UInt128)MadeAt << 48) | Number;
+
     /// <summary>Writes the form that items contain.</summary>
-    internal void CopyTo(Span<byte> span) => CopyTo(span, ((UInt128)MadeAt << 48) | Number);
+    internal void CopyTo(Span<byte> span) => CopyTo(span, AsNumber);
 
     /// <inheritdoc cref="CopyTo(Span{byte})"/>
     /// <param name="span">At least <see cref="ByteCount"/> bytes.</param>
@@ -69,7 +72,8 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
         {
             DataType.Set or DataType.GSet or DataType.Flag or DataType.Map => payload,
             DataType.List or DataType.SortedSet when path[node] == ItemPath.Presence => payload,
-            DataType.Register or DataType.List or DataType.SortedSet => payload[0] == 0 ? payload.Slice(1, ByteCount) : default,
+            DataType.Register or DataType.List or DataType.SortedSet or DataType.Document =>
+                payload[0] == 0 ? payload.Slice(1, ByteCount) : default,
             DataType.Counter or DataType.Hll or DataType.Limit => default,
             _ => throw new UnreachableException($"No ids for type {type}."),
         };

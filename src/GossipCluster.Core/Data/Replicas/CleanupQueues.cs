@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -54,6 +55,14 @@ internal sealed class CleanupQueues
         }
 
         NoteKey(key, tree);
+        if (edits is [var first, ..] && DocumentPath.IsInDocument(first.Path.Span) && Orphans.AreLeftBy(edits, tree)) AddWithNotes(key);
+    }
+
+    /// <summary>Notes a slice of a key whose items are all new, apart from their ends.</summary>
+    public void NoteSlice(Key key, ItemTree slice, ItemTree tree)
+    {
+        foreach (ref readonly var item in slice) NoteItem(key, item.Path, item.Payload, item.ByteCount);
+        if (slice.Type == DataType.Document && Orphans.AreIn(slice, tree)) AddWithNotes(key);
     }
 
     /// <summary>Notes a new item, apart from its end.</summary>

@@ -58,5 +58,6 @@ internal sealed class CondensedKey : KeyWalk
         return true;
     }
 
-    private static bool MayHaveRun(ItemTree tree) => tree is { Root: ItemTree.Branch, Type: DataType.Counter or DataType.Map };
+    private static bool MayHaveRun(ItemTree tree) =>
+        tree is { Root: ItemTree.Branch, Type: DataType.Counter or DataType.Map or DataType.Document };
 }

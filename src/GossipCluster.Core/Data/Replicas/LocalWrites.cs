@@ -41,8 +41,9 @@ internal sealed class LocalWrites
         var invalid = context.IsValidated ? null : OperationValidator.Check(type, operation, _durable.Options.Limits);
         if ((invalid ?? Contradiction(key, tree, type, operation, context)) is { } error) return new StageResult(null, error, null);
 
-        // The context matters only for removes and commands. Adds, increments and assignments ignore it.
-        var isObserving = context.Observed is not null && (operation.Removes || operation is Operation.RunCommands);
+        // The context matters only for removes, commands and documents. Adds, increments and assignments ignore it.
+        var isDocument = type == DataType.Document;
+        var isObserving = context.Observed is not null && (operation.Removes || operation is Operation.RunCommands || isDocument);
         var observed = isObserving ? _durable.Table.Resolve(context.Observed!) : null;
         var missing = observed is null ? DotSet.Empty : _pending.Unseen(observed);
         if (!missing.IsEmpty && !context.AcceptsUnseen)
@@ -55,6 +56,12 @@ internal sealed class LocalWrites
         {
             const string UsedUp = "This node has used up its counters. Restart the node to give it a new id.";
             return new StageResult(null, new OperationError(OperationProblem.TooLarge, UsedUp, type), null);
+        }
+
+        if (isDocument)
+        {
+            observed = _stager.DocumentRules.LimitOfRemoves(observed);
+            missing = DotSet.Empty;
         }
 
         var building = operation is Operation.RunCommands commands
@@ -133,6 +140,7 @@ internal sealed class LocalWrites
         // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
         var bytesMax = key.IsOfRedis && type == DataType.Map ? limits.RedisKeyBytesMaxIf(context.LacksLargeKeys) : limits.KeyBytesMax;
         var isAllowed = tree.ByteCount <= bytesMax || operation.WithoutConditions() is Operation.Replace
+            || operation.WithoutConditions() is Operation.EditDocument { Root: DocumentStep.SetObject }
             || operation is Operation.UpdateSet { Add.Count: 0 } or Operation.UpdateMap { Update.Count: 0 } or Operation.ChangeRights
                 or Operation.ChangeLimit { By: <= 0 } or Operation.RunCommands or { OnlyRemoves: true };
         return isAllowed ? null : OperationError.KeyTooLarge(tree.ByteCount, bytesMax, type);

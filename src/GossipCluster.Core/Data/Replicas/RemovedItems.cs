@@ -158,7 +158,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
     /// </summary>
     private News NewsOf(Key key, ItemTree tree, DotSet seen)
     {
-        if (tree.ByteCount >= durable.Options.LargeKeyBytes) return News.OnlyNotes;
+        if (tree.ByteCount >= durable.Options.LargeKeyBytes) return tree.Type == DataType.Document ? News.Content : News.OnlyNotes;
 
         var news = News.None;
         foreach (ref readonly var item in tree)

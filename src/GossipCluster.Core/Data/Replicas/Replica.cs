@@ -48,7 +48,7 @@ public sealed class Replica
     {
         (Durable, Pending, _queues, _incoming, Now) = (pending.Durable, pending, queues, incoming, now);
         var (delta, joiner) = (new DeltaBuilder(Table), new DeltaJoiner(Table));
-        Settled = new SettledItems(Table, delta);
+        Settled = new SettledItems(Table, delta) { DocumentRules = Durable.Options.DocumentRules };
         (_delta, Ballots) = (delta, new Ballots(Durable, pending));
         Views = new AuditViews(Durable);
         Feed = new ReplicaFeed(Durable, now);

@@ -33,6 +33,8 @@ public sealed record ReplicaOptions
 
     internal ShareRules ShareRules { get; init; } = ShareRules.Default;
 
+    internal DocumentRules DocumentRules { get; init; } = DocumentRules.Default;
+
     /// <summary>Runs the scripts of Redis clients. Without one, scripts are refused.</summary>
     public IScriptEngine? Scripts { get; init; }
 }

@@ -86,7 +86,7 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
                 if (!AreNew(slice)) return false;
 
                 hashes.Add(key.Hash, StateHash.Of(key, slice, names.Table));
-                foreach (ref readonly var item in slice) queues.NoteItem(key, item.Path, item.Payload, item.ByteCount);
+                queues.NoteSlice(key, slice, tree);
                 await slicer.Visit(Slicer.LookupBytes + slice.ByteCount);
             }
 

@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -67,23 +66,11 @@ public abstract partial record Operation
         internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if ((Inner ?? ReceiptFor) is null) return await Refuse(stager);
-            var receipt = stager.Context.Id is { } id ? ReceiptOf(id) : null;
-            if (receipt is not null && Has(stager.Cursor, receipt.AsSpan(0, WriteId.ByteCount)))
-                return Has(stager.Cursor, receipt) ? null : OperationError.IdReused(stager.Type);
+            var receipt = stager.Context.Id is { } id ? new WriteReceipt(id, ReceiptFor ?? Inner!.After(seen: null)) : null;
+            if (receipt?.IsIdIn(stager.Cursor) == true) return receipt.RefuseOther(stager);
             if (Inner is not null && (await Refuse(stager) ?? await stager.Stage(Inner)) is { } refused) return refused;
-            if (receipt is not null) Add(stager, receipt);
+            receipt?.Add(stager);
             return null;
-        }
-
-        private static bool Has(KeyCursor cursor, ReadOnlySpan<byte> receipt) =>
-            cursor.Tree.Below([cursor.Root, ItemPath.Removed, ItemPath.Life, .. receipt]).MoveNext();
-
-        /// <summary>A receipt is a note about a place without items. It outlasts deletes and expiry until its id is settled.</summary>
-        private static void Add(OperationStager stager, byte[] receipt)
-        {
-            using var place = stager.Cursor.Enter(ItemPath.Life, receipt);
-            IdStaging.WriteRemoved(stager.Writer.Payload, isBelow: false, [WriteId.NumberOf(receipt)]);
-            stager.Writer.AddNote(ItemPath.Removed);
         }
 
         private static async Sliced<bool> Matches(OperationStager stager, IReadOnlyList<ulong> tags) => tags.Contains(ValueTag.Any)
@@ -97,16 +84,6 @@ public abstract partial record Operation
                 : null;
             return reason is null ? null : new OperationError(
                 OperationProblem.ConditionFailed, $"The condition failed: the key {reason}.", stager.Type);
-        }
-
-        /// <summary>The id, and a hash of the change that shows whether the id is used for another one.</summary>
-        private byte[] ReceiptOf(WriteId id)
-        {
-            var (receipt, form) = (new byte[WriteId.ByteCount + sizeof(ulong)], new WireWriter());
-            id.CopyTo(receipt);
-            OperationWire.Write(form, ReceiptFor ?? Inner!.After(seen: null));
-            XxHash3.Hash(form.Written, receipt.AsSpan(WriteId.ByteCount));
-            return receipt;
         }
     }
 }

@@ -19,6 +19,7 @@ internal static class DataTypes
         DataType.Limit => new LimitLedger(),
         DataType.List => new ListBuilder(),
         DataType.SortedSet => new SortedSetBuilder(),
+        DataType.Document => new DocumentBuilder(),
         _ => throw new UnreachableException($"No value of type {type}."),
     };
 
@@ -35,6 +36,7 @@ internal static class DataTypes
         DataType.Limit => new Operation.ChangeLimit(reader.ReadSigned(), reader.ReadLong()),
         DataType.List => new Operation.UpdateList(ElementList.Read(ref reader), ElementList.Read(ref reader)) { Remove = ElementList.Read(ref reader), RemoveAt = ElementList.Read(ref reader) },
         DataType.SortedSet => Operation.UpdateSortedSet.Read(ref reader),
+        DataType.Document => DocumentWire.Read(ref reader),
         _ => throw new UnreachableException($"No operation for type {type}."),
     };
 }

@@ -47,6 +47,9 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
         _kept.Clear();
     }
 
+    /// <summary>The key has a receipt of the write.</summary>
+    public void Show() => IsShown = true;
+
     /// <summary>Returns true if the counter or limit at the cursor has too many ids. The write must then go on without its id.</summary>
     public bool DropIfFull()
     {

@@ -12,6 +12,9 @@ internal sealed class ItemWriter(KeyCursor cursor, DeltaBuilder delta)
     /// <summary>When the items of this write exist, if the key can expire.</summary>
     public Lifespan Life { get; private set; }
 
+    /// <inheritdoc cref="DeltaBuilder.ItemCount"/>
+    public int ItemCount => delta.ItemCount;
+
     /// <summary>Begins the payload of an item that exists in this time.</summary>
     public void Start(Lifespan life)
     {

@@ -30,6 +30,9 @@ internal sealed class KeyCursor(ReplicaTable table)
 
     public ReadOnlySpan<byte> Path => _path.Bytes;
 
+    /// <summary>Disposing the result returns to this place.</summary>
+    public Place Here => new(_path);
+
     /// <summary>The live items at this place.</summary>
     public ItemTree.Enumerator Items => Tree.At(Path);
 

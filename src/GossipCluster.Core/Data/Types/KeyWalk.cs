@@ -24,12 +24,16 @@ internal abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
 
     protected KeyNotes? Notes => notes;
 
-    public async Sliced Run(Slicer slicer)
+    public async Sliced Run(Slicer slicer, ReadOnlyMemory<byte> from = default)
     {
+        _next = from;
         while (!_hasEnded) await Visit(slicer, Step(Math.Max(slicer.SliceBytes, ItemTree.LeafBytesMax)));
     }
 
     protected virtual Slicer.Pause Visit(Slicer slicer, long bytes) => slicer.Visit(bytes);
+
+    /// <summary>True if neither this path nor a later one is wanted.</summary>
+    protected virtual bool EndsAt(ReadOnlySpan<byte> path) => false;
 
     protected abstract void Take(in ItemView item);
 
@@ -44,6 +48,7 @@ internal abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
         {
             if (!item.Path.SequenceEqual(_last.Span))
             {
+                if (EndsAt(item.Path)) break;
                 _next = item.PathMemory;
                 if (bytes >= bytesMax) return bytes;
                 CountId(item.PathMemory);

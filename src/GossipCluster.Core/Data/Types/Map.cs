@@ -91,6 +91,7 @@ public abstract partial record Operation
             budget.Spend(field.Bytes.Length);
             return !Enum.IsDefined(field.Type) ? OperationError.BadField($"The field '{field.Text}' has no known type.")
                 : field.Type == DataType.Limit ? OperationError.BadField($"The field '{field.Text}' is a limit. A limit needs a key of its own.")
+                : field.Type == DataType.Document ? OperationError.BadField($"The document '{field.Text}' needs a key of its own.")
                 : field.Bytes.Length <= OperationLimits.FieldNameBytesMax ? null
                 : OperationError.BadField($"The name of a field has {field.Bytes.Length} bytes; at most {OperationLimits.FieldNameBytesMax} are allowed.");
         }

@@ -67,8 +67,13 @@ public abstract partial record Operation
         internal override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (stager.RefuseRemoves(stager.Type) is { } refused) return refused;
+
+            // A deleted document can still have orphans.
+            var isMissing = stager.Type == DataType.Document && !stager.Cursor.HasValue;
             using var all = stager.Cursor.LeaveType();
-            return await stager.Removes.Remove(isBelow: true) ? null : OperationError.NotPresent("the key", stager.Type);
+            if (isMissing || !await stager.Removes.Remove(isBelow: true)) return OperationError.NotPresent("the key", stager.Type);
+            stager.Removes.Versions?.NoteRemoval();
+            return null;
         }
     }
 

@@ -55,6 +55,15 @@ public enum OperationProblem
 
     /// <summary>A number has changed since the context was made, and the context does not show how much of it the client saw.</summary>
     ContextOutdated,
+
+    /// <summary>An edit goes into a member of a document that is no object.</summary>
+    NoParent,
+
+    /// <summary>An increment of a member that is no integer, or an append to one that is no array.</summary>
+    WrongKind,
+
+    /// <summary>A document does not meet an <see cref="Expectation"/> or <see cref="DocumentStep.Increment.AtLeast"/>.</summary>
+    GuardFailed,
 }
 
 /// <summary>Says why an operation was refused.</summary>

@@ -9,7 +9,8 @@ public static class OperationValidator
     public static OperationError? Check(DataType type, Operation operation, OperationLimits limits)
     {
         var budget = new OperationBudget(operation.WithoutConditions() is Operation.Replace ? limits.ForReplacement() : limits);
-        return Check(type, operation, 0, ref budget) ?? budget.Check(type);
+        if ((Check(type, operation, 0, ref budget) ?? budget.Check(type)) is { } error) return error;
+        return operation is Operation.EditDocument { HasGuards: true } ? DocumentValidator.Undecided : null;
     }
 
     internal static OperationError? Check(DataType type, Operation operation, int depth, ref OperationBudget budget) =>

@@ -20,6 +20,9 @@ internal sealed class RemoveStaging(
     // The key without the removed fields.
     private KeyEditor? _remaining;
 
+    /// <summary>Null unless the key is a document.</summary>
+    public SupersededVersions? Versions { get; init; }
+
     /// <inheritdoc cref="ResetStaging.Refusal"/>
     public OperationError? Refusal => resets.Refusal;
 
@@ -40,6 +43,8 @@ internal sealed class RemoveStaging(
             var bytes = Slicer.LookupBytes;
             foreach (ref readonly var item in isBelow ? slice.Below(cursor.Path) : slice.At(cursor.Path))
             {
+                // A busy document has many receipts, which come after its value.
+                if (Versions is not null && !ItemPath.IsOfValue(item.Path)) break;
                 isWhole &= SupersedeIfObserved(item, fields);
                 bytes += item.ByteCount;
             }
@@ -57,6 +62,7 @@ internal sealed class RemoveStaging(
         var count = isBelow ? await delta.EndGroup(cursor.Path.ToArray(), isBelow, slicer) : delta.EndGroup(cursor.Path, isBelow);
         if (count > 0) await ids.NoteRemoved(isBelow, slicer);
         ids.ForgetKept();
+        Versions?.End();
         NoteUnseen(isBelow);
         await resets.End(isBelow, fields, slicer);
         return count > 0 || observed is not null;
@@ -82,7 +88,8 @@ internal sealed class RemoveStaging(
         }
 
         if (!id.IsEmpty && observed is not null) _observedIds.Add(WriteId.NumberOf(id));
-        ids.Keep(id);
+        if (Versions is not null && DocumentPath.MayHaveOwners(item.Path)) Versions.Take(item);
+        else ids.Keep(id);
         if (ItemPath.IsNote(item.Path, item.Payload)) return true;
         writer.Supersede(item);
         fields?.Add(ItemEdit.Drop(item));

@@ -11,6 +11,8 @@ namespace GossipCluster.Core.Data.Types;
 /// </summary>
 internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 {
+    public DocumentRules DocumentRules { get; init; } = DocumentRules.Default;
+
     /// <summary>
     /// Until then, everything is settled. Writes with older ids are accepted by no node, and all their effects are known here. Keys that expired earlier can be renewed by no node. In
     /// milliseconds since 1970 UTC.
@@ -105,6 +107,14 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
             await slicer.Visit(slice.ByteCount);
         }
 
+        if (tree.Type == DataType.Document)
+        {
+            var orphans = new Orphans(tree, table, CompleteSince, DocumentRules);
+            await orphans.Find(slicer);
+            isOpen |= orphans.MustWait;
+            foreach (var (slot, counter) in orphans.MustWait ? [] : orphans.Dots) (left ??= new DotBitmap()).Add(slot, counter);
+        }
+
         if (left is not null) await Supersede(tree, left, isWhole, slicer);
         if (repeatable is not null) NoteRemoved(tree.RootByte, repeatable);
         return isOpen || repeatable is not null;
@@ -114,6 +124,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     public async Sliced Evict(ItemTree tree, Slicer slicer)
     {
         var (dots, isWhole) = (new DotBitmap(), true);
+        var owners = DotSet.Empty;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
@@ -121,12 +132,15 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 var stays = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload) || ItemPath.IsAlias(item.Path);
                 if (stays) isWhole = false;
                 else dots.Add(item.Slot, item.Counter);
+                if (!DocumentPath.MayHaveOwners(item.Path)) continue;
+                foreach (var owner in new DocumentItem(item.Payload).Owners) owners = owners.Union(owner.In(table).Dots);
             }
 
             await slicer.Visit(slice.ByteCount);
         }
 
         await Supersede(tree, dots, isWhole, slicer);
+        delta.SupersedeBelow([], owners);
     }
 
     private bool IsAgreed(in ItemView item) => Agreed.Contains(table[item.Slot], item.Counter);

@@ -30,6 +30,9 @@ internal static class ValueReader
         foreach (ref readonly var item in tree)
         {
             if (!ItemPath.IsOfValue(item.Path)) return false;
+
+            // A document exists only with a marker, which comes before its members.
+            if (DocumentPath.IsInDocument(item.Path) && item.Path[1] > ItemPath.Value) return false;
             if (!ItemPath.IsNote(item.Path, item.Payload) && notes?.Has(item) != true) return true;
         }
 

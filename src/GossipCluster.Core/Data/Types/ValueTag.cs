@@ -50,6 +50,7 @@ public static class ValueTag
                 }
 
                 break;
+            case DataValue.Document document: tag = Add(tag, document.Json.Span); break;
             case DataValue.Counter counter: tag = Add(tag, counter.Sum); break;
             case DataValue.Flag flag: tag = Add(tag, flag.Enabled ? 1 : 0); break;
             case DataValue.Hll hll: tag = Add(tag, hll.Estimate); break;

@@ -14,16 +14,16 @@ internal sealed class ValueWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
     /// <summary>No item of the value expires before this time, in milliseconds since 1970 UTC.</summary>
     public long ValidUntil { get; private set; } = Lifespan.Never;
 
+    protected override bool EndsAt(ReadOnlySpan<byte> path) => path[0] != _root || !ItemPath.IsOfValue(path);
+
     protected override void Take(in ItemView item)
     {
-        if (item.Path[0] != _root || !ItemPath.IsOfValue(item.Path)) return;
         ValueReader.Take(item, Table, Notes, ref _value);
         if (Notes?.HasExpired(item) == false) ValidUntil = Math.Min(ValidUntil, Notes.EndOf(item));
     }
 
     protected override bool TryTake(IdRun run)
     {
-        if (run.First.Path[0] != _root) return false;
         _value ??= DataTypes.NewValue(ItemPath.TypeOf(_root));
         if (!_value.TryTake(run.First.Path[1..], run)) return false;
         ValidUntil = Math.Min(ValidUntil, run.CountsUntil);

@@ -126,7 +126,13 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     /// something newer. And if one node has taken the last stock of a limit, the next one would refuse.
     /// </summary>
     private static bool IsRepeatable(WriteCommand command) => command.Operation.IsRepeatable
-        || (command.Id is not null && command.Operation.Takes == 0 && (!command.Operation.Removes || command.Observed is not null));
+        || (command.Id is not null && command.Operation.Takes == 0 && !RemovesWhatNodeHas(command));
+
+    private static bool RemovesWhatNodeHas(WriteCommand command) =>
+        command.Operation.Removes && (command.Observed is null || command.Type == DataType.Document);
+
+    private static bool NeedsState(WriteCommand command) =>
+        RemovesWhatNodeHas(command) || command.Operation is Operation.EditDocument { NeedsState: true };
 
     private void Begin(
         WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace,
@@ -163,7 +169,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         {
             HedgeDelay = region.HedgeDelay(parts.Latency),
             RequestTimeout = command.Timeout,
-            NeedsState = command.Operation.Removes && command.Observed is null,
+            NeedsState = NeedsState(command),
             Repeatable = IsRepeatable(command),
             Forwarded = isForwarded,
         };

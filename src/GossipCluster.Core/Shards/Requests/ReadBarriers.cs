@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -13,7 +14,7 @@ internal readonly record struct DirectRead(IReply<WriteReply> Client, WriteComma
 /// <summary>The barrier of these reads has ended. <paramref name="Lacking"/> is what it found, or null if it must be repeated.</summary>
 internal sealed record ReadsReleased(HostedReplica Hosted, List<DirectRead> Reads, DotSet? Lacking) : ShardEffect;
 
-/// <summary>Admits Redis commands and plain replacements once it is known what a read quorum has (docs/design.md#0043).</summary>
+/// <summary>Admits Redis commands, replacements and documents once it is known what a read quorum has (docs/design.md#0043).</summary>
 /// <remarks>
 /// A <i>barrier</i> collects the clocks of a read quorum. A replica that has all their dots has every acknowledged write. The commands of a
 /// turn share one barrier, which asks at the end of the turn, for all replicas that have the same peers.
@@ -90,6 +91,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
     {
         Operation.RunCommands commands => commands.R,
         Operation.Replace => (command.Quorum.N / 2) + 1,
+        _ when command.Type == DataType.Document => (command.Quorum.N / 2) + 1,
         _ => null,
     };
 
@@ -181,8 +183,12 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         }
     }
 
-    private void Pass(KeyRequest request, DotSet clock) =>
-        request.Prerequisite = new Prerequisite(shard.Rules.ClockBeforeCommands(clock)) { IsOfBarrier = true };
+    private void Pass(KeyRequest request, DotSet clock)
+    {
+        var needed = shard.Rules.ClockBeforeCommands(clock);
+        if (request.Command is { Type: DataType.Document, Observed: { } context }) needed = context.Union(needed ?? DotSet.Empty);
+        request.Prerequisite = new Prerequisite(needed) { IsOfBarrier = true };
+    }
 
     /// <summary>What requests must have in common to share a barrier.</summary>
     /// <param name="Peers">The other primaries.</param>

@@ -82,7 +82,8 @@ internal static class WriteReplies
         : !write.NeedsOtherCopies && write.Operation is Operation.RunCommands run && run.Commands.Any(IsTaking));
 
     private static bool MayUseContext(KeyRequest write) =>
-        write.Operation.Removes && write.Command is { Observed: null, Type: not DataType.Limit, Operation: not Operation.Replace };
+        write.Operation.Removes
+        && write.Command is { Observed: null, Type: not (DataType.Limit or DataType.Document), Operation: not Operation.Replace };
 
     private static bool IsTaking(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
         words is [var name, ..] && KeyCommand.Find(name.Span)?.IsTaking(words) == true;

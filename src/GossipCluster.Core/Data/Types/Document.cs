@@ -1,0 +1,64 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+public abstract partial record Operation
+{
+    /// <summary>Writes a JSON document (docs/design.md#0076). All its steps take effect, or none.</summary>
+    /// <param name="Root">The step for the document itself, which is always an object.</param>
+    public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Document)
+    {
+        /// <summary>What must hold before the edit.</summary>
+        public IReadOnlyList<Expectation> Expect { get; init; } = [];
+
+        /// <summary>True if the edit must decide, inside a <see cref="Conditional"/>.</summary>
+        public bool HasGuards => Expect.Count > 0 || IsGuarded(Root);
+
+        /// <inheritdoc/>
+        public override bool IsRepeatable => false;
+
+        /// <summary>False for a put. Only that can be staged without knowing the document.</summary>
+        internal bool NeedsState => Root is not DocumentStep.SetObject;
+
+        internal override bool OnlyRemoves => IsRemoving(Root);
+
+        internal override OperationError? Check(int depth, ref OperationBudget budget) => DocumentValidator.Check(this, ref budget);
+
+        internal override void Write(WireWriter writer) => DocumentWire.Write(writer, this);
+
+        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        {
+            if (NeedsState && !stager.Context.MayRemove) return DocumentErrors.NeedsState;
+
+            var receipt = stager.Ids.Id is { } id ? new WriteReceipt(id, this) : null;
+            if (receipt?.IsIdIn(stager.Cursor) == true)
+            {
+                stager.Ids.Show();
+                return receipt.RefuseOther(stager);
+            }
+
+            if (await stager.DocumentRules.Stage(this, stager) is { } refused) return refused;
+            receipt?.Add(stager);
+            return null;
+        }
+
+        private static bool IsGuarded(DocumentStep? step) => step switch
+        {
+            DocumentStep.Increment increment => increment.AtLeast is not null,
+            DocumentStep.Default given => IsGuarded(given.Then),
+            DocumentStep.OnMembers inner => inner.Members.Any(member => IsGuarded(member.Step)),
+            _ => false,
+        };
+
+        private static bool IsRemoving(DocumentStep step) =>
+            step is DocumentStep.Remove || (step is DocumentStep.Enter enter && enter.Members.All(member => IsRemoving(member.Step)));
+    }
+}
+
+public abstract partial record DataValue
+{
+    /// <summary>A JSON object as compact UTF-8. Members are ordered by the bytes of their names, and numbers keep their text.</summary>
+    public sealed record Document(ReadOnlyMemory<byte> Json) : DataValue(DataType.Document);
+}

@@ -1,0 +1,35 @@
+using System.IO.Hashing;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>Tells a retry that its write was done. It has the id, and a hash that shows whether the id is used for another write.</summary>
+/// <remarks>A receipt is a note about a place without items. It outlasts deletes and expiry until its id is settled.</remarks>
+internal sealed class WriteReceipt
+{
+    private readonly byte[] _bytes = new byte[WriteId.ByteCount + sizeof(ulong)];
+
+    public WriteReceipt(WriteId id, Operation change)
+    {
+        var form = new WireWriter();
+        OperationWire.Write(form, change);
+        id.CopyTo(_bytes);
+        XxHash3.Hash(form.Written, _bytes.AsSpan(WriteId.ByteCount));
+    }
+
+    public bool IsIdIn(KeyCursor cursor) => Has(cursor, _bytes.AsSpan(0, WriteId.ByteCount));
+
+    /// <summary>For a key that has the id: an error if that was another write.</summary>
+    public OperationError? RefuseOther(OperationStager stager) => Has(stager.Cursor, _bytes) ? null : OperationError.IdReused(stager.Type);
+
+    public void Add(OperationStager stager)
+    {
+        using var place = stager.Cursor.Enter(ItemPath.Life, _bytes);
+        IdStaging.WriteRemoved(stager.Writer.Payload, isBelow: false, [WriteId.NumberOf(_bytes)]);
+        stager.Writer.AddNote(ItemPath.Removed);
+    }
+
+    private static bool Has(KeyCursor cursor, ReadOnlySpan<byte> receipt) =>
+        cursor.Tree.Below([cursor.Root, ItemPath.Removed, ItemPath.Life, .. receipt]).MoveNext();
+}
