@@ -49,11 +49,16 @@ internal static class MachineChecks
                 + "are free.",
             "When the disk is full, the node accepts no more writes. Other nodes accept them instead, and their disks fill faster.",
             $"Find out what uses the space: du -xh --max-depth=2 \"$(df --output=target {disk.Folder} | tail -n 1)\" | sort -h | tail",
-            $"Give the node less data: gossip ring weight {node.Name} WEIGHT. Or start another node.")
+            CanPassDataOn(snapshot)
+                ? $"Give the node less data: gossip ring weight {node.Name} WEIGHT. Or start another node."
+                : "Delete keys, give the node a larger disk, or add nodes until there are more nodes than copies.")
         {
             Headline = Headline(
                 snapshot, node, IsDiskShort, party => new("disk-short", $"{party.With("is", "are")} running out of disk space.")),
         };
+
+    /// <summary>With no more members than copies, each member has every key, whatever its weight.</summary>
+    private static bool CanPassDataOn(ClusterSnapshot snapshot) => snapshot.Types.Any(type => type.NVal < snapshot.Members.Count());
 
     private static bool IsDiskShort(NodeSnapshot node) =>
         node.Self?.Disk is { Trouble.Length: 0, FreeBytes: { } free, TotalBytes: { } total } && Headroom.IsDiskShort(free, total);
@@ -97,7 +102,10 @@ internal static class MachineChecks
             isFull ? $"The memory of {node.Name} is full." : $"{node.Name} uses {node.Self!.MemoryPercent} % of its memory.",
             "When a node uses 75 % of its memory, it refuses writes that add data. Reads and deletes still work. "
                 + "Keys of bucket types with evict, such as cache entries, may be deleted right after they are written.",
-            $"Delete keys, give the node more memory, or start another node. To give it less data: gossip ring weight {node.Name} WEIGHT")
+            CanPassDataOn(snapshot)
+                ? "Delete keys, give the node more memory, or start another node. "
+                    + $"To give it less data: gossip ring weight {node.Name} WEIGHT"
+                : "Delete keys, give the node more memory, or add nodes until there are more nodes than copies.")
         {
             Headline = isFull
                 ? Headline(snapshot, node, one => one.Service.MemoryIsFull, party =>

@@ -41,7 +41,7 @@ internal static class NodeChecks
         var what = party.IsRegions || party.HasZones
             ? $"{party.With("is", "are")} down or cut off{Since(snapshot, down)}. No other node can reach {List(names)}."
             : $"{List(names)} {(down.Length == 1 ? "is" : "are")} down{Since(snapshot, down)}. No other node can reach {it}.";
-        var errors = down.Take(down.Length > ListedMax ? 1 : ListedMax).Select(node => node.Error);
+        var errors = down.Take(down.Length > ListedMax ? 1 : ListedMax).Select(node => $"{node.Error?.TrimEnd('.')}.");
         yield return new Finding(
             "node-down", Gravity.Data, names, $"{what} {string.Join(' ', errors)}", Missing(snapshot),
             $"Start {(down.Length == 1 ? names[0] : "them")} again{(party.IsRegions ? ", or repair the network" : string.Empty)}. "

@@ -168,6 +168,26 @@ public sealed class CheckTests
         Assert.DoesNotMatch(@"\bn\d", string.Concat([.. problems[0].Means, .. problems[0].Remedy]));
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void A_lower_weight_is_advised_only_if_another_member_can_take_the_data(int copies, bool isAdvised)
+    {
+        var full = Serves(Healthy with { Types = [new("sets", NVal: copies)] }, "n2", new() { MemoryIsFull = true });
+
+        var remedy = string.Concat(Problem.AllOf(full)[0].Remedy);
+
+        Assert.Equal(isAdvised, remedy.Contains("ring weight", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_error_of_a_node_that_is_down_ends_its_sentence()
+    {
+        var away = Change(Away(Healthy, "n3", isHanging: false), "n3", node => node with { Error = "No route to host" });
+
+        Assert.EndsWith("No route to host.", Problem.AllOf(away)[0].What, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_region_that_does_not_answer_may_be_cut_off()
     {
