@@ -17,6 +17,13 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- margin --help             ordinary operations under that limit
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- redis-load 6379 16 'WAIT 1 0'    SET: port, pipeline, its last command
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- restart --help            start, backup and restore beside Redis
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-couchdb --help     documents and queries beside CouchDB
+if (args is ["beside-couchdb", .. var beside])
+{
+    Environment.ExitCode = await GossipCluster.Benchmarks.BesideCouch.DocumentBenchmark.RunAsync(beside);
+    return;
+}
+
 if (args is ["restart", .. var restart])
 {
     Environment.ExitCode = await GossipCluster.Benchmarks.Restart.RestartBenchmark.RunAsync(restart);
