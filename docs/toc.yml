@@ -19,6 +19,7 @@
 - name: Develop
   items:
     - href: develop/http.md
+    - href: develop/documents.md
     - href: develop/dotnet.md
     - href: develop/change-feed.md
     - href: develop/scripts.md

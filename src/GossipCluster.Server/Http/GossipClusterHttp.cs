@@ -91,6 +91,7 @@ internal static class GossipClusterHttp
         MemoryMetrics.Publish();
         services.AddSingleton<StoreGateway>();
         services.AddSingleton<DatatypeEndpoints>();
+        services.AddSingleton<DocumentEndpoints>();
         services.AddSingleton<ListEndpoints>();
         services.AddSingleton<SchemaEndpoints>();
         services.AddSingleton<BatchEndpoints>();
@@ -124,6 +125,7 @@ internal static class GossipClusterHttp
 
         var data = app.MapGroup(string.Empty).WithTags("Data").Needs(Access.Read, Access.Write);
         services.GetRequiredService<DatatypeEndpoints>().Map(data);
+        services.GetRequiredService<DocumentEndpoints>().Map(data);
         services.GetRequiredService<BatchEndpoints>().Map(data);
         services.GetRequiredService<AtomicEndpoints>().Map(data);
         services.GetRequiredService<WatchEndpoints>().Map(data);

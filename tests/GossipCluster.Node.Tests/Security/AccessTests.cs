@@ -48,7 +48,7 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
         [
             "GET /", "GET /ping", "GET /health/live", "GET /health/ready", "GET /types/sets/buckets/b/datatypes/k", "GET /types/sets/buckets/b/datatypes", "GET /types/sets/buckets/b/keys/k",
             "GET /types/sets/buckets/b/keys", "GET /types/sets/buckets/b/keys/k/replicas", "GET /types/sets/buckets/b/keys/k/watch", "GET /types/sets/buckets/b/watch", "GET /types/sets/buckets/b/props",
-            "GET /cluster/redis", "GET /cluster/top",
+            "GET /types/sets/buckets/b/documents/k", "GET /cluster/redis", "GET /cluster/top",
             "POST /types/sets/buckets/b/batch", "GET /types/sets/buckets/b/snapshot",
             "POST /batch", "GET /search", "GET /commands", "POST /commands/p/c",
         ];
@@ -74,6 +74,17 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
     [InlineData("write:sets/cart-*", "GET", "/types/sets/buckets", false)]
     [InlineData("write:sets/a%2Fb", "POST", "/types/sets/buckets/a%2Fb/datatypes/k", true)]
     [InlineData("read", "POST", "/types/sets/buckets/b/datatypes/k", false)]
+    [InlineData("read:documents/b", "GET", "/types/documents/buckets/b/documents/k", true)]
+    [InlineData("read:documents/a", "GET", "/types/documents/buckets/b/documents/k", false)]
+    [InlineData("write:documents/b", "PUT", "/types/documents/buckets/b/documents/k", true)]
+    [InlineData("write:documents/a", "PUT", "/types/documents/buckets/b/documents/k", false)]
+    [InlineData("read", "PUT", "/types/documents/buckets/b/documents/k", false)]
+    [InlineData("write:documents/b", "PATCH", "/types/documents/buckets/b/documents/k", true)]
+    [InlineData("write:documents/a", "PATCH", "/types/documents/buckets/b/documents/k", false)]
+    [InlineData("read", "PATCH", "/types/documents/buckets/b/documents/k", false)]
+    [InlineData("write:documents/b", "DELETE", "/types/documents/buckets/b/documents/k", true)]
+    [InlineData("write:documents/a", "DELETE", "/types/documents/buckets/b/documents/k", false)]
+    [InlineData("read", "DELETE", "/types/documents/buckets/b/documents/k", false)]
     [InlineData("read", "GET", "/types/sets/buckets", true)]
     [InlineData("read", "GET", "/cluster/members", false)]
     [InlineData("read", "GET", "/cluster/backup", true)]

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GossipCluster.Actors.Store;
@@ -11,7 +10,7 @@ using Microsoft.Extensions.Primitives;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Parses an atomic batch. One invalid operation refuses all of them.</summary>
-internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, string bucket, bool returnsBodies)
+internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, string bucket, bool returnsBodies, RequestBody request)
 {
     private static readonly JsonReaderOptions Depth = new() { MaxDepth = (2 * OperationLimits.DepthMax) + 12 };
 
@@ -21,6 +20,7 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         AllowDuplicateProperties = false,
         MaxDepth = Depth.MaxDepth,
+        Converters = { new PlaceConverter() },
     };
 
     private static readonly Refusal NotABatch = new(400, "bad-batch", "A batch must be a JSON object of the form {\"operations\":[…]}.");
@@ -30,8 +30,9 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         + "It can have if_match and if_none_match, and with an op also \"replace\":true and a ttl in seconds.");
 
     /// <summary>Returns null, or the error.</summary>
-    public Refusal? Parse(ReadOnlySpan<byte> body, List<BatchStep> steps)
+    public Refusal? Parse(List<BatchStep> steps)
     {
+        var body = request.Bytes.Span;
         try
         {
             var reader = new Utf8JsonReader(body, Depth);
@@ -56,11 +57,15 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         static JsonTokenType Next(ref Utf8JsonReader reader) => reader.Read() ? reader.TokenType : JsonTokenType.None;
     }
 
-    private static Entry? EntryOf(ReadOnlySpan<byte> json)
+    private Entry? EntryOf(ReadOnlySpan<byte> json)
     {
         try
         {
-            return JsonSerializer.Deserialize<Entry>(json, Strict);
+            var entry = JsonSerializer.Deserialize<Entry>(json, Strict);
+
+            // This refuses duplicate members. The parser of documents does that itself, and names them.
+            if (entry?.Op is { } op && type.DataType != DataType.Document) JsonSerializer.Deserialize<JsonElement>(json[op], Strict);
+            return entry;
         }
         catch (JsonException)
         {
@@ -84,7 +89,8 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         Operation? change = entry.Delete ? Operation.Delete.Instance : null;
         if (entry.Op is { } op)
         {
-            var text = JsonMarshal.GetRawUtf8Value(op).ToArray();
+            if (type.DataType == DataType.Document && request.ReserveDocument(json[op], Depth) is { } noMemory) return noMemory;
+            var text = json[op].ToArray();
             if (OperationParser.Parse(type.DataType, text, gateway.Options.Limits, out change, out _, type.IsRedis) is { } bad) return bad;
             if (entry.Replace) change = new Operation.Replace(change);
         }
@@ -95,8 +101,17 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         return null;
     }
 
+    /// <summary>Reads only where a value is, which takes no memory.</summary>
+    private sealed class PlaceConverter : JsonConverter<Range>
+    {
+        public override Range Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            BatchOperation.Skip(ref reader);
+
+        public override void Write(Utf8JsonWriter writer, Range value, JsonSerializerOptions options) => throw new NotSupportedException();
+    }
+
     private sealed record Entry(
-        string? Key, JsonElement? Op, bool Read, bool Delete, bool Replace, int? Ttl, string? IfMatch, string? IfNoneMatch)
+        string? Key, Range? Op, bool Read, bool Delete, bool Replace, int? Ttl, string? IfMatch, string? IfNoneMatch)
     {
         [JsonIgnore]
         public bool IsValid => Key is not null && (Op is null ? Read != Delete && !Replace && Ttl is null : !Read && !Delete);

@@ -53,8 +53,8 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
 
         using var body = await gateway.Bodies.ReadAsync(http, gateway.Options.BodyBytesMax);
         List<BatchStep> steps = [];
-        var parser = new AtomicBatchParser(gateway, type, path.Bucket, parameters.ReturnBody);
-        if ((body.Refusal ?? parser.Parse(body.Bytes.Span, steps)) is { } bad) return bad;
+        var parser = new AtomicBatchParser(gateway, type, path.Bucket, parameters.ReturnBody, body);
+        if ((body.Refusal ?? parser.Parse(steps)) is { } bad) return bad;
 
         var batch = new Operation.AtomicBatch(type.DataType, steps);
         var access = batch.OnlyReads ? Access.Read : Access.Write;

@@ -116,7 +116,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         Operation operation = Operation.Delete.Instance;
         if (given.Op is { } op)
         {
-            if (given.Replace) _memoryShort ??= request.ReserveReplacement(json[op].Length, CountItems(json.Span[op]));
+            if (type.DataType == DataType.Document) _memoryShort ??= request.ReserveDocument(json.Span[op], ReaderOptions);
+            else if (given.Replace) _memoryShort ??= request.ReserveReplacement(json[op].Length, CountItems(json.Span[op]));
             if (_memoryShort is not null) return new BatchEntry(_memoryShort);
             var limits = given.Replace ? gateway.Options.Limits.ForReplacement() : gateway.Options.Limits;
             var bad = OperationParser.Parse(type.DataType, json[op], limits, out operation, out var inner, type.IsRedis);

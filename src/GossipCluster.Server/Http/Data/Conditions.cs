@@ -58,12 +58,15 @@ internal readonly record struct Conditions(IReadOnlyList<ulong>? IfMatch, IReadO
         return null;
     }
 
-    /// <summary>Makes a write decide if it has conditions, or if the request or its bucket asks for that.</summary>
-    public WriteCommand ApplyTo(WriteCommand write, bool decides) => !decides && IfMatch is null && IfNoneMatch is null ? write : write with
+    /// <summary>Makes a write decide if it has conditions or guards, or if the request or its bucket asks for that.</summary>
+    public WriteCommand ApplyTo(WriteCommand write, bool decides)
     {
-        Operation = new Operation.Conditional(write.Operation) { IfMatch = IfMatch, IfNoneMatch = IfNoneMatch },
-        Deciding = Deciding.Always,
-    };
+        var hasGuards = write.Operation is Operation.EditDocument { HasGuards: true };
+        if (!decides && !hasGuards && IfMatch is null && IfNoneMatch is null) return write;
+
+        var conditional = new Operation.Conditional(write.Operation) { IfMatch = IfMatch, IfNoneMatch = IfNoneMatch };
+        return write with { Operation = conditional, Deciding = Deciding.Always };
+    }
 
     /// <summary>Leaves out the tags that no value has.</summary>
     private static bool TryParse(StringValues header, bool takesWeak, out List<ulong>? tags)

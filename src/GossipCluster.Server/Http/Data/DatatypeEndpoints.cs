@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using GossipCluster.Actors.Loop;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
@@ -23,7 +24,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     private const int MadeKeyLength = 22;
 
     private static readonly string[] ReadParameters =
-        ["r", "pr", "regions", "n_val", "include_context", "value", "context", "read_repair", "timeout", "view"];
+        ["r", "pr", "regions", "n_val", "include_context", "value", "context", "read_repair", "timeout", "view", .. PartRequest.Parameters];
     private static readonly string[] WriteParameters =
         ["w", "dw", "pw", "node_confirms", "regions", "n_val", "returnbody", "include_context", "value", "timeout", "ttl"];
     private static readonly (string Name, string Json)[] Operations =
@@ -36,6 +37,9 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         ("sortedset: set scores", """{"add_all":[["ann",1.5],["bob",2]]}"""),
         ("map: update", """{"update":{"visits_counter":{"increment":1},"tags_set":{"add":"new"},"name_register":"Ann","paid_flag":"enable","address_map":{"update":{"zip_register":"123"}}}}"""),
         ("map: remove a field", """{"remove":"name_register"}"""),
+        ("document: edit", """{"set":{"/address/zip":"123"},"remove":["/note"],"increment":{"/views":1},"append":{"/tags":["new"]}}"""),
+        ("document: edit with guards", """{"increment":{"/stock":{"by":-2,"at_least":0}},"expect":{"/state":"on sale"}}"""),
+        ("document: put", """{"put":{"customer":"ann"}}"""),
         ("register: assign", """{"assign":"Ann"}"""),
         ("flag: enable or disable", "\"enable\""),
     ];
@@ -56,9 +60,12 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     /// <remarks>
     /// Returns the type, the value and, for sets, maps, registers and flags, the context. Send the context with a later remove: it then removes only what this answer shows. The
     /// address with `keys` returns the same as the one with `datatypes`. If the key expires, `GossipCluster-TTL` says in how many seconds.
-    /// `ETag` identifies the value, for `If-Match` in a later write.
+    /// `ETag` identifies the value, for `If-Match` in a later write. For a part of a list or sorted set, the answer has the `total`
+    /// number of elements and the `rank` of its first one, but no `ETag`.
     /// </remarks>
-    internal async Task<IResult> ReadAsync(HttpContext http)
+    internal Task<IResult> ReadAsync(HttpContext http) => ReadKeyAsync(http, BodyForm.Operation);
+
+    public async Task<IResult> ReadKeyAsync(HttpContext http, BodyForm form)
     {
         var path = RequestPath.Of(http);
         if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return unknown;
@@ -67,6 +74,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (StoreGateway.KeyOf(place.Type, path, path.Key, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out ReadQuorum quorum) is { } badQuorum) return badQuorum;
         if (FullView.Parse(http.Request, out var isFull) is { } badView) return badView;
+        if (PartRequest.Parse(http.Request, place.Type.DataType, out var part) is { } badPart) return badPart;
         var context = parameters.Context ?? StoreGateway.TokenHeader(http.Request);
         if (gateway.Decode(key, context, out var atLeast, out _) is { } badToken) return badToken;
         if (parameters.ResolveRead(place.Type, place.Properties, out var decides) is { } cannotDecide) return cannotDecide;
@@ -80,7 +88,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         };
         var reply = decides
             ? await gateway.DecideAsync(read, place.Type)
-            : await new OnLoop<ReadReply>(gateway.Store.ReadAsync(read), gateway.Options.AnswersOnLoop);
+            : await new OnLoop<ReadReply>(gateway.Store.ReadAsync(read), gateway.Options.AnswersOnLoop && part is null);
         var token = reply switch
         {
             ReadReply.Found found => gateway.Encode(key, quorum.N, found.Clock, found.Value),
@@ -93,7 +101,9 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (Refusal.Of(reply, place.Type.DataType) is { } refusal) return refusal;
         var datum = (ReadReply.Found)reply;
         FullView? view = isFull ? new FullView(place.Type, datum.ExpiresAt, gateway.Now) : null;
-        return await ShowAsync(http, datum.Value, parameters, token, StatusCodes.Status200OK, mayRefuse: true, view);
+        var answer = new ValueAnswer(datum.Value, parameters, token, form) { View = view };
+        if (part?.Of(datum.Value, out var within) is { } elements) answer = answer with { Value = elements, Part = within };
+        return await answer.ShowAsync(http, mayRefuse: true);
     }
 
     /// <summary>Change a datum</summary>
@@ -139,16 +149,17 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             Source = new HttpSource(http),
         };
         command = conditions.ApplyTo(command, parameters.WritesDecide || place.Properties.DecidesAll);
-        return await AnswerAsync(http, command, await gateway.Store.WriteAsync(command), parameters, location: null);
+        return await AnswerAsync(http, command, await gateway.Store.WriteAsync(command), parameters, location: null, BodyForm.Operation);
     }
 
-    private async Task<IResult> WriteKeyAsync(HttpContext http, string name, string? location)
+    public async Task<IResult> WriteKeyAsync(HttpContext http, string name, string? location, BodyForm form = BodyForm.Operation)
     {
         var path = RequestPath.Of(http);
         if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return unknown;
         if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
-        var isTouch = parameters.TimeToLive is not null && http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false && location is null;
+        var isTouch = parameters.TimeToLive is not null && form == BodyForm.Operation && location is null
+            && http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false;
         if (!isTouch && http.Request.ContentType != Negotiation.Json && !http.Request.HasJsonContentType()) return Refusal.NotJson;
         if (StoreGateway.KeyOf(place.Type, path, name, out var key) is { } badKey) return badKey;
         if (parameters.Resolve(place.Type, place.Properties, out WriteQuorum quorum) is { } badQuorum) return badQuorum;
@@ -160,7 +171,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         var type = place.Type.DataType;
         Operation operation = Operation.Touch.Instance;
         string? context = null;
-        if (!isTouch && OperationParser.Parse(type, body.Bytes, gateway.Options.Limits, out operation, out context, place.Type.IsRedis) is { } badOperation) return badOperation;
+        if (!isTouch && Parse(place.Type, body.Bytes, form, out operation, out context) is { } badOperation) return badOperation;
         if (gateway.Bodies.RefuseGrowth(operation) is { } noMemory) return noMemory;
 
         context ??= StoreGateway.TokenHeader(http.Request);
@@ -177,11 +188,14 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         };
         command = conditions.ApplyTo(command, parameters.WritesDecide || place.Properties.DecidesAll);
         var reply = await new OnLoop<WriteReply>(gateway.Store.WriteAsync(command), gateway.Options.AnswersOnLoop && !parameters.ReturnBody);
-        return await AnswerAsync(http, command, reply, parameters, location);
+        return await AnswerAsync(http, command, reply, parameters, location, form);
     }
 
+    private Refusal? Parse(BucketType type, ReadOnlyMemory<byte> body, BodyForm form, out Operation operation, out string? context) =>
+        OperationParser.Parse(type.DataType, body, gateway.Options.Limits, out operation, out context, type.IsRedis, form);
+
     private ValueTask<IResult> AnswerAsync(
-        HttpContext http, WriteCommand command, WriteReply reply, in RequestParameters parameters, string? location)
+        HttpContext http, WriteCommand command, WriteReply reply, in RequestParameters parameters, string? location, BodyForm form)
     {
         if (reply is not WriteReply.Written written) return new(Refusal.Of(reply, command)!);
         var (response, token) = (http.Response, gateway.Encode(command.Key, command.Quorum.N, written.Clock, written.Value));
@@ -190,34 +204,11 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         if (written.IsIdDropped) response.Headers[Answer.IdempotencyStateHeader] = "dropped";
         if (location is not null) response.Headers.Location = location;
         var status = location is null ? StatusCodes.Status200OK : StatusCodes.Status201Created;
-        if (command.ReturnValue && written.Value is { } value) return ShowAsync(http, value, parameters, token, status, mayRefuse: false);
+        if (command.ReturnValue && written.Value is { } value)
+            return new ValueAnswer(value, parameters, token, form) { Status = status }.ShowAsync(http, mayRefuse: false);
 
         // Results.StatusCode would create a scope of services and a logger for each request.
         response.StatusCode = location is null ? StatusCodes.Status204NoContent : status;
         return new(Results.Empty);
-    }
-
-    /// <summary>A large value leaves the event loop and waits for memory. A refusal would hide that a write was applied.</summary>
-    private static async ValueTask<IResult> ShowAsync(
-        HttpContext http, DataValue value, RequestParameters parameters, string? token, int status, bool mayRefuse, FullView? view = null)
-    {
-        if (TypeJson.BytesOf(value, SmallBytesMax) <= SmallBytesMax) return Show(http, value, parameters, token, status, view);
-        await Task.Yield();
-        if (!ReplyMemory.IsLarge(value)) return Show(http, value, parameters, token, status, view);
-        using var reserved = await ReplyMemory.OfProcess.ReserveAsync(http, value, parameters.Timeout);
-        if (reserved is null && mayRefuse) return ReplyMemory.Busy;
-        await Show(http, value, parameters, token, status, view).ExecuteAsync(http);
-        return Results.Empty;
-    }
-
-    private static Answer Show(
-        HttpContext http, DataValue value, in RequestParameters parameters, string? token, int status, FullView? view)
-    {
-        http.Response.Headers.ETag = Conditions.ETagOf(value);
-        var json = new JsonBuffer();
-        var context = parameters.IncludeContext && TypeJson.Of(value.Type).HasContext ? token : null;
-        if (view is { } full) full.WriteDatum(json, value, context, parameters.AllVersions);
-        else TypeJson.WriteDatum(json, value, context, parameters.AllVersions);
-        return Answer.Json(json, status);
     }
 }

@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Text.Json;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections.Features;
@@ -125,6 +127,9 @@ internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int counte
     // Beyond this size, a replacement takes twice the memory of other bodies: its proposal is copied too, and no buffer is reused.
     private const int LargeBytesMin = 8 << 20;
 
+    // A smaller batch has few members, and must be able to remove some while memory is short.
+    private const int DocumentsBytesMin = 64 << 10;
+
     private byte[] _bytes = [];
     private int _length;
     private long _reserved;
@@ -175,6 +180,11 @@ internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int counte
         if (refusal is null) _reservedExtra += bytes;
         return refusal;
     }
+
+    /// <summary>The same for an operation on a document in a large batch. A short member takes many times its size.</summary>
+    public Refusal? ReserveDocument(ReadOnlySpan<byte> operation, JsonReaderOptions options) => _length < DocumentsBytesMin
+        ? null
+        : ReserveReplacement(operation.Length, DocumentJson.CountMembers(operation, options));
 
     public void Dispose()
     {

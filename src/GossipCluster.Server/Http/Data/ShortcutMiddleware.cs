@@ -3,6 +3,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
+using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace GossipCluster.Node.Http.Data;
 
@@ -12,22 +13,45 @@ namespace GossipCluster.Node.Http.Data;
 /// pipeline. Kestrel still parses them, which takes only a small part of a request's time.
 /// </remarks>
 internal sealed class ShortcutMiddleware(
-    RequestDelegate next, DatatypeEndpoints data, IStore store, AccessTokens tokens, ClientLimits limits, FaultHandler faults)
+    RequestDelegate next, DatatypeEndpoints data, DocumentEndpoints documents, IStore store, AccessTokens tokens, ClientLimits limits,
+    FaultHandler faults)
 {
-    // It only gives metrics and traces the name of the route.
-    private static readonly RouteEndpoint Endpoint = new(_ => Task.CompletedTask, Microsoft.AspNetCore.Routing.Patterns.RoutePatternFactory.Parse(DatatypeEndpoints.Route), 0, new(new RouteName()), DatatypeEndpoints.Route);
+    private static readonly RouteEndpoint DatumEndpoint = EndpointOf(DatatypeEndpoints.Route);
+    private static readonly RouteEndpoint DocumentEndpoint = EndpointOf(DocumentEndpoints.Route);
+
+    private readonly Shortcut[] _shortcuts =
+    [
+        new(HttpMethods.Get, RequestPath.Datum, DatumEndpoint, data.ReadAsync),
+        new(HttpMethods.Post, RequestPath.Datum, DatumEndpoint, data.WriteAsync),
+        new(HttpMethods.Get, RequestPath.Document, DocumentEndpoint, documents.GetAsync),
+        new(HttpMethods.Put, RequestPath.Document, DocumentEndpoint, documents.PutAsync),
+        new(HttpMethods.Patch, RequestPath.Document, DocumentEndpoint, documents.PatchAsync),
+    ];
 
     public Task InvokeAsync(HttpContext http)
     {
         var request = http.Request;
         var isRead = request.Method == HttpMethods.Get;
-        var isPlain = (isRead || (request.Method == HttpMethods.Post && request.ContentLength <= DatatypeEndpoints.SmallBytesMax)) && request.Headers.ContentEncoding.Count == 0;
-        if (!isPlain || request.Path.Value != RequestPath.Datum || !store.Status.IsReady) return PassOn(http);
-
+        var isPlain = (isRead || request.ContentLength <= DatatypeEndpoints.SmallBytesMax) && request.Headers.ContentEncoding.Count == 0;
+        if (!isPlain || ShortcutOf(request) is not { } shortcut || !store.Status.IsReady) return PassOn(http);
         var path = RequestPath.Of(http);
         if (TokenAuthentication.CallerOf(request, tokens) is not { } caller || !caller.May(isRead ? Access.Read : Access.Write, path.Type, path.Bucket)) return PassOn(http);
         http.User = caller;
-        return limits.TryEnter(http, RequestKind.Short) is { } place ? ServeAsync(http, isRead, place) : PassOn(http);
+        return limits.TryEnter(http, RequestKind.Short) is { } place ? ServeAsync(http, shortcut, place) : PassOn(http);
+    }
+
+    /// <summary>It only gives metrics and traces the name of the route.</summary>
+    private static RouteEndpoint EndpointOf(string route) =>
+        new(_ => Task.CompletedTask, RoutePatternFactory.Parse(route), 0, new(new RouteName(route)), route);
+
+    private Shortcut? ShortcutOf(HttpRequest request)
+    {
+        foreach (var shortcut in _shortcuts)
+        {
+            if (request.Method == shortcut.Method && request.Path.Value == shortcut.Path) return shortcut;
+        }
+
+        return null;
     }
 
     /// <summary>Other requests may be slow, so they leave the threads of sockets and event loops.</summary>
@@ -39,13 +63,13 @@ internal sealed class ShortcutMiddleware(
         await next(http);
     }
 
-    private async Task ServeAsync(HttpContext http, bool isRead, ClientLimits.Place place)
+    private async Task ServeAsync(HttpContext http, Shortcut shortcut, ClientLimits.Place place)
     {
         using var _ = place;
-        http.SetEndpoint(Endpoint);
+        http.SetEndpoint(shortcut.Endpoint);
         try
         {
-            await (await (isRead ? data.ReadAsync(http) : data.WriteAsync(http))).ExecuteAsync(http);
+            await (await shortcut.Handler(http)).ExecuteAsync(http);
         }
         catch (Exception fault) when (!http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
@@ -54,8 +78,7 @@ internal sealed class ShortcutMiddleware(
         }
     }
 
-    private sealed class RouteName : Microsoft.AspNetCore.Http.Metadata.IRouteDiagnosticsMetadata
-    {
-        public string Route => DatatypeEndpoints.Route;
-    }
+    private sealed record Shortcut(string Method, string Path, RouteEndpoint Endpoint, Func<HttpContext, Task<IResult>> Handler);
+
+    private sealed record RouteName(string Route) : Microsoft.AspNetCore.Http.Metadata.IRouteDiagnosticsMetadata;
 }

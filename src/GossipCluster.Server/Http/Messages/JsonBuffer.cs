@@ -11,6 +11,10 @@ internal sealed class JsonBuffer : IDisposable
     // ASCII characters that need no escape in a JSON string.
     private static readonly SearchValues<byte> Plain = SearchValues.Create([.. Enumerable.Range(' ', 0x80 - ' ').Select(c => (byte)c).Where(c => c is not ((byte)'"' or (byte)'\\'))]);
 
+    // The same, and all bytes of longer characters.
+    private static readonly SearchValues<byte> Allowed =
+        SearchValues.Create([.. Enumerable.Range(' ', 0x100 - ' ').Where(c => c is not ('"' or '\\')).Select(c => (byte)c)]);
+
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(512);
 
     /// <summary>The number of bytes written.</summary>
@@ -79,6 +83,14 @@ internal sealed class JsonBuffer : IDisposable
         return Raw((byte)'"');
     }
 
+    /// <summary>Appends a string, given as valid UTF-8, with only the escapes that JSON requires.</summary>
+    public JsonBuffer ShortestString(ReadOnlySpan<byte> utf8)
+    {
+        Raw((byte)'"');
+        Escape(utf8, Allowed);
+        return Raw((byte)'"');
+    }
+
     /// <summary>Appends a string, or <c>{"base64":"/w=="}</c> if the bytes are not UTF-8.</summary>
     public JsonBuffer Bytes(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) ? String(bytes) : Raw("{\"base64\":"u8).String(Convert.ToBase64String(bytes)).Raw((byte)'}');
 
@@ -93,11 +105,13 @@ internal sealed class JsonBuffer : IDisposable
     public JsonBuffer Comma() => Length == 0 || _bytes[Length - 1] is (byte)'{' or (byte)'[' ? this : Raw((byte)',');
 
     /// <summary>Appends the content of a string, given as valid UTF-8, with escapes.</summary>
-    internal void Escape(ReadOnlySpan<byte> utf8)
+    internal void Escape(ReadOnlySpan<byte> utf8) => Escape(utf8, Plain);
+
+    private void Escape(ReadOnlySpan<byte> utf8, SearchValues<byte> plain)
     {
         while (true)
         {
-            var next = utf8.IndexOfAnyExcept(Plain);
+            var next = utf8.IndexOfAnyExcept(plain);
             if (next < 0)
             {
                 Raw(utf8);

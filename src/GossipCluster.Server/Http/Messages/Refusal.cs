@@ -104,7 +104,8 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     {
         WriteReply.Written => null,
         WriteReply.Refused { Error.Problem: OperationProblem.NotPresent }
-            when write.Operation.WithoutConditions() is Operation.Delete or Operation.Touch => NotFound(write.Type),
+            when write.Operation.WithoutConditions() is Operation.Delete or Operation.Touch or Operation.EditDocument =>
+            NotFound(write.Type),
         WriteReply.Refused refused => Of(refused.Error),
         WriteReply.Unsatisfied unsatisfied =>
             Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true, IsUnapplied = unsatisfied.IsUnapplied },
@@ -129,7 +130,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
 
     public Task ExecuteAsync(HttpContext httpContext)
     {
-        if (Status is 429 or >= 500 && !IsCounted && httpContext.Request.Path.Value is "/batch" or "/types/-/buckets/-/datatypes" or "/types/-/buckets/-/datatypes/-" or "/types/-/buckets/-/keys/-")
+        var isTraffic = httpContext.Request.Path.Value
+            is "/batch" or "/types/-/buckets/-/datatypes" or RequestPath.Datum or RequestPath.Document or "/types/-/buckets/-/keys/-";
+        if (Status is 429 or >= 500 && !IsCounted && isTraffic)
             httpContext.RequestServices?.GetService<Telemetry.TrafficHistory>()?.Count(!HttpMethods.IsGet(httpContext.Request.Method), seconds: 0, hasFailed: true);
         if (RetryAfter is { } wait) httpContext.Response.Headers.RetryAfter = Math.Max(1, (long)Math.Ceiling(wait.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
         if (Stock is not null) httpContext.Response.Headers[Answer.StockHeader] = Stock;
@@ -143,6 +146,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
 
     private static Refusal Of(OperationError error) => error.Problem switch
     {
+        OperationProblem.NotPresent when error.Type == DataType.Document => new Refusal(404, "not-found", error.Sentence),
+        OperationProblem.NoParent or OperationProblem.WrongKind => new Refusal(409, "document-mismatch", error.Sentence),
+        OperationProblem.GuardFailed => new Refusal(412, "guard-failed", error.Sentence),
         OperationProblem.NotPresent => new Refusal(412, "not-present", error.Sentence),
         OperationProblem.ConditionFailed => new Refusal(412, "condition-failed", error.Sentence),
         OperationProblem.ContextOutdated => new Refusal(409, "context-outdated", error.Sentence),

@@ -13,6 +13,9 @@ internal sealed class RequestPath
     /// <summary>The path of one datum, as routing sees it.</summary>
     public const string Datum = "/types/-/buckets/-/datatypes/-";
 
+    /// <summary>The same for a document as bare JSON.</summary>
+    public const string Document = "/types/-/buckets/-/documents/-";
+
     private const string Unknown = "/-";
 
     /// <summary>The bucket type; empty if the path has none.</summary>
@@ -99,6 +102,7 @@ internal sealed class RequestPath
         (7, "buckets", "keys") when segments[6] == "replicas" => "/types/-/buckets/-/keys/-/replicas",
         (5, "buckets", "datatypes") => "/types/-/buckets/-/datatypes",
         (6, "buckets", "datatypes") => Datum,
+        (6, "buckets", "documents") => Document,
         _ => Unknown,
     };
 

@@ -18,7 +18,8 @@ internal static class OpenApi
     /// <summary>The descriptions of parameters, by name.</summary>
     public static readonly Dictionary<string, string> Parameters = new(StringComparer.Ordinal)
     {
-        ["type"] = "A bucket type: `counters`, `sets`, `gsets`, `hlls`, `limits`, `maps`, `registers`, `flags`, or one that you created.",
+        ["type"] = "A bucket type: `counters`, `sets`, `gsets`, `hlls`, `limits`, `maps`, `registers`, `flags`, `lists`, `sortedsets`,"
+            + " `documents`, or one that you created.",
         ["bucket"] = "Any text, 1 to 1,024 bytes of UTF-8, percent-encoded.",
         ["key"] = "Any text, 1 to 1,024 bytes of UTF-8, percent-encoded.",
         ["r"] = "How many replicas must answer a read: an integer, `one`, `quorum`, `all` or `default`. Fallback nodes count too."
@@ -38,6 +39,11 @@ internal static class OpenApi
         ["read_repair"] = "`blocking`: answer only when replicas with an old value are repaired.",
         ["value"] = "`multi`: a register is an array of all concurrently written values, the winner first.",
         ["view"] = "`full`: a read also returns when the key expires, and shows a key of Redis clients as its Redis value.",
+        ["start"] = "For a list or sorted set: the rank of the first element to return. 0 is the first one, and -1 the last.",
+        ["stop"] = "For a list or sorted set: the rank of the last element to return.",
+        ["min_score"] = "For a sorted set: the lowest score to return. `(5` excludes 5. `start` and `stop` count within these scores.",
+        ["max_score"] = "For a sorted set: the highest score to return. `(5` excludes 5.",
+        ["descending"] = "`true`: the order is reversed.",
         ["large"] = "`true`: the batch is one replacement. It can be as large as `http-server.bodies-bytes-max`, and take ten minutes.",
         ["context"] = "A context from an earlier answer. The value is at least as new as that answer.",
         ["If-Match"] = "Write only if the key has this `ETag`, or with `*` if it exists. Otherwise the answer is 412. Implies `w=decide`.",

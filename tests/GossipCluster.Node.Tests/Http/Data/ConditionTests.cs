@@ -44,6 +44,7 @@ public class ConditionTests(MemoryNode node) : ConditionContract(node), IClassFi
         await using var fresh = new MemoryNode();
         await fresh.InitializeAsync();
         await fresh.PostAsync("/types/counters/buckets/b/datatypes/k", "1");
+        await fresh.PostAsync("/types/documents/buckets/b/datatypes/k", """{"put":{}}""");
         var changes = (
             from endpoint in fresh.Endpoints.OfType<RouteEndpoint>()
             from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["POST"]
@@ -53,8 +54,11 @@ public class ConditionTests(MemoryNode node) : ConditionContract(node), IClassFi
         List<string> unconditional = [];
         foreach (var (method, path) in changes)
         {
+            var isDocument = path.EndsWith("/documents/k", StringComparison.Ordinal);
+            var target = isDocument ? "/types/documents/buckets/b/documents/k" : path;
+            var body = isDocument ? "{}"u8.ToArray() : "1"u8.ToArray();
             var reply = await fresh.SendAsync(
-                method, path, "1"u8.ToArray(), "application/json", (header, value), ("Accept", "*/*, application/problem+json"));
+                method, target, body, "application/json", (header, value), ("Accept", "*/*, application/problem+json"));
             if (!reply.Body.Contains("\"bad-condition\"") && !reply.Body.Contains("\"condition-failed\""))
                 unconditional.Add($"{method} {path}: {reply.Status}");
         }

@@ -30,6 +30,8 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/types/{type} PUT", "/types/{type}/buckets GET",
                 "/types/{type}/buckets/{bucket}/batch POST",
                 "/types/{type}/buckets/{bucket}/datatypes POST", "/types/{type}/buckets/{bucket}/datatypes/{key} GET", "/types/{type}/buckets/{bucket}/datatypes/{key} POST",
+                "/types/{type}/buckets/{bucket}/documents/{key} DELETE", "/types/{type}/buckets/{bucket}/documents/{key} GET",
+                "/types/{type}/buckets/{bucket}/documents/{key} PATCH", "/types/{type}/buckets/{bucket}/documents/{key} PUT",
                 "/types/{type}/buckets/{bucket}/keys GET", "/types/{type}/buckets/{bucket}/keys/{key} DELETE", "/types/{type}/buckets/{bucket}/keys/{key} GET",
                 "/types/{type}/buckets/{bucket}/keys/{key}/replicas GET", "/types/{type}/buckets/{bucket}/keys/{key}/watch GET",
                 "/types/{type}/buckets/{bucket}/props DELETE", "/types/{type}/buckets/{bucket}/props GET", "/types/{type}/buckets/{bucket}/props PUT",

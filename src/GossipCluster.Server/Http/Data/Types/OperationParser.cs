@@ -19,7 +19,6 @@ internal ref struct OperationParser
     private const int JsonDepthMax = (2 * OperationLimits.DepthMax) + 8;
 
     private readonly ReadOnlyMemory<byte> _body;
-    private readonly int _itemsMax;
     private Utf8JsonReader _reader;
     private Refusal? _refusal;
     private string? _context;
@@ -29,9 +28,19 @@ internal ref struct OperationParser
     private OperationParser(ReadOnlyMemory<byte> body, OperationLimits limits)
     {
         _body = body;
-        _itemsMax = limits.OperationItemsMax;
+        Limits = limits;
         _reader = new Utf8JsonReader(body.Span, new JsonReaderOptions { MaxDepth = JsonDepthMax });
     }
+
+    public OperationLimits Limits { get; }
+
+    public readonly bool HasFailed => _refusal is not null;
+
+    /// <summary>True if the current token is a string with escapes.</summary>
+    public readonly bool IsEscaped => _reader.ValueIsEscaped;
+
+    /// <summary>The current scalar as it is in the body, with the quotes of a string.</summary>
+    public readonly ReadOnlyMemory<byte> Literal => _body[(int)Start..(int)_reader.BytesConsumed];
 
     /// <summary>The kind of the current token.</summary>
     public readonly JsonTokenType Token => _reader.TokenType;
@@ -49,17 +58,23 @@ internal ref struct OperationParser
     /// <param name="operation">The operation; valid only if the result is null.</param>
     /// <param name="context">The context in the JSON; null if there is none.</param>
     /// <param name="isRedis">True if maps may also have the fields that Redis commands write.</param>
+    /// <param name="form">Only documents have other forms than an operation.</param>
     /// <returns>Null, or the error.</returns>
-    public static Refusal? Parse(DataType type, ReadOnlyMemory<byte> body, OperationLimits limits, out Operation operation, out string? context, bool isRedis = false)
+    public static Refusal? Parse(
+        DataType type, ReadOnlyMemory<byte> body, OperationLimits limits, out Operation operation, out string? context,
+        bool isRedis = false, BodyForm form = BodyForm.Operation)
     {
         (operation, context) = (Operation.Delete.Instance, null);
+
+        // A document often comes straight from a file.
+        if (type == DataType.Document && body.Span.StartsWith(Encoding.UTF8.Preamble)) body = body[Encoding.UTF8.Preamble.Length..];
         if (body.IsEmpty) return Refusal.EmptyBody;
         if (!Utf8.IsValid(body.Span)) return Refusal.NotUtf8;
         var parser = new OperationParser(body, limits) { _isRedis = isRedis };
         try
         {
             parser.Next();
-            operation = TypeJson.Of(type).Read(ref parser, 0);
+            operation = form == BodyForm.Operation ? TypeJson.Of(type).Read(ref parser, 0) : DocumentJson.ReadBare(ref parser, form);
 
             // Throws if anything follows the operation.
             parser.Next();
@@ -186,8 +201,10 @@ internal ref struct OperationParser
     /// <summary>Refuses the operation, unless there was an error before.</summary>
     public void Fail(Refusal refusal) => _refusal ??= refusal;
 
-    private void Count()
+    /// <summary>Counts elements or fields against the limit.</summary>
+    public void Count(int items = 1)
     {
-        if (++_items > _itemsMax) Fail(Refusal.TooManyItems(_itemsMax));
+        _items += items;
+        if (_items > Limits.OperationItemsMax) Fail(Refusal.TooManyItems(Limits.OperationItemsMax));
     }
 }

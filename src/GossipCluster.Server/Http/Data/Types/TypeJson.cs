@@ -9,7 +9,10 @@ namespace GossipCluster.Node.Http.Data.Types;
 internal abstract class TypeJson(DataType type, string name)
 {
     private static readonly TypeJson[] All =
-        [new CounterJson(), new SetJson(), new GrowOnlyJson(DataType.GSet, "gset"), new RegisterJson(), new FlagJson(), new GrowOnlyJson(DataType.Hll, "hll"), new LimitJson(), new ListJson(), new SortedSetJson(), new MapJson()];
+    [
+        new CounterJson(), new SetJson(), new GrowOnlyJson(DataType.GSet, "gset"), new RegisterJson(), new FlagJson(),
+        new GrowOnlyJson(DataType.Hll, "hll"), new LimitJson(), new ListJson(), new SortedSetJson(), new DocumentJson(), new MapJson(),
+    ];
 
     private static readonly Dictionary<DataType, TypeJson> ByType = All.ToDictionary(json => json.Type);
 

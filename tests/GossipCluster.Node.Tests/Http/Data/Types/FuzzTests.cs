@@ -15,9 +15,10 @@ public sealed class FuzzTests(MemoryNode node) : IClassFixture<MemoryNode>
     [
         "increment", "decrement", "add", "add_all", "remove", "remove_all", "update", "context", "assign", "enable", "disable", "a_counter", "b_set", "c_register", "d_flag",
         "e_map", "f_hll", "", "x", "operations", "type", "bucket", "key", "op", "read", "delete", "\ud83d\ude00", "props", "n_val", "datatype", "r",
+        "put", "patch", "set", "append", "expect", "/x", "/x/x",
     ];
 
-    private static readonly string[] Types = ["counters", "sets", "gsets", "hlls", "limits", "maps", "registers", "flags"];
+    private static readonly string[] Types = ["counters", "sets", "gsets", "hlls", "limits", "maps", "registers", "flags", "documents"];
 
     private static readonly string[] Scalars = ["1.5", "1e3", "true", "null", "99999999999999999999", "-0", "\"\\ud800\"", "\"\\u0000\"", "\"AAAA\""];
 

@@ -1,0 +1,71 @@
+using GossipCluster.Core.Data.Items;
+
+namespace GossipCluster.Node.Http.Data.Types;
+
+/// <summary>A place in a document (RFC 6901).</summary>
+/// <param name="Text">The pointer as the client wrote it.</param>
+/// <param name="Names">The members from the root to the place, without escapes.</param>
+internal readonly record struct JsonPointer(ReadOnlyMemory<byte> Text, ReadOnlyMemory<byte>[] Names)
+{
+    /// <summary>The whole document.</summary>
+    public static readonly JsonPointer Root = new(default, []);
+
+    /// <summary>Reads the current string or member name. Each name in it counts against the limit of an operation.</summary>
+    public static JsonPointer Read(ref OperationParser parser)
+    {
+        var text = parser.Text();
+        var count = text.Span.Count((byte)'/');
+        if (!IsValid(text.Span)) parser.Fail(DocumentRefusals.BadPointer(text.Span));
+        if (count > OperationLimits.DepthMax) parser.Fail(DocumentRefusals.TooDeep);
+        parser.Count(Math.Max(1, count));
+        if (parser.HasFailed || text.IsEmpty) return Root;
+
+        var names = new ReadOnlyMemory<byte>[count];
+        var rest = text[1..];
+        var level = 0;
+        foreach (var range in rest.Span.Split((byte)'/'))
+        {
+            var name = Unescape(rest[range]);
+            if (name.Length > OperationLimits.FieldNameBytesMax) parser.Fail(DocumentRefusals.LongName(name.Span));
+            names[level++] = name;
+        }
+
+        return new JsonPointer(text, names);
+    }
+
+    /// <summary>Orders by names, so a place comes directly before those below it.</summary>
+    public static int Compare(JsonPointer one, JsonPointer other) =>
+        CompareCommon(one, other) is not 0 and var order ? order : one.Names.Length.CompareTo(other.Names.Length);
+
+    /// <summary>True if both name the same place, or one is below the other.</summary>
+    public bool Overlaps(JsonPointer other) => CompareCommon(this, other) == 0;
+
+    private static int CompareCommon(JsonPointer one, JsonPointer other)
+    {
+        for (var level = 0; level < Math.Min(one.Names.Length, other.Names.Length); level++)
+        {
+            if (one.Names[level].Span.SequenceCompareTo(other.Names[level].Span) is not 0 and var order) return order;
+        }
+
+        return 0;
+    }
+
+    private static bool IsValid(ReadOnlySpan<byte> text) =>
+        text is [] or [(byte)'/', ..] && text.Count((byte)'~') == text.Count("~0"u8) + text.Count("~1"u8);
+
+    private static ReadOnlyMemory<byte> Unescape(ReadOnlyMemory<byte> escaped)
+    {
+        var rest = escaped.Span;
+        var escapes = rest.Count((byte)'~');
+        if (escapes == 0) return escaped;
+
+        var name = new byte[rest.Length - escapes];
+        for (var i = 0; i < name.Length; i++)
+        {
+            name[i] = rest.StartsWith("~1"u8) ? (byte)'/' : rest[0];
+            rest = rest[(rest[0] == '~' ? 2 : 1)..];
+        }
+
+        return name;
+    }
+}
