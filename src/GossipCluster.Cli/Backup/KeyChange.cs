@@ -26,7 +26,7 @@ internal sealed record KeyChange(string Key, string? Now, string? Backup)
         if (now is null) return new KeyChange(old.Key, null, Shorten(old.Value));
 
         var isComparable = old.Parts is null && now.Value.ValueKind != JsonValueKind.Undefined;
-        if (!isComparable || old.Registers != now.Registers || !JsonElement.DeepEquals(old.Value, now.Value))
+        if (!isComparable || old.Registers != now.Registers || !ValueEquality.Holds(old.Datatype, old.Value, now.Value))
             return new KeyChange(old.Key, Shorten(now.Value), Shorten(old.Value));
         if (old.Initial != now.Initial) return new KeyChange(old.Key, $"initial stock {now.Initial}", $"initial stock {old.Initial}");
         return ExpiryOf(old) == ExpiryOf(now) ? null : new KeyChange(old.Key, ExpiryOf(now), ExpiryOf(old));

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
@@ -34,8 +35,8 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task ReplaceAsync(BackupKey key, CancellationToken cancel)
     {
-        var refusal = key.Parts is null
-            ? await TryReplaceAsync(key.Name, key.Expires, Steps().ToAsyncEnumerable(), cancel)
+        var refusal = key.Datatype == "document" ? await TryReplaceDocumentAsync(key, cancel)
+            : key.Parts is null ? await TryReplaceAsync(key.Name, key.Expires, Steps().ToAsyncEnumerable(), cancel)
             : await TryReplaceInPartsAsync(key, key.Parts, cancel);
         ThrowIfRefused(key.Name, refusal);
 
@@ -87,9 +88,9 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         if (refusal is not null) throw new CommandException($"{NameOf(key)} was refused: {refusal}");
     }
 
-    private static JsonObject ReplacementOf(DataKey key, JoinedOperation value, DateTimeOffset? expires)
+    private static JsonObject ReplacementOf(DataKey key, JsonNode operation, DateTimeOffset? expires)
     {
-        var replacement = BatchEntry.Of(key, "op", value.Json!);
+        var replacement = BatchEntry.Of(key, "op", operation);
         replacement["replace"] = true;
         if (BatchEntry.IsNever(expires)) replacement["ttl"] = 0;
         else if (expires is not null) replacement["expires"] = expires;
@@ -102,6 +103,16 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     {
         _hasParts = true;
         progress($"{NameOf(key)} is too large for one write: {obstacle}. Until its last part is written, readers see the first ones.");
+    }
+
+    /// <summary>A document is never written in parts, because applications could not read half of an object.</summary>
+    private async Task<string?> TryReplaceDocumentAsync(BackupKey key, CancellationToken cancel)
+    {
+        var replacement = ReplacementOf(key.Name, Rebuild.OperationsOf(key).Single(), key.Expires);
+        if (JsonMarshal.GetRawUtf8Value(key.Value).Length <= BatchSender.LengthMax) return await _writes.SendAsync(replacement, cancel);
+
+        var whole = await _large.SendAsync(replacement, cancel);
+        return whole.Result is { } result ? BatchSender.RefusalOf(result) : $"The document is too large: {whole.Obstacle}.";
     }
 
     private async Task<string?> TryReplaceInPartsAsync(BackupKey key, IAsyncEnumerable<BackupKey> parts, CancellationToken cancel)
@@ -118,7 +129,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         var value = await parts.NextAsync(LargeWrites.Limits);
         if (parts.HasMore) return WholeWrite.Impossible("it has a count beyond 64 bits, or more than 512 MiB of JSON");
 
-        var replacement = ReplacementOf(key, value, expires);
+        var replacement = ReplacementOf(key, value.Json!, expires);
         return value.IsLarge ? await _large.SendAsync(replacement, cancel) : new(await _writes.ResultAsync(replacement, cancel));
     }
 
@@ -127,7 +138,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         DataKey key, DateTimeOffset? expires, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
     {
         await using var parts = await ValueParts.OfAsync(steps, cancel);
-        var first = ReplacementOf(key, await parts.NextAsync(OperationLimits.Default), expires);
+        var first = ReplacementOf(key, (await parts.NextAsync(OperationLimits.Default)).Json!, expires);
         var result = await _writes.ResultAsync(BatchEntry.WithNewId(first), cancel);
         if (!IsWritten(result)) return result;
 

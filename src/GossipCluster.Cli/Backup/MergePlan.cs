@@ -7,7 +7,7 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>What <c>--put</c> can write of a key in a backup, without losing or repeating anything that the cluster has now.</summary>
 /// <remarks>
 /// Writing a counter, a limit or a list adds to it. So these are written only where the cluster has none. The same holds for a Redis
-/// stream, whose old last id would let new entries repeat ids.
+/// stream, whose old last id would let new entries repeat ids, and for a document, whose newer members would be lost.
 /// </remarks>
 internal sealed class MergePlan
 {
@@ -20,6 +20,7 @@ internal sealed class MergePlan
     {
         _isRedis = IsRedis(key);
         if (present is not { } now) Writes = key;
+        else if (key.Datatype == "document") Keep(key.Value, now, "the document", key.Datatype);
         else if (IsStream(key.Value) || IsStream(now)) Keep(key.Value, now, "the stream");
         else if (PartOf(key.Datatype, key.Value, now, path: string.Empty) is { } part && !KeepsAll(part))
             Writes = key with { Value = JsonSerializer.SerializeToElement(part, BackupReader.Json) };
@@ -32,7 +33,8 @@ internal sealed class MergePlan
     public IReadOnlyList<string> Kept => _kept;
 
     /// <summary>False if the whole key can be written whatever the cluster has.</summary>
-    public static bool DependsOnPresent(BackupKey key) => key.Parts is not null || IsRedis(key) || Adds(key.Datatype, key.Value);
+    public static bool DependsOnPresent(BackupKey key) =>
+        key.Parts is not null || key.Datatype == "document" || IsRedis(key) || Adds(key.Datatype, key.Value);
 
     /// <summary>True if writing the value twice changes the key twice.</summary>
     public static bool Adds(string datatype, JsonElement value) => datatype is "counter" or "limit" or "list"
@@ -110,8 +112,8 @@ internal sealed class MergePlan
     /// <summary>A Redis key has one value, and a hash has one for each name.</summary>
     private static string ValueOf(string field, bool isTop) => isTop ? string.Empty : NameOf(field);
 
-    private void Keep(JsonElement value, JsonElement now, string name)
+    private void Keep(JsonElement value, JsonElement now, string name, string? datatype = null)
     {
-        if (!JsonElement.DeepEquals(value, now)) _kept.Add(name);
+        if (!ValueEquality.Holds(datatype, value, now)) _kept.Add(name);
     }
 }

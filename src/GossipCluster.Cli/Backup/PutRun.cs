@@ -62,7 +62,7 @@ internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<str
     {
         var present = replaces || !MergePlan.DependsOnPresent(key) ? null : await ReadAsync(key.Name, cancel);
         if (present is { } result && (key.Parts is not null || IsTooLarge(result))) return ["the very large value"];
-        if (replaces || key.Parts is not null)
+        if (replaces || key.Parts is not null || (key.Datatype == "document" && present is null))
         {
             await _writer.ReplaceAsync(key, cancel);
             return [];

@@ -59,6 +59,9 @@ internal static class Rebuild
             case "map":
                 foreach (var update in UpdatesOf(value)) yield return new JsonObject { ["update"] = update };
                 break;
+            case "document":
+                yield return new JsonObject { ["put"] = JsonObject.Create(value.Clone()) };
+                break;
             default:
                 throw new CommandException($"This version of gossip does not know the data type '{datatype}'. Use a newer one.");
         }

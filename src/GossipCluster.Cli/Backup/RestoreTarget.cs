@@ -117,7 +117,7 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
         foreach (var (key, result) in keys.Zip(await times.RepeatAsync(() => RunAsync("r=all&pr=0", reads, cancel), cancel)))
         {
             if (!result.TryGetProperty("value", out var value)) continue;
-            if (JsonElement.DeepEquals(key.Value, value)) _restored.Add(HashOf(key.Name));
+            if (ValueEquality.Holds(key.Datatype, key.Value, value)) _restored.Add(HashOf(key.Name));
             else if (KeyWriter.FitsOneWrite(key)) throw HoldsData($"{KeyWriter.NameOf(key.Name)} has changed since it was restored");
         }
     }

@@ -87,7 +87,7 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
             : ReadEachAsync(cancel);
         await foreach (var key in keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            write(key);
+            write(_exported.Count == 0 ? key with { Indexes = type.Indexes } : key);
             _exported.Add(1);
         }
 

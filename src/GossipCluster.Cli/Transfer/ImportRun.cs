@@ -37,12 +37,14 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
     {
         var checkedKeys = new KeyProgress("checked", progress);
         var expired = 0L;
+        var indexes = new FileIndexes();
         await file.CheckAsync(key =>
         {
             checkedKeys.Add(1);
+            indexes.Add(key);
             if (HasExpired(key)) expired++;
         }, cancel);
-        foreach (var note in file.Notes) progress(note);
+        foreach (var note in file.MayCreateTypes ? file.Notes : file.Notes.Concat(indexes.Notes)) progress(note);
         using var writer = new KeyWriter(node, Times, progress);
         _writer = writer;
         await using var redis = file.HasRedisKeys ? await RedisTarget.ConnectAsync(node, writer, RedisAddress, Times, cancel) : null;
@@ -50,6 +52,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
 
         await LoadNotice.SendAsync(node, cancel);
         foreach (var type in file.NewTypes.Where(NeedsCreation)) await type.CreateAsync(node, cancel);
+        if (file.MayCreateTypes) await indexes.DeclareAsync(node, cancel);
         _written.Total = checkedKeys.Count - expired;
         var replacer = new KeyReplacer(node, writer, Times, _written);
         var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };

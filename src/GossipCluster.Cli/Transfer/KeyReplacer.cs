@@ -1,4 +1,3 @@
-using System.Text.Json;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
@@ -29,7 +28,7 @@ internal sealed class KeyReplacer(GossipClusterClient node, KeyWriter writer, Re
     private static bool IsSame(FileKey key, FileKey found) =>
         (key.Datatype, key.Initial, key.Registers) == (found.Datatype, found.Initial, found.Registers)
         && (key.Expires ?? FileKey.Never).ToUnixTimeMilliseconds() == (found.Expires ?? FileKey.Never).ToUnixTimeMilliseconds()
-        && (key.Registers is not null || JsonElement.DeepEquals(key.Value, found.Value));
+        && (key.Registers is not null || ValueEquality.Holds(key.Datatype, key.Value, found.Value));
 
     private async Task<List<FileKey>> DifferingAsync(StoredType type, IReadOnlyList<FileKey> keys, CancellationToken cancel)
     {

@@ -26,7 +26,7 @@ internal sealed class Snapshots(GossipClusterClient node)
         {
             var key = line.TextOf("key");
             if (!key.StartsWith(prefix, StringComparison.Ordinal)) continue;
-            if (IsTooLarge(line)) throw TooLarge(type, bucket, key);
+            if (type.Datatype == "map" && IsTooLarge(line)) throw TooLarge(type, bucket, key);
 
             yield return Batches.KeyOf(type, bucket, key, line) with { IsAtomic = true };
         }

@@ -23,6 +23,9 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
     /// <summary>True if its buckets are atomic.</summary>
     public bool Atomic { get; init; }
 
+    /// <summary>Null if it has none.</summary>
+    public IReadOnlyList<string>? Indexes { get; init; }
+
     public bool IsRedis => (Name, Datatype) == ((Atomic ? RedisAtomic : Redis).Name, Redis.Datatype) && Ttl is not null;
 
     /// <summary>The type that its first write creates; null for other names.</summary>
@@ -32,6 +35,7 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
         RedisEntry.AtomicType => RedisAtomic,
         "lists" => new(name, "list", Ttl: null),
         "sortedsets" => new(name, "sortedset", Ttl: null),
+        "documents" => new(name, "document", Ttl: null),
         _ => null,
     };
 

@@ -68,6 +68,9 @@ internal static class ValueCheck
             case "map":
                 foreach (var field in JsonValues.Fields(value, what)) CheckField(field, isRedis, depth + 1);
                 break;
+            case "document":
+                DocumentCheck.Check(value);
+                break;
             default:
                 throw new InvalidDataException($"This version of gossip does not know the data type {FileKey.Quote(datatype)}.");
         }

@@ -34,6 +34,9 @@ internal sealed record FileKey(string Type, string Bucket, string Key, string? D
     /// <summary>True if its bucket type is atomic. That matters only for an import that creates the type.</summary>
     public bool IsAtomic { get; init; }
 
+    /// <summary>The indexes of its bucket type. Only the first key of an export has them.</summary>
+    public IReadOnlyList<string>? Indexes { get; init; }
+
     /// <summary>The name in messages.</summary>
     public string Name => $"{Type}/{Bucket}/{Key}";
 

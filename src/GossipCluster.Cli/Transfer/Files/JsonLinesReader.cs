@@ -7,7 +7,7 @@ internal sealed class JsonLinesReader : KeyFileReader
 {
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
     private static readonly string[] Members =
-        ["type", "bucket", "key", "datatype", "value", "expires", "initial", "registers", "hash_function", "atomic"];
+        ["type", "bucket", "key", "datatype", "value", "expires", "initial", "registers", "hash_function", "atomic", "indexes"];
 
     private readonly TextSource _source;
     private readonly StreamReader _text;
@@ -74,8 +74,13 @@ internal sealed class JsonLinesReader : KeyFileReader
             Registers = TextOf(json, "registers"),
             HashFunction = TextOf(json, "hash_function"),
             IsAtomic = json.TryGetProperty("atomic", out var atomic) && IsTrue(atomic, "atomic"),
+            Indexes = json.TryGetProperty("indexes", out var indexes) ? IndexesOf(indexes) : null,
         };
     }
+
+    private static string[]? IndexesOf(JsonElement json) => json.ValueKind == JsonValueKind.Null
+        ? null
+        : [.. JsonValues.Items(json, "indexes").Select(index => JsonValues.Text(index, "An index"))];
 
     private static bool IsTrue(JsonElement flag, string name) => flag.ValueKind switch
     {

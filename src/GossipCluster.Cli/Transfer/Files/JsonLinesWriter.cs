@@ -30,6 +30,12 @@ internal static class JsonLinesWriter
             if (key.HashFunction is { } function) json.WriteString("hash_function", function);
             if (key.Expires is not null) json.WriteString("expires", key.ExpiresText);
             if (key.IsAtomic) json.WriteBoolean("atomic", true);
+            if (key.Indexes is { } indexes)
+            {
+                json.WritePropertyName("indexes");
+                JsonSerializer.Serialize(json, indexes);
+            }
+
             json.WriteEndObject();
         }
 

@@ -1,0 +1,53 @@
+using System.Text;
+using System.Text.Json;
+using GossipCluster.Cli.Transfer.Files;
+using GossipCluster.Core.Data.Items;
+
+namespace GossipCluster.Cli.Transfer;
+
+/// <summary>The part of <see cref="ValueCheck"/> for documents. The readers of files refuse duplicate names.</summary>
+internal static class DocumentCheck
+{
+    private static readonly long BytesMax = OperationLimits.Default.WholeKeyBytesMax;
+
+    /// <exception cref="InvalidDataException">A node would refuse the document.</exception>
+    public static void Check(JsonElement document)
+    {
+        JsonValues.Fields(document, "A document");
+        if (Measure(document, depth: 0, isInArray: false) > BytesMax)
+            throw new InvalidDataException($"The document has more than {BytesMax} bytes.");
+    }
+
+    /// <summary>Checks a value, and returns the bytes of its names and scalars.</summary>
+    private static long Measure(JsonElement value, int depth, bool isInArray) => value.ValueKind switch
+    {
+        JsonValueKind.Object or JsonValueKind.Array when depth == OperationLimits.DepthMax =>
+            throw new InvalidDataException($"The document has more than {OperationLimits.DepthMax} levels of objects and arrays."),
+        JsonValueKind.Object => value.EnumerateObject().Sum(member => Measure(member, depth + 1, isInArray)),
+        JsonValueKind.Array => value.EnumerateArray().Sum(element => 1 + Measure(element, depth + 1, isInArray: true)),
+        JsonValueKind.String => Encoding.UTF8.GetByteCount(JsonValues.Text(value, "A string")),
+        _ => value.GetRawText().Length,
+    };
+
+    /// <summary>An array is stored as one text, so the names in it have no limit of their own.</summary>
+    private static long Measure(JsonProperty member, int depth, bool isInArray)
+    {
+        var name = NameOf(member);
+        var bytes = Encoding.UTF8.GetByteCount(name);
+        if (bytes > OperationLimits.FieldNameBytesMax && !isInArray)
+            throw new InvalidDataException($"The name {FileKey.Quote(name)} has more than {OperationLimits.FieldNameBytesMax} bytes.");
+        return bytes + Measure(member.Value, depth, isInArray);
+    }
+
+    private static string NameOf(JsonProperty member)
+    {
+        try
+        {
+            return member.Name;
+        }
+        catch (InvalidOperationException wrong)
+        {
+            throw new InvalidDataException("The name of a member must be valid Unicode.", wrong);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using System.Text.Json;
+using GossipCluster.Cli.Transfer;
+using GossipCluster.Client;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Cli.Tests.Backup;
+
+/// <summary>Documents come back from backups and exports byte for byte.</summary>
+public sealed class DocumentBackupTests : ClusterTest
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly ClusterPlan Small = new() { IsPatient = true, Extra = ["--partitions", "4"] };
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("gossip-documents-").FullName;
+
+    private string BackupPath => Path.Combine(_folder, "backup");
+
+    private string ExportPath => Path.Combine(_folder, "export.jsonl");
+
+    [Fact]
+    public async Task A_restore_and_an_import_bring_back_all_documents_and_the_indexes()
+    {
+        TakesLong();
+        var node = (await StartCompleteAsync(1, Small))[0];
+        await RunAsync(node, "types", "create", "shop", "document", "indexes=/n,$key");
+        await EditAsync(node, "odd", """{"put":{"":{},"n":1,"x":[1.50,-0,1e99999999999,null],"z":null,"😀\u0000":"😀\u2028\"<"}}""");
+        await EditAsync(node, "odd", """{"increment":{"/n":2},"append":{"/x":[{"b":1,"a":2}]}}""");
+        await EditAsync(node, "empty", """{"put":{}}""");
+        await EditAsync(node, "deep", $"{{\"put\":{string.Concat(Enumerable.Repeat("{\"a\":", 32))}1{new string('}', 33)}");
+        await WriteLargeAsync(node);
+        var before = await ReadAllAsync(node, "shop");
+        await RunAsync(node, "backup", "create", BackupPath);
+        await RunAsync(node, "export", "shop", "--file", ExportPath);
+        await node.KillAsync();
+        await node.RestartAsync(emptyDisk: true);
+        await node.WaitReadyAsync(Patience, Cancel);
+
+        await RunAsync(node, "backup", "restore", BackupPath);
+        var preview = await RunAsync(node, "import", ExportPath, "--type", "documents", "--dry-run");
+        await RunAsync(node, "import", ExportPath, "--type", "copy", "--create-types");
+
+        Assert.Equal(5, before.Count);
+        Assert.Contains("lacks indexes that the file names: /n, $key", preview.Error, StringComparison.Ordinal);
+        foreach (var type in (string[])["shop", "copy"])
+        {
+            Assert.Equal(before, await ReadAllAsync(node, type));
+            Assert.Equal("odd", (await RunAsync(node, "query", type, "b", "/n", "--eq", "3", "--keys-only")).Output.Trim());
+        }
+    }
+
+    [Fact]
+    public async Task A_document_that_differs_only_in_the_text_of_a_number_is_written_back()
+    {
+        TakesLong();
+        const string Old = """{"huge":1e99999999999,"price":1.50}""";
+        var node = (await StartCompleteAsync(1, Small))[0];
+        await RunAsync(node, "types", "create", "shop", "document", "atomic=true");
+        await RunAsync(node, "put", "shop", "b", "k", Old);
+        await RunAsync(node, "backup", "create", BackupPath);
+        await RunAsync(node, "export", "shop", "--file", ExportPath);
+        string[] put = ["backup", "show", BackupPath, "shop", "b", "--put"];
+
+        foreach (var command in (string[][])[["import", ExportPath], ["backup", "restore-keys", BackupPath, "shop", "b", "k", "--yes"]])
+        {
+            await EditAsync(node, "k", """{"set":{"/price":1.5}}""");
+            var kept = await GossipCli.RunAsync(node, put, Cancel);
+            Assert.Contains("Not written back: the document of 'k'.", kept.Error, StringComparison.Ordinal);
+
+            await RunAsync(node, command);
+            Assert.Equal([Old], await ReadAllAsync(node, "shop"));
+        }
+
+        await RunAsync(node, "delete", "shop", "b", "k");
+        await RunAsync(node, put);
+        Assert.Equal([Old], await ReadAllAsync(node, "shop"));
+    }
+
+    [Theory]
+    [InlineData("[]", "must be an object")]
+    [InlineData("""{"a":["\ud800"]}""", "valid Unicode")]
+    [InlineData("""{"\ud800":1}""", "valid Unicode")]
+    [InlineData("""{"a":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]}""", "32 levels")]
+    public void An_import_finds_what_a_node_would_refuse(string json, string cause)
+    {
+        var refused = Assert.Throws<InvalidDataException>(() => DocumentCheck.Check(JsonElement.Parse(json)));
+
+        Assert.Contains(cause, refused.Message, StringComparison.Ordinal);
+    }
+
+    protected override ValueTask CleanUpAsync()
+    {
+        Directory.Delete(_folder, recursive: true);
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Edits make more bytes, and more members, than one ordinary operation can have.</summary>
+    private static async Task WriteLargeAsync(ClusterNode node)
+    {
+        await EditAsync(node, "long", """{"put":{}}""");
+        for (var part = 0; part < 4; part++)
+        {
+            var members = Enumerable.Range(part * 26_000, 26_000).ToDictionary(number => number);
+            await EditAsync(node, "wide", JsonSerializer.Serialize(new { patch = members }));
+            await EditAsync(node, "long", $$"""{"append":{"/log{{part}}":["{{new string('x', 3 << 20)}}"]} }""");
+        }
+    }
+
+    private static async Task EditAsync(ClusterNode node, string key, string operation)
+    {
+        using var client = PatientClientOf(node);
+        await client.JsonAsync(HttpMethod.Post, $"/types/shop/buckets/b/datatypes/{key}?timeout=0", operation, Cancel);
+    }
+
+    private static async Task<List<string>> ReadAllAsync(ClusterNode node, string type)
+    {
+        using var client = PatientClientOf(node);
+        List<string> documents = [];
+        await foreach (var key in client.KeysAsync(type, "b", Cancel).Order(StringComparer.Ordinal))
+            documents.Add((await client.GetAsync($"/types/{type}/buckets/b/documents/{key}?timeout=0", Cancel)).GetRawText());
+        return documents;
+    }
+
+    private static GossipClusterClient PatientClientOf(ClusterNode node) => new(node.Client.Options with { RequestTimeout = Patience });
+
+    private static async Task<CliResult> RunAsync(ClusterNode node, params string[] words)
+    {
+        var result = await GossipCli.RunAsync(node, words, Cancel);
+        Assert.True(result.ExitCode == ExitCode.Done, $"gossip {string.Join(' ', words)}: {result.Error}");
+        return result;
+    }
+}
