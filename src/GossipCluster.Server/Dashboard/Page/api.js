@@ -45,6 +45,10 @@ export function inParallel(items, action) {
 export const parse = text => JSON.parse(text, (_, value, context) =>
   context && Number.isInteger(value) && !Number.isSafeInteger(value) ? JSON.rawJSON(context.source) : value);
 
+/** Keeps every number as it is written, such as 3.50 in a document. */
+export const parseExactly = text => JSON.parse(text, (_, value, context) =>
+  context && typeof value === 'number' && String(value) !== context.source ? JSON.rawJSON(context.source) : value);
+
 export const keyPath = ({ type, bucket, key }, word = 'keys') =>
   `types/${segment(type)}/buckets/${segment(bucket)}/${word}/${segment(key)}`;
 

@@ -1,8 +1,9 @@
 // The browser of keys: a search in one bucket, with the beginning of each value.
-import { getStart, inParallel, keyPath, parse } from './api.js';
+import { getStart, inParallel, keyPath, parseExactly } from './api.js';
 import * as buckets from './buckets.js';
 import { byId, errorText, h, render } from './dom.js';
 import { count, duration, linkTo, now, percent } from './format.js';
+import * as query from './query.js';
 import { Search } from './search.js';
 import { preview } from './value.js';
 
@@ -62,6 +63,7 @@ function start({ type, bucket, match = '' }) {
   list?.controller.abort();
   list = { type, bucket, match, search: new Search({ type, bucket, match }), values: new Map(), controller: new AbortController() };
   buckets.choose({ type, bucket });
+  query.open({ type, bucket });
   proceed(list);
 }
 
@@ -93,7 +95,7 @@ async function readValue(place, signal) {
   const { text, isWhole, headers } = await getStart(`${keyPath(place)}?view=full&r=1&include_context=false`, previewBytesMax, signal);
   const seconds = headers.get('GossipCluster-TTL');
   const [, kind] = text.match(/^{"type":"redis","redis_type":"(\w+)"/) ?? text.match(/^{"type":"(\w+)"/);
-  return { kind, text: isWhole ? preview(parse(text)) : null, endsAt: seconds && now() + Number(seconds) };
+  return { kind, text: isWhole ? preview(parseExactly(text)) : null, endsAt: seconds && now() + Number(seconds) };
 }
 
 const linkOf = key => linkTo({ type: list.type, bucket: list.bucket, match: list.match, key });

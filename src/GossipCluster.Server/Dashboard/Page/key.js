@@ -1,9 +1,9 @@
 // One key: its value, its copies, its changes, and a form to change it.
-import { get, keyPath, parse, send, urlOf } from './api.js';
+import { keyPath, parseExactly, send, urlOf } from './api.js';
 import * as data from './data.js';
 import { attempt, byId, errorText, h, render } from './dom.js';
 import { byName, duration, now, swatch, time } from './format.js';
-import { cut, lineOf, redisValue } from './value.js';
+import { cut, documentValue, lineOf, redisValue } from './value.js';
 
 const changesMax = 10;
 const valueLengthMax = 600;
@@ -25,8 +25,12 @@ const operations = {
   register: { Assign: string('assign') },
   flag: { Enable: () => '"enable"', Disable: () => '"disable"' },
   map: { 'Update fields': text => `{"update":${text}}`, 'Remove a field': string('remove') },
+  document: { 'Merge members': text => `{"patch":${text}}`, 'Edit': text => text, 'Replace all': text => `{"put":${text}}` },
 };
-const examples = { 'Increment': '1', 'Decrement': '1', 'Set a score': '["ann",1.5]', 'Update fields': '{"name_register":"Ann"}' };
+const examples = {
+  'Increment': '1', 'Decrement': '1', 'Set a score': '["ann",1.5]', 'Update fields': '{"name_register":"Ann"}',
+  'Merge members': '{"name":"Ann"}', 'Edit': '{"increment":{"/views":1}}',
+};
 
 const form = byId('edit');
 const { operation, value } = form.elements;
@@ -52,7 +56,7 @@ export async function show() {
   key.readAt = Infinity;
   try {
     const text = await (await send('GET', `${keyPath(key.place)}/replicas?view=full`)).text();
-    const { type, partition, replicas, is_redis: isRedis, can_expire: canExpire } = parse(text);
+    const { type, partition, replicas, is_redis: isRedis, can_expire: canExpire } = parseExactly(text);
 
     // Only a read has the time to live. It counts as traffic, so it is repeated only if a copy has changed.
     if (canExpire && (text !== key.read?.copies || key.read.error)) key.read = { copies: text, ...await readInFull(key) };
@@ -60,6 +64,7 @@ export async function show() {
     if (key !== current) return;
     render('copies', titleOf(key), facts(isRedis ? key.read.redis_type : type, key.read, partition),
       key.read?.redis_type && redisValue(key.read),
+      type === 'document' && documentValue(replicas.find(copy => copy.value != null)),
       h('h3', {}, 'Copies'), h('p', {}, summaryOf(replicas)), table(replicas));
     data.update(key.place, key.read ?? { type, value: replicas.find(copy => copy.value != null)?.value }, key.read?.endsAt);
 
@@ -73,7 +78,7 @@ export async function show() {
   }
 }
 
-const readInFull = ({ place }) => get(`${keyPath(place)}?view=full&r=1`).then(
+const readInFull = ({ place }) => send('GET', `${keyPath(place)}?view=full&r=1`).then(answer => answer.text()).then(parseExactly).then(
   read => ({ ...read, endsAt: now() + (read.ttl ?? Infinity) }),
   error => error.status === 404 ? {} : { error });
 
@@ -115,7 +120,7 @@ function watch(key) {
   key.feed = new EventSource(urlOf(`${keyPath(key.place)}/watch?snapshot=true`));
   for (const kind of ['change', 'deleted', 'expired']) {
     key.feed.addEventListener(kind, event => {
-      const text = kind === 'change' ? textOf(parse(event.data).value) : kind === 'deleted' ? 'no value' : kind;
+      const text = kind === 'change' ? textOf(parseExactly(event.data).value) : kind === 'deleted' ? 'no value' : kind;
       if (text === key.changes[0]?.text) return;
       key.changes = [{ at: now(), text }, ...key.changes].slice(0, changesMax);
       render('changes', key.changes.map(({ at, text }) => h('li', {}, h('span', { class: 'muted' }, `${time(at)} `), h('code', {}, text))));

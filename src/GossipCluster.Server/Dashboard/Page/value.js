@@ -5,6 +5,7 @@ import { count } from './format.js';
 const previewLengthMax = 120;
 const textLengthMax = 2000;
 const rowsMax = 100;
+const linesMax = 500;
 const units = { hash: 'field', list: 'element', set: 'member', zset: 'member' };
 
 export const cut = (text, lengthMax) =>
@@ -31,6 +32,18 @@ export function redisValue({ redis_type: kind, value }) {
         (kind === 'list' ? [index, ...row] : row).map(cell => h('td', {}, h('code', {}, cut(textOf(cell), textLengthMax))))))))),
     h('p', { class: 'muted' },
       rows.length > rowsMax && `The first ${rowsMax} of `, `${count(rows.length)} ${units[kind]}`, rows.length !== 1 && 's'),
+  ];
+}
+
+/** One copy of a document as indented JSON, up to a limit that it names. */
+export function documentValue(copy) {
+  if (!copy) return null;
+  const lines = JSON.stringify(copy.value, null, 2).split('\n');
+  return [
+    h('div', { 'class': 'value', 'role': 'group', 'tabindex': 0, 'aria-label': 'Document' },
+      lines.slice(0, linesMax).map(line => h('div', {}, h('code', {}, cut(line, textLengthMax))))),
+    h('p', { class: 'muted' },
+      `The copy on ${copy.node}`, lines.length > linesMax && `: the first ${linesMax} of ${count(lines.length)} lines`),
   ];
 }
 
