@@ -41,7 +41,8 @@ public static class Palettes
         }
         catch (GossipClusterException failed)
         {
-            var code = failed.IsConditionFailed ? ExitCode.ConditionFailed : ExitCode.Failed;
+            var isGuardFailed = failed is { Title: "guard-failed", MayHaveBeenApplied: false };
+            var code = failed.IsConditionFailed || isGuardFailed ? ExitCode.ConditionFailed : ExitCode.Failed;
             throw new CommandException($"{failed.Sentence.TrimEnd().TrimEnd('.')}.{AdviceOf(failed)}", code);
         }
         catch (Exception failed) when (failed is JsonException or KeyNotFoundException && failed.Source == "System.Text.Json")

@@ -8,14 +8,18 @@ namespace GossipCluster.Commands.Data;
 public static class DataPalette
 {
     private static readonly CommandArgument Type = new(
-        "TYPE", "Bucket type: counters, sets, gsets, hlls, limits, lists, sortedsets, maps, registers, flags, or one that you created.")
+        "TYPE",
+        "Bucket type: documents, counters, sets, gsets, hlls, limits, lists, sortedsets, maps, registers, flags, or one that you created.")
     {
         IsRequired = true,
         Names = KnownNames.BucketTypes,
     };
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket.") { IsRequired = true };
     private static readonly CommandArgument Key = new("KEY", "Key.") { IsRequired = true };
-    private static readonly CommandArgument Field = new("FIELD", "For maps: the field, such as visits, or address/street for a field of the inner map address.");
+    private static readonly CommandArgument Field = new(
+        "FIELD",
+        "For maps: the field, such as visits, or address/street for a field of the inner map address. "
+        + "For documents: a pointer, such as /lines/0/price.");
     private static readonly CommandArgument Context = new(
         "--context",
         "The context from an earlier answer for the key. Only what that answer had seen is removed. "
@@ -49,7 +53,7 @@ public static class DataPalette
 
     private static CommandDefinition[] Definitions() =>
     [
-        new("get", "Reads a key, or a field of a map. Exit code 5: it does not exist.", GetAsync,
+        new("get", "Reads a key, a field of a map, or a member of a document. Exit code 5: it does not exist.", GetAsync,
             Type, Bucket, Key, Field, R, PR, AtLeast, Timeout, Decide, Regions),
         .. DataTypes.Verbs.Select(verb => new CommandDefinition(
             verb.Name, verb.Description, (run, cancel) => ChangeAsync(run, verb, cancel),
@@ -62,6 +66,7 @@ public static class DataPalette
             DeleteAsync, Type, Bucket, Key, Context, IfMatch, Decide, Regions),
         WatchVerb.Definition(Type, Bucket),
         KeysVerb.Definition(Type),
+        QueryVerb.Definition(Type, Bucket),
     ];
 
     private static async Task<int> GetAsync(CommandRun run, CancellationToken cancel)
@@ -74,7 +79,8 @@ public static class DataPalette
         };
         var read = await run.Node.ReadJsonAsync(key, options, cancel);
         var field = run.TextOf(Field);
-        var value = !read.Exists ? null : field is null ? read.Value : MapFields.Find(read.Value, MapFields.Parse(field))?.Value;
+        var isDocument = read.Value.ValueKind == JsonValueKind.Object && await HoldsDocumentsAsync(run, key, cancel);
+        var value = read.Exists ? PartOf(read.Value, field, isDocument) : null;
         if (run.IsJson)
         {
             run.JsonLine(new
@@ -83,8 +89,19 @@ public static class DataPalette
                 context = read.Context, ttl = read.TimeToLive?.TotalSeconds, etag = read.ETag,
             });
         }
+        else if (value is { } json && isDocument) DocumentText.Write(run.Output, json);
         else if (value is { } found) ValueText.Write(run.Output, found);
         return value is not null ? ExitCode.Done : run.IsJson ? ExitCode.NotFound : throw Missing(key, read.Exists ? field : null);
+    }
+
+    private static JsonElement? PartOf(JsonElement value, string? field, bool isDocument) =>
+        field is null ? value : isDocument ? DocumentText.Find(value, field) : MapFields.Find(value, MapFields.Parse(field))?.Value;
+
+    /// <summary>Asks about the bucket, because a token for one bucket may not read the list of types.</summary>
+    private static async Task<bool> HoldsDocumentsAsync(CommandRun run, DataKey key, CancellationToken cancel)
+    {
+        var path = $"/types/{Uri.EscapeDataString(key.BucketType)}/buckets/{Uri.EscapeDataString(key.Bucket)}/props";
+        return (await run.Node.GetAsync(path, cancel)).GetProperty("props").TextOf("datatype") == DocumentText.DataType;
     }
 
     private static async Task<int> ChangeAsync(CommandRun run, ChangeVerb verb, CancellationToken cancel)
@@ -148,6 +165,10 @@ public static class DataPalette
             var stock = refused.IsSoldOut ? "sold-out" : "out-of-reach";
             run.JsonLine(new { type = key.BucketType, bucket = key.Bucket, key = key.Key, stock });
             throw;
+        }
+        catch (GossipClusterException refused) when (refused is { Title: "not-found", MayHaveBeenApplied: false })
+        {
+            throw Missing(key, null);
         }
     }
 

@@ -44,6 +44,7 @@ internal static class WatchVerb
 
     private static string? TextOf(WatchEvent received) => received switch
     {
+        WatchEvent.Changed { Type: DocumentText.DataType } changed => $"{changed.Key} = {changed.Value.GetRawText()}",
         WatchEvent.Changed changed => $"{changed.Key} = {ValueText.Of(changed.Value)}",
         WatchEvent.Deleted deleted => $"{deleted.Key} {(deleted.HasExpired ? "expired" : "deleted")}",
         WatchEvent.Missed missed => $"(too many changes at once: {missed.Keys} keys were skipped; their current values follow)",

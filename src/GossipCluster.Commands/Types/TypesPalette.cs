@@ -15,13 +15,15 @@ public static class TypesPalette
     private static readonly CommandArgument Properties = new(
         "PROPERTY=VALUE",
         "Properties, such as n_val=5 w=quorum pr=1 priority=9 atomic=true. n_val and atomic cannot be changed later. "
-        + "With ttl=1800, new keys expire after 1,800 seconds; with ttl=0, a key expires only if a write gives it a ttl.")
+        + "With ttl=1800, new keys expire after 1,800 seconds; with ttl=0, a key expires only if a write gives it a ttl. "
+        + "With indexes=/customer,/total, queries can find documents by these members.")
     { IsRepeated = true };
 
     private static readonly CommandArgument Changes = new(
         "PROPERTY=VALUE",
         "Properties, such as w=all pw=quorum priority=9. "
-        + "With retired=true, keys can only be read and deleted; retired=false reverts that.")
+        + "With retired=true, keys can only be read and deleted; retired=false reverts that. "
+        + "indexes=/customer,/total replaces the list of indexes, and indexes=none drops all.")
     { IsRepeated = true, IsRequired = true };
     private static readonly CommandArgument Bucket = new("--bucket", "Change only this bucket. [default: change the type and all its buckets without their own properties]");
 
@@ -60,6 +62,7 @@ public static class TypesPalette
         if (props.TryGetProperty("atomic", out _)) yield return "atomic";
         if (props.TryGetProperty("decide", out var decide)) yield return $"decide={decide}";
         if (props.TryGetProperty("multi", out var multi)) yield return $"multi={multi}";
+        if (props.TryGetProperty("indexes", out var indexes)) yield return $"indexes={string.Join(',', indexes.EnumerateArray())}";
     }
 
     private static Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
@@ -106,9 +109,25 @@ public static class TypesPalette
             var at = text.IndexOf('=', StringComparison.Ordinal);
             if (at <= 0) throw new CommandException($"'{text}' is not a property. Write PROPERTY=VALUE, for example w=quorum.", ExitCode.Usage);
             var value = text[(at + 1)..];
-            props[text[..at]] = long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : bool.TryParse(value, out var truth) ? truth : value;
+            var name = text[..at];
+            props[name] = name == "indexes" ? IndexesOf(value) : ValueOf(value);
         }
 
         return props;
+    }
+
+    private static JsonNode ValueOf(string text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number
+        : bool.TryParse(text, out var truth) ? truth
+        : text;
+
+    /// <summary>Dropping all takes a word, because a shell turns <c>indexes=$key</c> into an empty list.</summary>
+    private static JsonArray IndexesOf(string text)
+    {
+        if (text == "none") return [];
+
+        var indexes = text.Split(',', StringSplitOptions.TrimEntries);
+        if (Array.TrueForAll(indexes, index => index.Length > 0)) return [.. indexes.Select(index => (JsonNode?)index)];
+        throw new CommandException("An index is empty. Put '$key' in single quotes. To drop all indexes: indexes=none", ExitCode.Usage);
     }
 }

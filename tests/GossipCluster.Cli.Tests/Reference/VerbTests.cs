@@ -50,6 +50,11 @@ public sealed partial class VerbTests : ClusterTest
         ("append lists log ann paid sent", "Acknowledged by ", null),
         ("prepend lists log ann ordered", "Acknowledged by ", null),
         ("score sortedsets games chess ann=1.5 bob=2", "Acknowledged by ", null),
+        ("types set documents indexes=/customer", "'documents' is changed.", null),
+        ("""put documents orders 17 '{"customer":"ann"}'""", "Acknowledged by ", null),
+        ("""patch documents orders 17 '{"paid":true}'""", "Acknowledged by ", null),
+        ("""edit documents orders 17 '{"increment":{"/views":1}}'""", "Acknowledged by ", null),
+        ("query documents orders /customer --eq ann", """17 = {"customer":"ann","paid":true,"views":2}""", null),
         ("set registers names 1 \"Ann Lee\"", "Acknowledged by ", null),
         ("set registers plans ann free --if-absent --regions all", "Acknowledged by ", "set registers plans bob free --if-absent"),
         ("get registers plans ann --decide", "free", "get registers plans bob --regions all"),
@@ -203,10 +208,14 @@ public sealed partial class VerbTests : ClusterTest
     {
         var url = cluster[0].Url.AbsoluteUri.TrimEnd('/');
         using var gossip = new GossipProcess(
-            [.. Word().Matches(line).Select(word => word.Value.Replace("\"", string.Empty, StringComparison.Ordinal).Replace("NODE", url, StringComparison.Ordinal).Replace("FOLDER", _folder.FullName, StringComparison.Ordinal))],
+            [.. Word().Matches(line).Select(word => Unquote(word.Value).Replace("NODE", url, StringComparison.Ordinal)
+                .Replace("FOLDER", _folder.FullName, StringComparison.Ordinal))],
             ("GOSSIPCLUSTER_NODE", url));
         return await gossip.EndAsync(Cancel);
     }
+
+    private static string Unquote(string word) =>
+        word is ['\'', .. var json, '\''] ? json : word.Replace("\"", string.Empty, StringComparison.Ordinal);
 
     private async Task<string> TailExampleAsync(ProcessCluster cluster)
     {
