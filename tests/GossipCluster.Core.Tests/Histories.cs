@@ -85,6 +85,7 @@ internal static class Histories
             Gen.Frequency((2, Gen.Const(Operation.Utf8())), (1, ElementLists)),
             Gen.Bool,
             (add, remove, isIncrement) => (Operation)new Operation.UpdateSortedSet(add, remove) { IsIncrement = isIncrement }),
+        DataType.Document => Gen.Int.Select(seed => DocumentSteps.RandomEdit(new Random(seed), () => 1, seed)),
         _ => Gen.Select(
             FieldUpdates(depth).Array[0, 3],
             Fields(depth).Array[0, 2],

@@ -13,6 +13,7 @@ internal static class Show
         DataValue.Elements elements => "[" + string.Join(',', elements.Items.Select(item => Hex(item))) + "]",
         DataValue.Register register => string.Join('|', register.Versions.Select(version => Version(version.Timestamp, version.Value))),
         DataValue.Scores scores => Scores(scores.Members),
+        DataValue.Document document => Encoding.UTF8.GetString(document.Json.Span),
         DataValue.Flag flag => flag.Enabled ? "true" : "false",
         DataValue.Hll hll => $"~{hll.Estimate}",
         DataValue.Map map => "{" + string.Join(' ', map.Fields.Select(field => $"{field.Key}={Of(field.Value)}")) + "}",
@@ -31,6 +32,7 @@ internal static class Show
             + "} remove {" + string.Join(' ', map.Remove) + "}",
         Operation.UpdateList list => $"prepend {List(list.Prepend)} append {List(list.Append)} remove {List(list.Remove)}",
         Operation.UpdateSortedSet sorted => $"{(sorted.IsIncrement ? "increment" : "add")} {Scores(sorted.Add)} remove {List(sorted.Remove)}",
+        Operation.EditDocument edit => Of(edit.Root),
         Operation.Delete => "delete",
         _ => throw new System.Diagnostics.UnreachableException(operation.GetType().Name),
     };
@@ -41,6 +43,15 @@ internal static class Show
     public static string Hex(ReadOnlyMemory<byte> bytes) => Convert.ToHexStringLower(bytes.Span);
 
     public static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
+
+    private static string Of(DocumentStep step) => step switch
+    {
+        DocumentStep.Set set => Encoding.UTF8.GetString(set.Json.Span),
+        DocumentStep.OnMembers inner => $"{step.GetType().Name}({string.Join(' ', inner.Members.Select(Of))})",
+        _ => step.GetType().Name,
+    };
+
+    private static string Of(MemberStep member) => $"{Encoding.UTF8.GetString(member.Name.Span)}={Of(member.Step)}";
 
     private static string Scores(IEnumerable<ScoredMember> members) => "[" + string.Join(',', members.Select(member => $"{Hex(member.Name)}={member.Score}")) + "]";
 

@@ -208,7 +208,8 @@ internal sealed class Oracle
     internal sealed record LiveItem(Dot Dot, Key Key, byte[] Path, byte[] Payload)
     {
         /// <summary>True for a note that the item was removed before it arrived, or that the effect of its write was removed elsewhere.</summary>
-        public bool Removes(LiveItem item, Oracle oracle) => Key == item.Key && ItemPath.IsAboutRemoves(Path) && item.Path.AsSpan(1).StartsWith(Path.AsSpan(2)) && (Path[1] == ItemPath.Unseen
+        public bool Removes(LiveItem item, Oracle oracle) => Key == item.Key && ItemPath.IsAboutRemoves(Path)
+            && item.Path.AsSpan(1).StartsWith(PlaceOfNote) && (Path[1] == ItemPath.Unseen
             ? DotSet.TryRead(Content[1..], out var dots, out _) && oracle.Present(dots).Contains(oracle.Present(item.Dot))
             : WriteId.Of(item.Path, item.Content) is { IsEmpty: false } id && Content.IndexOf(id) > 0);
 
@@ -221,10 +222,17 @@ internal sealed class Oracle
         /// <summary>True for a cover that names the item.</summary>
         public bool Covers(LiveItem item, Oracle oracle) => Covered is { } dots && oracle.Present(dots).Contains(oracle.Present(item.Dot));
 
+        /// <summary>A note about the versions of a document has the id of their write before its place.</summary>
+        private ReadOnlySpan<byte> PlaceOfNote =>
+            Path.AsSpan(DocumentPath.IsInDocument(Path) && Path is [_, _, ItemPath.Write, ..] ? 3 + WriteId.ByteCount : 2);
+
         private ReadOnlySpan<byte> Content => ItemPath.HasLifespan(Path) ? Payload.AsSpan(Lifespan.ByteCount) : Payload;
 
         /// <summary>True if both are effects of writes with one id.</summary>
         public bool IsOfSameWrite(LiveItem other) => WriteId.Of(Path, Content) is { IsEmpty: false } id && id.SequenceEqual(WriteId.Of(other.Path, other.Content));
+
+        /// <summary>False for a note, and for a member of a document, which exists only with its marker.</summary>
+        public bool MakesKeyExist => !IsNote && (!DocumentPath.IsInDocument(Path) || Path[1] == ItemPath.Value);
 
         /// <summary>True for a note about a remove or a repeated write, which gives the key no value.</summary>
         public bool IsNote => !ItemPath.IsOfValue(Path) || ItemPath.IsNote(Path, Content);

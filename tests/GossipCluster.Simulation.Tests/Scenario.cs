@@ -180,6 +180,14 @@ internal sealed partial class Scenario
         return op;
     }
 
+    public ClientOp WriteDocument(SimNode at, Key key, Operation operation)
+    {
+        var op = _world.Write(at, key, DataType.Document, operation);
+        SettleUntil(() => op.Reply is not null);
+        Settle();
+        return op;
+    }
+
     /// <summary>Returns a context token for the set, from one node's state.</summary>
     public DotSet Read(SimNode from) => ReadWith(from, r: 1).Clock;
 

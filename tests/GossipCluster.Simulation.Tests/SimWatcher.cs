@@ -10,7 +10,7 @@ namespace GossipCluster.Simulation.Tests;
 /// <summary>
 /// A client that watches the sets of a run through one node. If that node stops, it resumes at another one from its last position.
 /// </summary>
-internal sealed class SimWatcher(Simulation world, int n, int partitions) : IFeedReader
+internal sealed class SimWatcher(Simulation world, string type, int n, int partitions) : IFeedReader
 {
     private readonly Dictionary<Key, string> _values = [];
     private readonly Dictionary<int, DotSet> _clocks = [];
@@ -20,7 +20,7 @@ internal sealed class SimWatcher(Simulation world, int n, int partitions) : IFee
     private int _incarnation;
     private int _epoch;
 
-    public FeedScope Scope { get; } = FeedScope.TryOfBucket(nameof(DataType.Set), "b", out var scope, out _) ? scope : throw new InvalidOperationException();
+    public FeedScope Scope { get; } = FeedScope.TryOfBucket(type, "b", out var scope, out _) ? scope : throw new InvalidOperationException();
 
     public int N => n;
 

@@ -20,6 +20,12 @@ internal sealed partial class Simulation
 
     private void ClientWrites(SimNode node)
     {
+        if (_clients is null) WriteAnyType(node);
+        else _clients.Write(node);
+    }
+
+    private void WriteAnyType(SimNode node)
+    {
         var key = PickKey();
         var type = TypeOf(key);
         if (!node.IsAlive) return;
@@ -56,8 +62,14 @@ internal sealed partial class Simulation
         var removedPath = observed is null ? null : PathOf(type, element, IsTimed(key));
         var resets = CounterHistory.AmountOf(operation) != 0 && Resets.Next(Plan.FoldsCounters ? 20 : 8) == 0;
         if (resets) (operation, observed) = NextReset(key);
+        WriteAtRandom(node, key, operation, observed, removedPath);
+    }
+
+    /// <summary>Sends a write with any quorum and timeout. It may get an id, and be repeated.</summary>
+    public void WriteAtRandom(SimNode node, Key key, Operation operation, DotSet? observed = null, byte[]? removedPath = null)
+    {
         var id = Plan.RetryWindow is not null && Chance(.7) ? NewWriteId() : (WriteId?)null;
-        var first = Write(node, key, type, operation, observed, removedPath, RandomQuorum(), ClientTimeout(), id: id);
+        var first = Write(node, key, TypeOf(key), operation, observed, removedPath, RandomQuorum(), ClientTimeout(), id: id);
         if (id is not null && Chance(.6)) Repeat(first, Plan.RetryWindow!.Value);
     }
 
@@ -167,7 +179,13 @@ internal sealed partial class Simulation
 
     private void ClientReads()
     {
-        var (key, node) = (PickKey(), Pick(_nodes));
+        if (_clients is null) ReadAtRandom(PickKey(), Pick(_nodes));
+        else _clients.Read(Pick(_nodes));
+    }
+
+    /// <summary>Reads with any quorum and timeout, and sometimes with the context of an earlier read.</summary>
+    public void ReadAtRandom(Key key, SimNode node)
+    {
         if (!node.IsAlive) return;
         var r = Chance(.8) ? Plan.N - Plan.W + 1 : _random.Next(1, Plan.N + 1);
         var pr = Chance(.1) ? _random.Next(1, Plan.N + 1) : 0;

@@ -28,6 +28,8 @@ internal sealed partial class Simulation
         ServeReads();
         CheckAnswered();
         CheckWatcher();
+        if (_clients is not null) return;
+
         if (Plan.Mutant == Mutant.None) CheckAudit();
         if (Rings[^1].Regions.Length > 1) new LocalRequests(this).Run();
     }
@@ -162,7 +164,16 @@ internal sealed partial class Simulation
 
         // No need to simulate the time. Afterwards, the key that can expire has expired.
         _skipped = Plan.Expires ? 2 * LongLife : TimeSpan.Zero;
-        for (var round = 0; round < 10 && _nodes.Any(HasNotes); round++)
+        SettleWhile(HasNotes, window);
+        CheckEnd();
+        Check.That(Values() == before, $"values changed when the ids of writes were forgotten:\n{before}\nthen\n{Values()}");
+        foreach (var node in _nodes) Check.That(!HasNotes(node), $"{node.Name} keeps notes about settled writes");
+    }
+
+    /// <summary>Skips retry windows and lets all nodes clean up, as long as some node has work left.</summary>
+    public void SettleWhile(Func<SimNode, bool> hasWork, TimeSpan window)
+    {
+        for (var round = 0; round < 10 && _nodes.Any(hasWork); round++)
         {
             _skipped += 2 * window;
             foreach (var node in _nodes)
@@ -175,10 +186,6 @@ internal sealed partial class Simulation
             Advance(TimeSpan.FromMilliseconds(100 * (round + 1)));
             Converge();
         }
-
-        CheckEnd();
-        Check.That(Values() == before, $"values changed when the ids of writes were forgotten:\n{before}\nthen\n{Values()}");
-        foreach (var node in _nodes) Check.That(!HasNotes(node), $"{node.Name} keeps notes about settled writes");
     }
 
     /// <summary>True if a key has notes about writes, except for a register with several versions.</summary>
@@ -315,7 +322,7 @@ internal sealed partial class Simulation
     {
         if (Watcher is null) return;
         Watcher.Follow(_nodes[0]);
-        foreach (var key in _keys.Where(key => TypeOf(key) == DataType.Set))
+        foreach (var key in _keys.Where(key => TypeOf(key) == WatchedType))
         {
             // The watcher may have received a write whose every copy is lost.
             if (Checks.Excuses(Promise.WatcherIsCurrent, Lost.Of(key, PrimaryOf(key).Clock).Any())) continue;
@@ -326,7 +333,7 @@ internal sealed partial class Simulation
 
     private string ValueOf(Key key) => Render(PrimaryOf(key).Read(key));
 
-    private Replica PrimaryOf(Key key) =>
+    public Replica PrimaryOf(Key key) =>
         _nodes.Select(node => node.Protocols[PartitionOf(key)]).First(protocol => protocol.IsPrimary).Replica;
 
     /// <summary>Checks that every request was answered, and that writes which were reported as refused were not applied.</summary>
@@ -347,6 +354,7 @@ internal sealed partial class Simulation
         DataValue.Elements set => "{" + string.Join(' ', set.Texts) + "}",
         DataValue.Register register => string.Join('|', register.Versions.Select(v => System.Text.Encoding.UTF8.GetString(v.Value.Span))),
         DataValue.Scores scores => "{" + string.Join(' ', scores.Members.Select(member => $"{System.Text.Encoding.UTF8.GetString(member.Name.Span)}={member.Score}")) + "}",
+        DataValue.Document document => System.Text.Encoding.UTF8.GetString(document.Json.Span),
         DataValue.Flag flag => flag.Enabled.ToString(),
         DataValue.Limit limit => $"{limit.Remaining}",
         DataValue.Hll hll => $"~{hll.Estimate}",

@@ -16,7 +16,7 @@ internal sealed partial class Simulation
     private TimeSpan _evictedAt;
 
     /// <summary>True if the key can expire.</summary>
-    public bool Expires(Key key) => Plan.Expires && key == KeyOf(DataType.Set, which: 1);
+    public bool Expires(Key key) => Plan.Expires && key == (_clients?.Keys[^1] ?? KeyOf(DataType.Set, which: 1));
 
     /// <summary>True if the bucket type of the key has a time to live.</summary>
     private bool IsTimed(Key key) => Expires(key) && !Plan.UsesCovers;

@@ -84,7 +84,7 @@ internal sealed partial class Simulation
         }
     }
 
-    private void Cut(SimNode from, SimNode to, bool bothWays)
+    public void Cut(SimNode from, SimNode to, bool bothWays)
     {
         Trace($"cut {from.Name} -> {to.Name}");
         Net.Cut(from.Name, to.Name);

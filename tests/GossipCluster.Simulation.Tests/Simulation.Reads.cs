@@ -71,6 +71,7 @@ internal sealed partial class Simulation
         Check.That(
             read.IsCondensed ? named.Dominates(live) : named.Equals(live),
             $"a read of {read.Key} returns {live}, but its token names {named}");
+        ValueRead?.Invoke(read.Key, joined.Value);
         if (read.Type is DataType.Counter or DataType.Map) new CounterChecks(this, read.Key).Run(joined.Value, clock);
         if (read.Outcome is ReadOutcome.NotFound && Expires(read.Key)) return;
         Check.That(read.Token is null || clock.Dominates(oracle.Present(read.Token)), $"a read of {read.Key} has not seen its token {read.Token}");
@@ -139,7 +140,7 @@ internal sealed partial class Simulation
         var oracle = Oracles[partition];
         var live = oracle.StateAt(_nodes.Aggregate(DotSet.Empty, (all, node) => all.Union(node.ClockOf(partition))), [write.Key]);
         return write.Items.Any(item =>
-            !item.IsNote && live.ContainsKey(oracle.Present(item.Dot)) && !live.Values.Any(note => note.Removes(item, oracle)));
+            item.MakesKeyExist && live.ContainsKey(oracle.Present(item.Dot)) && !live.Values.Any(note => note.Removes(item, oracle)));
     }
 
     /// <summary>The cases in which quorums need not overlap (docs/design.md#0028); null if they must.</summary>

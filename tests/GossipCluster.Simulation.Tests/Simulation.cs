@@ -28,12 +28,13 @@ internal sealed partial class Simulation : ISeededRun
     private readonly List<(Key Key, DataType Type, DotSet Clock, SeenShares? Seen)> _tokens = [];
     private readonly SimNode[] _nodes;
     private readonly Key[] _keys;
+    private readonly IClients? _clients;
     private long _order;
     private int _eventCount;
     private bool _calm;
     private TimeSpan _skipped;
 
-    public Simulation(SimPlan plan, bool trace = false)
+    public Simulation(SimPlan plan, bool trace = false, IClients? clients = null)
     {
         Plan = plan;
         _random = new Random(plan.Seed * 31 + 7);
@@ -45,8 +46,10 @@ internal sealed partial class Simulation : ISeededRun
         Oracles = [.. Enumerable.Range(0, plan.Partitions).Select(_ => new Oracle())];
         _nodes = [.. "ABCDEFGHIJKLMNO".Take(plan.Nodes).Select(letter => new SimNode(this, NodeName.Of(letter.ToString())))];
         Rings.Add(Ring.Of(_nodes.Take(plan.FirstMembers).Select(node => MemberOf(node.Name)), plan.Partitions, version: 1));
-        Watcher = plan.IsAutomatic || plan.IsWatched ? new SimWatcher(this, plan.N, plan.Partitions) : null;
-        _keys = [.. Types.Select((type, i) => Key.Of(type.ToString(), "b", $"k{i}"))];
+        _clients = clients;
+        _keys = [.. clients?.Keys ?? Types.Select((type, i) => Key.Of(type.ToString(), "b", $"k{i}"))];
+        if (clients is not null) Types = Array.ConvertAll(_keys, _ => clients.Type);
+        Watcher = plan.IsAutomatic || plan.IsWatched ? new SimWatcher(this, KeyOf(WatchedType).Type, plan.N, plan.Partitions) : null;
     }
 
     public SimPlan Plan { get; }
@@ -91,9 +94,14 @@ internal sealed partial class Simulation : ISeededRun
     /// <summary>True while the shards' own schedules start repairs. They always do after the faults have ended.</summary>
     public bool IsScheduled { get; private set; }
 
+    /// <summary>Gets the result of each read.</summary>
+    public Action<Key, DataValue?>? ValueRead { get; set; }
+
     Simulation ISeededRun.World => this;
 
-    private static DataType[] Types { get; } =
+    private DataType WatchedType => _clients?.Type ?? DataType.Set;
+
+    private DataType[] Types { get; } =
         [DataType.Counter, DataType.Set, DataType.Map, DataType.Register, DataType.Set, DataType.Flag, DataType.GSet, DataType.Hll];
 
     /// <summary>Returns the exception that ends a run; null if no invariant is violated.</summary>
@@ -118,7 +126,7 @@ internal sealed partial class Simulation : ISeededRun
         for (var step = 0; step < Plan.Steps; step++)
         {
             Step();
-            if (step == Plan.Steps / 2) AddToGrowOnlySetIfEmpty();
+            if (step == Plan.Steps / 2 && _clients is null) AddToGrowOnlySetIfEmpty();
             Watcher?.Follow(Pick(_nodes));
             Advance(_burstAt is null ? Delay(12) : TimeSpan.Zero);
             if (step % StepsPerInvariantCheck == 0) BeginInvariantChecks();

@@ -206,7 +206,8 @@ internal sealed class WriteAttempt : IWriteTrace
         _world.Trace($"{At.Name} ends op {Op.Number}: {outcome}");
         _world.Count($"write ends: {EndingOf(outcome)}");
         if (outcome is WriteOutcome.Written written && !Op.OnlyReads && !ReferenceEquals(written, _relayed)) _world.CheckWritten(this, written);
-        if (outcome is WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } && Origin is not null && Op is { Observed: null, Type: not DataType.Limit, Operation: not Operation.RunCommands })
+        if (outcome is WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } && Origin is not null
+            && Op is { Observed: null, Type: not (DataType.Limit or DataType.Document), Operation: not Operation.RunCommands })
         {
             Check.That(At.Protocols[Op.Partition].Role is not { IsPrimary: true, HasSynced: true }, $"{At.Name} has synced, but refuses op {Op.Number} as if it had not");
         }

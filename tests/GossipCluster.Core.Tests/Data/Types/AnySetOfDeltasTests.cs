@@ -9,7 +9,8 @@ public sealed class AnySetOfDeltasTests
     private const int OrdersPerHistory = 3;
 
     /// <summary>A new data type is in this list by itself.</summary>
-    public static TheoryData<DataType> TypesWithElements => [.. Enum.GetValues<DataType>().Except([DataType.Counter, DataType.Limit])];
+    public static TheoryData<DataType> TypesWithElements =>
+        [.. Enum.GetValues<DataType>().Except([DataType.Counter, DataType.Limit, DataType.Document])];
 
     [Theory(DisplayName = "No increment counts twice in any set of deltas, and all deltas give exactly the increments that no reset saw")]
     [InlineData(NumberKind.Counter)]

@@ -157,7 +157,8 @@ public sealed class ConcurrencyTests
 
         Assert.Equal("{f_counter=0 f_flag=false f_gset=[] f_hll=~0 f_list=[] f_map={} f_register=@1000 f_set=[] f_sortedset=[]}", replica.Value(Key));
 
-        foreach (var type in Enum.GetValues<DataType>().Except([DataType.Limit])) replica.Write(DataType.Map, Key, Operation.RemoveField(type, "f"));
+        foreach (var type in Enum.GetValues<DataType>().Except([DataType.Limit, DataType.Document]))
+            replica.Write(DataType.Map, Key, Operation.RemoveField(type, "f"));
         Assert.Equal("{}", replica.Value(Key));
     }
 

@@ -144,6 +144,7 @@ public sealed class ReplaceTests
             DataType.List => new Operation.UpdateList([], elements),
             DataType.SortedSet => new Operation.UpdateSortedSet([.. elements.Select(name => new ScoredMember(name, number))], []),
             DataType.Register => Operation.AssignText($"{number}"),
+            DataType.Document => DocumentSteps.Put($"{{'m{number}':{number}}}"),
             DataType.Flag => new Operation.SetFlag(number % 2 == 1),
             _ => new Operation.UpdateMap([.. new[] { DataType.Counter, DataType.Flag, DataType.List, DataType.Set }.Take(number + 1)
                 .Select(field => new FieldUpdate(FieldName.Of(field, "f"), ContentOf(field, number)))], []),

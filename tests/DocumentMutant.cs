@@ -1,0 +1,74 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>Designs of documents that look right and are wrong (docs/design.md#0076).</summary>
+public enum DocumentMutant
+{
+    None,
+    EditsRenewMarkers,
+    PutWritesDifferences,
+    CreationKeepsOrphans,
+    SweepsAtOnce,
+    SweepsWhatIsHidden,
+    PutsAddUp,
+    ContextLimitsRemoves,
+    IgnoresOwners,
+}
+
+internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
+{
+    public override bool SupersedesOwners => mutant != DocumentMutant.IgnoresOwners && base.SupersedesOwners;
+
+    public override DotSet? LimitOfRemoves(DotSet? observed) =>
+        mutant == DocumentMutant.ContextLimitsRemoves ? observed : base.LimitOfRemoves(observed);
+
+    public override bool MaySweep(bool isComplete) => mutant == DocumentMutant.SweepsAtOnce || base.MaySweep(isComplete);
+
+    public override bool KeepsMembers(ItemTree tree, ReadOnlySpan<byte> place)
+    {
+        if (mutant != DocumentMutant.SweepsWhatIsHidden) return base.KeepsMembers(tree, place);
+
+        MemberVersion? winner = null;
+        foreach (ref readonly var item in tree.At(DocumentPath.VersionsAt(place))) winner = MemberVersion.Of(item).Against(winner);
+        return winner is { IsObject: true };
+    }
+
+    public override Sliced<OperationError?> Stage(Operation.EditDocument edit, OperationStager stager)
+    {
+        var cursor = stager.Cursor;
+        switch (mutant, edit.Root)
+        {
+            case (DocumentMutant.EditsRenewMarkers, DocumentStep.Enter):
+                AddMarker(stager);
+                break;
+            case (DocumentMutant.PutWritesDifferences, DocumentStep.SetObject put) when cursor.HasValue:
+                AddMarker(stager);
+                edit = new(new DocumentStep.Enter([.. put.Members.Where(member => Differs(member, cursor))]));
+                break;
+            case (DocumentMutant.CreationKeepsOrphans, _) when !cursor.HasValue:
+                cursor.Tree = ItemTree.Empty;
+                break;
+            case (DocumentMutant.PutsAddUp, DocumentStep.SetObject put):
+                edit = new(new DocumentStep.SetObject([.. put.Members.Select(member => member with { Step = AsAddition(member.Step) })]));
+                break;
+        }
+
+        return base.Stage(edit, stager);
+    }
+
+    private static void AddMarker(OperationStager stager) =>
+        new DocumentWriter(stager).AddMarker(itemCount: 0, isDefault: false, owners: []);
+
+    private static bool Differs(MemberStep member, KeyCursor cursor) => member.Step is not DocumentStep.Set set
+        || !DocumentText.AreEqual(set.Json, DocumentMember.JsonAt(cursor, [member.Name], Slicer.Unlimited).GetResult());
+
+    private static DocumentStep AsAddition(DocumentStep step) => step switch
+    {
+        DocumentStep.Set set when DocumentText.IntegerOf(set.Json.Span) is { } number => new DocumentStep.Increment(number),
+        DocumentStep.Set set when DocumentText.IsArray(set.Json.Span) => new DocumentStep.Append([set.Json[1..^1]]),
+        _ => step,
+    };
+}

@@ -1,0 +1,96 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Types.DocumentSteps;
+
+namespace GossipCluster.Simulation.Tests.Documents;
+
+/// <summary>Clients put, patch, edit and delete documents through all nodes, and repeat their writes, during all kinds of faults.</summary>
+internal sealed class DocumentRun : ISeededRun, IClients
+{
+    /// <summary>Clients only add to this document, and create it if it is missing. So nothing of it may ever be lost.</summary>
+    public static readonly Key Cart = Key.Of("documents", "b", "cart");
+
+    private const int Steps = 140;
+
+    // Each increment of a key is another power of four, so that a sum shows which increments it contains, and how often.
+    private const int AmountsMax = 30;
+
+    private readonly Random _random;
+    private readonly DocumentChecks _checks;
+    private readonly Dictionary<Key, int> _amountCounts = [];
+    private int _writeCount;
+
+    public DocumentRun(int seed, DocumentMutant mutant = DocumentMutant.None, bool trace = false)
+    {
+        _random = new Random(~seed);
+        var plan = SimPlan.Of(seed);
+        if (_random.Next(6) == 0) plan = plan.WithBusyCounters();
+        if (_random.Next(8) == 0) plan = plan.InRegions();
+        plan = plan with
+        {
+            Steps = Steps,
+            IsUpgrade = false,
+            BusyType = DataType.Document,
+            Replica = plan.Replica with { DocumentRules = new BrokenDocumentRules(mutant) },
+        };
+        World = new Simulation(plan, trace, this);
+        _checks = new DocumentChecks(World);
+    }
+
+    public Simulation World { get; }
+
+    public DataType Type => DataType.Document;
+
+    public IReadOnlyList<Key> Keys { get; } = [Cart, Key.Of("documents", "b", "order"), Key.Of("documents", "b", "session")];
+
+    public void Run()
+    {
+        World.ValueRead = _checks.CheckValue;
+        World.Run();
+        foreach (var key in Keys) _checks.CheckEnd(key);
+        _checks.DeleteAll(Keys);
+    }
+
+    public void Write(SimNode node)
+    {
+        if (_random.Next(30) == 0) Split();
+        var key = Keys[(_random.Next(5) + 1) / 2];
+        var running = World.Nodes.Where(each => each.IsAlive).ToList();
+        foreach (var each in running) _checks.CheckValue(key, each.ReplicaOf(World.PartitionOf(key)).Read(key));
+        if (running.Count == 0) return;
+
+        _writeCount++;
+        if (!node.IsAlive) node = running[_random.Next(running.Count)];
+        World.WriteAtRandom(node, key, key == Cart ? AddToCart() : Change(key));
+    }
+
+    public void Read(SimNode node) => World.ReadAtRandom(Keys[_random.Next(Keys.Count)], node);
+
+    private Operation.EditDocument AddToCart()
+    {
+        var steps = Enter(("n", Increment(NextAmount(Cart))), ("l", Append($"{_writeCount}")), ($"m{_writeCount}", Set("true")));
+        return new Operation.EditDocument(Default("{'a':'x','n':0,'l':[]}", steps));
+    }
+
+    /// <summary>Edits of a document that no node has would all be refused.</summary>
+    private Operation Change(Key key) => World.Nodes.Any(node => node.IsAlive && node.ReplicaOf(World.PartitionOf(key)).Has(key))
+        ? RandomEdit(_random, () => NextAmount(key), _writeCount)
+        : Put("{'a':'x','n':0,'l':[],'o':{'a':'y','n':0,'l':[]}}");
+
+    private long NextAmount(Key key)
+    {
+        var count = _amountCounts.GetValueOrDefault(key);
+        _amountCounts[key] = count + 1;
+        return count < AmountsMax ? 1L << (2 * count) : 0;
+    }
+
+    private void Split()
+    {
+        var side = World.Nodes.Where(_ => _random.Next(2) == 0).ToList();
+        World.Net.HealAll();
+        foreach (var one in side)
+        {
+            foreach (var other in World.Nodes.Except(side)) World.Cut(one, other, bothWays: true);
+        }
+    }
+}
