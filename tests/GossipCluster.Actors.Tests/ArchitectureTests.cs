@@ -28,6 +28,7 @@ public sealed class ArchitectureTests
             "Profiling",
             "Shards",
             "AntiEntropy",
+            "Queries",
             "Store",
             "Metadata",
             "Load",

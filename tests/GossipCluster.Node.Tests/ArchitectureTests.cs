@@ -21,6 +21,7 @@ public sealed partial class ArchitectureTests
             "Http.Server",
             "Http.Data.Types",
             "Http.Data",
+            "Http.Queries",
             "Http.Schema",
             "Http.Cluster",
             "Http.Admin",

@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -95,6 +97,15 @@ internal sealed class Oracle
         }
 
         return live;
+    }
+
+    /// <summary>The value of the live items that a clock implies, at a time of day; null if the key does not exist.</summary>
+    public DataValue? ValueAt(DotSet clock, Key key, long now)
+    {
+        var items = new KeyEditor().Start(ItemTree.Empty, Slicer.Unlimited);
+        foreach (var (dot, item) in StateAt(clock, [key]))
+            items.Add(ItemEdit.Add(item.Path, _names.SlotOf(dot.Replica), dot.Counter, item.Payload));
+        return ValueReader.Read(items.Apply(), _names, now);
     }
 
     /// <summary>Checks that a replica's durable items are those that its clock implies, for all keys or some.</summary>

@@ -43,6 +43,8 @@ internal sealed partial class Scenario
     /// <summary>The nodes in the preference order of the first ring: the first n are the primaries.</summary>
     public SimNode this[int place] => _world.Node(_world.Rings[0].PreferenceList(0).Members[place]);
 
+    public Simulation World => _world;
+
     public int MemberCount => _world.Rings[^1].Members.Length;
 
     public Key Set => _world.KeyOf(DataType.Set);

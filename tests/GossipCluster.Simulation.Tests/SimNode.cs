@@ -95,6 +95,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
             AtomicTypes = world.Plan.HasAtomicBucket && KnowsTypes ? [("redis", world.Plan.N)] : [],
             Departed = [.. world.Rings.Take(View).SelectMany(ring => ring.Members).Select(member => member.Name).Distinct().Where(name => !Ring.Contains(name))],
             HasOtherSeeds = IsAlone,
+            Indexes = [.. world.Indexes],
             FirstRegion = $"r{world.DefaultHomeIn(View)}",
             EvictingTypes = ["caches", nameof(Core.Data.Items.DataType.Set)],
             HasLeft = !Ring.Contains(Name),

@@ -7,7 +7,7 @@ internal sealed partial class Simulation
     private int _restores;
     private int _ringChanges;
 
-    private void Nemesis()
+    public void Nemesis()
     {
         var node = Pick(_nodes);
         var x = _random.NextDouble();

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -68,6 +69,11 @@ internal sealed partial class Simulation : ISeededRun
 
     /// <summary>A client of the change feed, in runs that use the shard's own schedule.</summary>
     public SimWatcher? Watcher { get; }
+
+    /// <summary>A node learns of a change with <see cref="SimNode.See"/>.</summary>
+    public IReadOnlyList<IndexDefinition> Indexes { get; set; } = [];
+
+    public IndexRules IndexRules { get; set; } = IndexRules.Default;
 
     public List<Ring> Rings { get; } = [];
 
@@ -274,7 +280,7 @@ internal sealed partial class Simulation : ISeededRun
     /// <summary>Returns one of the keys of a data type.</summary>
     public Key KeyOf(DataType type, int which = 0) => _keys.Where((_, i) => Types[i] == type).ElementAt(which);
 
-    private void Housekeeping()
+    public void Housekeeping()
     {
         var node = Pick(_nodes);
         if (!node.IsAlive) return;

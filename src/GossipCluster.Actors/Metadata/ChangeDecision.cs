@@ -56,11 +56,12 @@ internal static class ChangeDecision
 
     private static MetadataError.OlderNodes? RefuseForOlderNodes(MetadataTable table, BucketType type)
     {
-        if (type.DataType != DataType.Document) return null;
+        var isOfDocuments = type.DataType == DataType.Document;
+        if (!isOfDocuments && type.Properties.Indexes.Names.IsEmpty) return null;
 
         var members = table.Ring(partitionCount: 1).Members.Select(member => member.Name);
         var older = members.Where(member => PeerFactsValue.In(table, member)?.Capabilities.Has(Capability.Documents) != true).ToList();
-        return older.Count == 0 ? null : new MetadataError.OlderNodes("documents", [.. older]);
+        return older.Count == 0 ? null : new MetadataError.OlderNodes(isOfDocuments ? "documents" : "indexes", [.. older]);
     }
 
     private static MetadataEntry EntryOf(MetadataProtocol.NoteLoad load, MetadataTable table, NodeName author)

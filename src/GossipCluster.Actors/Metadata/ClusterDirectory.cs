@@ -226,6 +226,7 @@ public sealed class ClusterDirectory : ISchema
             HasOtherSeeds = HasOtherSeeds,
             EvictingTypes = [.. schema.All.Where(type => type.Properties.Evict).Select(type => type.Name)],
             AtomicTypes = [.. schema.All.Where(type => type.IsAtomic).Select(type => (type.Name, type.N))],
+            Indexes = [.. schema.All.SelectMany(type => type.Indexes)],
             HasLeft = table.StandingOf(View.Self) == RingStanding.Left,
             NVals = [.. schema.All.Select(type => type.N).Distinct().Order()],
             LimitNVals = [.. schema.All.Where(type => type.DataType == Core.Data.Items.DataType.Limit).Select(type => type.N).Distinct()],

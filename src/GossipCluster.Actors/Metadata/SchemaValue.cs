@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -14,6 +15,7 @@ namespace GossipCluster.Actors.Metadata;
 /// Bucket: version byte, then 1 and properties, or 0 for a bucket that has none of its own any more.
 /// Version 8, of both, adds flags for <c>decide=all</c> and <c>multi=one-key</c>. In a bucket, 0 follows the type, 1 is on, 2 is off.
 /// Version 9 is that of an atomic type, with the fields of version 8.
+/// Version 10 is that of a type with indexes: the fields of version 8, a flag for an atomic type, and the names of the indexes.
 /// Properties: eight quorum values and flags, then the HLL precision. Quorum values are stored as clients write them, because <c>quorum</c> must not become a number.
 /// </remarks>
 internal static class SchemaValue
@@ -29,13 +31,15 @@ internal static class SchemaValue
     private const byte RegionsVersion = 7;
     private const byte DecisionsVersion = 8;
     private const byte AtomicVersion = 9;
+    private const byte IndexesVersion = 10;
     private const int WordBytesMax = 32;
     private const byte Inherited = 0, On = 1, Off = 2;
 
     public static byte[] Of(BucketType type)
     {
         var (priority, retired, retryWindow) = (type.Properties.Priority, type.Properties.Retired, type.Properties.RetryWindow);
-        var version = type.IsAtomic ? AtomicVersion
+        var version = !type.Properties.Indexes.Names.IsEmpty ? IndexesVersion
+            : type.IsAtomic ? AtomicVersion
             : HasDecisionFlags(type.Properties) ? DecisionsVersion
             : type.Properties.WaitsForRegions ? RegionsVersion
             : NamesEvict(type) ? EvictVersion
@@ -56,6 +60,8 @@ internal static class SchemaValue
         if (version >= RegionsVersion) writer.WriteByte(type.Properties.TimeToLive is null ? (byte)0 : (byte)1);
         if (version >= RegionsVersion) writer.WriteByte(type.Properties.WaitsForRegions ? (byte)1 : (byte)0);
         if (version >= DecisionsVersion) WriteDecisions(writer, type.Properties);
+        if (version >= IndexesVersion) writer.WriteByte(type.IsAtomic ? (byte)1 : (byte)0);
+        if (version >= IndexesVersion) IndexList.Form.Write(writer, type.Properties.Indexes);
         return writer.ToArray();
     }
 
@@ -74,7 +80,7 @@ internal static class SchemaValue
     {
         var reader = new WireReader(value);
         var version = reader.ReadByte();
-        if (version is < Version or > AtomicVersion) reader.Fail("a bucket type of version 1 to 9");
+        if (version is < Version or > IndexesVersion) reader.Fail("a bucket type of version 1 to 10");
         var dataType = (DataType)reader.ReadByte();
         if (!Enum.IsDefined(dataType)) reader.Fail("a data type");
         var n = reader.ReadInt(QuorumProperties.NMax, "an n_val");
@@ -88,8 +94,10 @@ internal static class SchemaValue
         if (version >= RegionsVersion && !ReadFlag(ref reader)) properties = properties with { TimeToLive = null };
         if (version >= RegionsVersion) properties = properties with { WaitsForRegions = ReadFlag(ref reader) };
         if (version >= DecisionsVersion) properties = ReadDecisions(ref reader, properties);
-        return reader.AtEnd && properties.Quorums.Validate(n).Count == 0
-            ? new BucketType(name, dataType, n, properties) { IsAtomic = version == AtomicVersion }
+        var isAtomic = version >= IndexesVersion ? ReadFlag(ref reader) : version == AtomicVersion;
+        if (version >= IndexesVersion) properties = properties with { Indexes = IndexList.Form.Read(ref reader) };
+        return reader.AtEnd && properties.Quorums.Validate(n).Count == 0 && properties.Indexes.ConflictWith(dataType) is null
+            ? new BucketType(name, dataType, n, properties) { IsAtomic = isAtomic }
             : null;
     }
 

@@ -30,6 +30,9 @@ internal sealed class ShardMetrics : IDisposable
         Gauge("replicas.requests", "{request}", counts => counts.Requests, "Client requests in progress.");
         Count("replicas.refused", "{message}", counts => counts.RecordsRefused + counts.Malformed, "Messages and records from peers that were malformed or refused.");
         Count("replicas.overflowed", "{input}", counts => counts.Overflowed, "Inputs that were dropped because a replica was busy and its queue was full.");
+        Gauge("indexes.entries", "{entry}", counts => counts.IndexEntries, "Entries in the indexes of all replicas.");
+        Gauge("indexes.held", "By", counts => counts.IndexBytes, "Approximate memory that indexes use.");
+        Gauge("indexes.unbuilt", "{index}", counts => counts.IndexesUnbuilt, "Indexes of replicas that cannot answer queries yet.");
         Gauge("repair.running", "{sync}", counts => counts.Sessions, "Syncs in progress.");
         Gauge(
             "repair.pace", "By/s", counts => counts.PaceBytesPerSecond,

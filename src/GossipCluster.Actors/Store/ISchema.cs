@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -94,6 +95,9 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     /// <summary>True if Redis clients use this type. Only its maps can have fields that version 0.1 cannot read.</summary>
     public bool IsRedis => Name == (IsAtomic ? RedisAtomic : Redis).Name && DataType == Redis.DataType && Properties.TimeToLive is not null;
 
+    /// <summary>The indexes, as shards know them.</summary>
+    internal IEnumerable<IndexDefinition> Indexes => Properties.Indexes.Names.Select(index => new IndexDefinition(Name, N, index));
+
     /// <summary>Creates a key of this type. On failure, says which name is wrong.</summary>
     public bool TryKey(string bucket, string name, out Key key, [NotNullWhen(false)] out string? error)
     {
@@ -102,10 +106,11 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
         return true;
     }
 
-    /// <summary>The properties that an atomic type or its bucket cannot have, each with the reason.</summary>
+    /// <summary>The properties that this type or its bucket cannot have, each with the reason.</summary>
     public IEnumerable<(string Property, string Reason)> ConflictsOf(BucketProperties properties)
     {
         ArgumentNullException.ThrowIfNull(properties);
+        if (properties.Indexes.ConflictWith(DataType) is { } conflict) yield return ("indexes", conflict);
         if (!IsAtomic) yield break;
         if (DataType == DataType.Limit) yield return ("atomic", "is not for limits, which never decide");
         if (properties.Evict) yield return ("evict", "would delete single keys of a transaction in an atomic type");
@@ -179,6 +184,9 @@ public sealed record BucketProperties(QuorumProperties Quorums, int HllPrecision
 
     /// <summary>True if <c>multi</c> was set for this bucket. Otherwise the bucket follows its type.</summary>
     public bool OverridesMulti { get; init; }
+
+    /// <summary>The indexes that queries can use. Only the value of the bucket type counts.</summary>
+    public IndexList Indexes { get; init; } = IndexList.None;
 
     /// <summary>The longest time to live, in seconds: 10 years.</summary>
     public const int TimeToLiveSecondsMax = 315_360_000;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
@@ -31,6 +32,12 @@ public interface IStore
     /// <summary>The keys of a bucket in one partition; without a bucket, the buckets. Otherwise like <see cref="KeysAsync"/>.</summary>
     IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(
         string type, string? bucket, int partition, PartitionWalk walk, CancellationToken cancel);
+
+    /// <summary>Finds one page of keys by an index. Always replies within <see cref="Query.Timeout"/>.</summary>
+    /// <param name="query">The page. The bucket type must have its index.</param>
+    /// <param name="read">Reads a key that may match, as the client would read it.</param>
+    /// <param name="cancel">Ends the query before its next step.</param>
+    Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel);
 
     /// <summary>Reads and changes bucket types and bucket properties.</summary>
     ISchema Schema { get; }

@@ -4,8 +4,10 @@ using Akka.Actor;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Profiling;
+using GossipCluster.Actors.Queries;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Core.Shards.Profiling;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
@@ -17,6 +19,7 @@ public sealed class NodeStore : IStore
     private readonly StoreFeeds _feeds;
     private readonly StoreRepairs _repairs;
     private readonly OfferedTypes _offered;
+    private readonly QueryRunner _queries;
 
     /// <summary>Creates a store that takes no requests until the node publishes its shards.</summary>
     /// <param name="schema">The bucket types.</param>
@@ -27,6 +30,7 @@ public sealed class NodeStore : IStore
         _repairs = new StoreRepairs(_shards, Traffic);
         (Audits, Exports) = (new StoreAudits(_shards), new StoreExports(_shards));
         _offered = new OfferedTypes(schema);
+        _queries = new QueryRunner(scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Scans.Begin(reply, scan)));
         Sizes = new StoreSizes(() => _shards.AskAllAsync<Sizes>((parts, reply) => parts.Sizes.Begin(reply)), TimeProvider.System);
     }
 
@@ -104,6 +108,10 @@ public sealed class NodeStore : IStore
         var address = state.AddressOf(command.Key, command.Quorum.N);
         return new(_shards.Send(state, state.ShardOf(address.Partition), new PendingRead(command, address)));
     }
+
+    /// <inheritdoc/>
+    public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
+        _queries.RunAsync(query, read, cancel);
 
     /// <summary>True if there are commands, and the bucket type of each exists and accepts it.</summary>
     private bool AreOrdinary(WriteCommand[] commands)

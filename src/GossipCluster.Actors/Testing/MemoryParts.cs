@@ -75,7 +75,11 @@ public sealed class MemoryParts : ISchema, IDisposable
 
     private void Publish()
     {
-        var view = new ClusterView(Self, _ring, ImmutableDictionary<NodeName, PeerFacts>.Empty) { NVals = [.. Types.Select(type => type.N).Distinct()] };
+        var view = new ClusterView(Self, _ring, ImmutableDictionary<NodeName, PeerFacts>.Empty)
+        {
+            NVals = [.. Types.Select(type => type.N).Distinct()],
+            Indexes = [.. Types.SelectMany(type => type.Indexes)],
+        };
         _shards[0].Tell(view with { LimitNVals = view.NVals, RetryWindow = TimeSpan.FromSeconds(BucketProperties.RetrySecondsMax) }, ActorRefs.NoSender);
         Store.Publish(_shards, view, new NodeStatus(Self.Text, RingKnown: true, Recovered: true, string.Empty, []));
     }

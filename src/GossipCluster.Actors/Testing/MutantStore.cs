@@ -1,6 +1,7 @@
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Testing;
@@ -52,6 +53,10 @@ public sealed class MutantStore(IStore inner, Mutant mutant, TimeProvider clock)
     public IAsyncEnumerable<IReadOnlyList<string>?> NamesInAsync(
         string type, string? bucket, int partition, PartitionWalk walk, CancellationToken cancel) =>
         inner.NamesInAsync(type, bucket, partition, walk, cancel);
+
+    /// <inheritdoc/>
+    public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
+        inner.QueryAsync(query, read, cancel);
 
     /// <summary>Answers as if the write had succeeded, with the clock of a read.</summary>
     private async Task<WriteReply> PretendAsync(WriteCommand command)

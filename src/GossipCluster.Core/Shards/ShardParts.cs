@@ -5,6 +5,7 @@ using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Limits;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Profiling;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Upkeep;
@@ -63,6 +64,10 @@ internal sealed class ShardParts
         Add(new ReadAnswers(shard, Replicas, Work));
         Listing = Add(new Listing(shard, Replicas, Work, inquiries));
 
+        var indexes = Add(new IndexBuilder(shard, Replicas, Work));
+        Add(new IndexAnswers(shard, Replicas, indexes));
+        Scans = Add(new IndexScans(shard, Replicas));
+
         FeedSources = Add(new FeedSources(shard, Replicas, Work));
         Subscriptions = Add(new FeedSubscriptions(shard, Replicas));
 
@@ -118,6 +123,8 @@ internal sealed class ShardParts
     public Reads Reads { get; }
 
     public Listing Listing { get; }
+
+    public IndexScans Scans { get; }
 
     public FeedSources FeedSources { get; }
 

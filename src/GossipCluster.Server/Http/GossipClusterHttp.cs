@@ -7,6 +7,7 @@ using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Overview;
+using GossipCluster.Node.Http.Queries;
 using GossipCluster.Node.Http.Schema;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
@@ -98,6 +99,7 @@ internal static class GossipClusterHttp
         services.AddSingleton<AtomicEndpoints>();
         services.AddSingleton(new Core.Shards.Feeds.FeedToken(options.TokenKeys));
         services.AddSingleton<WatchEndpoints>();
+        services.AddSingleton<QueryEndpoints>();
     }
 
     /// <summary>Adds the API to an application. Call it once, before you map endpoints of your own.</summary>
@@ -129,6 +131,7 @@ internal static class GossipClusterHttp
         services.GetRequiredService<BatchEndpoints>().Map(data);
         services.GetRequiredService<AtomicEndpoints>().Map(data);
         services.GetRequiredService<WatchEndpoints>().Map(data);
+        services.GetRequiredService<QueryEndpoints>().Map(data);
         services.GetRequiredService<ReplicaEndpoints>().Map(data);
         services.GetRequiredService<ListEndpoints>().Map(app.MapGroup(string.Empty).WithTags("Keys and buckets").Needs(Access.Read));
         services.GetRequiredService<SearchEndpoints>().Map(app.MapGroup(string.Empty).WithTags("Keys and buckets"));

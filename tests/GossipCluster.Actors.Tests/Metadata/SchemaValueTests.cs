@@ -1,5 +1,6 @@
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Indexes;
 
 namespace GossipCluster.Actors.Tests.Metadata;
 
@@ -45,5 +46,19 @@ public sealed class SchemaValueTests
         var own = properties with { OverridesDecide = decidesAll, OverridesMulti = refusesMultiKey };
         Assert.Equal((own, version), (read, SchemaValue.Of(properties)[0]));
         Assert.Equal(type, SchemaValue.ReadType(type.Name, SchemaValue.Of(type)));
+    }
+
+    [Theory]
+    [InlineData(false, "00")]
+    [InlineData(true, "01")]
+    public void Indexes_follow_the_fields_of_earlier_versions(bool isAtomic, string flag)
+    {
+        var plain = BucketType.RedisAtomic with { IsAtomic = isAtomic };
+        var type = plain with { Properties = plain.Properties with { Indexes = new IndexList(["$key"]) } };
+
+        var value = SchemaValue.Of(type);
+
+        Assert.Equal($"0A{Convert.ToHexString(SchemaValue.Of(plain))[2..]}{flag}0104246B6579", Convert.ToHexString(value));
+        Assert.Equal(type, SchemaValue.ReadType(type.Name, value));
     }
 }

@@ -27,6 +27,10 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     public static readonly Promise AuditsRepair = new("audits repair exactly the damage", plan => plan.N > 1);
     public static readonly Promise StaysLocal = new("healthy requests need no other region", IfItOccurs);
 
+    public static readonly Promise QueriesShowReads = new("pages have the matches that were read", Always);
+    public static readonly Promise QueriesMissNothing = new("queries read all that a quorum would show", Always);
+    public static readonly Promise IndexesEqualScans = new("each index equals a scan of its replica", Always);
+
     public static readonly Promise NotOversold = new("limits sell nothing twice", Always);
     public static readonly Promise StockIsKept = new("limits lose no stock", Always);
     public static readonly Promise SoldOutIsTrue = new("limits are not sold out while stock is left", Always);
@@ -49,6 +53,9 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
 
     /// <summary>The promises of a run with <see cref="SimPlan.WithBusyCounters"/>.</summary>
     public static readonly Promise[] OfCounters = [Converges, WritesSurvive, CounterSums, ResetsHold, Folds];
+
+    /// <summary>The promises of <see cref="Queries.QueryRun"/>.</summary>
+    public static readonly Promise[] OfQueries = [Converges, QueriesShowReads, QueriesMissNothing, IndexesEqualScans];
 
     /// <summary>The promises of <see cref="LimitRun"/>.</summary>
     public static readonly Promise[] OfLimits =

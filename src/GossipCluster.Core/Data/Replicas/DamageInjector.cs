@@ -23,7 +23,7 @@ internal static class DamageInjector
             if (kind != DamageKind.LoseKey) break;
         }
 
-        if (editor.HasEdits) replica.Durable.Keys.Put(key, editor.Apply());
+        if (editor.HasEdits) replica.Durable.Put(key, editor.Apply());
         return editor.HasEdits;
     }
 
@@ -31,7 +31,7 @@ internal static class DamageInjector
     public static bool Resurrect(Replica replica, Key key, Record state)
     {
         if (!KeyStates.TryRead(state.Bytes, replica.Table, out var read, out _) || read.Entries[0].Items.IsEmpty) return false;
-        replica.Durable.Keys.Put(key, read.Entries[0].Items);
+        replica.Durable.Put(key, read.Entries[0].Items);
         return true;
     }
 

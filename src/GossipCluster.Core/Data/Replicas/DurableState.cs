@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Paxos;
 
@@ -31,7 +32,36 @@ internal sealed class DurableState
     /// <summary>It stays when the replica is emptied, because former voters pass on the lists that replaced them.</summary>
     public VoterState Voters { get; set; } = VoterState.None;
 
+    /// <summary>Derived from <see cref="Keys"/>, and only in memory.</summary>
+    public ReplicaIndex[] Indexes { get; set; } = [];
+
+    /// <summary>The approximate memory that the indexes take.</summary>
+    public long IndexBytes
+    {
+        get
+        {
+            var bytes = 0L;
+            foreach (var index in Indexes) bytes += index.Entries.Bytes;
+            return bytes;
+        }
+    }
+
     public ItemTree TreeOf(Key key) => Keys[key];
+
+    /// <summary>Sets the items of a key, and its entries in the indexes.</summary>
+    public void Put(Key key, ItemTree tree)
+    {
+        ItemTree? before = null;
+        foreach (var index in Indexes)
+        {
+            if (!index.Follows(key)) continue;
+
+            before ??= Keys[key];
+            index.Update(key, before.Value, tree);
+        }
+
+        Keys.Put(key, tree);
+    }
 
     /// <inheritdoc cref="Aliases.HomeOf"/>
     public Key HomeOf(Key name) => name.IsAtomic ? Aliases.HomeOf(name, TreeOf) : name;
@@ -51,5 +81,6 @@ internal sealed class DurableState
         (Keys, HashTree) = (new KeyTable(), new MerkleTree());
         Clock.Clear();
         Log.Clear();
+        foreach (var index in Indexes) index.Reset();
     }
 }

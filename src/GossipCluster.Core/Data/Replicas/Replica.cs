@@ -87,10 +87,10 @@ public sealed class Replica
     public IEnumerable<Key> Keys => Durable.Keys.Select(entry => entry.Key).Where(Has);
 
     /// <summary>The approximate memory that items and log take, in bytes.</summary>
-    public long HeldBytes => KeyBytes + Log.Bytes;
+    public long HeldBytes => Durable.Keys.Bytes + Log.Bytes;
 
-    /// <summary>The approximate memory that the durable keys take.</summary>
-    public long KeyBytes => Durable.Keys.Bytes;
+    /// <summary>The approximate memory that the durable keys and their indexes take.</summary>
+    public long KeyBytes => Durable.Keys.Bytes + Durable.IndexBytes;
 
     /// <summary>The approximate memory of what waits for peers or for the disk: log, incoming transfer and pending batches.</summary>
     public long QueuedBytes => Log.HeapBytes + _incoming.Bytes + Pending.HeapBytes;
@@ -210,7 +210,7 @@ public sealed class Replica
         {
             Views.Keep(key);
             var deleted = tree.IsEmpty ? Durable.TreeOf(key) : default;
-            Durable.Keys.Put(key, tree);
+            Durable.Put(key, tree);
             Durable.HashTree.Add(key.Hash, hashDifference);
             if (tree.IsEmpty) Cleanup.NoteDeleted(key, deleted);
             Feed.NoteChange(key, tree);

@@ -58,9 +58,18 @@ internal sealed class Rewrites(
             foreach (var key in feed.IsWatched ? rewrite.Changed : []) feed.NoteChange(key, durable.TreeOf(key));
         }
 
+        ResetIndexes(rewrite);
         if (rewrite.Transfer is { Clock: var clock }) AddTransferred(clock);
         else compactions.AddEvent(record, rewrite.Names.Events[0].Here);
         pending.FollowDurable();
+    }
+
+    /// <summary>An index stays if items have only got new names. But new names can change which increments a note hides.</summary>
+    private void ResetIndexes(Rewrite rewrite)
+    {
+        var mayDropItems = rewrite.Names.Steps.Any(step => !step.SeenNew.IsEmpty);
+        var hasOtherValues = rewrite.HasChanges && (rewrite.Transfer is not null || mayDropItems);
+        foreach (var index in durable.Indexes.Where(index => hasOtherValues || index.HasSums)) index.Reset();
     }
 
     /// <summary>Adds the whole clock of a transfer, after all keys were joined. It includes the events of id compactions.</summary>

@@ -9,24 +9,6 @@ internal static class DocumentMember
     private static readonly MemberVersion EmptyArray = new(0, "[]"u8.ToArray());
     private static readonly MemberVersion Zero = new(0, "0"u8.ToArray());
 
-    /// <summary>Adds the text of each live scalar, array and append of a member, hidden or not. True if it has increments.</summary>
-    public static bool Candidates(ItemTree tree, IReadOnlyList<ReadOnlyMemory<byte>> path, List<ReadOnlyMemory<byte>> texts)
-    {
-        if (tree.IsEmpty || tree.Type != DataType.Document) return false;
-
-        var place = new ItemPath.Builder();
-        place.Start(tree.RootByte);
-        for (var i = 0; i < path.Count; i++) place.EnterField(DocumentPath.Member(path[i]));
-        foreach (ref readonly var item in tree.Below(place.Bytes))
-        {
-            var below = item.Path[place.Length..];
-            if (below[0] >= ItemPath.Field) return below is [ItemPath.Field, (byte)DataType.Counter, ..];
-            if (MemberVersion.Of(item).Text is { IsEmpty: false } text) texts.Add(text);
-        }
-
-        return false;
-    }
-
     /// <summary>The value at the cursor without its members, appends and increments; null if the member is missing.</summary>
     /// <param name="cursor">Is at the place of the member.</param>
     /// <param name="creations">Gets the creations of all markers that count.</param>

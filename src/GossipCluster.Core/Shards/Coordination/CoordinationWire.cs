@@ -149,7 +149,9 @@ public static class CoordinationWire
         (37, RemovedReply.Form),
         (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left))),
         (39, Replies.As(answer => new TypedReplies(answer), m => m.Answer)),
-        (40, Fields(Varint, Long, (call, bytes) => new RoomRefusal(call, bytes), m => (m.Call, m.Bytes)))));
+        (40, Fields(Varint, Long, (call, bytes) => new RoomRefusal(call, bytes), m => (m.Call, m.Bytes))),
+        (41, IndexRequest.Form),
+        (42, IndexReply.Form)));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CallMessage message) => Message.Write(writer, message);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -17,6 +18,9 @@ internal class ShardRules
 
     /// <inheritdoc cref="WriteContext.StageOldShare"/>
     public virtual Action<OperationStager, double>? StageOldShare => null;
+
+    /// <inheritdoc cref="IndexRules"/>
+    public virtual IndexRules Indexes => IndexRules.Default;
 
     /// <summary>The protocol of a replica with its peers, which implements rules 1 to 8.</summary>
     public virtual ReplicaProtocol ProtocolFor(

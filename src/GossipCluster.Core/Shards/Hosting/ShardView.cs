@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Indexes;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
@@ -18,6 +19,9 @@ public abstract record ShardView(NodeName Self, Ring Ring)
 
     /// <summary>The atomic bucket types, each with its n_val.</summary>
     public ImmutableArray<(string Name, int N)> AtomicTypes { get; init; } = [];
+
+    /// <summary>The indexes of all bucket types.</summary>
+    public ImmutableArray<IndexDefinition> Indexes { get; init; } = [];
 
     /// <summary>Repair priorities of bucket types. Higher goes first; types that are not listed have priority 0.</summary>
     public ImmutableDictionary<string, int> Priorities { get; init; } = ImmutableDictionary<string, int>.Empty;

@@ -20,6 +20,15 @@ public sealed record ShardCounts
     /// <summary>The approximate memory use of items and logs.</summary>
     public long HeldBytes { get; init; }
 
+    /// <summary>Entries in all indexes.</summary>
+    public long IndexEntries { get; init; }
+
+    /// <summary>The approximate memory use of indexes.</summary>
+    public long IndexBytes { get; init; }
+
+    /// <summary>Indexes of replicas that are not built yet.</summary>
+    public long IndexesUnbuilt { get; init; }
+
     /// <summary>Keys in all replicas.</summary>
     public long Keys { get; init; }
 

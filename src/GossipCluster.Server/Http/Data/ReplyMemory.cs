@@ -61,11 +61,15 @@ internal sealed class ReplyMemory(long bytesMax, TimeProvider clock) : IDisposab
     }
 
     /// <summary>Reserves memory for the JSON of a large value. Null if there is none in time.</summary>
-    public ValueTask<IDisposable?> ReserveAsync(HttpContext http, DataValue value, TimeSpan patience)
+    public ValueTask<IDisposable?> ReserveAsync(HttpContext http, DataValue value, TimeSpan patience) =>
+        ReserveAsync(http, TypeJson.BytesOf(value, int.MaxValue), patience);
+
+    /// <summary>Reserves memory for so many bytes of JSON. Null if there is none in time.</summary>
+    public ValueTask<IDisposable?> ReserveAsync(HttpContext http, long jsonBytes, TimeSpan patience)
     {
         // The context itself is reused by the next request.
         var connection = http.Features.Get<IConnectionLifetimeFeature>();
-        return ReserveAsync(CopiesOfJson * TypeJson.BytesOf(value, int.MaxValue), patience, () => connection?.Abort());
+        return ReserveAsync(CopiesOfJson * jsonBytes, patience, () => connection?.Abort());
     }
 
     /// <summary>Disconnects the clients that have been reading a reply for 10 s. False if there are none.</summary>

@@ -95,6 +95,7 @@ internal sealed class RequestPath
         (5, "buckets", "props") => "/types/-/buckets/-/props",
         (5, "buckets", "keys") => "/types/-/buckets/-/keys",
         (6, "buckets", "keys") => "/types/-/buckets/-/keys/-",
+        (5, "buckets", "query") => "/types/-/buckets/-/query",
         (5, "buckets", "batch") => "/types/-/buckets/-/batch",
         (5, "buckets", "snapshot") => "/types/-/buckets/-/snapshot",
         (5, "buckets", "watch") => "/types/-/buckets/-/watch",

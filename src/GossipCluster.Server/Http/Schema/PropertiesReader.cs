@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -130,6 +131,7 @@ internal sealed class PropertiesReader
         "multi" when _name != BucketType.Redis.Name => "is a property of the bucket type redis",
         "multi" => TakeChoice(
             value, "any", "one-key", isOneKey => _properties with { RefusesMultiKey = isOneKey, OverridesMulti = _bucket is not null }),
+        "indexes" => TakeIndexes(value),
         "n_val" => TakeN(value),
         "datatype" => TakeType(value),
         "hll_precision" => TakePrecision(value),
@@ -183,6 +185,17 @@ internal sealed class PropertiesReader
         if (waits is null) return "must be 'local' or 'all'";
         if (_bucket is not null) return Unless(waits == _properties.WaitsForRegions, "belongs to the bucket type. Change it there");
         _properties = _properties with { WaitsForRegions = waits.Value };
+        return null;
+    }
+
+    private string? TakeIndexes(JsonElement value)
+    {
+        if (value.ValueKind != JsonValueKind.Array || value.EnumerateArray().Any(name => name.ValueKind != JsonValueKind.String))
+            return """must be an array of strings, such as ["/customer"]""";
+
+        var indexes = new IndexList([.. value.EnumerateArray().Select(name => name.GetString()!)]);
+        if (_bucket is not null) return Unless(indexes == _properties.Indexes, "belongs to the bucket type. Change it there");
+        _properties = _properties with { Indexes = indexes };
         return null;
     }
 

@@ -84,6 +84,7 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         if (type.Properties.TimeToLive is not null) props["evict"] = type.Properties.Evict;
         if (type.Properties.WaitsForRegions) props["regions"] = "all";
         if (type.DataType == DataType.Hll) props["hll_precision"] = properties.HllPrecision;
+        if (type.Properties.Indexes.Names is [_, ..] indexes) props["indexes"] = new JsonArray([.. indexes]);
         if (properties.RefusesMultiKey || properties.OverridesMulti) props["multi"] = properties.RefusesMultiKey ? "one-key" : "any";
         props["n_val"] = type.N;
         props["node_confirms"] = Quorum(quorums.NodeConfirms);
@@ -108,6 +109,7 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         var (props, properties) = (Describe(schema, type, bucket), schema.PropertiesOf(type, bucket));
         if (!properties.OverridesDecide) props.Remove("decide");
         if (!properties.OverridesMulti) props.Remove("multi");
+        props.Remove("indexes");
         return props;
     }
 

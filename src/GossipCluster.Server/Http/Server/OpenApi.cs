@@ -50,8 +50,16 @@ internal static class OpenApi
         ["If-None-Match"] = "`*`: write only if the key does not exist. Otherwise the answer is 412. Implies `w=decide`.",
         ["keys"] = "`true`: all keys in one object. `stream`: one object for each part, an empty one last.",
         ["buckets"] = "`true`: all buckets in one object. `stream`: one object for each part, an empty one last.",
-        ["prefix"] = "Only names that start with this text.",
-        ["limit"] = "At most this number of names, in no particular order.",
+        ["prefix"] = "Only names, or in a query only strings, that start with this text.",
+        ["limit"] = "At most this number of names, in no particular order. In a query: the size of a page, 1 to 1,000.",
+        ["index"] = "One of the `indexes` of the bucket type: a JSON pointer such as `/customer`, or `$key`.",
+        ["eq"] = "Only this value. `42` is a number and `\"42\"` a string. Text that is no JSON needs no quotes, and keys never have any.",
+        ["from"] = "Only this value and greater ones of its kind, written as for `eq`.",
+        ["above"] = "Like `from`, without the value itself.",
+        ["to"] = "Only this value and lesser ones of its kind, written as for `eq`.",
+        ["below"] = "Like `to`, without the value itself.",
+        ["after"] = "The `next` of the previous page.",
+        ["values"] = "`false`: a query returns only keys.",
         ["snapshot"] = "`true`: report all existing keys first. The first position marks their end.",
     };
 

@@ -1,5 +1,6 @@
 using CsCheck;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
@@ -57,6 +58,8 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
         new CoordinationMessage.TypedReplies(new(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [new RedisReply.RoomNeeded(800)])),
         new CoordinationMessage.RoomRefusal(3, 800),
+        new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(0, null), new(7, Clock)]),
+        new IndexReply(3, 2, [new(7, IndexState.Behind, Clock, Clock)], [new([2, 0, 97], 500)], [new([0, 98], 0)]),
         new CoordinationMessage.Extended(4, TimeSpan.FromSeconds(7)),
         new CoordinationMessage.ReadState(5, Key, 17),
         new CoordinationMessage.ReadDigest(6, Key, long.MaxValue),
@@ -120,6 +123,16 @@ public sealed class CoordinationWireTests
         "01010A" + "0C08636F756E7465727301626B" + "01" + "0106" + "0302020001" + "8827" + "E807" + "00" + "00" + "0000",
         Convert.ToHexString(Bytes(new CoordinationMessage.Forward(
             10, Key, DataType.Counter, new Operation.Increment(3), new WriteQuorum(3, 2, 2, 0, 1), TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), null, false, null, null))));
+
+    [Fact]
+    public void The_binary_forms_of_queries_do_not_change()
+    {
+        var request = new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(7, null)]);
+        var reply = new IndexReply(3, 2, [new(7, IndexState.Behind)], [new(IndexPosition.Of(IndexValue.OfNumber("12"u8), "a"u8), 9)], []);
+
+        Assert.Equal("01290311" + "0C08636F756E7465727301626B" + "022F76010401050115" + "010700", Convert.ToHexString(Bytes(request)));
+        Assert.Equal("012A0302" + "0107010000" + "010B0403C0808080823132006109" + "00", Convert.ToHexString(Bytes(reply)));
+    }
 
     private static FeedScope BucketOf(string type, string bucket) =>
         FeedScope.TryOfBucket(type, bucket, out var scope, out var error) ? scope : throw new InvalidOperationException(error);

@@ -5,6 +5,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Tests.Http.Data;
@@ -26,6 +27,9 @@ internal sealed class MemoryStore(TimeProvider clock) : IStore
 
     /// <summary>Answers reads instead of the store, unless it returns null.</summary>
     public Func<ReadCommand, ReadReply?> OnRead { get; set; } = _ => null;
+
+    /// <summary>The reply to every query.</summary>
+    public QueryReply QueryReply { get; set; } = new QueryReply.Page([], Next: null);
 
     /// <summary>Lists keys instead of the store, unless it returns null.</summary>
     public Func<string, string, IEnumerable<IReadOnlyList<string>?>?> OnKeys { get; set; } = (_, _) => null;
@@ -55,6 +59,9 @@ internal sealed class MemoryStore(TimeProvider clock) : IStore
             };
         }
     }
+
+    public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
+        Task.FromResult(QueryReply);
 
     public ValueTask<ReadReply> ReadAsync(ReadCommand command)
     {

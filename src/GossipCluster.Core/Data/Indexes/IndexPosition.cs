@@ -1,0 +1,35 @@
+using GossipCluster.Core.Data.Items;
+
+namespace GossipCluster.Core.Data.Indexes;
+
+/// <summary>The place of a key in the index of its bucket: the kept part of an <see cref="IndexValue"/>, a 0, and the key's name.</summary>
+internal static class IndexPosition
+{
+    /// <summary>The size of the longest position, and of a bound just behind it.</summary>
+    public const int BytesMax = IndexValue.KeptBytesMax + Key.NameBytesMax + 2;
+
+    public static IComparer<byte[]> Ascending { get; } = Comparer<byte[]>.Create(static (a, b) => a.SequenceCompareTo(b));
+
+    public static IComparer<byte[]> Descending { get; } = Comparer<byte[]>.Create(static (a, b) => b.SequenceCompareTo(a));
+
+    public static byte[] Of(ReadOnlySpan<byte> value, ReadOnlySpan<byte> name) => [.. IndexValue.Kept(value), 0, .. name];
+
+    public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> position) => position[(position.IndexOf((byte)0) + 1)..];
+
+    /// <summary>The key at a position, in the bucket of another key.</summary>
+    public static Key KeyOf(ReadOnlySpan<byte> position, Key bucket) =>
+        bucket.IsAtomic ? bucket.AtomicSibling(NameOf(position)) : Key.OfParts(bucket.BucketPrefix, NameOf(position));
+}
+
+/// <summary>The positions from <paramref name="Low"/> up to, but not including, <paramref name="High"/>, in one direction.</summary>
+internal sealed record PositionRange(byte[] Low, byte[] High, bool IsDescending)
+{
+    public static PositionRange LongArrays { get; } = new(IndexValue.LongArray, [IndexValue.Null], IsDescending: false);
+
+    public IComparer<byte[]> Order => IsDescending ? IndexPosition.Descending : IndexPosition.Ascending;
+
+    public bool Contains(ReadOnlySpan<byte> position) => position.SequenceCompareTo(Low) >= 0 && position.SequenceCompareTo(High) < 0;
+
+    /// <summary>What follows a position of this range.</summary>
+    public PositionRange After(byte[] position) => IsDescending ? this with { High = position } : this with { Low = [.. position, 0] };
+}

@@ -1,0 +1,26 @@
+using GossipCluster.Core.Data.Items;
+
+namespace GossipCluster.Core.Data.Indexes;
+
+/// <summary>The rules that make a query show what reads would show (docs/design.md#0080).</summary>
+/// <remarks>Virtual only for the simulator, which breaks them one by one to prove that it detects each break.</remarks>
+internal class IndexRules
+{
+    /// <summary>The unbroken rules.</summary>
+    public static readonly IndexRules Default = new();
+
+    /// <summary>A version that loses on this replica is indexed too. It wins if another replica has removed the winner.</summary>
+    public virtual bool Indexes(in ItemView version, ItemTree tree) => true;
+
+    /// <summary>One copy of a partition can lack acknowledged writes.</summary>
+    public virtual bool TrustsOneCopy => false;
+
+    /// <summary>The sum of concurrent increments may be in no index.</summary>
+    public virtual bool ComparesSums => true;
+
+    /// <summary>If each answer has its first n entries, only the first n of all answers together have no gap.</summary>
+    public virtual int CompleteCount(int limit) => limit;
+
+    /// <summary>An entry only names a candidate. The value that a read shows decides whether and where the key appears.</summary>
+    public virtual byte[]? PositionOf(byte[] ofEntry, byte[]? ofValue) => ofValue;
+}

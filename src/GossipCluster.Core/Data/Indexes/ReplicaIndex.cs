@@ -1,0 +1,111 @@
+using System.Text;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Indexes;
+
+/// <summary>One index of one replica. It is derived from the durable keys, and is never stored or sent (docs/design.md#0079).</summary>
+/// <remarks>
+/// An entry is a bucket and an <see cref="IndexPosition"/>. The index is built in the order of <see cref="KeyTable.Walk"/>, and follows
+/// the changes of the keys that this walk has passed.
+/// </remarks>
+internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable table, IndexRules rules)
+{
+    private readonly byte[] _type = Encoding.UTF8.GetBytes(definition.Type);
+    private readonly MemberItems? _member = definition.IsOfKeys ? null : new(new IndexedMember(definition.Name), table, rules);
+    private ulong _builtUpTo;
+    private int _sumCount;
+    private int _longArrayCount;
+
+    public IndexDefinition Definition => definition;
+
+    public SortedEntries Entries { get; private set; } = new();
+
+    public bool IsBuilt => _builtUpTo == KeyTable.WalkEnd;
+
+    /// <summary>True if the member has increments in any document.</summary>
+    public bool HasSums => _sumCount > 0;
+
+    /// <summary>True if any entry has the value <see cref="IndexValue.LongArray"/>.</summary>
+    public bool HasLongArrays => _longArrayCount > 0;
+
+    /// <summary>True if a change of the key needs <see cref="Update"/>.</summary>
+    public bool Follows(Key key) => key.TypeBytes.SequenceEqual(_type) && KeyTable.PositionOf(key) < _builtUpTo && !key.IsHidden;
+
+    /// <summary>Forgets all entries, so that the index is built again.</summary>
+    public void Reset()
+    {
+        Entries = new SortedEntries();
+        _builtUpTo = 0;
+        _sumCount = 0;
+        _longArrayCount = 0;
+    }
+
+    /// <summary>Adds the next table of keys. Returns the work that it took, in bytes.</summary>
+    public long BuildStep(KeyTable keys)
+    {
+        var from = _builtUpTo;
+        var work = 0L;
+        foreach (var (key, tree) in keys.Walk(from, out _, out _builtUpTo))
+        {
+            work += Slicer.LookupBytes + tree.ByteCount;
+            if (KeyTable.PositionOf(key) >= from && Follows(key)) Update(key, ItemTree.Empty, tree);
+        }
+
+        return work;
+    }
+
+    public void Update(Key key, ItemTree before, ItemTree after)
+    {
+        if (_member is not null) UpdateMember(_member, key, before, after);
+        else if (MayExist(before) != MayExist(after)) Change(key, IndexValue.OfKeys, isAdded: MayExist(after));
+    }
+
+    /// <summary>The first position of a range in the bucket of a key; null if there is none.</summary>
+    public byte[]? FirstIn(PositionRange range, Key bucket)
+    {
+        var prefix = PrefixOf(bucket);
+        var entry = range.IsDescending ? Entries.Below([.. prefix, .. range.High]) : Entries.From([.. prefix, .. range.Low]);
+        if (entry is null || !entry.AsSpan().StartsWith(prefix)) return null;
+        return range.Contains(entry.AsSpan(prefix.Length)) ? entry[prefix.Length..] : null;
+    }
+
+    private void UpdateMember(MemberItems member, Key key, ItemTree before, ItemTree after)
+    {
+        if (member.AreSame(before, after)) return;
+
+        var old = member.ValuesOf(before, out var hadSum);
+        var current = member.ValuesOf(after, out var hasSum);
+        _sumCount += (hasSum ? 1 : 0) - (hadSum ? 1 : 0);
+        Replace(key, old, current);
+    }
+
+    private void Replace(Key key, List<byte[]> old, List<byte[]> current)
+    {
+        // If values were only added at the end, as by an append, the others stay.
+        var same = 0;
+        while (same < old.Count && same < current.Count && old[same].AsSpan().SequenceEqual(current[same])) same++;
+        var kept = same == old.Count ? same : 0;
+
+        for (var i = kept; i < old.Count; i++) Change(key, old[i], isAdded: false);
+        for (var i = kept; i < current.Count; i++) Change(key, current[i], isAdded: true);
+    }
+
+    private void Change(Key key, byte[] value, bool isAdded)
+    {
+        byte[] entry = [.. PrefixOf(key), .. IndexPosition.Of(value, key.NameBytes)];
+        if (isAdded) Entries.Add(entry);
+        else Entries.Remove(entry);
+        if (value == IndexValue.LongArray) _longArrayCount += isAdded ? 1 : -1;
+    }
+
+    /// <summary>The bucket with its length, without the bucket type.</summary>
+    private ReadOnlySpan<byte> PrefixOf(Key key) => key.BucketPrefix[(Wire.WireWriter.VarintSize((ulong)_type.Length) + _type.Length)..];
+
+    /// <summary>False for a key that has only notes. The value of a key with an alias is in another key.</summary>
+    private static bool MayExist(ItemTree tree)
+    {
+        var items = tree.GetEnumerator();
+        return items.MoveNext() && (ItemPath.IsOfValue(items.Current.Path) || tree.AnyAt([tree.RootByte, ItemPath.Alias]));
+    }
+}

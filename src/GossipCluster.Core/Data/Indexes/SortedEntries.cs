@@ -1,0 +1,99 @@
+namespace GossipCluster.Core.Data.Indexes;
+
+/// <summary>A set of byte strings in their order. It needs no object for an entry, and stores common prefixes once.</summary>
+internal sealed class SortedEntries
+{
+    /// <summary>Enough for a bucket, a value and a key.</summary>
+    public const int EntryBytesMax = 2400;
+
+    private const int LeafBytesMax = 2048;
+
+    // None is empty.
+    private readonly List<SortedLeaf> _leaves = [];
+
+    public long Count { get; private set; }
+
+    /// <summary>The approximate memory that the set takes.</summary>
+    public long Bytes { get; private set; }
+
+    public void Add(ReadOnlySpan<byte> entry)
+    {
+        if (_leaves.Count == 0) Insert(0, new SortedLeaf());
+        var place = PlaceOf(entry);
+        var leaf = _leaves[place];
+        Bytes -= leaf.HeapBytes;
+        if (leaf.Add(entry)) Count++;
+        if (leaf.Length > LeafBytesMax && leaf.Split() is { } right) Insert(place + 1, right);
+        Bytes += leaf.HeapBytes;
+    }
+
+    public void Remove(ReadOnlySpan<byte> entry)
+    {
+        if (_leaves.Count == 0) return;
+        var place = PlaceOf(entry);
+        var leaf = _leaves[place];
+        Bytes -= leaf.HeapBytes;
+        if (leaf.Remove(entry)) Count--;
+        Bytes += leaf.HeapBytes;
+        if (leaf.Length == 0) Drop(place);
+        else if (leaf.Length < LeafBytesMax / 4 && !TryMerge(place)) TryMerge(place - 1);
+    }
+
+    /// <summary>The least entry that is not below a bound; null if there is none.</summary>
+    public byte[]? From(ReadOnlySpan<byte> bound)
+    {
+        if (_leaves.Count == 0) return null;
+        var place = PlaceOf(bound);
+        return _leaves[place].From(bound) ?? (place + 1 < _leaves.Count ? _leaves[place + 1].First.ToArray() : null);
+    }
+
+    /// <summary>The greatest entry that is below a bound; null if there is none.</summary>
+    public byte[]? Below(ReadOnlySpan<byte> bound)
+    {
+        if (_leaves.Count == 0) return null;
+        var place = PlaceOf(bound);
+        return _leaves[place].Below(bound) ?? (place > 0 ? _leaves[place - 1].Below(bound) : null);
+    }
+
+    /// <summary>The last leaf that does not begin after an entry, or else the first leaf.</summary>
+    private int PlaceOf(ReadOnlySpan<byte> entry)
+    {
+        var low = 0;
+        var high = _leaves.Count - 1;
+        while (low < high)
+        {
+            var middle = (low + high + 1) / 2;
+            if (_leaves[middle].First.SequenceCompareTo(entry) <= 0) low = middle;
+            else high = middle - 1;
+        }
+
+        return low;
+    }
+
+    /// <summary>Merges a leaf with the next one, if both are small.</summary>
+    private bool TryMerge(int place)
+    {
+        if (place < 0 || place + 1 == _leaves.Count) return false;
+        var leaf = _leaves[place];
+        var next = _leaves[place + 1];
+        if (leaf.Length + next.Length > LeafBytesMax * 3 / 4) return false;
+
+        Bytes -= leaf.HeapBytes;
+        leaf.Append(next);
+        Bytes += leaf.HeapBytes;
+        Drop(place + 1);
+        return true;
+    }
+
+    private void Insert(int place, SortedLeaf leaf)
+    {
+        _leaves.Insert(place, leaf);
+        Bytes += leaf.HeapBytes;
+    }
+
+    private void Drop(int place)
+    {
+        Bytes -= _leaves[place].HeapBytes;
+        _leaves.RemoveAt(place);
+    }
+}

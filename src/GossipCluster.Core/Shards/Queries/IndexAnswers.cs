@@ -1,0 +1,91 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Core.Shards.Queries;
+
+/// <summary>Answers an <see cref="IndexRequest"/> with one merged list for all its partitions.</summary>
+internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, IndexBuilder builder) : ShardPart
+{
+    // Limits the time for one partition. Replicas that differ by more must sync first.
+    private const int LogEntriesMax = 16_384;
+
+    public override void AddRoutes(Routes routes) =>
+        routes.On<IndexRequest>((at, request) => shard.Send(at.From, at.Replica, ReplyTo(request, at.Replica.N)));
+
+    private IndexReply ReplyTo(IndexRequest request, int n)
+    {
+        var selection = request.Selection;
+        var definition = new IndexDefinition(selection.Bucket.Type, n, selection.Index);
+        List<SearchedPartition> searched = new(request.Asked.Count);
+        List<Source> sources = new(request.Asked.Count);
+        foreach (var asked in request.Asked)
+        {
+            var address = new ReplicaAddress(n, asked.Partition);
+            if (!shard.Owns(address)) continue;
+
+            if (replicas.Find(address) is not { IsVacant: false } hosted) searched.Add(Empty(asked));
+            else if (builder.Find(hosted, definition) is { IsBuilt: true } index) sources.Add(new Source(hosted, index, asked.Known));
+            else searched.Add(new(asked.Partition, builder.HasRoom ? IndexState.Building : IndexState.NoMemory));
+        }
+
+        var longArrays = selection with { Range = PositionRange.LongArrays, Limit = IndexReply.UnplacedMax };
+        var unplaced = Merge(sources.FindAll(source => source.Index.HasLongArrays), longArrays);
+        foreach (var (hosted, index, known) in sources)
+        {
+            var state = shard.Rules.IsBehind(hosted.Protocol, request.RingVersion) ? IndexState.Behind : IndexState.UpToDate;
+            var needsClock = known is not null || index.HasSums;
+            var named = known is null ? null : NameChanges(hosted.Replica, known, selection.Bucket, unplaced);
+            searched.Add(new SearchedPartition(hosted.Address.Partition, state, needsClock ? hosted.Replica.Clock : null, named));
+        }
+
+        return new IndexReply(request.Call, shard.Count, searched, Merge(sources, selection), unplaced);
+    }
+
+    private static SearchedPartition Empty(AskedPartition asked) =>
+        new(asked.Partition, IndexState.Behind, asked.Known is null ? null : DotSet.Empty);
+
+    /// <summary>Takes one lookup for each source, and one for each entry of the result.</summary>
+    private static List<IndexEntry> Merge(List<Source> sources, IndexSelection selection)
+    {
+        var heads = new PriorityQueue<Source, byte[]>(selection.Range.Order);
+        foreach (var source in sources) AddHead(source, selection.Range);
+
+        List<IndexEntry> entries = [];
+        while (entries.Count < selection.Limit && heads.TryDequeue(out var source, out var position))
+        {
+            entries.Add(new IndexEntry(position, BytesOf(source.Hosted.Replica, IndexPosition.KeyOf(position, selection.Bucket))));
+            AddHead(source, selection.Range.After(position));
+        }
+
+        return entries;
+
+        void AddHead(Source source, PositionRange range)
+        {
+            if (source.Index.FirstIn(range, selection.Bucket) is { } first) heads.Enqueue(source, first);
+        }
+    }
+
+    /// <summary>Adds the keys of the bucket that have logged changes beyond a clock. Returns these changes; null if too many.</summary>
+    private static DotSet? NameChanges(Replica replica, DotSet known, Key bucket, List<IndexEntry> unplaced)
+    {
+        var changes = replica.Clock.Except(replica.Resolve(known)).Except(replica.Log.Unlogged.ToSet());
+        HashSet<Key> keys = [];
+        foreach (var (count, entry) in replica.Log.EntriesOf(changes).Index())
+        {
+            if (entry is null || count == LogEntriesMax) return null;
+            if (entry.IdCompaction is null && entry.Key.Flat.StartsWith(bucket.BucketPrefix) && !entry.Key.IsHidden) keys.Add(entry.Key);
+        }
+
+        if (unplaced.Count + keys.Count >= IndexReply.UnplacedMax) return null;
+        unplaced.AddRange(keys.Select(key => new IndexEntry(IndexPosition.Of([], key.NameBytes), BytesOf(replica, key))));
+        return changes;
+    }
+
+    private static int BytesOf(Replica replica, Key key) => replica.Durable.TreeOf(replica.Durable.HomeOf(key)).ByteCount;
+
+    private readonly record struct Source(HostedReplica Hosted, ReplicaIndex Index, DotSet? Known);
+}

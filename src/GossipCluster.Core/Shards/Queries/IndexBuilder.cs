@@ -1,0 +1,97 @@
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Queries;
+
+/// <summary>Gives each replica the indexes that the bucket types declare, and builds them in slices, one after another.</summary>
+internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, SlicedWork work) : ShardPart
+{
+    private bool _isRunning;
+
+    // The last report of the heap, and what was built since.
+    private MemoryUse _reported;
+    private long _unreportedBytes;
+
+    public bool HasRoom => !(shard.Memory with { UsedBytes = shard.Memory.UsedBytes + UnreportedBytes }).IsFull;
+
+    private long UnreportedBytes => _reported == shard.Memory ? _unreportedBytes : 0;
+
+    /// <summary>Returns an index, which may not be built yet; null if this node does not know it.</summary>
+    public ReplicaIndex? Find(HostedReplica hosted, IndexDefinition definition)
+    {
+        if (Existing(hosted, definition) is { IsBuilt: true } built) return built;
+
+        Declare(hosted);
+        Start();
+        return Existing(hosted, definition);
+    }
+
+    public override void ViewChanged(ShardView before)
+    {
+        if (!before.Indexes.SequenceEqual(shard.View.Indexes)) DeclareAll();
+    }
+
+    public override void Durable(HostedReplica hosted, Batch batch)
+    {
+        // A transfer or an id compaction may have reset the indexes.
+        if (batch.IsAlone && hosted.Replica.Durable.Indexes.Length > 0) Start();
+    }
+
+    public override void Check()
+    {
+        if (!shard.View.Indexes.IsEmpty) DeclareAll();
+    }
+
+    private static ReplicaIndex? Existing(HostedReplica hosted, IndexDefinition definition)
+    {
+        foreach (var index in hosted.Replica.Durable.Indexes)
+        {
+            if (index.Definition == definition) return index;
+        }
+
+        return null;
+    }
+
+    private void DeclareAll()
+    {
+        foreach (var hosted in replicas.All) Declare(hosted);
+        Start();
+    }
+
+    private void Declare(HostedReplica hosted) => hosted.Replica.Durable.Indexes =
+    [
+        .. from definition in shard.View.Indexes
+           where definition.N == hosted.Address.N
+           select Existing(hosted, definition) ?? new ReplicaIndex(definition, hosted.Replica.Table, shard.Rules.Indexes),
+    ];
+
+    private void Start()
+    {
+        if (_isRunning || !HasRoom) return;
+        _isRunning = true;
+        work.StartBackground(BuildAll);
+    }
+
+    private async Sliced BuildAll(Slicer slicer)
+    {
+        while (HasRoom && replicas.All.FirstOrDefault(hosted => Unbuilt(hosted) is not null) is { } next)
+        {
+            while (HasRoom && Unbuilt(next) is { } index) await slicer.Visit(BuildStep(next, index));
+        }
+
+        _isRunning = false;
+    }
+
+    private long BuildStep(HostedReplica hosted, ReplicaIndex index)
+    {
+        var bytesBefore = index.Entries.Bytes;
+        var visited = index.BuildStep(hosted.Replica.Durable.Keys);
+        _unreportedBytes = UnreportedBytes + index.Entries.Bytes - bytesBefore;
+        _reported = shard.Memory;
+        return visited;
+    }
+
+    private static ReplicaIndex? Unbuilt(HostedReplica hosted) => Array.Find(hosted.Replica.Durable.Indexes, index => !index.IsBuilt);
+}

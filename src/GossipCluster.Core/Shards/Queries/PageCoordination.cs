@@ -1,0 +1,135 @@
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Core.Shards.Queries;
+
+/// <summary>Finds one page of a query (docs/design.md#0080).</summary>
+/// <remarks>
+/// <code>
+///   scan the indexes --> read the candidates --> page full, or no more entries --> answer
+///          ^                     |
+///          +--- too few match ---+
+/// </code>
+/// A key is read once, and takes the first position that its value gives it. That need not be the position of its entry. A match is
+/// returned only when all candidates before it have been read.
+/// </remarks>
+internal sealed class PageCoordination
+{
+    private const int ParallelReadsMax = 128;
+
+    private readonly Query _query;
+    private readonly IndexRules _rules;
+    private readonly PositionRange _range;
+    private readonly PageMatches _matches;
+    private readonly Queue<IndexEntry> _unplaced = [];
+    private readonly Queue<IndexEntry> _entries = [];
+    private readonly List<(Key Key, IndexEntry Entry)> _reading = [];
+    private readonly HashSet<Key> _seen = [];
+    private QueryReply? _failure;
+    private bool _isPartial;
+    private bool _hasAllEntries;
+    private int _takenCount;
+
+    // The position of the last entry that was taken for a read.
+    private byte[]? _reached;
+
+    public PageCoordination(Query query, IndexRules rules)
+    {
+        _query = query;
+        _rules = rules;
+        var all = query.Filter.Positions(query.IsDescending);
+        _range = query.After is { } cursor ? all.After(cursor) : all;
+        _matches = new PageMatches(query, all.Order);
+    }
+
+    /// <summary>How many keys were read so far.</summary>
+    public int ReadCount => _seen.Count;
+
+    /// <summary>One entry more than the page shows whether it is the last. The more candidates fail, the more are fetched.</summary>
+    private IndexSelection Selection => new(
+        _query.Bucket, _query.Filter.Index, _reached is null ? _range : _range.After(_reached),
+        Math.Min(IndexSelection.LimitMax, _query.Limit + 1 + _takenCount));
+
+    /// <param name="elapsed">The time since the query began.</param>
+    public QueryStep Next(TimeSpan elapsed)
+    {
+        if ((_failure ?? TryFinish(elapsed)) is { } reply) return new QueryStep.Answer(reply);
+
+        var left = _query.Timeout - elapsed;
+        if (left <= TimeSpan.Zero) return new QueryStep.Answer(QueryFailures.TimedOut);
+        if (_unplaced.Count + _entries.Count == 0) return new QueryStep.Scan(Selection, _query.Quorum, _query.NeedsMajority, left);
+
+        TakeCandidates();
+        return new QueryStep.Read([.. _reading.Select(candidate => new ReadCommand(candidate.Key, _query.Quorum) { Timeout = left })]);
+    }
+
+    public void Scanned(IEnumerable<ScanResult> ofShards)
+    {
+        var selection = Selection;
+        var all = new ScanResult(selection, _rules);
+        foreach (var result in ofShards) all.Add(result);
+
+        _failure = all.Failure;
+        _isPartial |= all.IsPartial;
+        _hasAllEntries = all.Entries.Count < selection.Limit;
+        foreach (var (position, bytes) in all.Unplaced) _unplaced.Enqueue(new IndexEntry(position, bytes));
+        foreach (var entry in all.Entries) _entries.Enqueue(entry);
+    }
+
+    public void Read(IReadOnlyList<ReadReply> replies)
+    {
+        foreach (var ((key, entry), reply) in _reading.Zip(replies))
+        {
+            if (reply is ReadReply.Found found) Place(key, entry, found);
+            else if (reply is not ReadReply.NotFound) _failure = new QueryReply.ReadFailed(reply);
+        }
+    }
+
+    private QueryReply.Page? TryFinish(TimeSpan elapsed)
+    {
+        if (_unplaced.Count > 0) return null;
+        if (_hasAllEntries && _entries.Count == 0) return PageUpTo(_matches.HasMore ? _matches.End : null);
+        if (_reached is null) return null;
+        if (_matches.End is { } end && _range.Order.Compare(end, _reached) <= 0) return PageUpTo(end);
+        return elapsed >= _query.Timeout / 2 ? PageUpTo(_reached) : null;
+    }
+
+    private QueryReply.Page PageUpTo(byte[]? end) =>
+        new(_matches.UpTo(end), end is null ? null : QueryCursor.Of(_query, end)) { IsPartial = _isPartial };
+
+    private void TakeCandidates()
+    {
+        var wanted = Math.Min(ParallelReadsMax, _unplaced.Count + Math.Max(_matches.Room, _seen.Count));
+        var bytes = 0L;
+        _reading.Clear();
+        while (_reading.Count < wanted && bytes < _query.BytesMax && TryTake(out var entry))
+        {
+            var key = IndexPosition.KeyOf(entry.Position, _query.Bucket);
+            if (!_seen.Add(key)) continue;
+
+            _reading.Add((key, entry));
+            bytes += entry.Bytes;
+        }
+    }
+
+    private bool TryTake(out IndexEntry entry)
+    {
+        if (_unplaced.TryDequeue(out entry)) return true;
+        if (!_entries.TryDequeue(out entry)) return false;
+
+        _reached = entry.Position;
+        _takenCount++;
+        return true;
+    }
+
+    private void Place(Key key, IndexEntry entry, ReadReply.Found found)
+    {
+        var first = _query.Filter.PositionsOf(key, found.Value).Min(_range.Order);
+        if (_rules.PositionOf(entry.Position, first) is not { } position || !_range.Contains(position)) return;
+
+        if (_query.ReturnsValues) _matches.Add(position, new QueryMatch(key, found.Value), entry.Bytes);
+        else _matches.Add(position, new QueryMatch(key, Value: null), bytes: 0);
+    }
+}

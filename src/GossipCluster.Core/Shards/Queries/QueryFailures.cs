@@ -1,0 +1,29 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Indexes;
+
+namespace GossipCluster.Core.Shards.Queries;
+
+/// <summary>Why a query has no result, in the words that the client gets.</summary>
+internal static class QueryFailures
+{
+    public static QueryReply TimedOut { get; } =
+        new QueryReply.Incomplete("Some replicas did not answer in time, so the result would be incomplete. Try again.");
+
+    public static QueryReply Unavailable { get; } =
+        new QueryReply.Incomplete("This node is starting or has too many requests. Try again later, or use another node.");
+
+    public static QueryReply SumsDiffer { get; } = new QueryReply.Incomplete(
+        "The indexed member has increments, and its replicas differ too much to find all sums. Try again when they have caught up.");
+
+    public static QueryReply TooManyLongArrays { get; } = new QueryReply.Incomplete(
+        $"Too many documents have more than {MemberItems.ValuesMax} elements in the indexed member. Shorten these arrays.");
+
+    public static QueryReply TooFewPrimaries(int got, int wanted) =>
+        new QueryReply.Incomplete($"The query needs {wanted} primaries of each partition, but one has only {got} that can answer.");
+
+    public static QueryReply Building(NodeName node) =>
+        new QueryReply.Building($"Node '{node}' is still building the index. Try again, or send a longer timeout.");
+
+    public static QueryReply NoMemory(NodeName node) =>
+        new QueryReply.Building($"Node '{node}' has no memory to build the index. Add memory, delete keys, or drop an index.");
+}

@@ -1,0 +1,105 @@
+using System.Text;
+using System.Text.Json;
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+
+namespace GossipCluster.Core.Shards.Queries;
+
+/// <summary>One end of a range.</summary>
+/// <param name="Text">The JSON of a scalar, or else plain text. For the index of keys, it is always plain text.</param>
+/// <param name="IsIncluded">True if the value itself is in the range.</param>
+public readonly record struct QueryBound(string Text, bool IsIncluded = true);
+
+/// <summary>An index, and a range of its values.</summary>
+public sealed class QueryFilter
+{
+    // Null for the index of keys.
+    private readonly IndexedMember? _member;
+
+    // Whole values, or names of keys. The low one is included, and the high one is not.
+    private readonly byte[] _low;
+    private readonly byte[] _high;
+
+    private QueryFilter(string index, byte[] low, byte[] high)
+    {
+        Index = index;
+        _member = index == IndexList.Keys ? null : new IndexedMember(index);
+        _low = low;
+        _high = high;
+    }
+
+    /// <summary>The name of the index.</summary>
+    public string Index { get; }
+
+    /// <summary>Selects the strings or keys that begin with a text.</summary>
+    public static QueryFilter OfPrefix(string index, string prefix)
+    {
+        var utf8 = Encoding.UTF8.GetBytes(prefix);
+        var low = index == IndexList.Keys ? utf8 : IndexValue.OfPrefix(utf8);
+        return new QueryFilter(index, low, [.. low, byte.MaxValue]);
+    }
+
+    /// <summary>Selects a range. With one bound, it has only values of that bound's kind. Null if the kinds of the bounds differ.</summary>
+    public static QueryFilter? OfRange(string index, QueryBound? from, QueryBound? to)
+    {
+        var isOfKeys = index == IndexList.Keys;
+        var low = from is { } first ? Encode(first.Text, isOfKeys, isBehind: !first.IsIncluded) : null;
+        var high = to is { } last ? Encode(last.Text, isOfKeys, isBehind: last.IsIncluded) : null;
+        if (isOfKeys) return new QueryFilter(index, low ?? [], high ?? [byte.MaxValue]);
+        if ((low ?? high) is not [var kind, ..]) return new QueryFilter(index, [IndexValue.Null], [IndexValue.Text + 1]);
+        return high is null || high[0] == kind ? new QueryFilter(index, low ?? [kind], high ?? [(byte)(kind + 1)]) : null;
+    }
+
+    /// <summary>The positions of all matches. If a bound is longer than what entries keep, other keys can be there too.</summary>
+    internal PositionRange Positions(bool isDescending)
+    {
+        if (_member is null) return new PositionRange(PositionOfName(_low), PositionOfName(_high), isDescending);
+
+        var high = _high.Length > IndexValue.KeptBytesMax ? [.. IndexValue.Kept(_high), 1] : _high;
+        return new PositionRange(IndexValue.Kept(_low).ToArray(), high, isDescending);
+    }
+
+    /// <summary>The positions at which a key with this value matches. An array can have several.</summary>
+    internal IEnumerable<byte[]> PositionsOf(Key key, DataValue value)
+    {
+        if (_member is null) return Contains(key.NameBytes) ? [PositionOfName(key.NameBytes)] : [];
+        if (value is not DataValue.Document document) return [];
+        return _member.ValuesIn(document.Json.Span).Where(one => Contains(one)).Select(one => IndexPosition.Of(one, key.NameBytes));
+    }
+
+    private bool Contains(ReadOnlySpan<byte> value) => value.SequenceCompareTo(_low) >= 0 && value.SequenceCompareTo(_high) < 0;
+
+    /// <summary>One byte more than the longest name decides how a bound compares with every name.</summary>
+    private static byte[] PositionOfName(ReadOnlySpan<byte> name) =>
+        IndexPosition.Of(IndexValue.OfKeys, name[..Math.Min(name.Length, Key.NameBytesMax + 1)]);
+
+    /// <summary>Encodes a bound, or the least value behind it.</summary>
+    private static byte[] Encode(string text, bool isOfKeys, bool isBehind)
+    {
+        var utf8 = Encoding.UTF8.GetBytes(text);
+        if (isOfKeys) return isBehind ? [.. utf8, 0] : utf8;
+
+        var value = ScalarIn(utf8) ?? IndexValue.OfString(utf8);
+        return isBehind ? [.. value, 1] : value;
+    }
+
+    /// <summary>Null if the text is no JSON scalar.</summary>
+    private static byte[]? ScalarIn(ReadOnlySpan<byte> text)
+    {
+        // Most plain text is told apart here, without the cost of an exception.
+        var isWord = text.SequenceEqual("true"u8) || text.SequenceEqual("false"u8) || text.SequenceEqual("null"u8);
+        var mayBeNumber = text is [.., >= (byte)'0' and <= (byte)'9'] && text.Trim("0123456789+-.eE"u8).IsEmpty;
+        if (!isWord && !mayBeNumber && text is not [(byte)'"', .., (byte)'"']) return null;
+
+        try
+        {
+            var json = IndexedMember.ReaderOf(text);
+            return json.BytesConsumed == text.Length ? IndexValue.Of(ref json) : null;
+        }
+        catch (Exception other) when (other is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.Text;
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Queries;
+
+namespace GossipCluster.Core.Tests.Data.Indexes;
+
+public sealed class ReplicaIndexTests
+{
+    private readonly Replica _replica = new(TestReplicas.Id(1));
+
+    [Fact]
+    public void An_index_that_is_built_between_writes_has_the_last_value_of_each_key()
+    {
+        var random = new Random(1);
+        var values = Enumerable.Range(0, 3000).ToDictionary(number => $"k{number}", _ => 0);
+        foreach (var name in values.Keys) Put(name, "0");
+        var index = Declare();
+
+        while (!index.IsBuilt)
+        {
+            index.BuildStep(_replica.Durable.Keys);
+            for (var i = 0; i < 1000; i++)
+            {
+                var name = $"k{random.Next(9000)}";
+                values[name] = random.Next(3);
+                Put(name, $"{values[name]}");
+            }
+        }
+
+        Assert.Equal(values.Count, index.Entries.Count);
+        Assert.Equal(values.Keys.Where(name => values[name] == 1).Order(StringComparer.Ordinal), KeysWith(index, "1"));
+    }
+
+    [Fact]
+    public void A_member_with_many_increments_has_one_entry_at_its_sum()
+    {
+        var index = Declare();
+        index.BuildStep(_replica.Durable.Keys);
+        Put("a", "1000");
+
+        var increment = new DocumentStep.Enter([new MemberStep("v"u8.ToArray(), new DocumentStep.Increment(2))]);
+        for (var i = 1; i <= 300; i++) Write("a", increment, new WriteId(i, (ulong)i));
+
+        Assert.Equal(["a"], KeysWith(index, "1600"));
+        Assert.Equal(1, index.Entries.Count);
+    }
+
+    [Fact]
+    public void A_very_long_array_takes_one_entry()
+    {
+        var index = Declare();
+        index.BuildStep(_replica.Durable.Keys);
+
+        Put("a", $"[{string.Join(',', Enumerable.Range(0, MemberItems.ValuesMax + 1))}]");
+        Assert.Equal((1, true), (index.Entries.Count, index.HasLongArrays));
+
+        Put("a", "[1,2,1]");
+        Assert.Equal((2, false), (index.Entries.Count, index.HasLongArrays));
+    }
+
+    private static Key KeyOf(string name) => Key.Of("orders", "b", name);
+
+    private static IEnumerable<string> KeysWith(ReplicaIndex index, string json)
+    {
+        var range = QueryFilter.OfRange("/v", new QueryBound(json), new QueryBound(json))!.Positions(isDescending: false);
+        while (index.FirstIn(range, KeyOf("-")) is { } position)
+        {
+            yield return IndexPosition.KeyOf(position, KeyOf("-")).Name;
+            range = range.After(position);
+        }
+    }
+
+    private ReplicaIndex Declare()
+    {
+        _replica.Durable.Indexes = [new ReplicaIndex(new IndexDefinition("orders", 3, "/v"), _replica.Table, IndexRules.Default)];
+        return _replica.Durable.Indexes[0];
+    }
+
+    private void Put(string name, string json) =>
+        Write(name, new DocumentStep.SetObject([new MemberStep("v"u8.ToArray(), new DocumentStep.Set(Encoding.UTF8.GetBytes(json)))]));
+
+    private void Write(string name, DocumentStep step, WriteId? id = null)
+    {
+        var context = new WriteContext(DateTimeOffset.UnixEpoch) { Id = id };
+        Assert.Null(_replica.Stage(DataType.Document, KeyOf(name), new Operation.EditDocument(step), context).Error);
+        _replica.Commit(_replica.Seal());
+    }
+}

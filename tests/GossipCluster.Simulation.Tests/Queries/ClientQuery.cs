@@ -1,0 +1,77 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Simulation.Tests.Queries;
+
+/// <summary>One page of a query. It carries out the steps of the real coordination on a simulated node.</summary>
+internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Action<ClientQuery>? answered = null)
+{
+    private readonly PageCoordination _page = new(query, world.IndexRules);
+    private readonly TimeSpan _startedAt = world.Now;
+    private readonly int _incarnation = at.Incarnation;
+
+    /// <summary>Null while the client waits.</summary>
+    public QueryReply? Reply { get; private set; }
+
+    /// <summary>What the reads of candidates have shown.</summary>
+    public Dictionary<Key, DataValue?> Read { get; } = [];
+
+    public void Advance()
+    {
+        if (at.Incarnation != _incarnation) return;
+        switch (_page.Next(world.Now - _startedAt))
+        {
+            case QueryStep.Scan scan:
+                at.Do(shard => shard.Parts.Scans.Begin(new Later<ScanResult>(world, Scanned), scan));
+                break;
+            case QueryStep.Read read:
+                ReadAll(read.Commands);
+                break;
+            case QueryStep.Answer answer:
+                Reply = answer.Reply;
+                world.Trace($"{at.Name} answers a query: {Reply}");
+                answered?.Invoke(this);
+                break;
+        }
+    }
+
+    private void Scanned(ScanResult result)
+    {
+        _page.Scanned([result]);
+        Advance();
+    }
+
+    private void ReadAll(IReadOnlyList<ReadCommand> commands)
+    {
+        Dictionary<Key, ReadReply> replies = [];
+        ContinueIfComplete();
+        foreach (var command in commands)
+        {
+            var client = new Later<ReadReply>(world, reply => Receive(command.Key, reply));
+            at.Do(shard => shard.Read(client, command, new ReplicaAddress(command.Quorum.N, world.PartitionOf(command.Key)), trace: null));
+        }
+
+        void Receive(Key key, ReadReply reply)
+        {
+            replies.Add(key, reply);
+            Read.Add(key, (reply as ReadReply.Found)?.Value);
+            ContinueIfComplete();
+        }
+
+        void ContinueIfComplete()
+        {
+            if (replies.Count < commands.Count) return;
+            _page.Read([.. commands.Select(command => replies[command.Key])]);
+            Advance();
+        }
+    }
+
+    /// <summary>Continues after the shard's input has ended.</summary>
+    private sealed class Later<T>(Simulation world, Action<T> then) : IReply<T>
+    {
+        public void Send(T reply) => world.After(TimeSpan.Zero, () => then(reply));
+    }
+}

@@ -1,0 +1,18 @@
+using GossipCluster.Simulation.Tests.Checks;
+
+namespace GossipCluster.Simulation.Tests.Queries;
+
+/// <summary>Queries in a cluster with random faults (docs/design.md#0080).</summary>
+public sealed class QueryTests
+{
+    [Fact]
+    public void Queries_show_what_reads_would_show() =>
+        Seeds.Run(countDefault: 150, Promise.OfQueries, (seed, trace) => new QueryRun(seed, trace: trace));
+
+    [Theory]
+    [InlineData(QueryMutant.TrustCandidates, 0, "but its reads show")]
+    [InlineData(QueryMutant.CheckOnlyRange, 0, "but its reads show")]
+    [InlineData(QueryMutant.AskOneCopy, 0, "has missed")]
+    public void A_wrong_design_is_detected(QueryMutant mutant, int known, string error) =>
+        Seeds.AssertAny(known, seed => Seeds.Shows(new QueryRun(seed, mutant), error));
+}
