@@ -21,6 +21,7 @@
     - href: develop/http.md
     - href: develop/documents.md
     - href: develop/dotnet.md
+    - href: develop/queries.md
     - href: develop/change-feed.md
     - href: develop/scripts.md
     - href: develop/import-export.md

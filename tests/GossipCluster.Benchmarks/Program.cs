@@ -10,6 +10,7 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- in-process 256 10        three nodes without HTTP: requests in flight, seconds
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- pauses 1000000            the longest slice of long work: keys in a partition, elements in a key
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- idle                      CPU of an idle node
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- indexes                   bytes per entry; time added to a write
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- akka-limit large 300      Akka.Cluster alone: profile, most members
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- compare --help            versions of the node side by side
@@ -60,6 +61,12 @@ if (args is ["akka-members", var profileOfMembers, var seed])
 if (args is ["akka-limit", var profile, var members])
 {
     await AkkaLimit.RunAsync(profile, int.Parse(members, CultureInfo.InvariantCulture), Console.Out);
+    return;
+}
+
+if (args is ["indexes"])
+{
+    IndexCost.Run(Console.Out);
     return;
 }
 

@@ -18,6 +18,7 @@ public static class NodeTelemetry
         [
             typeof(Actors.Shards.StoreMetrics), typeof(NodeMetrics), typeof(Storage.Service.StorageMetrics), typeof(Actors.Shards.ShardMetrics), typeof(Actors.Shards.AuditMetrics),
             typeof(Links.LinkMetrics), typeof(Dissemination.DisseminationMetrics), typeof(Feeds.FeedMetrics), typeof(Loop.LoopMetrics),
+            typeof(Queries.QueryMetrics),
         ];
         foreach (var holder in holders) RuntimeHelpers.RunClassConstructor(holder.TypeHandle);
     }

@@ -12,11 +12,9 @@ internal static class QueryMetrics
     private static readonly Histogram<double> Pages = Meter.CreateHistogram(
         "gossipcluster.store.query.duration", "s", "Time for one page of a query, by outcome.", tags: null, Buckets.Seconds);
 
-    private static readonly Counter<long> Candidates =
-        Meter.CreateCounter<long>("gossipcluster.store.query.candidates", "{key}", "Keys that queries have read.");
+    private static readonly Tally Candidates = new(Meter, "gossipcluster.store.query.candidates", "{key}", "Keys that queries have read.");
 
-    private static readonly Counter<long> Results =
-        Meter.CreateCounter<long>("gossipcluster.store.query.results", "{key}", "Keys that queries have returned.");
+    private static readonly Tally Results = new(Meter, "gossipcluster.store.query.results", "{key}", "Keys that queries have returned.");
 
     public static void Ended(QueryReply reply, int readCount, TimeSpan took)
     {

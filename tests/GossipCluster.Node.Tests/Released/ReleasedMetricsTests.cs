@@ -21,6 +21,7 @@ public sealed partial class ReleasedMetricsTests(LocalCluster cluster)
         using var client = new GossipClusterClient(cluster.Address.AbsoluteUri);
         await client.Counters.IncrementAsync("released", "k", cancel: cancel);
         await client.Counters.ReadAsync("released", "k", cancel: cancel);
+        await FirstQuery.RunAsync(cluster.Address, cancel);
 
         // The nodes of a process share their instruments, so the scrape includes those of the regions.
         await using var regions = new TwoRegions();

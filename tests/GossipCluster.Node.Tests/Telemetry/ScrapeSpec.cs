@@ -18,6 +18,7 @@ public sealed partial class ScrapeSpec(RealCluster shared) : ClusterTest
         var cluster = shared.Nodes;
         await cluster[0].Client.Counters.IncrementAsync("pages", key, cancel: Cancel);
         await cluster[0].Client.Counters.ReadAsync("pages", key, cancel: Cancel);
+        await FirstQuery.RunAsync(cluster[0].Url, Cancel);
         Assert.True((await cluster[0].Client.Sets.RemoveAsync("carts", key, "x", cancel: Cancel)).WasAbsent);
         string[] wanted = ["duration_seconds_count{outcome=\"written\"}", "duration_seconds_count{outcome=\"refused\"}", "http_route=\"/types/{type}/buckets/{bucket}/datatypes/{key}\""];
         var named = Names().Matches(MetricsTests.Resource("alerts.yml")).Select(match => SuffixOfHistogram().Replace(match.Value, string.Empty))

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Node.Tests.Http.Data;
@@ -12,6 +13,24 @@ public sealed class StoreReplyTests : IAsyncLifetime
     public ValueTask InitializeAsync() => _node.InitializeAsync();
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Fact]
+    public async Task A_query_says_why_it_lacks_results()
+    {
+        await _node.SendAsync("PUT", "/types/sets/props", """{"props":{"indexes":["$key"]}}"""u8.ToArray(), "application/json");
+
+        Assert.Equal("""200 {"results":[],"partial":true}""", await AnswerAsync(new QueryReply.Page([], null) { IsPartial = true }));
+        Assert.Matches("^503 .*index-building", await AnswerAsync(new QueryReply.Building("Wait.")));
+        Assert.Matches("^503 .*query-incomplete", await AnswerAsync(new QueryReply.Incomplete("Wait.")));
+        Assert.Matches("^503 .*quorum-not-reached", await AnswerAsync(new QueryReply.ReadFailed(new ReadReply.Unsatisfied("Wait."))));
+
+        async Task<string> AnswerAsync(QueryReply reply)
+        {
+            _node.Store.QueryReply = reply;
+            var accept = ("Accept", "application/json, application/problem+json");
+            return (await _node.GetAsync("/types/sets/buckets/b/query?index=$key", accept)).ToString();
+        }
+    }
 
     [Fact]
     public async Task An_unmet_quorum_is_503_with_its_message()

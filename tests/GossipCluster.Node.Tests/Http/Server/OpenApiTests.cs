@@ -35,6 +35,7 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/types/{type}/buckets/{bucket}/keys GET", "/types/{type}/buckets/{bucket}/keys/{key} DELETE", "/types/{type}/buckets/{bucket}/keys/{key} GET",
                 "/types/{type}/buckets/{bucket}/keys/{key}/replicas GET", "/types/{type}/buckets/{bucket}/keys/{key}/watch GET",
                 "/types/{type}/buckets/{bucket}/props DELETE", "/types/{type}/buckets/{bucket}/props GET", "/types/{type}/buckets/{bucket}/props PUT",
+                "/types/{type}/buckets/{bucket}/query GET",
                 "/types/{type}/buckets/{bucket}/snapshot GET", "/types/{type}/buckets/{bucket}/watch GET",
                 "/types/{type}/props GET", "/types/{type}/props PUT",
             ],
