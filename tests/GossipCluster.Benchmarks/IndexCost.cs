@@ -50,7 +50,8 @@ internal static class IndexCost
         TimeOfWrite(plain, () => NewOrder(otherMembers: 17));
         TimeOfWrite(indexed, () => NewOrder(otherMembers: 17));
 
-        var rounds = Enumerable.Range(0, Rounds).Select(_ => (Plain: TimeOfWrite(plain, step), Indexed: TimeOfWrite(indexed, step))).ToList();
+        var rounds = Enumerable.Range(0, Rounds)
+            .Select(_ => (Plain: TimeOfWrite(plain, step), Indexed: TimeOfWrite(indexed, step))).ToList();
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{what}: {rounds.Min(round => round.Plain):F1} µs, and {rounds.Min(round => round.Indexed):F1} µs with two indexes"));

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Simulation.Tests.Queries;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Simulation.Tests.Documents;
@@ -17,6 +18,7 @@ internal sealed class DocumentRun : ISeededRun, IClients
 
     private readonly Random _random;
     private readonly DocumentChecks _checks;
+    private readonly QueryClients? _queries;
     private readonly Dictionary<Key, int> _amountCounts = [];
     private int _writeCount;
 
@@ -35,6 +37,7 @@ internal sealed class DocumentRun : ISeededRun, IClients
         };
         World = new Simulation(plan, trace, this);
         _checks = new DocumentChecks(World);
+        if (mutant == DocumentMutant.None) _queries = new QueryClients(World, Keys, ["/n", "/l", "/o/n"], valueMax: 20);
     }
 
     public Simulation World { get; }
@@ -46,7 +49,9 @@ internal sealed class DocumentRun : ISeededRun, IClients
     public void Run()
     {
         World.ValueRead = _checks.CheckValue;
+        _queries?.Declare();
         World.Run();
+        _queries?.CheckEnd();
         foreach (var key in Keys) _checks.CheckEnd(key);
         _checks.DeleteAll(Keys);
     }
@@ -64,7 +69,11 @@ internal sealed class DocumentRun : ISeededRun, IClients
         World.WriteAtRandom(node, key, key == Cart ? AddToCart() : Change(key));
     }
 
-    public void Read(SimNode node) => World.ReadAtRandom(Keys[_random.Next(Keys.Count)], node);
+    public void Read(SimNode node)
+    {
+        World.ReadAtRandom(Keys[_random.Next(Keys.Count)], node);
+        _queries?.Begin();
+    }
 
     private Operation.EditDocument AddToCart()
     {

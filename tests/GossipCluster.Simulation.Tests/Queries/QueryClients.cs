@@ -25,7 +25,7 @@ internal sealed class QueryClients(Simulation world, IReadOnlyList<Key> keys, st
     public void Begin()
     {
         var from = _random.Next(valueMax);
-        var to = _random.Next(3) == 0 ? from : from + _random.Next(2 * valueMax);
+        var to = _random.Next(3) switch { 0 => from, 1 => from + _random.Next(valueMax), _ => long.MaxValue };
         var search = new Search(indexes[_random.Next(indexes.Length)], from, to, IsDescending: _random.Next(3) == 0);
         BeginPage(search, QueryOf(search) with { Limit = _random.Next(1, 4), BytesMax = _random.Next(5) == 0 ? 100 : 1 << 20 });
         CheckIndexes(AnyNode());

@@ -1,7 +1,7 @@
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using static GossipCluster.Simulation.Tests.Queries.MemberEdits;
+using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 
@@ -60,15 +60,15 @@ internal sealed class QueryRun : ISeededRun
     {
         0 => Operation.Delete.Instance,
         1 or 2 => NewDocument(),
-        3 => Edit("o", _random.Next(2) == 0 ? Set(Number) : ObjectOf(("v", Set(Number)))),
-        4 or 5 => Edit("o", Inside("v", _random.Next(2) == 0 ? Set(Number) : Append(Number))),
-        6 => Edit("v", new DocumentStep.Remove()),
-        7 => Edit("v", Set(_random.Next(2) == 0 ? "\"text\"" : $"[{Number},{Number}]")),
-        > 8 when World.Plan.Seed % 2 == 0 => Edit("v", new DocumentStep.Increment(_random.Next(-1, 3))),
-        _ => Edit("v", Set(Number)),
+        3 => Edit("/o", _random.Next(2) == 0 ? Set(Number) : Set($"{{'v':{Number}}}")),
+        4 or 5 => Edit("/o/v", _random.Next(2) == 0 ? Set(Number) : Append(Number)),
+        6 => Edit("/v", Remove),
+        7 => Edit("/v", Set(_random.Next(2) == 0 ? "\"text\"" : $"[{Number},{Number}]")),
+        > 8 when World.Plan.Seed % 2 == 0 => Edit("/v", Increment(_random.Next(-1, 3))),
+        _ => Edit("/v", Set(Number)),
     };
 
-    private Operation NewDocument() => Put(("v", Set(Number)), ("o", ObjectOf(("v", Set($"[{Number}]")))));
+    private Operation NewDocument() => Put($"{{'v':{Number},'o':{{'v':[{Number}]}}}}");
 
     private void Write(Key key, Operation operation)
     {

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
-using static GossipCluster.Simulation.Tests.Queries.MemberEdits;
+using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 
@@ -26,13 +26,13 @@ public sealed class QueryStoryTests
     public void A_version_that_wins_on_no_replica_is_found(QueryMutant mutant, string found)
     {
         Declare(mutant);
-        Write(A, "a", Put(("v", Set("0"))));
+        Write(A, "a", Put("{'v':0}"));
         Isolate(A);
-        Write(A, "a", Edit("v", Set("1")));
+        Write(A, "a", Edit("/v", Set("1")));
         _story.Pass(2);
-        Write(B, "a", Edit("v", Set("2")));
+        Write(B, "a", Edit("/v", Set("2")));
         Isolate(C);
-        Write(C, "a", Edit("v", new DocumentStep.Remove()));
+        Write(C, "a", Edit("/v", Remove));
         _story.Sync(A, B);
         Isolate(B);
 
@@ -141,7 +141,7 @@ public sealed class QueryStoryTests
     public void An_expired_document_is_not_found_although_it_has_an_entry()
     {
         Declare();
-        _story.WriteExpiring(A, KeyOf("a"), Put(("v", Set("1"))), TimeSpan.FromSeconds(5));
+        _story.WriteExpiring(A, KeyOf("a"), Put("{'v':1}"), TimeSpan.FromSeconds(5));
         Assert.Equal("a", Keys(A, Between(1, 1)));
 
         _story.Pass(10);
@@ -177,12 +177,12 @@ public sealed class QueryStoryTests
 
     private void IncrementOnBothSides(int times)
     {
-        Write(A, "a", Put(("v", Set("10"))));
+        Write(A, "a", Put("{'v':10}"));
         Isolate(A);
         for (var i = 0; i < times; i++)
         {
-            Write(A, "a", Edit("v", new DocumentStep.Increment(1)));
-            Write(B, "a", Edit("v", new DocumentStep.Increment(2)));
+            Write(A, "a", Edit("/v", Increment(1)));
+            Write(B, "a", Edit("/v", Increment(2)));
         }
 
         Isolate(C);
@@ -198,16 +198,11 @@ public sealed class QueryStoryTests
 
     private void PutAll(SimNode at, params string[] names)
     {
-        foreach (var name in names) Write(at, name, Put(("v", Set("1"))));
+        foreach (var name in names) Write(at, name, Put("{'v':1}"));
     }
 
-    private void Write(SimNode at, string name, Operation operation)
-    {
-        var op = _story.World.Write(at, KeyOf(name), DataType.Document, operation);
-        _story.SettleUntil(() => op.Reply is not null);
-        Assert.IsType<WriteReply.Written>(op.Reply);
-        _story.Settle();
-    }
+    private void Write(SimNode at, string name, Operation operation) =>
+        Assert.IsType<WriteReply.Written>(_story.WriteDocument(at, KeyOf(name), operation).Reply);
 
     private string Keys(SimNode at, Query query)
     {

@@ -10,7 +10,10 @@ internal static class QueryParser
 {
     /// <summary>All parameters of the route.</summary>
     public static readonly string[] Names =
-        ["index", "eq", "prefix", "from", "above", "to", "below", "descending", "limit", "after", "values", "r", "pr", "regions", "timeout"];
+    [
+        "index", "eq", "prefix", "from", "above", "to", "below", "descending", "limit", "after", "values",
+        "r", "pr", "regions", "timeout",
+    ];
 
     // A query can have one parameter of each row.
     private static readonly string[][] Alternatives = [["eq", "prefix", "from", "above"], ["eq", "prefix", "to", "below"]];
