@@ -4,6 +4,7 @@ using GossipCluster.Benchmarks;
 
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- --filter '*Increment*'    benchmarks
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- memory                    bytes per key
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- document-cost             bytes per document and per edit
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- handoff                   cost of sending a replica what it missed
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- storage append /tmp       the commit log: durable deltas per second
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- storage recover /tmp      recovery of a million counters
@@ -104,6 +105,12 @@ if (args is ["handoff", ..])
 if (args is ["pauses", var size])
 {
     Pauses.Run(Console.Out, int.Parse(size, CultureInfo.InvariantCulture));
+    return;
+}
+
+if (args is ["document-cost"])
+{
+    DocumentCost.Run(Console.Out);
     return;
 }
 

@@ -93,6 +93,9 @@ internal sealed partial class Simulation
             {
                 var replica = node.Protocols[partition].Replica;
                 if (replica.HasPending) return false;
+
+                // The write of a document takes many slices, and goes on after its timeout.
+                if (_clients is not null && node.Protocols[partition].Commit.IsPaused) return false;
                 if (!node.Protocols[partition].IsPrimary)
                 {
                     if (!replica.Clock.IsEmpty) return false;

@@ -32,6 +32,7 @@ internal sealed class DocumentRun : ISeededRun, IClients
         {
             Steps = Steps,
             IsUpgrade = false,
+            SliceInterval = plan.SliceInterval ?? TimeSpan.FromMilliseconds(.1),
             BusyType = DataType.Document,
             Replica = plan.Replica with { DocumentRules = new BrokenDocumentRules(mutant) },
         };

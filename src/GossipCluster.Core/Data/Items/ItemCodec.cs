@@ -54,13 +54,13 @@ internal static class ItemCodec
         for (var left = reader.ReadCount(4); left > 0; left--)
         {
             var item = ReadItem(ref reader, slots, table, before);
-            if (reader.Failed || leaf.Length + item.Path.Length + item.Payload.Length > ItemTree.LeafBytesMax) return null;
+            if (reader.Failed || leaf.Length + item.Path.Length + item.Payload.Length > ItemTree.OnlyLeafBytesMax(item.Path)) return null;
 
             ItemView.Write(leaf, item.Path, item.Slot, item.Counter, item.Payload);
             before = item.Path;
         }
 
-        if (leaf.Length is 0 or > ItemTree.LeafBytesMax) return null;
+        if (leaf.Length == 0 || leaf.Length > ItemTree.OnlyLeafBytesMax(before)) return null;
 
         input = reader;
         return new ItemTree(leaf.ToArray());

@@ -23,6 +23,9 @@ internal readonly struct ItemTree
     /// <summary>A leaf is split when it exceeds this many bytes. A single item may be larger and then has its own leaf.</summary>
     public const int LeafBytesMax = 768;
 
+    /// <summary>A document up to this size is one leaf. A branch and its leaves would add a fifth to a typical one.</summary>
+    public const int DocumentLeafBytesMax = 2048;
+
     /// <summary>A branch is split when it has more children than this.</summary>
     public const int FanOutMax = 32;
 
@@ -164,6 +167,10 @@ internal readonly struct ItemTree
     /// <remarks>Each read of a packed key makes a new leaf.</remarks>
     public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root)
         || (_root is byte[] { Length: <= LeafBytesMax } leaf && other._root is byte[] otherLeaf && leaf.AsSpan().SequenceEqual(otherLeaf));
+
+    /// <summary>Up to which size the key of an item is one leaf.</summary>
+    public static int OnlyLeafBytesMax(ReadOnlySpan<byte> path) =>
+        !path.IsEmpty && DocumentPath.IsInDocument(path) ? DocumentLeafBytesMax : LeafBytesMax;
 
     internal static int BytesOf(object? node) => node switch
     {

@@ -16,6 +16,7 @@ internal sealed class ItemTreeEditor
     private readonly List<Node> _children = [];
     private WireWriter _leaf = new(ItemTree.LeafBytesMax * 2);
     private bool _hasDrops;
+    private int _leafBytesMax;
 
     /// <summary>An editor that all replicas of a thread share, so that its buffers stay in the processor's cache.</summary>
     [field: ThreadStatic]
@@ -29,6 +30,8 @@ internal sealed class ItemTreeEditor
         if (edits.IsEmpty) return tree;
         _hasDrops = false;
         foreach (ref readonly var edit in edits) _hasDrops |= !edit.IsAdd;
+        var onlyLeafBytesMax = ItemTree.OnlyLeafBytesMax(edits[0].Path.Span);
+        _leafBytesMax = tree.Root is ItemTree.Branch ? ItemTree.LeafBytesMax : onlyLeafBytesMax;
         var top = Level(0);
         Edit(tree.Root ?? Array.Empty<byte>(), edits, null, null, 0, top);
         while (top.Count > 1) Group(top);
@@ -36,7 +39,16 @@ internal sealed class ItemTreeEditor
 
         var root = top.Count == 0 ? null : top[0].Item;
         while (root is ItemTree.Branch { Children.Length: 1 } single) root = single.Children[0];
+        var isDocument = onlyLeafBytesMax > ItemTree.LeafBytesMax;
+        if (isDocument && root is ItemTree.Branch shrunk && shrunk.Bytes <= onlyLeafBytesMax) root = AsOneLeaf(new ItemTree(shrunk));
         return new ItemTree(root);
+    }
+
+    private byte[] AsOneLeaf(ItemTree tree)
+    {
+        _leaf.Clear();
+        foreach (ref readonly var item in tree) Write(_leaf, ItemEdit.Add(item));
+        return _leaf.ToArray();
     }
 
     private void Edit(object node, ReadOnlySpan<ItemEdit> edits, byte[]? separator, byte[]? upper, int depth, List<Node> output)
@@ -143,7 +155,7 @@ internal sealed class ItemTreeEditor
         // The empty tree has one empty leaf while it is edited. If nothing was added, drop it: a tree never has an empty leaf.
         if (writer.Length == 0) return;
         if (!changed) Append(output, new Node(leaf, separator));
-        else if (writer.Length > ItemTree.LeafBytesMax) SplitLeaf(writer, separator, output);
+        else if (writer.Length > _leafBytesMax) SplitLeaf(writer, separator, output);
         else Append(output, new Node(writer.ToArray(), separator));
     }
 

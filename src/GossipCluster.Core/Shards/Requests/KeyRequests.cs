@@ -123,16 +123,14 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
 
     /// <summary>
     /// With an id, any operation takes effect once. But a remove without a context removes what the node has, and the next node may have
-    /// something newer. And if one node has taken the last stock of a limit, the next one would refuse.
+    /// something newer. And if one node has taken the last stock of a limit, the next one would refuse. So would a node that
+    /// lacks the object of an edit.
     /// </summary>
     private static bool IsRepeatable(WriteCommand command) => command.Operation.IsRepeatable
-        || (command.Id is not null && command.Operation.Takes == 0 && !RemovesWhatNodeHas(command));
+        || (command.Id is not null && command.Operation.Takes == 0 && !NeedsState(command));
 
-    private static bool RemovesWhatNodeHas(WriteCommand command) =>
-        command.Operation.Removes && (command.Observed is null || command.Type == DataType.Document);
-
-    private static bool NeedsState(WriteCommand command) =>
-        RemovesWhatNodeHas(command) || command.Operation is Operation.EditDocument { NeedsState: true };
+    private static bool NeedsState(WriteCommand command) => command.Operation is Operation.EditDocument { NeedsState: true }
+        || (command.Operation.Removes && (command.Observed is null || command.Type == DataType.Document));
 
     private void Begin(
         WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace,

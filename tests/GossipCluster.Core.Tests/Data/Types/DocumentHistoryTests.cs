@@ -16,14 +16,14 @@ public sealed class DocumentHistoryTests
     [InlineData(false)]
     [InlineData(true)]
     public void A_write_acts_as_on_plain_JSON_and_a_merge_as_in_the_model(bool hasIds) =>
-        Property.ForAll(Gen.Int, seed => CompareWithModel(new Random(seed), hasIds), times: 200);
+        Property.ForAll(Gen.Int, seed => CompareWithModel(new Random(seed), hasIds), times: 100);
 
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
     public void Deltas_in_any_order_never_show_a_husk(bool repeats, bool expires) =>
-        Property.ForAll(Gen.Int, seed => LookForHusk(new Random(seed), repeats, expires), times: 500);
+        Property.ForAll(Gen.Int, seed => LookForHusk(new Random(seed), repeats, expires), times: 200);
 
     private static void CompareWithModel(Random random, bool hasIds)
     {

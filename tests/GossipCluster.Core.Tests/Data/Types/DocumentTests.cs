@@ -175,6 +175,21 @@ public sealed class DocumentTests
     }
 
     [Fact]
+    public void A_document_of_typical_size_is_one_leaf_also_after_it_was_larger()
+    {
+        _copies.Start(WithMembers(50));
+        var before = TextAt(A);
+        Assert.True(Assert.IsType<byte[]>(A.Durable.TreeOf(Order).Root).Length > ItemTree.LeafBytesMax);
+
+        _copies.Write(A, Edit("/more", Set(WithMembers(50))));
+        Assert.IsType<ItemTree.Branch>(A.Durable.TreeOf(Order).Root);
+        _copies.Write(A, Edit("/more", Remove));
+
+        Assert.IsType<byte[]>(A.Durable.TreeOf(Order).Root);
+        Assert.Equal(before, _copies.Merged());
+    }
+
+    [Fact]
     public void An_export_has_each_document_in_one_piece()
     {
         _copies.Start(WithMembers(100));
