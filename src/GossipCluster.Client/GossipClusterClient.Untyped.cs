@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 
 namespace GossipCluster.Client;
 
@@ -61,8 +62,9 @@ public sealed partial class GossipClusterClient
     {
         using var response = await SendAsync(HttpMethod.Get, path, null, null, repeatable: true, cancel, HttpCompletionOption.ResponseHeadersRead);
         await ThrowUnlessDoneAsync(response, cancel);
-        await using var parts = JsonSerializer.DeserializeAsyncEnumerable<Dictionary<string, string[]>>(
-            await response.Content.ReadAsStreamAsync(cancel), topLevelValues: true, cancellationToken: cancel).GetAsyncEnumerator(cancel);
+        await using var parts = JsonSerializer.DeserializeAsyncEnumerable(
+            await response.Content.ReadAsStreamAsync(cancel), ListingJson.Default.Names, topLevelValues: true, cancel)
+            .GetAsyncEnumerator(cancel);
         while (await NextAsync(parts, member) is { Length: > 0 } names)
         {
             foreach (var name in names) yield return name;
@@ -86,4 +88,7 @@ public sealed partial class GossipClusterClient
 
     private static GossipClusterException Incomplete(string reason, Exception inner) =>
         new(Failure.NoAnswer, $"The list is incomplete: {reason}. Try again.", inner) { IsRead = true };
+
+    [JsonSerializable(typeof(Dictionary<string, string[]>), TypeInfoPropertyName = "Names")]
+    private sealed partial class ListingJson : JsonSerializerContext;
 }

@@ -170,6 +170,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         _nodes.Dispose();
         _http.Dispose();
         _unpooled.Dispose();
+        _addingIndexes.Dispose();
     }
 
     /// <inheritdoc/>

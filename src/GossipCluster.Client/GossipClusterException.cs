@@ -72,9 +72,10 @@ public sealed class GossipClusterException : Exception
         || (Failure is Failure.Unavailable && !IsUnapplied && !NothingWasDone.Contains(Title, StringComparer.Ordinal)));
 
     /// <summary>
-    /// True if the key did not meet the condition of a write, and nothing was changed. False if an earlier attempt may still take effect.
+    /// True if the key did not meet the condition or guard of a write, and nothing was changed.
+    /// False if an earlier attempt may still take effect.
     /// </summary>
-    public bool IsConditionFailed => Title == Problem.ConditionFailed && !MayHaveBeenApplied;
+    public bool IsConditionFailed => Title is Problem.ConditionFailed or Problem.GuardFailed && !MayHaveBeenApplied;
 
     internal bool IsRead { get; init; }
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace GossipCluster.Client;
 
 /// <summary>The data of a cluster. The same interface serves a remote cluster, a node inside the application, and a node in memory for tests.</summary>
-/// <remarks>Thread-safe. The typed properties only call <see cref="ReadJsonAsync"/> and <see cref="WriteJsonAsync"/>, so a decorator need not implement them.</remarks>
+/// <remarks>Thread-safe. The typed properties only call the methods of this interface, so a decorator need not implement them.</remarks>
 public interface IGossipCluster
 {
     /// <summary>The bucket type <c>counters</c>.</summary>
@@ -35,6 +35,9 @@ public interface IGossipCluster
 
     /// <summary>The bucket type <c>sortedsets</c>, which its first write creates.</summary>
     SortedSetType SortedSets => new(this, "sortedsets");
+
+    /// <summary>The bucket type <c>documents</c>, which its first write creates.</summary>
+    DocumentType Documents => new(this, "documents");
 
     /// <summary>Leases in the bucket type <c>registers</c>.</summary>
     LeaseType Leases => new(this, "registers");
@@ -93,6 +96,25 @@ public interface IGossipCluster
     Task CreateAtomicTypeAsync(string name, string dataType, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(CreateAtomicTypeAsync)}.");
 
+    /// <summary>Adds the indexes that a bucket type lacks, which needs the permission <c>admin</c>. A decorator must pass it on.</summary>
+    /// <param name="bucketType">The bucket type. It can have eight indexes.</param>
+    /// <param name="indexes">JSON pointers such as <c>/customer</c> for documents, or <see cref="IndexQuery.KeyIndex"/>.</param>
+    /// <param name="cancel">Stops waiting. The indexes may still be added.</param>
+    /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
+    Task AddIndexesAsync(string bucketType, IReadOnlyCollection<string> indexes, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(AddIndexesAsync)}.");
+
+    /// <summary>Fetches one page of a query, which can be short although more results follow. A decorator must pass it on.</summary>
+    /// <exception cref="GossipClusterException">There is no such index, or the page could not be read.</exception>
+    Task<QueryPage<JsonElement>> QueryJsonAsync(
+        string bucketType, string bucket, string index, IndexQuery query, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QueryJsonAsync)}.");
+
+    /// <summary>Reads some elements of a list or sorted set, in the JSON form of the HTTP API. A decorator must pass it on.</summary>
+    Task<ValuePart<JsonElement>> ReadPartJsonAsync(
+        DataKey key, PartRange range, ReadOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(ReadPartJsonAsync)}.");
+
     /// <summary>Reports the changes of a key, or of a whole bucket if the key is null, until the caller ends the enumeration.</summary>
     /// <remarks>
     /// If a connection ends, the client continues on the next node from the last position. No change is lost, but some may be reported twice. If the connection ends before
@@ -114,7 +136,7 @@ public interface IGossipCluster
 
     /// <summary>Creates a bucket type, unless it exists. This needs the permission <c>admin</c>. Use it with a class of its data type, such as <see cref="SetType"/>.</summary>
     /// <param name="name">1 to 128 bytes of UTF-8.</param>
-    /// <param name="dataType">One of <c>counter limit set gset list sortedset map register flag hll</c>.</param>
+    /// <param name="dataType">One of <c>counter limit set gset list sortedset map register flag hll document</c>.</param>
     /// <param name="timeToLive">When new keys expire. With null or <see cref="Timeout.InfiniteTimeSpan"/>, only if a write says so.</param>
     /// <param name="cancel">Stops waiting. The type may still be created.</param>
     /// <exception cref="GossipClusterException">The name is used for another data type, or no node answered.</exception>

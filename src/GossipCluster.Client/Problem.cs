@@ -16,6 +16,15 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <summary>The title if a key does not meet the condition of a write.</summary>
     public const string ConditionFailed = "condition-failed";
 
+    /// <summary>The title if a document does not meet a guard.</summary>
+    public const string GuardFailed = "guard-failed";
+
+    /// <summary>The title if a document lacks the object, integer or array that a step needs.</summary>
+    public const string DocumentMismatch = "document-mismatch";
+
+    /// <summary>The title if a bucket type does not exist.</summary>
+    public const string UnknownType = "unknown-bucket-type";
+
     /// <summary>The title if a limit has too little stock.</summary>
     public const string LimitReached = "limit-reached";
 

@@ -19,6 +19,18 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
         string bucket, string? key = null, WatchOptions? options = null, CancellationToken cancel = default) =>
         WatchAsAsync(bucket, key, changed => parse(changed.Value), options, cancel);
 
+    /// <summary>Orders the keys in all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>
+    public Task AddKeyIndexAsync(CancellationToken cancel = default) => client.AddIndexesAsync(name, [IndexQuery.KeyIndex], cancel);
+
+    /// <summary>Finds keys with their values, in the order of the keys' bytes. The type needs <see cref="AddKeyIndexAsync"/>.</summary>
+    /// <exception cref="GossipClusterException">The keys have no index, or a page could not be read.</exception>
+    public IAsyncEnumerable<Found<T>> QueryKeysAsync(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
+        PagesOf(bucket, IndexQuery.KeyIndex, query, found => parse(found.Value)).AllAsync(cancel);
+
+    /// <summary>Returns one page of <see cref="QueryKeysAsync"/>, with the cursor for the next.</summary>
+    public Task<QueryPage<T>> QueryKeysPageAsync(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
+        PagesOf(bucket, IndexQuery.KeyIndex, query, found => parse(found.Value)).FullPageAsync(cancel);
+
     /// <summary>Applies an operation of this data type.</summary>
     protected async Task<Written<T>> WriteAsync(string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)
     {
@@ -41,6 +53,17 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
     private protected IAsyncEnumerable<WatchEvent<TValue>> WatchAsAsync<TValue>(
         string bucket, string? key, Func<WatchEvent.Changed, TValue> read, WatchOptions? options, CancellationToken cancel) =>
         client.WatchAsync(new DataKey(name, bucket, key), options, cancel).Select(received => WatchEvent<TValue>.Of(received, read));
+
+    private protected QueryPages<TValue> PagesOf<TValue>(
+        string bucket, string index, IndexQuery? query, Func<Found<JsonElement>, TValue> convert) =>
+        new(query ?? IndexQuery.All, (page, cancel) => client.QueryJsonAsync(name, bucket, index, page, cancel), convert);
+
+    private protected async Task<ValuePart<TElement>> ReadPartAsAsync<TElement>(
+        string bucket, string key, PartRange range, Func<JsonElement, TElement> convert, ReadOptions? options, CancellationToken cancel)
+    {
+        var part = await client.ReadPartJsonAsync(new DataKey(name, bucket, key), range, options, cancel);
+        return new ValuePart<TElement>([.. part.Elements.Select(convert)], part.Rank, part.Total);
+    }
 
     /// <summary>Only for operations that remove one thing. If a larger operation is refused, its other changes are lost, and the caller must notice that.</summary>
     private protected async Task<Written<T>> RemoveOneAsync(string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)

@@ -63,5 +63,10 @@ public class ListType(IGossipCluster client, string bucketType) : BucketType<IRe
         string bucket, string? key, ListOperation change, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsync(bucket, key, change, options, cancel);
 
+    /// <summary>Reads some elements by their ranks.</summary>
+    public Task<ValuePart<string>> ReadPartAsync(
+        string bucket, string key, PartRange range, ReadOptions? options = null, CancellationToken cancel = default) =>
+        ReadPartAsAsync(bucket, key, range, RegisterType.Parse, options, cancel);
+
     private static IReadOnlyList<string> Parse(JsonElement json) => [.. json.EnumerateArray().Select(RegisterType.Parse)];
 }

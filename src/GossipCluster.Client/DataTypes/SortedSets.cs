@@ -65,8 +65,14 @@ public class SortedSetType(IGossipCluster client, string bucketType)
         string bucket, string? key, SortedSetOperation change, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsync(bucket, key, change, options, cancel);
 
-    private static IReadOnlyList<MemberScore> Parse(JsonElement json) =>
-        [.. json.EnumerateArray().Select(pair => new MemberScore(RegisterType.Parse(pair[0]), ScoreOf(pair[1])))];
+    /// <summary>Reads some members by their ranks or scores.</summary>
+    public Task<ValuePart<MemberScore>> ReadPartAsync(
+        string bucket, string key, PartRange range, ReadOptions? options = null, CancellationToken cancel = default) =>
+        ReadPartAsAsync(bucket, key, range, MemberOf, options, cancel);
+
+    private static IReadOnlyList<MemberScore> Parse(JsonElement json) => [.. json.EnumerateArray().Select(MemberOf)];
+
+    private static MemberScore MemberOf(JsonElement pair) => new(RegisterType.Parse(pair[0]), ScoreOf(pair[1]));
 
     private static double ScoreOf(JsonElement json) => json.ValueKind == JsonValueKind.Number ? json.GetDouble()
         : json.ValueEquals("-inf") ? double.NegativeInfinity : double.PositiveInfinity;

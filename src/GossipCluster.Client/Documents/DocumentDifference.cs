@@ -1,0 +1,108 @@
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Client;
+
+/// <summary>The steps that do to a stored document what an application has done to its object.</summary>
+/// <remarks>
+/// Three values are compared. <i>Before</i> and <i>after</i> are the object as its class writes it, and show what has changed.
+/// <i>Stored</i> can have members that the class does not know, and can lack members for which the class has a default.
+/// </remarks>
+internal sealed class DocumentDifference
+{
+    private readonly Dictionary<string, JsonNode?> _replacedArrays = new(StringComparer.Ordinal);
+
+    private DocumentDifference()
+    {
+    }
+
+    public DocumentSteps Steps { get; } = new();
+
+    /// <summary>The stored values of the arrays that are replaced whole, by pointer. That would drop concurrent changes.</summary>
+    public IReadOnlyDictionary<string, JsonNode?> ReplacedArrays => _replacedArrays;
+
+    /// <summary>True if an array is replaced that is not stored yet, so that it is not in <see cref="ReplacedArrays"/>.</summary>
+    public bool ReplacesMissingArray { get; private set; }
+
+    /// <param name="stored">Null if the document does not exist. The steps then create it, unless another client is faster.</param>
+    /// <param name="before">The object before the edit.</param>
+    /// <param name="after">The object after the edit.</param>
+    public static DocumentDifference Between(JsonObject? stored, JsonObject before, JsonObject after)
+    {
+        var difference = new DocumentDifference();
+        if (stored is null) difference.Steps.Default(string.Empty, before);
+        difference.CompareObjects(string.Empty, stored, before, after);
+        return difference;
+    }
+
+    /// <summary>If stored is null, a default creates the object.</summary>
+    private void CompareObjects(string pointer, JsonObject? stored, JsonObject before, JsonObject after)
+    {
+        foreach (var (name, _) in before.Where(member => !after.ContainsKey(member.Key)))
+        {
+            var place = PlaceOf(name);
+            if (place.Stored is JsonArray) NoteReplacedArray(place);
+            Steps.Remove(place.Pointer);
+        }
+
+        foreach (var (name, value) in after)
+        {
+            var isUnchanged = before.TryGetPropertyValue(name, out var old) && JsonNode.DeepEquals(old, value);
+            if (!isUnchanged) CompareMembers(PlaceOf(name), old, value);
+        }
+
+        Place PlaceOf(string name)
+        {
+            var storedName = stored is null ? null : UnknownMembers.StoredName(name, stored, before);
+            var member = DocumentMember.PointerTo(pointer, storedName ?? name);
+            if (storedName is not null) return new Place(member, Origin.Stored, stored![storedName]);
+            return new Place(member, stored is null && before.ContainsKey(name) ? Origin.Default : Origin.Missing, Stored: null);
+        }
+    }
+
+    private void CompareMembers(Place place, JsonNode? before, JsonNode? after)
+    {
+        if (before is JsonObject old && after is JsonObject edited && place.CanHave<JsonObject>())
+        {
+            if (place.Origin == Origin.Missing) Steps.Default(place.Pointer, old);
+            CompareObjects(place.Pointer, place.Stored as JsonObject, old, edited);
+            return;
+        }
+
+        if (after is JsonArray elements && TryAppend(place, before, elements)) return;
+        if (before is JsonArray || after is JsonArray) NoteReplacedArray(place);
+
+        var value = after?.DeepClone();
+        UnknownMembers.Keep(place.Pointer, place.Stored, before, value);
+        Steps.Set(place.Pointer, value);
+    }
+
+    private bool TryAppend(Place place, JsonNode? before, JsonArray after)
+    {
+        if (before is null && place.Origin == Origin.Missing) before = new JsonArray();
+        if (before is not JsonArray old || !place.CanHave<JsonArray>()) return false;
+        if (after.Count <= old.Count || !old.Zip(after).All(pair => JsonNode.DeepEquals(pair.First, pair.Second))) return false;
+
+        if (place.Origin == Origin.Missing && old.Count > 0) Steps.Default(place.Pointer, old);
+        foreach (var element in after.Skip(old.Count)) Steps.Append(place.Pointer, element);
+        return true;
+    }
+
+    private void NoteReplacedArray(Place place)
+    {
+        if (place.Origin == Origin.Stored) _replacedArrays[place.Pointer] = place.Stored;
+        else ReplacesMissingArray = true;
+    }
+
+    /// <summary>Whether a member is stored, comes with the default of an object above it, or neither.</summary>
+    private enum Origin
+    {
+        Stored,
+        Default,
+        Missing,
+    }
+
+    private readonly record struct Place(string Pointer, Origin Origin, JsonNode? Stored)
+    {
+        public bool CanHave<TKind>() => Origin != Origin.Stored || Stored is TKind;
+    }
+}

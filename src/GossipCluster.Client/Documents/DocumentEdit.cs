@@ -1,0 +1,86 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Client;
+
+/// <summary>Reads a document, lets the application change its object, and writes the difference. After a conflict it starts over.</summary>
+internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, DocumentJson json, Func<T, T> edit, EditOptions options)
+    where T : class
+{
+    private const int PauseMillisecondsMax = 100;
+
+    /// <summary>What a missing document starts as; null if it stays missing.</summary>
+    public T? Initial { get; init; }
+
+    private bool HasOwnCondition => options.Write.IfAbsent || options.Write.IfMatch is not null;
+
+    public async Task<Datum<T>> RunAsync(CancellationToken cancel)
+    {
+        var reading = options.Mode == EditMode.IfUnchanged ? options.Read with { Decides = true } : options.Read;
+        for (var attempt = 1; ; attempt++)
+        {
+            var read = await client.ReadJsonAsync(key, reading, cancel);
+            if (!read.Exists && Initial is null) return new Datum<T>(Exists: false, Value: null, read.Context) { ETag = read.ETag };
+
+            var (edited, difference) = Apply(read);
+            try
+            {
+                return await WriteAsync(read, edited, difference, cancel);
+            }
+            catch (GossipClusterException failed) when (IsConflict(failed) && attempt < options.AttemptsMax)
+            {
+                // A plain read could return the same outdated value again.
+                if (failed.IsConditionFailed) reading = reading with { Decides = true };
+                await Task.Delay(Random.Shared.Next(Math.Min(attempt * attempt, PauseMillisecondsMax)), cancel);
+            }
+        }
+    }
+
+    /// <summary>An attempt that may have taken effect must not be followed by another, which would count too.</summary>
+    private bool IsConflict(GossipClusterException failed) => !failed.MayHaveBeenApplied && !HasOwnCondition
+        && (failed.IsConditionFailed || failed.Title is Problem.NotFound or Problem.DocumentMismatch);
+
+    private (T Edited, DocumentDifference Difference) Apply(Datum<JsonElement> read)
+    {
+        // Each attempt gets its own copy of the initial object.
+        var document = Parse(read.Exists ? read.Value : JsonElement.Parse(json.Write(Initial).ToJsonString()));
+        var before = json.Write(document);
+        var edited = edit(document) ?? throw new InvalidOperationException("The edit has returned null. To delete, use DeleteAsync.");
+        if (!ReferenceEquals(edited, document) && IsMemberOf(document, edited))
+            throw new InvalidOperationException("The edit has returned a member of the document. Put the assignment into braces.");
+
+        var stored = read.Exists ? JsonObject.Create(read.Value) : null;
+        return (edited, DocumentDifference.Between(stored, before, json.Write(edited)));
+    }
+
+    /// <summary>For <c>item => item.Parent = other</c>, the compiler chooses the overload that would store the other item.</summary>
+    private bool IsMemberOf(T document, T edited) => json.ContractOf(typeof(T)).Properties
+        .Any(property => property.PropertyType.IsInstanceOfType(edited) && ReferenceEquals(property.Get?.Invoke(document), edited));
+
+    private async Task<Datum<T>> WriteAsync(Datum<JsonElement> read, T edited, DocumentDifference difference, CancellationToken cancel)
+    {
+        if (difference.Steps.IsEmpty)
+        {
+            if (options.Write.TimeToLive is { } time && !HasOwnCondition) await client.TouchAsync(key, time, cancel);
+            return new Datum<T>(Exists: true, edited, read.Context) { ETag = read.ETag };
+        }
+
+        var writing = options.Write;
+        var merges = options.Mode == EditMode.Merge;
+        if (options.Mode == EditMode.IfUnchanged || (merges && difference.ReplacesMissingArray))
+        {
+            if (writing.IfMatch is null or "*") writing = writing with { IfMatch = read.ETag ?? string.Empty };
+        }
+        else if (merges)
+        {
+            // A condition on the whole document would fail again and again beside a busy counter.
+            foreach (var (pointer, array) in difference.ReplacedArrays) difference.Steps.Expect(pointer, array);
+        }
+
+        var written = await client.WriteJsonAsync(key, DocumentOperation.Edit(difference.Steps), writing, cancel);
+        var value = written.Value.ValueKind == JsonValueKind.Object ? Parse(written.Value) : edited;
+        return new Datum<T>(Exists: true, value, written.Context) { ETag = written.ETag };
+    }
+
+    private T Parse(JsonElement document) => json.Read<T>(document, $"{key.Bucket}/{key.Key}");
+}

@@ -1,0 +1,11 @@
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Client;
+
+/// <summary>The writes to a document.</summary>
+internal static class DocumentOperation
+{
+    public static Operation Put(JsonObject document) => new(new JsonObject { ["put"] = document });
+
+    public static Operation Edit(DocumentSteps steps) => new(steps.Json);
+}

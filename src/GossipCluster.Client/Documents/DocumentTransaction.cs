@@ -1,0 +1,68 @@
+namespace GossipCluster.Client;
+
+/// <summary>Writes to documents of one atomic bucket. They are sent by the commit, run in order, and all take effect or none.</summary>
+/// <remarks>Not thread-safe. To build on a read, pass its <see cref="Datum{T}.ETag"/> as <c>ifMatch</c>.</remarks>
+public sealed class DocumentTransaction
+{
+    private readonly IGossipCluster _client;
+    private readonly DataKey _bucket;
+    private readonly DocumentJson _json;
+    private readonly List<AtomicItem> _items = [];
+
+    internal DocumentTransaction(IGossipCluster client, DataKey bucket, DocumentJson json)
+    {
+        _client = client;
+        _bucket = bucket;
+        _json = json;
+    }
+
+    /// <summary>Stores a new document. It is a condition of the transaction that the key does not exist.</summary>
+    public DocumentTransaction Create<T>(string key, T document, TimeSpan? timeToLive = null) =>
+        Add(new AtomicItem(key, DocumentOperation.Put(_json.Write(document))) { IfAbsent = true, TimeToLive = timeToLive });
+
+    /// <summary>Stores a whole document, in place of any that exists.</summary>
+    public DocumentTransaction Put<T>(string key, T document, string? ifMatch = null, TimeSpan? timeToLive = null) =>
+        Add(new AtomicItem(key, DocumentOperation.Put(_json.Write(document))) { IfMatch = ifMatch, TimeToLive = timeToLive });
+
+    /// <summary>Changes members of a document. Its guards, and that the document exists, are conditions of the transaction.</summary>
+    public DocumentTransaction Update<T>(string key, Action<DocumentChange<T>> change, string? ifMatch = null) =>
+        Add(new AtomicItem(key, DocumentOperation.Edit(DocumentChange<T>.StepsOf(change, _json))) { IfMatch = ifMatch ?? "*" });
+
+    /// <summary>Deletes a document. Without <paramref name="ifMatch"/>, it is no error if there is none.</summary>
+    public DocumentTransaction Delete(string key, string? ifMatch = null) => Add(new AtomicItem(key) { Deletes = true, IfMatch = ifMatch });
+
+    /// <summary>Makes it a condition that a document, or its absence, is still as it was read.</summary>
+    public DocumentTransaction Require(string key, string? ifMatch)
+    {
+        ArgumentNullException.ThrowIfNull(ifMatch);
+        return Add(new AtomicItem(key) { IfMatch = ifMatch });
+    }
+
+    /// <summary>Sends the transaction. The client's own retries take effect once.</summary>
+    /// <param name="idempotencyKey">To repeat a commit yourself, as with <see cref="WriteOptions.IdempotencyKey"/>.</param>
+    /// <param name="cancel">Stops waiting. The transaction may still take effect.</param>
+    /// <exception cref="GossipClusterException">A condition or guard has failed, a write was refused, or there was no answer.</exception>
+    public Task CommitAsync(Guid? idempotencyKey = null, CancellationToken cancel = default) => _items.Count == 0
+        ? Task.CompletedTask
+        : _client.AtomicBatchAsync(_bucket.BucketType, _bucket.Bucket, [.. _items], idempotencyKey, cancel);
+
+    /// <summary>Like <see cref="CommitAsync"/>, but returns false if a condition or guard has failed. Nothing was changed then.</summary>
+    public async Task<bool> TryCommitAsync(Guid? idempotencyKey = null, CancellationToken cancel = default)
+    {
+        try
+        {
+            await CommitAsync(idempotencyKey, cancel);
+            return true;
+        }
+        catch (GossipClusterException refused) when (refused.IsConditionFailed)
+        {
+            return false;
+        }
+    }
+
+    private DocumentTransaction Add(AtomicItem item)
+    {
+        _items.Add(item);
+        return this;
+    }
+}

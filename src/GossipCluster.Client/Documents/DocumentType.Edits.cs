@@ -1,0 +1,65 @@
+using System.Runtime.CompilerServices;
+
+#pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
+
+namespace GossipCluster.Client;
+
+/// <content>Edits, which write the difference that a callback has made.</content>
+public sealed partial class DocumentType
+{
+    /// <summary>Reads a document, runs the callback, and writes what it has changed. Members that the class does not know stay.</summary>
+    /// <remarks>
+    /// The callback runs again after a conflict, so it should have no other effects. <c>order.Views++</c> sets a number: to count
+    /// concurrently, use <see cref="IncrementAsync"/>.
+    /// </remarks>
+    /// <returns>
+    /// The edited object, or with <see cref="WriteOptions.ReturnBody"/> the merged one. If there is no such document,
+    /// <see cref="Datum{T}.Exists"/> is false and nothing is written.
+    /// </returns>
+    public Task<Datum<T>> EditAsync<T>(
+        string bucket, string key, Action<T> edit, EditOptions? options = null, CancellationToken cancel = default)
+        where T : class => RunEditAsync(bucket, key, initial: null, InPlace(edit), options, cancel);
+
+    /// <summary>Edits an immutable object. The callback returns the new one, as in <c>order => order with { Note = "x" }</c>.</summary>
+    /// <inheritdoc cref="EditAsync{T}(string, string, Action{T}, EditOptions?, CancellationToken)"/>
+    public Task<Datum<T>> EditAsync<T>(
+        string bucket, string key, Func<T, T> edit, EditOptions? options = null, CancellationToken cancel = default)
+        where T : class => RunEditAsync(bucket, key, initial: null, edit, options, cancel);
+
+    /// <summary>Edits a document that starts as <paramref name="initial"/> if it is missing. Concurrent first edits merge too.</summary>
+    public Task<Datum<T>> EditOrCreateAsync<T>(
+        string bucket, string key, T initial, Action<T> edit, EditOptions? options = null, CancellationToken cancel = default)
+        where T : class => EditOrCreateAsync(bucket, key, initial, InPlace(edit), options, cancel);
+
+    /// <inheritdoc cref="EditOrCreateAsync{T}(string, string, T, Action{T}, EditOptions?, CancellationToken)"/>
+    public Task<Datum<T>> EditOrCreateAsync<T>(
+        string bucket, string key, T initial, Func<T, T> edit, EditOptions? options = null, CancellationToken cancel = default)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(initial);
+        return RunEditAsync(bucket, key, initial, edit, options, cancel);
+    }
+
+    private static Func<T, T> InPlace<T>(Action<T> edit)
+    {
+        ArgumentNullException.ThrowIfNull(edit);
+        if (edit.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
+            throw new ArgumentException("The callback must not be async: changes after its first await would be lost.", nameof(edit));
+        return document =>
+        {
+            edit(document);
+            return document;
+        };
+    }
+
+    private Task<Datum<T>> RunEditAsync<T>(
+        string bucket, string key, T? initial, Func<T, T> edit, EditOptions? options, CancellationToken cancel)
+        where T : class
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        ArgumentNullException.ThrowIfNull(edit);
+        options ??= EditOptions.None;
+        var run = new DocumentEdit<T>(_client, new DataKey(_name, bucket, key), _json, edit, options) { Initial = initial };
+        return run.RunAsync(cancel);
+    }
+}

@@ -1,0 +1,50 @@
+using System.Linq.Expressions;
+
+#pragma warning disable RS0026 // The type argument decides between these methods and those of the base class.
+
+namespace GossipCluster.Client;
+
+/// <content>Indexes and queries.</content>
+public sealed partial class DocumentType
+{
+    /// <summary>The JSON pointer of a member, such as <c>/address/zip</c>. It is also the name of the member's index.</summary>
+    /// <exception cref="ArgumentException">The expression names nothing that is stored.</exception>
+    public string PointerOf<T>(Expression<Func<T, object?>> member) => DocumentMember.Of(member, _json).Pointer;
+
+    /// <summary>Indexes a member in all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>
+    public Task AddIndexAsync<T>(Expression<Func<T, object?>> member, CancellationToken cancel = default) =>
+        _client.AddIndexesAsync(_name, [PointerOf(member)], cancel);
+
+    /// <summary>Finds documents by an indexed member, in the order of its values. It fetches one page after another.</summary>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="member">The member. If it is an array, any of its elements can match.</param>
+    /// <param name="query">The values to find, in the type of the member. Default: all.</param>
+    /// <param name="cancel">Ends the query.</param>
+    /// <exception cref="GossipClusterException">The member has no index, or a page could not be read.</exception>
+    public IAsyncEnumerable<Found<T>> QueryAsync<T>(
+        string bucket, Expression<Func<T, object?>> member, IndexQuery? query = null, CancellationToken cancel = default) =>
+        PagesOf(bucket, member, query).AllAsync(cancel);
+
+    /// <summary>Returns one page of <see cref="QueryAsync"/>, with the cursor for the next.</summary>
+    public Task<QueryPage<T>> QueryPageAsync<T>(
+        string bucket, Expression<Func<T, object?>> member, IndexQuery? query = null, CancellationToken cancel = default) =>
+        PagesOf(bucket, member, query).FullPageAsync(cancel);
+
+    /// <inheritdoc cref="BucketType{T}.QueryKeysAsync"/>
+    public IAsyncEnumerable<Found<T>> QueryKeysAsync<T>(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
+        PagesOf<T>(bucket, IndexQuery.KeyIndex, query).AllAsync(cancel);
+
+    /// <inheritdoc cref="BucketType{T}.QueryKeysPageAsync"/>
+    public Task<QueryPage<T>> QueryKeysPageAsync<T>(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
+        PagesOf<T>(bucket, IndexQuery.KeyIndex, query).FullPageAsync(cancel);
+
+    private QueryPages<T> PagesOf<T>(string bucket, Expression<Func<T, object?>> member, IndexQuery? query)
+    {
+        var indexed = DocumentMember.Of(member, _json);
+        var entry = indexed.Element() ?? indexed;
+        return PagesOf<T>(bucket, indexed.Pointer, query?.WithValues(entry.Write));
+    }
+
+    private QueryPages<T> PagesOf<T>(string bucket, string index, IndexQuery? query) =>
+        PagesOf(bucket, index, query, found => Parse<T>(found.Value, bucket, found.Key));
+}

@@ -1,0 +1,99 @@
+using System.Linq.Expressions;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+#pragma warning disable RS0026 // The type argument decides between these methods and those of the base class.
+
+namespace GossipCluster.Client;
+
+public sealed partial class GossipClusterClient
+{
+    /// <inheritdoc/>
+    public DocumentType Documents => new(this, "documents");
+}
+
+/// <summary>Documents of one bucket type: the objects of an application as JSON. Concurrent changes merge member by member.</summary>
+/// <remarks>Thread-safe. Objects are serialized as in ASP.NET Core, with names in camel case, and with their public fields.</remarks>
+public sealed partial class DocumentType : BucketType<JsonElement>
+{
+    private readonly IGossipCluster _client;
+    private readonly string _name;
+    private readonly DocumentJson _json;
+
+    /// <summary>Uses a bucket type whose data type is <c>document</c>.</summary>
+    public DocumentType(IGossipCluster client, string bucketType)
+        : this(client, bucketType, DocumentJson.Default)
+    {
+    }
+
+    private DocumentType(IGossipCluster client, string bucketType, DocumentJson json)
+        : base(client, bucketType, document => document, absent: default)
+    {
+        _client = client;
+        _name = bucketType;
+        _json = json;
+    }
+
+    /// <summary>The same documents through the source generator. Names are in camel case, unless the context has another policy.</summary>
+    public DocumentType With(JsonSerializerContext context) => new(_client, _name, DocumentJson.Of(context));
+
+    /// <summary>The same documents with your own options of the serializer. Keep the result, because it copies the options.</summary>
+    public DocumentType With(JsonSerializerOptions options) => new(_client, _name, DocumentJson.Of(options));
+
+    /// <summary>Reads a document. If the key does not exist, the value is the default of its type.</summary>
+    /// <exception cref="JsonException">The document does not fit the class.</exception>
+    public Task<Datum<T>> ReadAsync<T>(string bucket, string key, ReadOptions? options = null, CancellationToken cancel = default) =>
+        ReadAsAsync(bucket, key, document => Parse<T>(document, bucket, key), none: default!, options, cancel);
+
+    /// <summary>Stores a whole document, and removes all other members. If the key is null, the node generates one.</summary>
+    /// <exception cref="ArgumentException">The value is not serialized as a JSON object.</exception>
+    public Task<Written<T>> PutAsync<T>(
+        string bucket, string? key, T document, WriteOptions? options = null, CancellationToken cancel = default) =>
+        WriteAsAsync<T>(bucket, key, DocumentOperation.Put(_json.Write(document)), options, cancel);
+
+    /// <summary>Deletes a document. Returns false if there was none.</summary>
+    public Task<bool> DeleteAsync(string bucket, string key, WriteOptions? options = null, CancellationToken cancel = default) =>
+        options is null
+            ? _client.DeleteAsync(new DataKey(_name, bucket, key), context: null, cancel)
+            : _client.DeleteWithAsync(new DataKey(_name, bucket, key), options, cancel);
+
+    /// <summary>Changes members in one write, without reading the document.</summary>
+    /// <exception cref="GossipClusterException">The document does not exist (404), a guard has failed, or the write has.</exception>
+    public Task<Written<T>> UpdateAsync<T>(
+        string bucket, string key, Action<DocumentChange<T>> change, WriteOptions? options = null, CancellationToken cancel = default) =>
+        WriteAsAsync<T>(bucket, key, DocumentOperation.Edit(DocumentChange<T>.StepsOf(change, _json)), options, cancel);
+
+    /// <summary>Adds to an integer of an existing document. All concurrent increments count.</summary>
+    public Task<Written<T>> IncrementAsync<T>(
+        string bucket, string key, Expression<Func<T, long?>> member, long by = 1, WriteOptions? options = null,
+        CancellationToken cancel = default) =>
+        UpdateAsync<T>(bucket, key, change => change.Increment(member, by), options, cancel);
+
+    /// <summary>Adds an element at the end of an array of an existing document. All concurrent appends stay.</summary>
+    public Task<Written<T>> AppendAsync<T, TElement>(
+        string bucket, string key, Expression<Func<T, IEnumerable<TElement>?>> member, TElement element, WriteOptions? options = null,
+        CancellationToken cancel = default) =>
+        UpdateAsync<T>(bucket, key, change => change.Append(member, element), options, cancel);
+
+    /// <summary>Starts a transaction. The bucket type must be atomic: see <see cref="IGossipCluster.CreateAtomicTypeAsync"/>.</summary>
+    public DocumentTransaction Transaction(string bucket) => new(_client, new DataKey(_name, bucket, Key: null), _json);
+
+    /// <summary>Reports changes as objects. A document that does not fit the class is <see cref="WatchEventKind.Unreadable"/>.</summary>
+    public IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
+        string bucket, string? key = null, WatchOptions? options = null, CancellationToken cancel = default) =>
+        WatchAsAsync(bucket, key, changed => Parse<T>(changed.Value, bucket, changed.Key), options, cancel);
+
+    private T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
+
+    private async Task<Written<T>> WriteAsAsync<T>(
+        string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)
+    {
+        var written = await WriteAsync(bucket, key, operation, options, cancel);
+        var value = written.Value.ValueKind == JsonValueKind.Object ? Parse<T>(written.Value, bucket, written.Key) : default;
+        return new Written<T>(written.Key, value, written.Context, written.Copies)
+        {
+            ETag = written.ETag,
+            IdempotencyKeyDropped = written.IdempotencyKeyDropped,
+        };
+    }
+}

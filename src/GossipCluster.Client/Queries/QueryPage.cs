@@ -1,0 +1,11 @@
+namespace GossipCluster.Client;
+
+/// <summary>One result of a query.</summary>
+/// <param name="Key">The key within the bucket.</param>
+/// <param name="Value">Its value, as a read would return it.</param>
+public sealed record Found<T>(string Key, T Value);
+
+/// <summary>Some results of a query, in its order.</summary>
+/// <param name="Results">The keys with their values.</param>
+/// <param name="Next">The value for <see cref="IndexQuery.After"/>; null if no more results follow.</param>
+public sealed record QueryPage<T>(IReadOnlyList<Found<T>> Results, string? Next);
