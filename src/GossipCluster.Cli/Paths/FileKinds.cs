@@ -23,10 +23,12 @@ internal static partial class FileKinds
     }
 
     /// <summary>Only for a text that could not be imported, because a title above CSV can look like these; else null.</summary>
-    public static string? OfText(string path)
+    public static string? OfText(string path, bool takesAnyJson = false)
     {
         using var reader = new StreamReader(new MemoryStream(StartOf(path)));
         var text = reader.ReadToEnd().TrimStart();
+        if (takesAnyJson && text is ['[' or '{', ..]) return null;
+
         var file = LocalPath.Quote(path);
         var lines = LocalPath.Quote($"{path}.jsonl");
         if (JsonArray().IsMatch(text)) return $"{path} is a JSON array. {ToJsonLines("'.[]'")}";
@@ -40,7 +42,8 @@ internal static partial class FileKinds
             var convert = reader.CurrentEncoding is UnicodeEncoding
                 ? $"iconv -f UTF-16 -t UTF-8 {file} | jq -c {filter}"
                 : $"jq -c {filter} {file}";
-            return "An import needs one object with key and value on each line. Convert the file, and import the result:\n"
+            return "To import each object as a document, add --key MEMBER and --bucket. "
+                + "If the objects have key and value as in an export, convert the file, and import the result:\n"
                 + $"{convert} > {lines}";
         }
     }

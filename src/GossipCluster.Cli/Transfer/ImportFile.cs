@@ -25,12 +25,19 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     private readonly Dictionary<string, StoredType?> _types = new(StringComparer.Ordinal);
     private readonly Dictionary<string, StoredType> _newTypes = new(StringComparer.Ordinal);
     private readonly List<(long Line, string Cause)> _problems = [];
+    private string _unit = "line";
+
+    // Whether any row or object has named its key, as those of an export do.
+    private bool _hasNames;
 
     /// <summary>The bucket type of all keys; null if the file names it.</summary>
     public string? Type { get; init; }
 
     /// <summary>The bucket of all keys; null if the file names it.</summary>
     public string? Bucket { get; init; }
+
+    /// <summary>How each row or object becomes a document; null if the file has the form of an export.</summary>
+    public DocumentLayout? Documents { get; init; }
 
     /// <summary>True if a missing bucket type is no error.</summary>
     public bool MayCreateTypes { get; init; }
@@ -62,13 +69,16 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         }
 
         foreach (var (line, first) in duplicates.Find().Take(ProblemsMax - _problems.Count))
-            _problems.Add((line, $"The same key is on line {first}. Keep one of the two."));
+            _problems.Add((line, $"The same key is {(_unit == "line" ? "on" : "in")} {_unit} {first}. Keep one of the two."));
         if (_problems.Count == 0 && !source.HasChanged) return;
-        if (!hasKeys && FileKinds.OfText(source.Path) is { } kind) throw new CommandException($"Nothing was imported. {kind}");
-        var lines = _problems.OrderBy(problem => problem.Line).Select(problem => $"line {problem.Line}: {Printable.Line(problem.Cause)}");
+        if (!hasKeys && FileKinds.OfText(source.Path, takesAnyJson: Documents is not null) is { } kind)
+            throw new CommandException($"Nothing was imported. {kind}");
+        var lines = _problems.OrderBy(problem => problem.Line)
+            .Select(problem => $"{_unit} {problem.Line}: {Printable.Line(problem.Cause)}");
         throw new CommandException(_problems.Count == 0 ? $"Nothing was imported, because another program is writing {source.Path}."
             : $"Nothing was imported from {source.Path}:\n{string.Join('\n', lines)}"
-                + (_problems.Count == ProblemsMax ? "\nThere may be more problems." : string.Empty));
+                + (_problems.Count == ProblemsMax ? "\nThere may be more problems." : string.Empty)
+                + (_hasNames || Documents is not null ? string.Empty : $"\n{DocumentLayout.Advice}"));
     }
 
     /// <summary>Reads the file again, after <see cref="CheckAsync"/>.</summary>
@@ -93,17 +103,19 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
 
     private async IAsyncEnumerable<ImportKey> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        using var reader = Try(() => KeyFileReader.Of(source, Type, Bucket), reader: null);
+        using var reader = Try(() => KeyFileReader.Of(source, Type, Bucket, Documents), reader: null);
         while (reader is not null && _problems.Count < ProblemsMax && Try(reader.MoveNext, reader))
         {
             cancel.ThrowIfCancellationRequested();
             if (Try(() => WithName(reader.Parse()), reader) is not { } key) continue;
+            _hasNames = true;
             if (!_types.TryGetValue(key.Type, out var type) && _types.Count < TypesMax)
                 _types[key.Type] = type = await findType(key, cancel);
             if (Try(() => Check(key, type ?? NewType(key), reader.Line), reader) is { } good) yield return good;
         }
 
         Notes = reader?.Notes ?? [];
+        _unit = reader?.Unit ?? _unit;
     }
 
     /// <summary>Runs a step. For bad input, it notes the problem, unless the last one had the same cause, and returns default.</summary>

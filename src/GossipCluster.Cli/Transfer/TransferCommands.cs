@@ -18,9 +18,20 @@ internal static class TransferCommands
     private static readonly CommandArgument Target =
         new("--file", "The file to write: CSV if its name ends with .csv, otherwise JSON Lines. [default: standard output]");
 
-    private static readonly CommandArgument Source = new("FILE", "A file of JSON Lines or CSV.") { IsRequired = true };
+    private static readonly CommandArgument Source =
+        new("FILE", "A file of JSON Lines or CSV. With --key, also a JSON array.") { IsRequired = true };
+
+    private static readonly CommandArgument DocumentKey =
+        new("--key", "Import each row or object as a document, with this column or member as its key.");
+
+    private static readonly CommandArgument TextColumns =
+        new("--text", "With --key: the columns of CSV that stay text although they look like numbers, such as zip,phone.");
+
+    private static readonly CommandArgument DecimalMark =
+        new("--decimal", "With --key: the decimal mark of numbers in CSV. [default: detected]") { Choices = ["point", "comma"] };
+
     private static readonly CommandArgument IntoType =
-        new("--type", "The bucket type for all keys. [default: as in the file]") { Names = KnownNames.BucketTypes };
+        new("--type", "The bucket type for all keys. [default: as in the file; with --key, documents]") { Names = KnownNames.BucketTypes };
 
     private static readonly CommandArgument IntoBucket = new("--bucket", "The bucket for all keys. [default: as in the file]");
     private static readonly CommandArgument Encoding =
@@ -35,7 +46,7 @@ internal static class TransferCommands
         [
             new("export", "Writes keys as JSON Lines or CSV.", ExportAsync, Type, Bucket, Prefix, Target),
             new("import", "Checks a file, and then writes its keys. They replace keys of the same name.", ImportAsync,
-                Source, IntoType, IntoBucket, Encoding, CreateTypes, DryRun, RedisTarget.Address),
+                Source, IntoType, IntoBucket, DocumentKey, TextColumns, DecimalMark, Encoding, CreateTypes, DryRun, RedisTarget.Address),
         ]));
         Command[] commands = [.. PaletteCommand.Of(palette with { IsTopLevel = true }, node)];
         commands[1].Add(RedisImportCommand.Create(node));
@@ -99,7 +110,8 @@ internal static class TransferCommands
         using var source = new TextSource(path, run.TextOf(Encoding) is { } name ? TextSource.EncodingNamed(name) : null);
         var file = new ImportFile(source, (key, stop) => StoredType.FindAsync(run.Node, key.Type, key.Bucket, stop))
         {
-            Type = run.TextOf(IntoType),
+            Documents = LayoutOf(run),
+            Type = run.TextOf(IntoType) ?? (run.Has(DocumentKey) ? "documents" : null),
             Bucket = run.TextOf(IntoBucket),
             MayCreateTypes = run.Has(CreateTypes),
         };
@@ -116,5 +128,28 @@ internal static class TransferCommands
             else run.Output.Line($"{(import.IsDryRun ? "Would import" : "Imported")} {KeyProgress.KeysOf(keys)}.{leftOut}");
             return ExitCode.Done;
         }, cancel);
+    }
+
+    private static DocumentLayout? LayoutOf(CommandRun run)
+    {
+        if (run.TextOf(DocumentKey) is not { } key)
+        {
+            if (run.Has(TextColumns) || run.Has(DecimalMark))
+                throw new CommandException("--text and --decimal need --key.", ExitCode.Usage);
+            return null;
+        }
+
+        if (string.IsNullOrWhiteSpace(key)) throw new CommandException("--key must name a column or member.", ExitCode.Usage);
+        if (!run.Has(IntoBucket)) throw new CommandException("--key needs --bucket, the bucket for the documents.", ExitCode.Usage);
+        return new DocumentLayout(key)
+        {
+            TextColumns = run.TextOf(TextColumns)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [],
+            DecimalMark = run.TextOf(DecimalMark) switch
+            {
+                "point" => '.',
+                "comma" => ',',
+                _ => null,
+            },
+        };
     }
 }

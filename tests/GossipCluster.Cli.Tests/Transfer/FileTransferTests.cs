@@ -111,6 +111,21 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     }
 
     [Fact]
+    public async Task A_table_becomes_documents_unless_one_row_is_wrong()
+    {
+        const string Table = "sku;zip;price\r\n007;10115;1.250,50\r\n";
+        string[] options = ["--key", "sku", "--bucket", "table", "--text", "zip", "--decimal", "comma"];
+        var ended = await GossipCli.RunAsync(Node, ["import", _scratch.Save("bad.csv", $"{Table};1;1"), .. options], Cancel);
+        Assert.Contains("line 3: The row has no key", ended.Error, StringComparison.Ordinal);
+        Assert.False((await Node.Client.Documents.ReadAsync("table", "007", cancel: Cancel)).Exists);
+
+        await RunAsync(["import", _scratch.Save("table.csv", Table), .. options]);
+
+        var read = await Node.Client.Documents.ReadAsync("table", "007", cancel: Cancel);
+        Assert.Equal("""{"price":1250.50,"sku":"007","zip":"10115"}""", read.Value.GetRawText());
+    }
+
+    [Fact]
     public async Task A_prefix_goes_through_CSV_into_another_bucket()
     {
         var source = _scratch.Save("in.csv", "key,value,initial\na1,7,10\na2,0,\nb,1,\n");

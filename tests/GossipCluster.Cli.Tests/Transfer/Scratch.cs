@@ -28,13 +28,14 @@ internal sealed class Scratch : IDisposable
 
     /// <summary>Checks a file, and returns the keys that an import would write and what it ignores.</summary>
     public static async Task<(List<FileKey> Keys, IReadOnlyList<string> Notes)> ReadAsync(
-        string path, string? type = null, string? bucket = null, string? encoding = null)
+        string path, string? type = null, string? bucket = null, string? encoding = null, DocumentLayout? documents = null)
     {
         using var source = new TextSource(path, encoding is null ? null : TextSource.EncodingNamed(encoding));
         var file = new ImportFile(source, (key, _) => Task.FromResult(Array.Find(Types, known => known.Name == key.Type)))
         {
             Type = type,
             Bucket = bucket,
+            Documents = documents,
         };
         await file.CheckAsync(_ => { }, TestContext.Current.CancellationToken);
         return (await file.KeysAsync(TestContext.Current.CancellationToken).Select(key => key.Key).ToListAsync(), file.Notes);

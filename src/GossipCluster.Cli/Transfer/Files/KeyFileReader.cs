@@ -13,6 +13,9 @@ internal abstract class KeyFileReader(string? type, string? bucket) : IDisposabl
     /// <summary>The line on which the current key begins.</summary>
     public long Line { get; protected set; } = 1;
 
+    /// <summary>What <see cref="Line"/> counts. In a file that has all its keys on one line, that is something else.</summary>
+    public string Unit { get; protected set; } = "line";
+
     /// <summary>Sentences about parts of the file that are not imported.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
@@ -21,13 +24,19 @@ internal abstract class KeyFileReader(string? type, string? bucket) : IDisposabl
     protected string? Bucket => bucket;
 
     /// <summary>Chooses the format by the first character, and then by the name of the file.</summary>
-    public static KeyFileReader Of(TextSource source, string? type, string? bucket)
+    public static KeyFileReader Of(TextSource source, string? type, string? bucket, DocumentLayout? documents = null)
     {
         using var start = source.Open(_ => { });
         var first = start.Read();
         while (first is ' ' or '\t' or '\r' or '\n') first = start.Read();
         var isJson = first == '{' || Path.GetExtension(source.Path).ToUpperInvariant() is ".JSON" or ".JSONL" or ".NDJSON";
-        return isJson ? new JsonLinesReader(source, type, bucket) : new CsvKeyReader(source, type, bucket);
+        if (documents is null) return isJson ? new JsonLinesReader(source, type, bucket) : new CsvKeyReader(source, type, bucket);
+
+        // The name of a column can begin with a bracket too.
+        var isArray = first == '[' && !char.IsLetter((char)start.Peek());
+        return isJson || isArray
+            ? new JsonDocumentReader(source, type, bucket, documents)
+            : new CsvDocumentReader(source, type, bucket, documents);
     }
 
     /// <summary>Moves to the next key. If it throws, the rest of the file cannot be read.</summary>

@@ -1,0 +1,78 @@
+using System.Text.Json;
+
+namespace GossipCluster.Cli.Transfer.Files;
+
+/// <summary>A column that becomes a member of documents. All its cells get one kind of value, so that classes and indexes fit.</summary>
+/// <param name="name">The name of the member.</param>
+/// <param name="separator">What stands between the cells of the file.</param>
+/// <param name="decimalMark">The mark that the user has named, if any.</param>
+internal sealed class CsvColumn(string name, char separator, char? decimalMark)
+{
+    private bool _fitsBoolean = true;
+    private bool _fitsPoint = decimalMark != ',';
+    private bool _fitsComma = decimalMark != '.';
+    private long _numbers;
+    private long _others;
+    private string? _firstOther;
+
+    public string Name => name;
+
+    /// <summary>True if the user has said that the cells are text.</summary>
+    public bool IsVerbatim { get; init; }
+
+    /// <summary>Why a column of mostly numbers is text; null for other columns.</summary>
+    public string? Surprise => !IsNumber && _numbers > 0 && _numbers >= _others
+        ? $"The column {FileKey.Quote(name)} is imported as text, because {_firstOther ?? "it has both decimal points and commas"}."
+        : null;
+
+    public bool IsNumber => _numbers > 0 && (_fitsPoint || _fitsComma);
+
+    /// <summary>Call it for every cell of the column before the first <see cref="Write"/>.</summary>
+    public void Observe(string cell, long line)
+    {
+        if (IsVerbatim || string.IsNullOrWhiteSpace(cell)) return;
+
+        var fitsPoint = decimalMark != ',' && CsvNumbers.JsonOf(cell, '.', out _) is not null;
+        var fitsComma = decimalMark != '.' && CsvNumbers.JsonOf(cell, ',', out _) is not null;
+        _fitsPoint &= fitsPoint;
+        _fitsComma &= fitsComma;
+        _fitsBoolean &= bool.TryParse(cell, out _);
+        if (fitsPoint || fitsComma)
+        {
+            _numbers++;
+            return;
+        }
+
+        _others++;
+        _firstOther ??= $"line {line} has {FileKey.Quote(cell)}";
+    }
+
+    /// <summary>Writes the member, unless the cell is empty.</summary>
+    /// <exception cref="InvalidDataException">The cell has more than one meaning, or a spreadsheet has damaged it.</exception>
+    public void Write(Utf8JsonWriter json, string cell)
+    {
+        if (string.IsNullOrWhiteSpace(cell)) return;
+
+        json.WritePropertyName(name);
+        if (IsVerbatim) json.WriteStringValue(cell);
+        else if (IsNumber) json.WriteRawValue(NumberOf(cell));
+        else if (_fitsBoolean && bool.TryParse(cell, out var flag)) json.WriteBooleanValue(flag);
+        else json.WriteStringValue(CsvText.Restore(cell, name));
+    }
+
+    private string NumberOf(string cell)
+    {
+        var number = CsvNumbers.JsonOf(cell, _fitsPoint ? '.' : ',', out var isGrouped);
+        if (number is not null && (decimalMark is not null || (!isGrouped && HasCertainMark(cell)))) return number;
+
+        throw new InvalidDataException($"{name} is {FileKey.Quote(cell)}, which has more than one meaning. "
+            + $"For a number, add --decimal point or --decimal comma. For a text, add --text {FileKey.Quote(name)}.");
+    }
+
+    /// <summary>Countries with a decimal comma do not separate cells with commas. In such a file, <c>"1,2"</c> can be a list.</summary>
+    private bool HasCertainMark(string cell)
+    {
+        if (!cell.AsSpan().ContainsAny('.', ',')) return true;
+        return separator == ',' ? _fitsPoint : _fitsPoint != _fitsComma;
+    }
+}

@@ -1,0 +1,32 @@
+using System.Text.RegularExpressions;
+
+namespace GossipCluster.Cli.Transfer.Files;
+
+/// <summary>Reads numbers as spreadsheets of different countries write them. No digit is lost.</summary>
+/// <remarks>Postal codes, phone numbers and ids are no numbers: those with a leading zero, a plus sign, or more than 18 digits.</remarks>
+internal static partial class CsvNumbers
+{
+    private const string Whole = @"\A-?(0|[1-9][0-9]{0,17}|[1-9][0-9]{0,2}(?<group>[.,'\u2019\p{Zs}][0-9]{3}){1,5}?)";
+
+    // Spreadsheets shorten long ids to 1.2E+11, so that form is left to CsvText, which refuses it.
+    private const string Exponent = @"((e[+-]|E-)[0-9]{1,3})?\z";
+
+    /// <summary>The number as JSON; null if the cell has no number with this decimal mark.</summary>
+    public static string? JsonOf(string cell, char mark, out bool isGrouped)
+    {
+        var text = cell.Trim().Replace('\u2212', '-');
+        var match = (mark == '.' ? WithPoint() : WithComma()).Match(text);
+        var groups = match.Groups["group"];
+        isGrouped = groups.Success;
+        if (!match.Success || groups.Captures.Any(group => group.ValueSpan[0] == mark)) return null;
+
+        foreach (var group in groups.Captures.Reverse()) text = text.Remove(group.Index, 1);
+        return text.Replace(mark, '.');
+    }
+
+    [GeneratedRegex($@"{Whole}(\.[0-9]+)?{Exponent}", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex WithPoint();
+
+    [GeneratedRegex($"{Whole}(,[0-9]+)?{Exponent}", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex WithComma();
+}
