@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Client;
 
 namespace GossipCluster.Commands;
@@ -8,7 +9,8 @@ namespace GossipCluster.Commands;
 /// <summary>Reads the JSON of a node, and writes JSON as output.</summary>
 public static class Answers
 {
-    private static readonly JsonSerializerOptions SnakeCase = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
+    private static readonly JsonSerializerOptions SnakeCase =
+        new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
 
     // Names and elements are not escaped for HTML: the output goes to programs and terminals.
     private static readonly JsonSerializerOptions Readable =

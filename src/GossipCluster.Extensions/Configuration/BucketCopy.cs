@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Configuration;
 
 namespace GossipCluster.Extensions.Configuration;
@@ -6,6 +7,9 @@ namespace GossipCluster.Extensions.Configuration;
 /// <summary>The last known values of a bucket, in memory and in a file. <see cref="BucketMirror"/> keeps them up to date.</summary>
 internal sealed class BucketCopy : ConfigurationProvider, IConfigurationSource
 {
+    // The application may have turned the default resolver off.
+    private static readonly JsonSerializerOptions Json = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
+
     private bool _usesFile = true;
 
     public BucketCopy(string file)
@@ -13,7 +17,7 @@ internal sealed class BucketCopy : ConfigurationProvider, IConfigurationSource
         File = file;
         try
         {
-            Data = WithoutCase(JsonSerializer.Deserialize<Dictionary<string, string?>>(System.IO.File.ReadAllBytes(file)) ?? []);
+            Data = WithoutCase(JsonSerializer.Deserialize<Dictionary<string, string?>>(System.IO.File.ReadAllBytes(file), Json) ?? []);
             WasOnDisk = true;
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or JsonException)
@@ -67,7 +71,7 @@ internal sealed class BucketCopy : ConfigurationProvider, IConfigurationSource
         Directory.CreateDirectory(Path.GetDirectoryName(File)!);
         using (var stream = new FileStream(next, options))
         {
-            JsonSerializer.Serialize(stream, Data);
+            JsonSerializer.Serialize(stream, Data, Json);
             stream.Flush(flushToDisk: true);
         }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using GossipCluster.Commands;
 
@@ -14,6 +15,8 @@ internal sealed partial class HoconSyntax
 {
     private const int DepthMax = 32;
     private const int PatienceMilliseconds = 10_000;
+
+    private static readonly JsonSerializerOptions Json = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
 
     private readonly string _file;
     private readonly string _text;
@@ -158,7 +161,7 @@ internal sealed partial class HoconSyntax
     {
         try
         {
-            return JsonSerializer.Deserialize<string>(quoted.Replace("\t", "\\t", StringComparison.Ordinal))!;
+            return JsonSerializer.Deserialize<string>(quoted.Replace("\t", "\\t", StringComparison.Ordinal), Json)!;
         }
         catch (JsonException)
         {

@@ -19,6 +19,9 @@ internal sealed partial class CommandEndpoints(HttpOptions options, RequestBodie
 {
     private const int BodyBytesMax = 1 << 20;
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly JsonSerializerOptions Web =
+        new(JsonSerializerDefaults.Web) { TypeInfoResolver = Answer.Options.TypeInfoResolver };
+
     private int _running;
 
     public void Map(IEndpointRouteBuilder routes)
@@ -152,7 +155,7 @@ internal sealed partial class CommandEndpoints(HttpOptions options, RequestBodie
         given = ImmutableDictionary<string, ImmutableArray<string>>.Empty;
         try
         {
-            var request = body.IsEmpty ? new CommandRequest() : JsonSerializer.Deserialize<CommandRequest>(body.Span, JsonSerializerOptions.Web);
+            var request = body.IsEmpty ? new CommandRequest() : JsonSerializer.Deserialize<CommandRequest>(body.Span, Web);
             var named = request?.Arguments?.Select(argument => KeyValuePair.Create(argument.Key, TextsOf(argument.Value))).ToList() ?? throw new JsonException("There are no arguments.");
             return GivenArguments.Read(command, named, out given) is { } wrong ? new Refusal(400, "bad-arguments", wrong) : null;
         }

@@ -16,6 +16,7 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
 
     private static readonly JsonSerializerOptions Strict = new()
     {
+        TypeInfoResolver = Answer.Options.TypeInfoResolver,
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         AllowDuplicateProperties = false,

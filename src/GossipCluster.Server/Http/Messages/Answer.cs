@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Primitives;
 
 namespace GossipCluster.Node.Http.Messages;
@@ -42,6 +43,9 @@ internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+
+        // An application that contains a node may have turned the default resolver off.
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
     };
 
     private JsonBuffer? _buffer;
@@ -56,7 +60,7 @@ internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte
     public static Answer Json(JsonBuffer json, int status = StatusCodes.Status200OK) => new(status, Negotiation.Json, json.Written) { _buffer = json };
 
     /// <summary>A member that is null if it has no value. Other members without a value are missing.</summary>
-    public static JsonElement OrNull(string? text) => JsonSerializer.SerializeToElement(text);
+    public static JsonElement OrNull(string? text) => JsonSerializer.SerializeToElement(text, Options);
 
     /// <summary>A time in JSON: UTC with milliseconds.</summary>
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);

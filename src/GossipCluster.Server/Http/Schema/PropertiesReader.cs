@@ -139,7 +139,9 @@ internal sealed class PropertiesReader
         "retry_window" => TakeRetryWindow(value),
         "ttl" => TakeTimeToLive(value),
         "name" when _bucket is not null => Unless(value.ValueKind == JsonValueKind.String && value.ValueEquals(_bucket), "is the name of the bucket and cannot be changed"),
-        _ when Fixed[name] is { } only => Unless(JsonNode.DeepEquals(JsonSerializer.SerializeToNode(value), only), $"cannot be changed from {only.ToJsonString()}"),
+        _ when Fixed[name] is { } only => Unless(
+            JsonNode.DeepEquals(JsonSerializer.SerializeToNode(value, Messages.Answer.Options), only),
+            $"cannot be changed from {only.ToJsonString()}"),
         _ => "is not a property of buckets with data types",
     };
 
