@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Node.Http.Schema;
 
@@ -31,13 +32,21 @@ internal sealed record DeclaredType(BucketType Type, IReadOnlyList<string> Given
     /// <summary>Whether the application can use this type, although its other properties may differ.</summary>
     public bool Fits(BucketType existing) => existing.DataType == Type.DataType && existing.IsAtomic == Type.IsAtomic;
 
+    /// <summary>The cluster's type with the declared indexes added; null if it has them all, or does not fit.</summary>
+    public BucketType? WithIndexes(BucketType existing)
+    {
+        var all = new IndexList([.. existing.Properties.Indexes.Names.Union(Type.Properties.Indexes.Names, StringComparer.Ordinal)]);
+        if (all == existing.Properties.Indexes || !Fits(existing)) return null;
+        return existing with { Properties = existing.Properties with { Indexes = all } };
+    }
+
     /// <summary>How the cluster's type differs from this one, as a list for people; empty if it does not.</summary>
     public string DifferencesFrom(ISchema schema, BucketType existing)
     {
         var wanted = SchemaEndpoints.Describe(schema, Type, bucket: string.Empty);
         var found = SchemaEndpoints.Describe(schema, existing, bucket: string.Empty);
         return string.Join(", ", Given.Union(["atomic"], StringComparer.Ordinal)
-            .Where(property => !JsonNode.DeepEquals(wanted[property], found[property]))
+            .Where(property => property != "indexes" && !JsonNode.DeepEquals(wanted[property], found[property]))
             .Select(property => $"{NameOf(property)} is {TextOf(found, property)} and not {TextOf(wanted, property)}"));
     }
 
@@ -71,6 +80,7 @@ internal sealed record DeclaredType(BucketType Type, IReadOnlyList<string> Given
         "datatype" => nameof(BucketTypeDeclaration.DataType),
         "ttl" => nameof(BucketTypeDeclaration.TimeToLive),
         "atomic" => nameof(BucketTypeDeclaration.IsAtomic),
+        "indexes" => nameof(BucketTypeDeclaration.Indexes),
         _ => property,
     };
 

@@ -4,14 +4,14 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace GossipCluster.Node.Embedding;
 
-/// <summary>Creates the bucket types that an application declares, and reports those that differ. It changes no existing type.</summary>
+/// <summary>Creates the bucket types and indexes that an application declares. Other differences are only reported.</summary>
 internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISchema schema, ILogger log)
 {
-    // Why the last attempt to create a type has failed.
+    // Why the last attempt to create a type or its indexes has failed.
     private readonly ConcurrentDictionary<string, string> _causes = new(StringComparer.Ordinal);
 
-    /// <summary>True if this node knows a type of each name.</summary>
-    public bool Exist => all.All(declared => schema.Find(declared.Name) is not null);
+    /// <summary>True if this node knows a type of each name, with its indexes.</summary>
+    public bool Exist => all.All(declared => schema.Find(declared.Name) is { } type && declared.WithIndexes(type) is null);
 
     /// <summary>Why a declared type cannot be used yet; null if it exists, or was not declared.</summary>
     public string? WhyMissing(string name)
@@ -24,6 +24,23 @@ internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISc
     /// <summary>Makes one attempt for each type that is missing.</summary>
     public Task CreateMissingAsync(CancellationToken cancel) =>
         Task.WhenAll(all.Where(declared => schema.Find(declared.Name) is null).Select(declared => CreateAsync(declared, cancel)));
+
+    /// <summary>Makes one attempt for each existing type that lacks indexes.</summary>
+    public async Task AddIndexesAsync(CancellationToken cancel)
+    {
+        foreach (var declared in all)
+        {
+            if (schema.Find(declared.Name) is not { } existing || declared.WithIndexes(existing) is not { } indexed) continue;
+
+            var cause = indexed.Properties.Indexes.ConflictWith(indexed.DataType) is { } conflict
+                ? $"Its indexes {conflict}."
+                : (await schema.PutTypeAsync(indexed, cancel)).Refusal;
+            if (cause is null || _causes.GetValueOrDefault(declared.Name) == cause) continue;
+
+            SayNotIndexed(log, declared.Name, cause);
+            _causes[declared.Name] = cause;
+        }
+    }
 
     /// <summary>Logs each type that the cluster has with another definition.</summary>
     public void ReportDifferences()
@@ -47,6 +64,8 @@ internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISc
     private string? ProblemOf(DeclaredType declared) => schema.Find(declared.Name) switch
     {
         null => WhyMissing(declared.Name),
+        var existing when declared.WithIndexes(existing) is not null =>
+            $"The bucket type '{declared.Name}' lacks declared indexes. {_causes.GetValueOrDefault(declared.Name)}".TrimEnd(),
         var existing when declared.Fits(existing) => null,
         var existing => $"The cluster has another bucket type '{declared.Name}': {declared.DifferencesFrom(schema, existing)}.",
     };
@@ -61,6 +80,9 @@ internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISc
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The bucket type {Name} is not created yet, and the node keeps trying: {Cause}")]
     private static partial void SayNotCreated(ILogger log, string name, string cause);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The bucket type {Name} lacks declared indexes, and the node keeps trying: {Cause}")]
+    private static partial void SayNotIndexed(ILogger log, string name, string cause);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has the bucket type {Name} with other properties than BucketTypes "
         + "declares, and they stay in force: {Differences}")]

@@ -40,7 +40,7 @@ public sealed class GossipClusterOptions
     /// <summary>All other settings, by their names in docs/reference/configuration.md, such as <c>zone</c> or <c>repair.sync-interval</c>.</summary>
     public IDictionary<string, string> Settings { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>The bucket types that the application needs. The node creates those that are missing, and changes none.</summary>
+    /// <summary>The bucket types that the application needs. The node creates those that are missing, and adds missing indexes.</summary>
     /// <remarks>
     /// An invalid declaration is an error of the settings. Nothing else keeps the application from starting: the node tries until each type
     /// exists, and reports differences in the log and in the health check.

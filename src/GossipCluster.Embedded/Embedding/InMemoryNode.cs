@@ -7,6 +7,7 @@ using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Http.Queries;
 using GossipCluster.Node.Http.Schema;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
@@ -89,6 +90,11 @@ public sealed class InMemoryNode : IDisposable
             ("POST", "/types/-/buckets/-/datatypes/-") => await Get<DatatypeEndpoints>().WriteAsync(http),
             ("POST", "/types/-/buckets/-/datatypes") => await Get<DatatypeEndpoints>().CreateAsync(http),
             ("DELETE", "/types/-/buckets/-/keys/-") => await Get<DatatypeEndpoints>().DeleteAsync(http),
+            ("GET", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().GetAsync(http),
+            ("PUT", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().PutAsync(http),
+            ("PATCH", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().PatchAsync(http),
+            ("DELETE", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().DeleteAsync(http),
+            ("GET", "/types/-/buckets/-/query") => await Get<QueryEndpoints>().QueryAsync(http),
             ("POST", "/types/-/buckets/-/batch") => await Get<AtomicEndpoints>().RunAsync(http),
             ("POST", "/batch") => await Get<BatchEndpoints>().RunAsync(http),
             ("GET", "/types/-/buckets/-/watch") => await Get<WatchEndpoints>().WatchBucketAsync(http),
@@ -96,6 +102,8 @@ public sealed class InMemoryNode : IDisposable
             ("GET", "/types/-/buckets/-/keys") => await Get<ListEndpoints>().KeysAsync(http),
             ("GET", "/types/-/buckets") => await Get<ListEndpoints>().BucketsAsync(http),
             ("PUT", "/types/-") => await Get<SchemaEndpoints>().PutNewTypeAsync(http),
+            ("GET", "/types/-/props") => Get<SchemaEndpoints>().GetProperties(http),
+            ("PUT", "/types/-/props") => await Get<SchemaEndpoints>().PutPropertiesAsync(http),
             ("GET", "/health/ready") => await NodeEndpoints.ReadyAsync(http, _parts.Store, new PartHealth()),
             _ => new Refusal(404, "unknown-path", "A node in memory serves only data."),
         };

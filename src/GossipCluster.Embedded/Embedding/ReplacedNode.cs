@@ -18,6 +18,7 @@ internal sealed class ReplacedNode(InMemoryNode node, IOptions<GossipClusterOpti
 
         _types = new DeclaredTypes(declared, node.Schema, loggers.CreateLogger("GossipCluster.Node"));
         await _types.CreateMissingAsync(cancellationToken);
+        await _types.AddIndexesAsync(cancellationToken);
         _types.ReportDifferences();
     }
 

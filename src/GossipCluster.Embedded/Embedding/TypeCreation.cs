@@ -47,7 +47,7 @@ internal sealed class TypeCreation : IAsyncDisposable
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // An operator may create the type with another definition.
-        var isForData = names is not null && http.Request.Method != HttpMethods.Put;
+        var isForData = names is not null && (http.Request.Method != HttpMethods.Put || names.Bucket.Length > 0);
         return isForData && Types.WhyMissing(names!.Type) is { } cause ? Refusal.Unavailable(cause) : null;
     }
 
@@ -62,14 +62,22 @@ internal sealed class TypeCreation : IAsyncDisposable
     {
         while (!_directory.View.IsRingKnown && !_directory.View.HasLeft) await Task.Delay(PollInterval, cancel);
         await CatchUpAsync(cancel);
-        await Types.CreateMissingAsync(cancel);
+        await AttemptAsync(cancel);
         Types.ReportDifferences();
         _tried.SetResult();
         while (!Types.Exist)
         {
             await Task.Delay(RetryInterval, cancel);
-            await Types.CreateMissingAsync(cancel);
+            await AttemptAsync(cancel);
         }
+    }
+
+    private async Task AttemptAsync(CancellationToken cancel)
+    {
+        await Types.CreateMissingAsync(cancel);
+
+        // New indexes rewrite the whole type. With an outdated copy, that would undo the changes of an operator.
+        if (_directory.HasCaughtUp || _directory.View.Peers.IsEmpty) await Types.AddIndexesAsync(cancel);
     }
 
     /// <summary>The cluster may have got a type of the same name while this node was down. A second definition could replace it.</summary>

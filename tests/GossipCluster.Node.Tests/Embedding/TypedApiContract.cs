@@ -14,6 +14,24 @@ public abstract class TypedApiContract
     protected abstract IGossipCluster Store { get; }
 
     [Fact]
+    public async Task Twelve_concurrent_additions_create_a_cart_that_a_query_finds_and_twelve_removals_empty_it()
+    {
+        var items = Enumerable.Range(0, 12).ToList();
+        await Store.Documents.AddIndexAsync<Cart>(cart => cart.Owner, Cancel);
+
+        await Task.WhenAll(items.Select(item =>
+            Store.Documents.EditOrCreateAsync(_bucket, Key, new Cart(Key, []), cart => cart.Items.Add(item), cancel: Cancel)));
+
+        var page = await Store.Documents.QueryPageAsync<Cart>(_bucket, cart => cart.Owner, new() { EqualTo = Key }, Cancel);
+        Assert.Equal(items, Assert.Single(page.Results).Value.Items.Order());
+
+        await Task.WhenAll(items.Select(item =>
+            Store.Documents.EditAsync<Cart>(_bucket, Key, cart => cart.Items.Remove(item), cancel: Cancel)));
+
+        Assert.Empty((await Store.Documents.ReadAsync<Cart>(_bucket, Key, cancel: Cancel)).Value!.Items);
+    }
+
+    [Fact]
     public async Task Compare_and_set_changes_only_the_expected_text()
     {
         Assert.False(await Store.Registers.CompareAndSetAsync(_bucket, Key, string.Empty, "a", Cancel));
@@ -143,4 +161,6 @@ public abstract class TypedApiContract
         Assert.True(await Store.TouchAsync(place with { Key = Key }, TimeSpan.FromHours(5), Cancel));
         Assert.True((await sessions.ReadAsync(_bucket, Key, cancel: Cancel)).TimeToLive > TimeSpan.FromHours(4));
     }
+
+    private sealed record Cart(string Owner, List<int> Items);
 }
