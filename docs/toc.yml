@@ -11,6 +11,7 @@
 - name: Recipes
   items:
     - href: recipes/cart.md
+    - href: recipes/orders.md
     - href: recipes/lock.md
     - href: recipes/stock.md
     - href: recipes/sessions.md
@@ -20,8 +21,9 @@
   items:
     - href: develop/http.md
     - href: develop/documents.md
-    - href: develop/dotnet.md
     - href: develop/queries.md
+    - href: develop/dotnet.md
+    - href: develop/dotnet-documents.md
     - href: develop/change-feed.md
     - href: develop/scripts.md
     - href: develop/import-export.md

@@ -33,11 +33,11 @@ public sealed class ReplacedClusterTests : IAsyncDisposable
     {
         var shops = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Task.Run(() => Open(null, connectionString), Cancel)));
 
-        await shops[0].PutAsync("/carts/ann/tea", null, Cancel);
-        await shops[1].PutAsync("/carts/ann/milk", null, Cancel);
+        await shops[0].PostAsync("/carts/ann/tea", null, Cancel);
+        await shops[1].PostAsync("/carts/ann/milk", null, Cancel);
 
-        Assert.Equal("""["tea"]""", await shops[0].GetStringAsync("/carts/ann", Cancel));
-        Assert.Equal("""["milk"]""", await shops[1].GetStringAsync("/carts/ann", Cancel));
+        Assert.Equal("""[{"item":"tea","quantity":1}]""", await shops[0].GetStringAsync("/carts/ann", Cancel));
+        Assert.Equal("""[{"item":"milk","quantity":1}]""", await shops[1].GetStringAsync("/carts/ann", Cancel));
         Assert.Equal("[]", await shops[2].GetStringAsync("/carts/ann", Cancel));
         Assert.Equal("Healthy", await shops[2].GetStringAsync("/health", Cancel));
         Assert.Empty(_data.EnumerateFileSystemInfos());
@@ -66,7 +66,7 @@ public sealed class ReplacedClusterTests : IAsyncDisposable
         var clock = new FakeTimeProvider();
         using var node = new InMemoryNode(clock);
         using var shop = Open(node);
-        await shop.PutAsync("/carts/ann/tea", null, Cancel);
+        await shop.PostAsync("/carts/ann/tea", null, Cancel);
         var prices = await PricesAsync(shop);
         for (var coupon = 0; coupon < 5; coupon++) await shop.GetStringAsync("/coupons/ann", Cancel);
         Assert.Equal(HttpStatusCode.TooManyRequests, (await shop.GetAsync("/coupons/ann", Cancel)).StatusCode);
@@ -84,14 +84,51 @@ public sealed class ReplacedClusterTests : IAsyncDisposable
     {
         using var node = new InMemoryNode();
         using var shop = Open(node);
-        await shop.PutAsync("/carts/ann/tea", null, Cancel);
+        await shop.PostAsync("/carts/ann/tea", null, Cancel);
 
         node.FailsWith = Failure.Unavailable;
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await shop.GetAsync("/health", Cancel)).StatusCode);
         node.FailsWith = null;
         await _factory.DisposeAsync();
 
-        Assert.Equal(["tea"], (await node.Client.Sets.ReadAsync("carts", "ann", cancel: Cancel)).Value);
+        var cart = await new DocumentType(node.Client, "shop").ReadAsync("main", "cart/ann", cancel: Cancel);
+        Assert.Equal("""{"lines":[{"item":"tea","quantity":1}]}""", cart.Value.GetRawText());
+    }
+
+    [Fact]
+    public async Task Twelve_concurrent_additions_give_twelve_lines_and_concurrent_checkouts_one_order()
+    {
+        using var shop = Open(null);
+        await shop.PutAsync("/products/tea?price=4.5&stock=100", null, Cancel);
+
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => shop.PostAsync("/carts/ann/tea", null, Cancel)));
+        var checkouts = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => shop.PostAsync("/orders/ann", null, Cancel)));
+
+        Assert.Equal([200, 409, 409, 409], checkouts.Select(answer => (int)answer.StatusCode).Order());
+        var order = Assert.Single((await shop.GetFromJsonAsync<JsonElement>("/orders/ann", Cancel)).EnumerateArray());
+        Assert.Equal(12, order.GetProperty("lines").GetArrayLength());
+        Assert.Equal(54, order.GetProperty("total").GetDecimal());
+        Assert.Equal("""[{"name":"tea","price":4.5,"stock":88}]""", await shop.GetStringAsync("/products", Cancel));
+        Assert.Equal("[]", await shop.GetStringAsync("/carts/ann", Cancel));
+        Assert.Equal("[]", await shop.GetStringAsync("/orders/bob", Cancel));
+    }
+
+    [Fact]
+    public async Task A_checkout_with_too_little_of_one_product_changes_nothing()
+    {
+        using var shop = Open(null);
+        await shop.PutAsync("/products/tea?price=4&stock=5", null, Cancel);
+        await shop.PutAsync("/products/milk?price=1&stock=1", null, Cancel);
+        await shop.PostAsync("/carts/ann/tea", null, Cancel);
+        await shop.PostAsync("/carts/ann/milk/2", null, Cancel);
+        var catalogue = await shop.GetStringAsync("/products", Cancel);
+
+        Assert.Equal(HttpStatusCode.Conflict, (await shop.PostAsync("/orders/ann", null, Cancel)).StatusCode);
+
+        Assert.Equal(catalogue, await shop.GetStringAsync("/products", Cancel));
+        Assert.Equal("[]", await shop.GetStringAsync("/orders/ann", Cancel));
+        await shop.DeleteAsync("/carts/ann/milk", Cancel);
+        Assert.Equal(HttpStatusCode.OK, (await shop.PostAsync("/orders/ann", null, Cancel)).StatusCode);
     }
 
     [Fact]

@@ -1,10 +1,11 @@
 using GossipCluster.Client;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.FeatureManagement;
+using Shop;
 
 if (args is ["three", .. var more])
 {
-    await Shop.ThreeInstances.RunAsync(more);
+    await ThreeInstances.RunAsync(more);
     return;
 }
 
@@ -15,6 +16,7 @@ var data = builder.Configuration["GossipCluster:Data"] ?? "gossip-data";
 if (builder.Configuration.GetConnectionString("store") is null) builder.AddGossipCluster();
 else builder.AddGossipClusterClient("store");
 
+builder.Services.AddSingleton<Sales>().AddHostedService<SalesSetup>();
 builder.Services.AddGossipClusterCache("shop").AddHybridCache();
 builder.Services.AddGossipClusterFeatures("shop", Path.Combine(data, "features.json")).AddFeatureManagement();
 builder.Services.AddRateLimiter(limiter =>
@@ -33,10 +35,16 @@ app.MapGet("/", async (IGossipCluster store, IFeatureManager features) =>
     return new { Visitors = (await store.Counters.ReadAsync("pages", "home")).Value, Sale = await features.IsEnabledAsync("sale") };
 });
 
-app.MapGet("/carts/{user}", async (IGossipCluster store, string user) => (await store.Sets.ReadAsync("carts", user)).Value);
-app.MapPut("/carts/{user}/{item}", Task (IGossipCluster store, string user, string item) =>
-    store.Sets.AddAsync("carts", user, item, new() { TimeToLive = TimeSpan.FromDays(7) }));
-app.MapDelete("/carts/{user}/{item}", Task (IGossipCluster store, string user, string item) => store.Sets.RemoveAsync("carts", user, item));
+app.MapGet("/products", (Sales sales) => sales.CatalogueAsync());
+app.MapPut("/products/{name}", (Sales sales, string name, decimal price, int stock) => sales.OfferAsync(new Product(name, price, stock)));
+
+app.MapGet("/carts/{user}", async (Sales sales, string user) => (await sales.CartAsync(user)).Lines);
+app.MapPost("/carts/{user}/{item}/{quantity:min(1)=1}", (Sales sales, string user, string item, int quantity) =>
+    sales.AddAsync(user, new Line(item, quantity)));
+app.MapDelete("/carts/{user}/{item}", (Sales sales, string user, string item) => sales.RemoveAsync(user, item));
+
+app.MapPost("/orders/{user}", (Sales sales, string user) => sales.CheckOutAsync(user));
+app.MapGet("/orders/{user}", (Sales sales, string user) => sales.OrdersAsync(user));
 
 app.MapPut("/sale/{on:bool}", Task (IGossipCluster store, bool on) => store.Flags.SetAsync("shop", "sale", on));
 

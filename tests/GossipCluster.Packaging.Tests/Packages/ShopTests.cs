@@ -100,7 +100,15 @@ public sealed class ShopTests : ClusterTest
             else await cluster[0].KillAsync();
 
             await UseAsync(shops[1], shops[2], "milk", sale: "false");
-            await ShowsAsync($"{shops[2]}/carts/ann", """["milk","tea"]""");
+            await ShowsAsync($"{shops[2]}/carts/ann", """{"item":"tea","quantity":1},{"item":"milk","quantity":1}""");
+
+            // A checkout without an answer may have happened, so only the list of orders can say that it is done.
+            await Eventually.EqualAsync(true, async cancel =>
+            {
+                using var checkout = await _http.PostAsync($"{shops[1]}/orders/ann", null, cancel);
+                return (await GetAsync($"{shops[2]}/orders/ann")).Contains("milk", StringComparison.Ordinal);
+            }, Patience, Cancel);
+            await ShowsAsync($"{shops[2]}/carts/ann", "OK []");
         }
         finally
         {
@@ -112,11 +120,14 @@ public sealed class ShopTests : ClusterTest
     /// <summary>What is done through one instance shows on the other.</summary>
     private async Task UseAsync(string one, string other, string item, string sale)
     {
-        foreach (var path in (string[])[$"carts/ann/{item}", $"sale/{sale}"])
+        foreach (var path in (string[])[$"products/{item}?price=2&stock=1000", $"sale/{sale}"])
         {
             await Eventually.EqualAsync(HttpStatusCode.OK, async cancel => (await _http.PutAsync($"{one}/{path}", null, cancel)).StatusCode, Patience, Cancel);
         }
 
+        await Eventually.EqualAsync(
+            HttpStatusCode.OK, async cancel => (await _http.PostAsync($"{one}/carts/ann/{item}", null, cancel)).StatusCode,
+            Patience, Cancel);
         await ShowsAsync($"{other}/carts/ann", item);
         await ShowsAsync(other, $"\"sale\":{sale}");
         await Eventually.EqualAsync(true, async _ => await GetAsync($"{one}/prices/{item}") is ['O', 'K', ..] price && price == await GetAsync($"{other}/prices/{item}"), Patience, Cancel);
