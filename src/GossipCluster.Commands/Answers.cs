@@ -13,8 +13,12 @@ public static class Answers
         new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
 
     // Names and elements are not escaped for HTML: the output goes to programs and terminals.
-    private static readonly JsonSerializerOptions Readable =
-        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+    private static readonly JsonSerializerOptions Readable = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        TypeInfoResolver = SnakeCase.TypeInfoResolver,
+    };
 
     /// <summary>Sends a GET request.</summary>
     public static Task<JsonElement> GetAsync(this GossipClusterClient node, string path, CancellationToken cancel) => node.JsonAsync(HttpMethod.Get, path, cancel: cancel);
