@@ -37,7 +37,8 @@ public sealed partial class GossipClusterClient
         var page = await JsonAsync(HttpMethod.Get, path, cancel: cancel);
         var results = page.GetProperty("results").EnumerateArray()
             .Select(result => new Found<JsonElement>(result.GetProperty("key").GetString()!, result.GetProperty("value")));
-        return new QueryPage<JsonElement>([.. results], TextOrNull(page, "next"));
+        var isPartial = page.TryGetProperty("partial", out var flag) && flag.GetBoolean();
+        return new QueryPage<JsonElement>([.. results], TextOrNull(page, "next")) { IsPartial = isPartial };
     }
 
     /// <inheritdoc/>

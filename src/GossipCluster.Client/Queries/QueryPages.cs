@@ -23,15 +23,17 @@ internal sealed class QueryPages<T>(
     public async Task<QueryPage<T>> FullPageAsync(CancellationToken cancel)
     {
         var results = new List<Found<T>>();
+        var isPartial = false;
         var next = query.After;
         do
         {
             var page = await fetch(query with { After = next, PageSize = query.PageSize - results.Count }, cancel);
             results.AddRange(page.Results.Select(Parse));
+            isPartial |= page.IsPartial;
             next = page.Next;
         }
         while (next is not null && results.Count < query.PageSize);
-        return new QueryPage<T>(results, next);
+        return new QueryPage<T>(results, next) { IsPartial = isPartial };
     }
 
     private Found<T> Parse(Found<JsonElement> found) => new(found.Key, parse(found));

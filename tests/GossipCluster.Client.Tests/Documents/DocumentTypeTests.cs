@@ -88,7 +88,7 @@ public sealed partial class DocumentTypeTests
     {
         await using var server = new ScriptedServer(
             Ok("""{"results":[{"key":"a","value":{}}],"next":"c1"}"""),
-            Ok("""{"results":[],"next":"c2"}"""),
+            Ok("""{"results":[],"next":"c2","partial":true}"""),
             Ok("""{"results":[{"key":"b","value":{}}],"next":"c3"}"""));
         using var client = new GossipClusterClient(server.Url);
 
@@ -97,6 +97,7 @@ public sealed partial class DocumentTypeTests
 
         Assert.Equal(["a", "b"], page.Results.Select(found => found.Key));
         Assert.Equal("c3", page.Next);
+        Assert.True(page.IsPartial);
         Assert.Contains("query?index=%2Fday&eq=%22Friday%22&limit=1&after=c2 ", server.Requests[2], StringComparison.Ordinal);
     }
 

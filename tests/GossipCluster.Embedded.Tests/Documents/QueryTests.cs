@@ -61,7 +61,7 @@ public sealed class QueryTests : IDisposable
         string[] all = ["a", "b", "c", "d"];
         await Store.Lists.UpdateAsync("b", "k", Operation.List().Append(all), cancel: Cancel);
 
-        foreach (var ranks in (Range[])[.., ..2, 1..3, ^3.., ..^1, ..0, ^0.., 2..2, ..^4])
+        foreach (var ranks in (Range[])[Range.All, 0..2, 1..3, ^3.., 0..^1, 0..0, ^0.., 2..2, 0..^4])
             Assert.Equal(all[ranks], (await Store.Lists.ReadPartAsync("b", "k", new() { Ranks = ranks }, cancel: Cancel)).Elements);
         Assert.Empty((await Store.Lists.ReadPartAsync("b", "missing", new(), cancel: Cancel)).Elements);
     }

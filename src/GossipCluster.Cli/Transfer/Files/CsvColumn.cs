@@ -63,7 +63,12 @@ internal sealed class CsvColumn(string name, char separator, char? decimalMark)
     private string NumberOf(string cell)
     {
         var number = CsvNumbers.JsonOf(cell, _fitsPoint ? '.' : ',', out var isGrouped);
-        if (number is not null && (decimalMark is not null || (!isGrouped && HasCertainMark(cell)))) return number;
+
+        // Groups without a fraction can also be a phone number or an IP address.
+        var isCertain = decimalMark is not null || (isGrouped ? number?.Contains('.') == true : HasCertainMark(cell));
+
+        // pandas writes the integers of a column with gaps as 12.0, which could not be incremented.
+        if (number is not null && isCertain) return number.EndsWith(".0", StringComparison.Ordinal) ? number[..^2] : number;
 
         throw new InvalidDataException($"{name} is {FileKey.Quote(cell)}, which has more than one meaning. "
             + $"For a number, add --decimal point or --decimal comma. For a text, add --text {FileKey.Quote(name)}.");

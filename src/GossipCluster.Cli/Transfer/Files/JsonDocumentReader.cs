@@ -34,6 +34,7 @@ internal sealed class JsonDocumentReader : KeyFileReader
     public override bool MoveNext()
     {
         _source.BeginRecord();
+        if (_count == 0 && _text.EndOfStream) throw new InvalidDataException("The file is empty.");
         if (!_objects.SkipSeparators()) return false;
 
         _count++;

@@ -38,9 +38,11 @@ public sealed class DocumentReaderTests : IDisposable
     [InlineData("1", "+4930", null, "`1` `+4930`")]
     [InlineData("1", "12345678901234567890", null, "`1` `12345678901234567890`")]
     [InlineData("1", "12E3", null, "`1` `12E3`")]
+    [InlineData("12.0", "1.5E+03", null, "12 1.5E+03")]
+    [InlineData("1.234,25", "1 000,5", null, "1234.25 1000.5")]
     [InlineData("TRUE", "false", null, "true false")]
     [InlineData("1,250", "\u22122,5", null, "1.250 -2.5")]
-    [InlineData("1.250", "1e-05", null, "1.250 1e-05")]
+    [InlineData("1.250", "1.5e-05", null, "1.250 1.5e-05")]
     [InlineData("1.250", "1\u00A0000,125", ',', "1250 1000.125")]
     [InlineData("1.250", "1,000,000.125", '.', "1.250 1000000.125")]
     [InlineData("`a;\n``b```", "true", null, "`a;\\n\\`b\\`` `true`")]
@@ -112,6 +114,10 @@ public sealed class DocumentReaderTests : IDisposable
 
         Assert.Contains("--key", refused.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public Task The_empty_file_of_a_failed_export_is_refused() =>
+        Assert.ThrowsAsync<CommandException>(() => Scratch.ReadAsync(_scratch.Save("all.json", ""), "documents", "b", documents: ById));
 
     public void Dispose() => _scratch.Dispose();
 
