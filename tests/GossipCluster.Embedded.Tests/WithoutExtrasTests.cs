@@ -29,6 +29,7 @@ public sealed class WithoutExtrasTests(Application application) : IClassFixture<
     [InlineData("cluster/nodes/n2/cluster/members", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     [InlineData("metrics", HttpStatusCode.OK, "# TYPE gossipcluster_node_ready gauge")]
     [InlineData("cluster/top", HttpStatusCode.OK, "hot_keys")]
+    [InlineData("stats", HttpStatusCode.OK, "n1")]
     [InlineData("openapi/v1.json", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     [InlineData("docs", HttpStatusCode.NotFound, "add the package GossipCluster.Node")]
     public async Task An_address_is_served_or_names_the_package_that_it_needs(string path, HttpStatusCode status, string text)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
@@ -13,8 +12,7 @@ internal static class DocumentText
 
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
 
-    private static readonly JsonSerializerOptions Indented =
-        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, WriteIndented = true, NewLine = "\n" };
+    private static readonly JsonSerializerOptions Indented = new(Answers.Readable) { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>An operation that has the text as its only member, such as <c>put</c>.</summary>
     public static Operation OperationOf(string member, string text) => new(new JsonObject { [member] = ObjectOf(text) });
