@@ -63,7 +63,7 @@ internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
         new DocumentWriter(stager).AddMarker(itemCount: 0, isDefault: false, owners: []);
 
     private static bool Differs(MemberStep member, KeyCursor cursor) => member.Step is not DocumentStep.Set set
-        || !DocumentText.AreEqual(set.Json, DocumentMember.JsonAt(cursor, [member.Name], Slicer.Unlimited).GetResult());
+        || !DocumentText.AreEqual(set.Json, DocumentMember.JsonAt(cursor, [member.Name], Slicer.Unlimited).GetResult().Json);
 
     private static DocumentStep AsAddition(DocumentStep step) => step switch
     {

@@ -11,6 +11,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     private const int ChangedPart = 8;
     private const int ChangesMin = 16;
 
+    // Some of these are in the form of PackedDocument.
     private readonly Dictionary<Key, ItemTree> _loose;
     private readonly KeyPage _page;
     private readonly PackedEnds? _ends;
@@ -69,17 +70,22 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
     /// <summary>The items of a key; empty if the bucket does not have it.</summary>
     public ItemTree this[Key key] =>
-        _loose.TryGetValue(key, out var tree) ? tree : PlaceOf(key) is >= 0 and var place ? _page.TreeAt(place) : default;
+        _loose.TryGetValue(key, out var tree) ? PackedDocument.Unpack(tree)
+        : PlaceOf(key) is >= 0 and var place ? _page.TreeAt(place)
+        : default;
 
-    /// <summary>The items of the loose keys. Every key with more than one leaf is among them.</summary>
-    public Dictionary<Key, ItemTree>.ValueCollection LooseTrees => _loose.Values;
+    /// <summary>The items of the keys that have more than one leaf. All of them are loose.</summary>
+    public IEnumerable<ItemTree> LooseTrees => _loose.Values.Where(tree => tree.Root is ItemTree.Branch);
 
     /// <summary>Returns the bucket's own key with these flat bytes; null if it has no such loose key.</summary>
     public Key? FindLoose(ReadOnlySpan<byte> flat) =>
         _loose.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(flat, out var key, out _) ? key : null;
 
     /// <summary>The memory that a key takes; null if it is not packed.</summary>
-    public int? PackedBytesOf(Key key) => PlaceOf(key) is >= 0 and var place ? _page.EntryAt(place).Length + IndexBytes : null;
+    public int? PackedBytesOf(Key key) =>
+        PlaceOf(key) is >= 0 and var place ? _page.EntryAt(place).Length + IndexBytes
+        : _loose.TryGetValue(key, out var kept) && PackedDocument.Is(kept) ? (int)KeyTable.BytesOf(key, kept)
+        : null;
 
     /// <summary>Where the end of a key is kept; null if that is the queue.</summary>
     public (PackedEnds Ends, int Place)? PackedEndOf(Key key) =>
@@ -88,6 +94,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>Sets the items of a key, and returns the size of those that it had.</summary>
     public int Put(Key key, ItemTree tree, ExpiryQueue expiring)
     {
+        tree = PackedDocument.Pack(tree);
         ItemTree before;
         if (tree.IsEmpty)
         {
@@ -101,7 +108,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         }
 
         LooseBytes += KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, before);
-        return before.IsEmpty ? Vacate(key, expiring) : before.ByteCount;
+        return before.IsEmpty ? Vacate(key, expiring) : PackedDocument.ItemBytesOf(before);
     }
 
     public KeyBucket Copy() => CopyWith(_ends);
@@ -131,7 +138,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>Reports each key, without an allocation.</summary>
     public void Measure(IKeySizes sizes)
     {
-        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), tree.ByteCount);
+        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), PackedDocument.ItemBytesOf(tree));
 
         Span<byte> room = stackalloc byte[Key.FlatBytesMax];
         for (var place = 0; place < _page.Count; place++)
@@ -141,13 +148,13 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         }
     }
 
-    /// <summary>The keys after so many, which are not unpacked. The <see cref="LooseTrees"/> come first.</summary>
+    /// <summary>The keys after so many, which are not unpacked. The loose keys come first.</summary>
     public IEnumerable<KeyValuePair<Key, ItemTree>> After(int skipped)
     {
         foreach (var entry in _loose)
         {
             if (skipped > 0) skipped--;
-            else yield return entry;
+            else yield return KeyValuePair.Create(entry.Key, PackedDocument.Unpack(entry.Value));
         }
 
         for (var place = 0; place < _page.Count; place++)
@@ -162,7 +169,8 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) => entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax };
+    private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) =>
+        entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax } && !PackedDocument.Is(entry.Value);
 
     private static int EntryBytesMax(KeyValuePair<Key, ItemTree> entry) =>
         entry.Key.Flat.Length + entry.Value.ByteCount + KeyPageBuilder.EntryOverheadMax;

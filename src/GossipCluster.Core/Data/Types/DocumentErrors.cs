@@ -10,6 +10,9 @@ internal static class DocumentErrors
     public static readonly OperationError NeedsState =
         Of(OperationProblem.NeedsState, "No primary that has the document can be reached. Try again later.");
 
+    public static readonly OperationError ReadsTooMuch =
+        Of(OperationProblem.TooLarge, "The expectations read too much. Each pointer into an array reads the whole array.");
+
     public static OperationError NoObject(ReadOnlySpan<byte> place) => place.Length == 1
         ? Of(OperationProblem.NotPresent, "The document does not exist.")
         : Of(OperationProblem.NoParent, $"There is no object at '{PointerOf(place)}'. Set it first, or use a merge patch.");

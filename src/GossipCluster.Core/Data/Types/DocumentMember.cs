@@ -31,8 +31,9 @@ internal static class DocumentMember
         return winner;
     }
 
-    /// <summary>The JSON at the end of a path from the cursor; empty if the member is missing.</summary>
-    public static async Sliced<ReadOnlyMemory<byte>> JsonAt(KeyCursor cursor, IReadOnlyList<ReadOnlyMemory<byte>> path, Slicer slicer)
+    /// <summary>The JSON at the end of a path from the cursor, empty if it is missing, and how many bytes were read for it.</summary>
+    public static async Sliced<(ReadOnlyMemory<byte> Json, int ReadBytes)> JsonAt(
+        KeyCursor cursor, IReadOnlyList<ReadOnlyMemory<byte>> path, Slicer slicer)
     {
         using var start = cursor.Here;
         var depth = 0;
@@ -40,8 +41,9 @@ internal static class DocumentMember
 
         var member = await Read(cursor, slicer);
         var json = await member.ToJson(slicer);
+        var readBytes = json.Length;
         foreach (var token in path.Skip(depth)) json = DocumentText.PartOf(json, token.Span);
-        return json;
+        return (json, readBytes);
     }
 
     /// <summary>Collects the items at and below the cursor.</summary>

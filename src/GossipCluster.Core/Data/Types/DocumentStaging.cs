@@ -16,9 +16,12 @@ internal sealed class DocumentStaging(OperationStager stager)
 
     public async Sliced<OperationError?> Stage(Operation.EditDocument edit)
     {
+        var bytesLeft = stager.Ids.Limits.WholeKeyBytesMax;
         foreach (var (path, expected) in edit.Expect)
         {
-            var found = await DocumentMember.JsonAt(_cursor, path, stager.Slicer);
+            var (found, readBytes) = await DocumentMember.JsonAt(_cursor, path, stager.Slicer);
+            bytesLeft -= readBytes;
+            if (bytesLeft < 0) return DocumentErrors.ReadsTooMuch;
             if (DocumentText.AreEqual(found, expected)) continue;
             return edit.Root is Enter && !_cursor.HasValue ? DocumentErrors.NoObject(_cursor.Path) : DocumentErrors.Unexpected(path);
         }

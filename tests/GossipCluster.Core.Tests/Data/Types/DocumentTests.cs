@@ -146,6 +146,16 @@ public sealed class DocumentTests
     }
 
     [Fact]
+    public void Expectations_cannot_read_a_large_array_again_and_again()
+    {
+        _copies.Start($"{{'l':[0,'{new string('x', 4_000)}']}}");
+
+        var edit = Edit("", Enter()) with { Expect = [.. Enumerable.Repeat(Expecting("/l/0", "0"), 20_000)] };
+
+        AssertRefused(new Operation.Conditional(edit), OperationProblem.TooLarge, "read too much");
+    }
+
+    [Fact]
     public void A_lower_bound_counts_all_increments_and_lets_a_retry_pass()
     {
         _copies.Start("{'left':301}");
