@@ -20,7 +20,8 @@ internal sealed class SimWatcher(Simulation world, string type, int n, int parti
     private int _incarnation;
     private int _epoch;
 
-    public FeedScope Scope { get; } = FeedScope.TryOfBucket(type, "b", out var scope, out _) ? scope : throw new InvalidOperationException();
+    public FeedScope Scope { get; } =
+        FeedScope.TryOfBucket(type, "b", out var scope, out _) ? scope : throw new InvalidOperationException();
 
     public int N => n;
 

@@ -166,7 +166,7 @@ internal readonly struct ItemTree
     /// <summary>True if both are the same tree in memory, or equal single leaves. If false, the items may still be the same.</summary>
     /// <remarks>Each read of a packed key makes a new leaf.</remarks>
     public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root)
-        || (_root is byte[] { Length: <= DocumentLeafBytesMax } leaf && other._root is byte[] theirs && leaf.AsSpan().SequenceEqual(theirs));
+        || (_root is byte[] { Length: <= DocumentLeafBytesMax } leaf && other._root is byte[] bytes && leaf.AsSpan().SequenceEqual(bytes));
 
     /// <summary>Up to which size the key of an item is one leaf.</summary>
     public static int OnlyLeafBytesMax(ReadOnlySpan<byte> path) =>

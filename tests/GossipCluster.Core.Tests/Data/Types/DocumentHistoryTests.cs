@@ -25,6 +25,12 @@ public sealed class DocumentHistoryTests
     public void Deltas_in_any_order_never_show_a_husk(bool repeats, bool expires) =>
         Property.ForAll(Gen.Int, seed => LookForHusk(new Random(seed), repeats, expires), times: 200);
 
+    [Fact]
+    public void Without_owners_they_do() => Assert.Throws<Xunit.Sdk.FailException>(() =>
+    {
+        for (var seed = 0; seed < 200; seed++) LookForHusk(new Random(seed), repeats: false, expires: false, DocumentMutant.IgnoresOwners);
+    });
+
     private static void CompareWithModel(Random random, bool hasIds)
     {
         var copies = new DocumentCopies();
@@ -53,9 +59,9 @@ public sealed class DocumentHistoryTests
         copies.Settled();
     }
 
-    private static void LookForHusk(Random random, bool repeats, bool expires)
+    private static void LookForHusk(Random random, bool repeats, bool expires, DocumentMutant mutant = DocumentMutant.None)
     {
-        var copies = new DocumentCopies();
+        var copies = new DocumentCopies(mutant);
         var ofType = random.Next(2) == 0 ? TimeToLive.Never : (TimeSpan?)null;
         List<Delta> deltas = [];
         List<(Operation Operation, WriteId? Id)> writes = [];

@@ -17,6 +17,7 @@ public sealed class OperationWireTests
     [
         new Operation.Increment(long.MinValue),
         new Operation.ChangeLimit(-3, Initial: 100),
+        DocumentSteps.Patch("{'a':{'b':[1],'c':null}}"),
         Operation.AddToSet("a", string.Empty, "\0"),
         new Operation.UpdateSet(Operation.Utf8("x"), Operation.Utf8("y", "z")),
         new Operation.AddToGSet(Operation.Utf8("g")),
