@@ -14,29 +14,30 @@ internal static class DocumentCheck
     public static void Check(JsonElement document)
     {
         JsonValues.Fields(document, "A document");
-        if (Measure(document, depth: 0, isInArray: false) > BytesMax)
-            throw new InvalidDataException($"The document has more than {BytesMax} bytes.");
+        if (Measure(document, depth: 0, pathBytes: 0) > BytesMax)
+            throw new InvalidDataException($"The document would take more than {BytesMax} bytes.");
     }
 
     /// <summary>Checks a value, and returns the bytes of its names and scalars.</summary>
-    private static long Measure(JsonElement value, int depth, bool isInArray) => value.ValueKind switch
+    /// <remarks>A member is stored with the names above it, which are its path. Inside an array, there is no path.</remarks>
+    private static long Measure(JsonElement value, int depth, int? pathBytes) => value.ValueKind switch
     {
         JsonValueKind.Object or JsonValueKind.Array when depth == OperationLimits.DepthMax =>
             throw new InvalidDataException($"The document has more than {OperationLimits.DepthMax} levels of objects and arrays."),
-        JsonValueKind.Object => value.EnumerateObject().Sum(member => Measure(member, depth + 1, isInArray)),
-        JsonValueKind.Array => value.EnumerateArray().Sum(element => 1 + Measure(element, depth + 1, isInArray: true)),
+        JsonValueKind.Object => value.EnumerateObject().Sum(member => Measure(member, depth + 1, pathBytes)),
+        JsonValueKind.Array => value.EnumerateArray().Sum(element => 1 + Measure(element, depth + 1, pathBytes: null)),
         JsonValueKind.String => Encoding.UTF8.GetByteCount(JsonValues.Text(value, "A string")),
         _ => value.GetRawText().Length,
     };
 
     /// <summary>An array is stored as one text, so the names in it have no limit of their own.</summary>
-    private static long Measure(JsonProperty member, int depth, bool isInArray)
+    private static long Measure(JsonProperty member, int depth, int? pathBytes)
     {
         var name = NameOf(member);
         var bytes = Encoding.UTF8.GetByteCount(name);
-        if (bytes > OperationLimits.FieldNameBytesMax && !isInArray)
+        if (bytes > OperationLimits.FieldNameBytesMax && pathBytes is not null)
             throw new InvalidDataException($"The name {FileKey.Quote(name)} has more than {OperationLimits.FieldNameBytesMax} bytes.");
-        return bytes + Measure(member.Value, depth, isInArray);
+        return (pathBytes ?? 0) + bytes + Measure(member.Value, depth, pathBytes + bytes);
     }
 
     private static string NameOf(JsonProperty member)

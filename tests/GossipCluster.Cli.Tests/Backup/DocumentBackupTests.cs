@@ -87,6 +87,16 @@ public sealed class DocumentBackupTests : ClusterTest
         Assert.Contains(cause, refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_import_counts_the_names_above_each_member()
+    {
+        var members = JsonSerializer.Serialize(Enumerable.Range(0, 80_000).ToDictionary(number => number));
+        var name = new string('n', 1000);
+
+        DocumentCheck.Check(JsonElement.Parse($$"""{"{{name}}":[{{members}}]}"""));
+        Assert.Throws<InvalidDataException>(() => DocumentCheck.Check(JsonElement.Parse($$"""{"{{name}}":{{members}}}""")));
+    }
+
     protected override ValueTask CleanUpAsync()
     {
         Directory.Delete(_folder, recursive: true);
