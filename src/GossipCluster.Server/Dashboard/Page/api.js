@@ -42,7 +42,7 @@ export function inParallel(items, action) {
 }
 
 /** Keeps the digits of counters that are too large for a JavaScript number. */
-export const parse = text => JSON.parse(text, (_, value, context) =>
+const parse = text => JSON.parse(text, (_, value, context) =>
   context && Number.isInteger(value) && !Number.isSafeInteger(value) ? JSON.rawJSON(context.source) : value);
 
 /** Keeps every number as it is written, such as 3.50 in a document. */

@@ -7,7 +7,7 @@ import { preview } from './value.js';
 const keysPerPage = 50;
 const form = byId('query');
 const more = byId('more-found');
-const { index, condition, value, order } = form.elements;
+const { index, condition, bound, order } = form.elements;
 
 // The open bucket: { type, bucket }
 let place = {};
@@ -76,7 +76,7 @@ function summaryOf({ rows, next, isPartial, isRunning, error }) {
 form.onsubmit = event => {
   event.preventDefault();
   const parameters = new URLSearchParams({ index: index.value, descending: order.value === 'descending', limit: keysPerPage });
-  if (value.value !== '') parameters.set(condition.value, value.value);
+  if (bound.value !== '') parameters.set(condition.value, bound.value);
   query = { parameters, rows: [] };
   readPage(query);
 };
