@@ -36,7 +36,9 @@ internal static class TransferCommands
     private static readonly CommandArgument IntoBucket = new("--bucket", "The bucket for all keys. [default: as in the file]");
     private static readonly CommandArgument Encoding =
         new("--encoding", "The text encoding of the file, such as windows-1252. [default: UTF-8 or UTF-16]");
-    private static readonly CommandArgument CreateTypes = new("--create-types", "Create missing bucket types.", ArgumentKind.Flag);
+    private static readonly CommandArgument CreateTypes =
+        new("--create-types", "Create missing bucket types, and declare the indexes that an export names.", ArgumentKind.Flag);
+
     private static readonly CommandArgument DryRun = new("--dry-run", "Only check the file.", ArgumentKind.Flag);
 
     /// <param name="node">The option that selects the node.</param>

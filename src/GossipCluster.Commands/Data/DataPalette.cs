@@ -62,7 +62,9 @@ public static class DataPalette
                 TimeToLive, W, DW, PW, Regions, Timeout,
             ])),
         new("touch", "Changes when a key expires, and nothing else. Exit code 5: the key does not exist.", TouchAsync, Type, Bucket, Key, NewTimeToLive),
-        new("delete", "Deletes a key. Changes that other clients make at the same time stay. Exit code 5: the key does not exist.",
+        new("delete",
+            "Deletes a key. Changes that other clients make at the same time stay, except edits of a document. "
+            + "Exit code 5: the key does not exist.",
             DeleteAsync, Type, Bucket, Key, Context, IfMatch, Decide, Regions),
         WatchVerb.Definition(Type, Bucket),
         KeysVerb.Definition(Type),
