@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Indexes;
 
@@ -13,55 +14,49 @@ internal sealed class MemberItems(IndexedMember member, ReplicaTable table, Inde
     private readonly byte[] _plainPlace = PlaceOf(member, canExpire: false);
     private readonly byte[] _timedPlace = PlaceOf(member, canExpire: true);
 
-    /// <summary>True if two states are known to have the same values. A sum also depends on items elsewhere in the key.</summary>
-    public bool AreSame(ItemTree one, ItemTree other)
-    {
-        var place = PlaceIn(one);
-        var others = other.Below(PlaceIn(other));
-        foreach (ref readonly var item in one.Below(place))
-        {
-            if (item.Path[place.Length] >= ItemPath.Field || !others.MoveNext()) return false;
-            if (!item.Path.SequenceEqual(others.Current.Path) || !item.Payload.SequenceEqual(others.Current.Payload)) return false;
-        }
-
-        return !others.MoveNext();
-    }
-
-    /// <summary>The <see cref="IndexValue"/>s of all versions and appends, or the sums if there are increments. They may repeat.</summary>
-    public List<byte[]> ValuesOf(ItemTree tree, out bool hasIncrements)
+    /// <summary>The JSON of all versions and appends, hidden or not. If the member has increments, that of its sums instead.</summary>
+    public List<ReadOnlyMemory<byte>> TextsOf(ItemTree tree, out bool hasIncrements)
     {
         var place = PlaceIn(tree);
-        List<byte[]> values = [];
+        List<ReadOnlyMemory<byte>> texts = [];
         hasIncrements = false;
         foreach (ref readonly var item in tree.Below(place))
         {
             var below = item.Path[place.Length..];
             hasIncrements = below is [ItemPath.Field, (byte)DataType.Counter, ..];
-            if (below[0] >= ItemPath.Field || values.Count > ValuesMax) break;
-            if (rules.Indexes(item, tree)) Add(new DocumentItem(item.Payload).Text, values);
+            if (below[0] >= ItemPath.Field || texts.Count > ValuesMax) break;
+            if (rules.Indexes(item, tree) && MemberVersion.Of(item).Text is { IsEmpty: false } text) texts.Add(text);
         }
 
-        if (hasIncrements) values = SumsOf(tree, place);
+        return hasIncrements ? SumsOf(tree, place) : texts;
+    }
+
+    /// <summary>The <see cref="IndexValue"/>s in such texts. They may repeat.</summary>
+    public static List<byte[]> ValuesIn(List<ReadOnlyMemory<byte>> texts)
+    {
+        if (texts.Count > ValuesMax) return [IndexValue.LongArray];
+
+        List<byte[]> values = [];
+        foreach (var text in texts) Add(text.Span, values);
         return values.Count > ValuesMax ? [IndexValue.LongArray] : values;
     }
 
     /// <summary>What this replica shows, and what it will show each time that some of the member's items have expired.</summary>
-    private List<byte[]> SumsOf(ItemTree tree, byte[] place)
+    private List<ReadOnlyMemory<byte>> SumsOf(ItemTree tree, byte[] place)
     {
-        List<byte[]> values = [];
-        for (var now = 0L; now < Lifespan.Never && values.Count <= ValuesMax;)
+        List<ReadOnlyMemory<byte>> texts = [];
+        for (var now = 0L; now < Lifespan.Never;)
         {
             var walk = new SumWalk(tree, table, KeyNotes.Of(tree, table, now), place);
-            Add(walk.Read().Span, values);
+            if (walk.Read() is { IsEmpty: false } text) texts.Add(text);
             now = Math.Max(now + 1, walk.ValidUntil);
         }
 
-        return values;
+        return texts;
     }
 
     private static void Add(ReadOnlySpan<byte> text, List<byte[]> values)
     {
-        if (text.IsEmpty) return;
         try
         {
             var json = IndexedMember.ReaderOf(text);

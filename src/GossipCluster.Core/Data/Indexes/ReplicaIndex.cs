@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Indexes;
@@ -11,6 +12,9 @@ namespace GossipCluster.Core.Data.Indexes;
 /// </remarks>
 internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable table, IndexRules rules)
 {
+    // A table of keys with long arrays takes several steps.
+    private const int StepEntriesMax = 8192;
+
     private readonly byte[] _type = Encoding.UTF8.GetBytes(definition.Type);
     private readonly MemberItems? _member = definition.IsOfKeys ? null : new(new IndexedMember(definition.Name), table, rules);
     private ulong _builtUpTo;
@@ -30,7 +34,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
     public bool HasLongArrays => _longArrayCount > 0;
 
     /// <summary>True if a change of the key needs <see cref="Update"/>.</summary>
-    public bool Follows(Key key) => key.TypeBytes.SequenceEqual(_type) && KeyTable.PositionOf(key) < _builtUpTo && !key.IsHidden;
+    public bool Follows(Key key) => IsOfType(key) && KeyTable.PositionOf(key) < _builtUpTo;
 
     /// <summary>Forgets all entries, so that the index is built again.</summary>
     public void Reset()
@@ -41,18 +45,25 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         _longArrayCount = 0;
     }
 
-    /// <summary>Adds the next table of keys. Returns the work that it took, in bytes.</summary>
+    /// <summary>Adds the next keys, at most one table of them. Returns the work that it took, in bytes.</summary>
     public long BuildStep(KeyTable keys)
     {
-        var from = _builtUpTo;
-        var work = 0L;
-        foreach (var (key, tree) in keys.Walk(from, out _, out _builtUpTo))
+        var countBefore = Entries.Count;
+        var part = keys.Walk(_builtUpTo, out _, out var next);
+        var missing = part.Where(entry => IsOfType(entry.Key) && !Follows(entry.Key));
+        foreach (var (key, tree) in missing.OrderBy(entry => KeyTable.PositionOf(entry.Key)))
         {
-            work += Slicer.LookupBytes + tree.ByteCount;
-            if (KeyTable.PositionOf(key) >= from && Follows(key)) Update(key, ItemTree.Empty, tree);
+            // Keys with the same position belong to the same step.
+            if (Entries.Count - countBefore >= StepEntriesMax && !Follows(key)) return Work();
+
+            Update(key, ItemTree.Empty, tree);
+            _builtUpTo = KeyTable.PositionOf(key) + 1;
         }
 
-        return work;
+        _builtUpTo = next;
+        return Work();
+
+        long Work() => (part.Count + Entries.Count - countBefore) * Slicer.LookupBytes;
     }
 
     public void Update(Key key, ItemTree before, ItemTree after)
@@ -72,12 +83,10 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
     private void UpdateMember(MemberItems member, Key key, ItemTree before, ItemTree after)
     {
-        if (member.AreSame(before, after)) return;
-
-        var old = member.ValuesOf(before, out var hadSum);
-        var current = member.ValuesOf(after, out var hasSum);
+        var old = member.TextsOf(before, out var hadSum);
+        var current = member.TextsOf(after, out var hasSum);
         _sumCount += (hasSum ? 1 : 0) - (hadSum ? 1 : 0);
-        Replace(key, old, current);
+        if (!old.SequenceEqual(current, ElementList.ByContent)) Replace(key, MemberItems.ValuesIn(old), MemberItems.ValuesIn(current));
     }
 
     private void Replace(Key key, List<byte[]> old, List<byte[]> current)
@@ -98,6 +107,8 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         else Entries.Remove(entry);
         if (value == IndexValue.LongArray) _longArrayCount += isAdded ? 1 : -1;
     }
+
+    private bool IsOfType(Key key) => key.TypeBytes.SequenceEqual(_type) && !key.IsHidden;
 
     /// <summary>The bucket with its length, without the bucket type.</summary>
     private ReadOnlySpan<byte> PrefixOf(Key key) => key.BucketPrefix[(Wire.WireWriter.VarintSize((ulong)_type.Length) + _type.Length)..];

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 
@@ -166,7 +167,16 @@ internal sealed class SortedLeaf
         return room[(size + 1)..];
     }
 
+    /// <summary>A search spends most of its time here, and nearly all numbers have one byte.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Stored At(int offset)
+    {
+        var shared = _bytes[offset];
+        var length = _bytes[offset + 1];
+        return (shared | length) < 0x80 ? new Stored(shared, offset + 2, offset + 2 + length) : LongAt(offset);
+    }
+
+    private Stored LongAt(int offset)
     {
         var shared = (int)ItemView.ReadVarint(_bytes, ref offset);
         var length = (int)ItemView.ReadVarint(_bytes, ref offset);

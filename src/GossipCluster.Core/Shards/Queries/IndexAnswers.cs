@@ -85,7 +85,12 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
         return changes;
     }
 
-    private static int BytesOf(Replica replica, Key key) => replica.Durable.TreeOf(replica.Durable.HomeOf(key)).ByteCount;
+    /// <summary>A packed key is small, and not worth unpacking for its exact size.</summary>
+    private static int BytesOf(Replica replica, Key name)
+    {
+        var key = replica.Durable.HomeOf(name);
+        return replica.Durable.Keys.PackedBytesOf(key) ?? replica.Durable.TreeOf(key).ByteCount;
+    }
 
     private readonly record struct Source(HostedReplica Hosted, ReplicaIndex Index, DotSet? Known);
 }

@@ -61,6 +61,20 @@ public sealed class ReplicaIndexTests
         Assert.Equal((2, false), (index.Entries.Count, index.HasLongArrays));
     }
 
+    [Fact]
+    public void A_few_keys_with_many_values_are_built_in_several_steps()
+    {
+        for (var i = 0; i < 30; i++) Put($"k{i}", $"[{string.Join(',', Enumerable.Range(0, 1000))}]");
+        var index = Declare();
+
+        index.BuildStep(_replica.Durable.Keys);
+        Assert.Equal(9000, index.Entries.Count);
+
+        for (var i = 0; i < 30; i++) Put($"k{i}", "7");
+        index.BuildStep(_replica.Durable.Keys);
+        Assert.Equal((30, true), (index.Entries.Count, index.IsBuilt));
+    }
+
     private static Key KeyOf(string name) => Key.Of("orders", "b", name);
 
     private static IEnumerable<string> KeysWith(ReplicaIndex index, string json)
