@@ -83,7 +83,12 @@ internal sealed class DocumentEdit
     private static DocumentStep StepOf(ReadOnlySpan<Change> changes, int level)
     {
         if (changes is [var first, .. var later] && first.Place.Names.Length == level)
-            return first.Step is DocumentStep.Default given && !later.IsEmpty ? given with { Then = StepOf(later, level) } : first.Step;
+        {
+            if (later.IsEmpty) return first.Step;
+
+            var given = (DocumentStep.Default)first.Step;
+            return given with { Then = StepOf(later, level) };
+        }
 
         List<MemberStep> members = [];
         while (!changes.IsEmpty)
@@ -160,8 +165,11 @@ internal sealed class DocumentEdit
         public bool IsDefault => Step is DocumentStep.Default;
 
         /// <summary>By pointer. A default comes before the change at its place.</summary>
-        public static int Compare(Change one, Change other) =>
-            JsonPointer.Compare(one.Place, other.Place) is not 0 and var order ? order : other.IsDefault.CompareTo(one.IsDefault);
+        public static int Compare(Change one, Change other)
+        {
+            var order = JsonPointer.Compare(one.Place, other.Place);
+            return order != 0 ? order : other.IsDefault.CompareTo(one.IsDefault);
+        }
 
         /// <summary>Only a default can be followed by changes at or below its place.</summary>
         public bool Allows(Change next) => IsDefault ? Compare(this, next) != 0 : !Place.Overlaps(next.Place);

@@ -14,15 +14,32 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
     public static Operation ReadBare(ref OperationParser parser, BodyForm form) =>
         new Operation.EditDocument(DocumentValues.ReadRoot(ref parser, isPatch: form == BodyForm.MergePatch));
 
-    /// <summary>About how many items an operation makes, without taking memory. An array is one item.</summary>
+    /// <summary>About how many steps and elements an operation has, without taking memory. An array that is set is one step.</summary>
     public static int CountMembers(ReadOnlySpan<byte> operation, JsonReaderOptions options)
     {
         var reader = new Utf8JsonReader(operation, options);
         var count = 0;
+        var isAppend = false;
+        var hasPointers = false;
         while (reader.Read())
         {
-            if (reader.TokenType == JsonTokenType.PropertyName) count++;
-            if (reader.TokenType == JsonTokenType.StartArray) reader.Skip();
+            var isName = reader.TokenType == JsonTokenType.PropertyName;
+            if (isName && reader.CurrentDepth == 1)
+            {
+                // A name with escapes may be that of any part.
+                isAppend = reader.ValueIsEscaped || reader.ValueSpan.SequenceEqual("append"u8);
+                hasPointers = !reader.ValueSpan.SequenceEqual("put"u8) && !reader.ValueSpan.SequenceEqual("patch"u8);
+            }
+            else if (isName)
+            {
+                count += hasPointers && reader.CurrentDepth == 2 ? NamesIn(reader.ValueSpan) : 1;
+            }
+            else if (reader.TokenType == JsonTokenType.StartArray)
+            {
+                var arePointers = reader.CurrentDepth == 1;
+                if (arePointers || isAppend) count += CountElements(ref reader, arePointers);
+                else reader.Skip();
+            }
         }
 
         return count;
@@ -34,4 +51,22 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
     public override void Write(JsonBuffer json, DataValue value, bool allVersions) => json.Raw(((DataValue.Document)value).Json.Span);
 
     protected override long Measure(DataValue value, int countMax) => ((DataValue.Document)value).Json.Length;
+
+    private static int CountElements(ref Utf8JsonReader reader, bool arePointers)
+    {
+        var count = 0;
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+        {
+            count += arePointers ? NamesIn(reader.ValueSpan) : 1;
+            reader.Skip();
+        }
+
+        return count;
+    }
+
+    private static int NamesIn(ReadOnlySpan<byte> pointer)
+    {
+        var slashes = pointer.Count((byte)'/') + pointer.Count("\\u002"u8);
+        return Math.Clamp(slashes, 1, OperationLimits.DepthMax);
+    }
 }

@@ -18,7 +18,7 @@ internal static class DocumentRefusals
         BadEdit("a put or patch changes the whole document, so it cannot be combined with other changes");
 
     public static Refusal BadIncrement { get; } =
-        BadEdit("""an increment is an integer of 64 bits, or two of them as in {"by":-2,"at_least":0}""");
+        BadEdit("""an increment is a 64-bit integer, or an object such as {"by":-2,"at_least":0}""");
 
     public static Refusal NoMember { get; } =
         new(400, "bad-pointer", "The empty pointer names the whole document. Name a member, such as \"/views\".");

@@ -84,12 +84,14 @@ internal static class DocumentValues
 
     private static void CopyObject(ref OperationParser parser, JsonBuffer text, int depth, List<ReadOnlyMemory<byte>> names)
     {
+        // A replacement can have any number of items, but no memory is reserved for these names.
+        var namesMax = Math.Min(parser.Limits.OperationItemsMax, OperationLimits.Default.OperationItemsMax);
         var first = names.Count;
         CheckDepth(ref parser, depth);
         text.Raw((byte)'{');
         while (parser.Next() && parser.Token != JsonTokenType.EndObject)
         {
-            if (names.Count == parser.Limits.OperationItemsMax) parser.Fail(Refusal.TooManyItems(names.Count));
+            if (names.Count == namesMax) parser.Fail(Refusal.TooManyItems(names.Count));
             names.Add(parser.Text());
             text.Comma().ShortestString(names[^1].Span).Raw((byte)':');
             if (parser.Next()) Copy(ref parser, text, depth + 1, names);

@@ -110,6 +110,13 @@ public sealed class DocumentRefusalsTests(RedisNode node)
         Assert.Equal("operation-too-large", refusal?.Title);
     }
 
+    [Theory]
+    [InlineData("""{"put":{"a/b/c":[1,{"x":2}],"o":{"append":[1,2]}}}""", 3)]
+    [InlineData("""{"remove":["/a","/b\u002fc"],"expect_missing":["///"]}""", 6)]
+    [InlineData("""{"append":{"/a/b":[1,[2,3],{"x":4}]},"set":{"/c":[1,2]}}""", 6)]
+    public void A_batch_reserves_memory_for_each_member_and_element_that_the_parser_keeps(string operation, int count) =>
+        Assert.Equal(count, DocumentJson.CountMembers(Encoding.UTF8.GetBytes(operation), default));
+
     [Fact]
     public void No_damaged_edit_makes_the_parser_throw()
     {
