@@ -35,8 +35,14 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task ReplaceAsync(BackupKey key, CancellationToken cancel)
     {
-        var refusal = key.Datatype == "document" ? await TryReplaceDocumentAsync(key, cancel)
-            : key.Parts is null ? await TryReplaceAsync(key.Name, key.Expires, Steps().ToAsyncEnumerable(), cancel)
+        if (key.Datatype == "document")
+        {
+            ThrowIfRefused(key.Name, await TryReplaceDocumentAsync(key, cancel));
+            return;
+        }
+
+        var refusal = key.Parts is null
+            ? await TryReplaceAsync(key.Name, key.Expires, Steps().ToAsyncEnumerable(), cancel)
             : await TryReplaceInPartsAsync(key, key.Parts, cancel);
         ThrowIfRefused(key.Name, refusal);
 
@@ -65,15 +71,26 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task MergeAsync(BackupKey key, CancellationToken cancel)
     {
-        var longest = DateTimeOffset.UtcNow.AddSeconds(BatchEntry.TimeToLiveSecondsMax);
         var needsId = MergePlan.Adds(key.Datatype, key.Value);
         foreach (var operation in Rebuild.OperationsOf(key))
         {
             var entry = BatchEntry.Of(key.Name, "op", operation);
-            if (key.Expires > longest && !BatchEntry.IsNever(key.Expires)) entry["expires"] = key.Expires;
-            else if (!BatchEntry.TrySetTimeToLive(entry, key.Expires)) return;
+            if (!TrySetExpiry(entry, key.Expires)) return;
             ThrowIfRefused(key.Name, await _writes.SendAsync(needsId ? BatchEntry.WithNewId(entry) : entry, cancel));
         }
+    }
+
+    /// <summary>Writes a missing document. One that a client has just created stays, unless only a replacement can hold this one.</summary>
+    /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
+    public async Task CreateDocumentAsync(BackupKey key, CancellationToken cancel)
+    {
+        var whole = new JsonObject { [string.Empty] = JsonSerializer.SerializeToNode(key.Value, BackupReader.Json) };
+        var entry = BatchEntry.Of(key.Name, "op", new JsonObject { ["default"] = whole });
+        if (!TrySetExpiry(entry, key.Expires)) return;
+
+        JsonElement? result = IsLong(key) ? null : await _writes.ResultAsync(entry, cancel);
+        if (result is { } done && done.TextOf("title") != "operation-too-large") ThrowIfRefused(key.Name, BatchSender.RefusalOf(done));
+        else await ReplaceAsync(key, cancel);
     }
 
     public void Dispose()
@@ -97,6 +114,18 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
         return replacement;
     }
 
+    /// <summary>Returns false if the expiry has passed.</summary>
+    private static bool TrySetExpiry(JsonObject entry, DateTimeOffset? expires)
+    {
+        var isDistant = expires > DateTimeOffset.UtcNow.AddSeconds(BatchEntry.TimeToLiveSecondsMax) && !BatchEntry.IsNever(expires);
+        if (!isDistant) return BatchEntry.TrySetTimeToLive(entry, expires);
+
+        entry["expires"] = expires;
+        return true;
+    }
+
+    private static bool IsLong(BackupKey key) => JsonMarshal.GetRawUtf8Value(key.Value).Length > BatchSender.LengthMax;
+
     private static bool IsWritten(JsonElement result) => result.GetProperty("status").GetInt32() < 400;
 
     private void AnnounceParts(DataKey key, string obstacle)
@@ -109,7 +138,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     private async Task<string?> TryReplaceDocumentAsync(BackupKey key, CancellationToken cancel)
     {
         var replacement = ReplacementOf(key.Name, Rebuild.OperationsOf(key).Single(), key.Expires);
-        if (JsonMarshal.GetRawUtf8Value(key.Value).Length <= BatchSender.LengthMax) return await _writes.SendAsync(replacement, cancel);
+        if (!IsLong(key)) return await _writes.SendAsync(replacement, cancel);
 
         var whole = await _large.SendAsync(replacement, cancel);
         return whole.Result is { } result ? BatchSender.RefusalOf(result) : $"The document is too large: {whole.Obstacle}.";

@@ -62,14 +62,15 @@ internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<str
     {
         var present = replaces || !MergePlan.DependsOnPresent(key) ? null : await ReadAsync(key.Name, cancel);
         if (present is { } result && (key.Parts is not null || IsTooLarge(result))) return ["the very large value"];
-        if (replaces || key.Parts is not null || (key.Datatype == "document" && present is null))
+        if (replaces || key.Parts is not null)
         {
             await _writer.ReplaceAsync(key, cancel);
             return [];
         }
 
         var plan = new MergePlan(key, present?.GetProperty("value"));
-        if (plan.Writes is { } part) await _writer.MergeAsync(part, cancel);
+        if (plan.Writes is { Datatype: "document" }) await _writer.CreateDocumentAsync(key, cancel);
+        else if (plan.Writes is { } part) await _writer.MergeAsync(part, cancel);
         return plan.Kept;
     }
 

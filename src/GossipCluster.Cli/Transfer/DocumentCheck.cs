@@ -8,6 +8,9 @@ namespace GossipCluster.Cli.Transfer;
 /// <summary>The part of <see cref="ValueCheck"/> for documents. The readers of files refuse duplicate names.</summary>
 internal static class DocumentCheck
 {
+    // About what a node stores beside the path and the text of a member.
+    private const int ItemBytes = 16;
+
     private static readonly long BytesMax = OperationLimits.Default.WholeKeyBytesMax;
 
     /// <exception cref="InvalidDataException">A node would refuse the document.</exception>
@@ -24,9 +27,11 @@ internal static class DocumentCheck
     {
         JsonValueKind.Object or JsonValueKind.Array when depth == OperationLimits.DepthMax =>
             throw new InvalidDataException($"The document has more than {OperationLimits.DepthMax} levels of objects and arrays."),
+        JsonValueKind.Object when pathBytes is null && value.GetPropertyCount() > OperationLimits.Default.OperationItemsMax =>
+            throw new InvalidDataException($"An object in an array has more than {OperationLimits.Default.OperationItemsMax} members."),
         JsonValueKind.Object => value.EnumerateObject().Sum(member => Measure(member, depth + 1, pathBytes)),
         JsonValueKind.Array => value.EnumerateArray().Sum(element => 1 + Measure(element, depth + 1, pathBytes: null)),
-        JsonValueKind.String => Encoding.UTF8.GetByteCount(JsonValues.Text(value, "A string")),
+        JsonValueKind.String => 2 + Encoding.UTF8.GetByteCount(JsonValues.Text(value, "A string")),
         _ => value.GetRawText().Length,
     };
 
@@ -37,7 +42,7 @@ internal static class DocumentCheck
         var bytes = Encoding.UTF8.GetByteCount(name);
         if (bytes > OperationLimits.FieldNameBytesMax && pathBytes is not null)
             throw new InvalidDataException($"The name {FileKey.Quote(name)} has more than {OperationLimits.FieldNameBytesMax} bytes.");
-        return (pathBytes ?? 0) + bytes + Measure(member.Value, depth, pathBytes + bytes);
+        return ((pathBytes + ItemBytes) ?? 0) + bytes + Measure(member.Value, depth, pathBytes + bytes);
     }
 
     private static string NameOf(JsonProperty member)

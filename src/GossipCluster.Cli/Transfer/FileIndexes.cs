@@ -1,6 +1,7 @@
-using System.Text.Json;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Cli.Transfer;
 
@@ -13,22 +14,28 @@ internal sealed class FileIndexes
         $"The bucket type {FileKey.Quote(type.Key.Name)} lacks indexes that the file names: {string.Join(", ", type.Value)}. "
         + "To declare them, add --create-types.");
 
+    /// <exception cref="InvalidDataException">The type cannot have the indexes of this line beside its own.</exception>
+    public static void Check(FileKey key, StoredType type)
+    {
+        if (key.Indexes is not { } named) return;
+
+        var all = new IndexList([.. named.Union(type.Indexes ?? [], StringComparer.Ordinal)]);
+        if (Enum.TryParse<DataType>(type.Datatype, ignoreCase: true, out var datatype) && all.ConflictWith(datatype) is { } conflict)
+            throw new InvalidDataException($"indexes {conflict}.");
+    }
+
     public void Add(ImportKey key)
     {
         if (key.Key.Indexes is not { } named) return;
 
-        string[] missing = [.. named.Except(key.Type.Indexes ?? [], StringComparer.Ordinal)];
+        string[] all = [.. _missing.GetValueOrDefault(key.Type, []), .. named];
+        string[] missing = [.. all.Except(key.Type.Indexes ?? [], StringComparer.Ordinal)];
         if (missing.Length > 0) _missing[key.Type] = missing;
     }
 
     /// <summary>Adds them to those that the types have.</summary>
     public async Task DeclareAsync(GossipClusterClient node, CancellationToken cancel)
     {
-        foreach (var (type, missing) in _missing)
-        {
-            string[] indexes = [.. type.Indexes ?? [], .. missing];
-            var body = JsonSerializer.Serialize(new { props = new { indexes } });
-            await node.JsonAsync(HttpMethod.Put, $"/types/{Uri.EscapeDataString(type.Name)}/props", body, cancel);
-        }
+        foreach (var (type, missing) in _missing) await node.AddIndexesAsync(type.Name, missing, cancel);
     }
 }

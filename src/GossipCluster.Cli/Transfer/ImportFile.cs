@@ -156,7 +156,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         return _newTypes[key.Type];
     }
 
-    private static ImportKey Check(FileKey key, StoredType type, long line)
+    private ImportKey Check(FileKey key, StoredType type, long line)
     {
         var (datatype, name) = (key.Datatype ?? (type.IsRedis ? "string" : type.Datatype), FileKey.Quote(type.Name));
         var isRedisValue = type.IsRedis && datatype != type.Datatype;
@@ -164,6 +164,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         if (!isRedisValue && datatype != type.Datatype)
             throw new InvalidDataException($"datatype is {FileKey.Quote(datatype)}, but the bucket type {name} has {type.Datatype}s.");
         key = key with { Datatype = datatype, Value = key.Cell?.ToJson(datatype) ?? key.Value, Cell = null, Expires = ExpiryOf(key, type) };
+        if (MayCreateTypes) FileIndexes.Check(key, type);
         if (isRedisValue)
             return new ImportKey(key with { Key = RedisJson.StoredName(key.Key) }, type, RedisJson.EntryOf(key, type.Atomic), line);
         ValueCheck.Check(key, type.IsRedis);

@@ -81,7 +81,8 @@ public static class DataPalette
         };
         var read = await run.Node.ReadJsonAsync(key, options, cancel);
         var field = run.TextOf(Field);
-        var isDocument = read.Value.ValueKind == JsonValueKind.Object && await HoldsDocumentsAsync(run, key, cancel);
+        var typeMatters = read.Value.ValueKind == JsonValueKind.Object && (field is not null || !run.IsJson);
+        var isDocument = typeMatters && await HoldsDocumentsAsync(run, key, cancel);
         var value = read.Exists ? PartOf(read.Value, field, isDocument) : null;
         if (run.IsJson)
         {

@@ -48,7 +48,7 @@ internal static class DocumentText
         return found;
     }
 
-    /// <summary>Writes indented JSON. A string alone has no quotes, so that scripts can use it.</summary>
+    /// <summary>Writes indented JSON. A string alone has no quotes, like a register.</summary>
     public static void Write(ICommandOutput output, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.String)

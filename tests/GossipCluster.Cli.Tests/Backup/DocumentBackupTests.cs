@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
@@ -73,6 +74,22 @@ public sealed class DocumentBackupTests : ClusterTest
         await RunAsync(node, "delete", "shop", "b", "k");
         await RunAsync(node, put);
         Assert.Equal([Old], await ReadAllAsync(node, "shop"));
+    }
+
+    [Fact]
+    public async Task A_new_document_survives_a_merging_restore_and_an_import_with_a_bad_index()
+    {
+        TakesLong();
+        var node = (await StartCompleteAsync(1, Small))[0];
+        using var writer = new KeyWriter(node.Client, RetryTimes.Default, _ => { });
+        await RunAsync(node, "put", "documents", "b", "k", """{"new":1}""");
+        await File.WriteAllTextAsync(ExportPath, """{"type":"documents","bucket":"b","key":"k","value":{},"indexes":["n"]}""", Cancel);
+
+        await writer.CreateDocumentAsync(new BackupKey(0, "documents", "b", "k", "document", JsonElement.Parse("""{"old":1}""")), Cancel);
+        var import = await GossipCli.RunAsync(node, ["import", ExportPath, "--create-types"], Cancel);
+
+        Assert.Contains("line 1: indexes must be JSON pointers", import.Error, StringComparison.Ordinal);
+        Assert.Equal(["""{"new":1}"""], await ReadAllAsync(node, "documents"));
     }
 
     [Theory]
