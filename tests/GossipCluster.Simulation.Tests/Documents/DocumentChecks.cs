@@ -14,6 +14,7 @@ internal sealed class DocumentChecks(Simulation world)
     public static readonly Promise AreWhole = new("objects have the members of their creation", _ => true);
     public static readonly Promise CountOnce = new("increments and appends count once", _ => true);
     public static readonly Promise EditsStay = new("edits that nobody replaced stay", _ => false);
+    public static readonly Promise LastWritesShow = new("a write that has seen all others shows", _ => false);
     public static readonly Promise RemovesHold = new("removed elements do not return", _ => false);
     public static readonly Promise LeaveNothing = new("deleted documents have no items", _ => true);
 
@@ -45,6 +46,7 @@ internal sealed class DocumentChecks(Simulation world)
         if (world.Expires(key)) return;
 
         var document = DocumentSteps.NodeOf(value);
+        CheckLastWrite(key, document);
         foreach (var attempts in world.Ops.Where(op => op.Key == key).GroupBy(op => op.Repeats ?? op))
         {
             var root = (attempts.Key.Operation as Operation.EditDocument)?.Root;
@@ -76,19 +78,46 @@ internal sealed class DocumentChecks(Simulation world)
 
     private static List<string> ElementsOf(JsonNode inner) => [.. inner["l"]!.AsArray().Select(element => element!.ToJsonString())];
 
-    private static bool Shows(JsonNode? document, MemberStep member) => document is not null && member.Step switch
+    private static bool HasEffect(JsonNode? value, DocumentStep step) => step switch
     {
-        DocumentStep.Increment increment => ((long)document["n"]! & increment.By) == increment.By,
-        DocumentStep.Append append => ElementsOf(document).Contains(Encoding.UTF8.GetString(append.Elements[0].Span)),
-        _ => document[Encoding.UTF8.GetString(member.Name.Span)] is not null,
+        DocumentStep.Default given => HasEffect(value, given.Then!),
+        DocumentStep.Set set => JsonNode.DeepEquals(value, JsonNode.Parse(set.Json.Span)),
+        DocumentStep.Increment increment => ((long?)value & increment.By) == increment.By,
+        DocumentStep.Append append =>
+            value is JsonArray array && array.Any(element => HasEffect(element, new DocumentStep.Set(append.Elements[0]))),
+        DocumentStep.OnMembers inner => value is JsonObject found
+            && (step is not DocumentStep.SetObject || found.Count == inner.Members.Count)
+            && inner.Members.All(member => HasEffect(found[Encoding.UTF8.GetString(member.Name.Span)], member.Step)),
+        _ => value is null,
     };
+
+    /// <summary>If the last write of a client has seen all earlier writes, no sweep or merge may undo it.</summary>
+    private void CheckLastWrite(Key key, JsonNode? document)
+    {
+        var oracle = world.Oracles[world.PartitionOf(key)];
+        var writes = WritesOf(key);
+        if (writes.LastOrDefault(write => write.Op is not null) is not { Attempt: { } attempt } last) return;
+
+        // An attempt that did not learn its outcome has no known write, and may have come later.
+        var attempts = world.Ops.Where(op => op.Key == key).SelectMany(op => op.Attempts);
+        var hasUnknown = attempts.Any(other => other.MayBeApplied && !other.IsCommitted);
+        var others = writes.Where(write => write != last && (write.Op is not null || hasUnknown));
+        if (!others.All(write => write.IsIn(attempt.Before, oracle))) return;
+
+        var shows = HasEffect(document, (attempt.Op.Operation as Operation.EditDocument)?.Root ?? DocumentSteps.Remove);
+        if (world.Checks.Excuses(LastWritesShow, !shows && HasLostWrite(key))) return;
+        world.Checks.That(LastWritesShow, shows, $"{key} does not show op {attempt.Op.Number}: {document?.ToJsonString()}");
+    }
 
     private void CheckCart(JsonNode? cart, DocumentStep.Enter added, List<ClientOp> attempts)
     {
         if (attempts.Find(op => op.IsAcknowledged) is not { } acknowledged) return;
 
-        var isThere = added.Members.All(member => Shows(cart, member));
-        if (world.Checks.Excuses(EditsStay, !isThere && HasLostWrite(DocumentRun.Cart))) return;
+        var isThere = HasEffect(cart, added);
+        var ownName = added.Members[^1].Name;
+        var isLost = WritesOf(DocumentRun.Cart).Where(write => write.HadNoCopy).SelectMany(write => write.Items)
+            .Any(item => item.MakesKeyExist || DocumentPath.PlaceOf(item.Path).EndsWith(ownName.Span));
+        if (world.Checks.Excuses(EditsStay, !isThere && isLost)) return;
         world.Checks.That(EditsStay, isThere, $"the cart lacks op {acknowledged.Number}: {cart?.ToJsonString()}");
     }
 
@@ -104,12 +133,14 @@ internal sealed class DocumentChecks(Simulation world)
         if (items.Count == 0 || document is null) return;
 
         var killers = items.SelectMany(item => oracle.KillersOf(item.Dot, clock)).ToList();
-        var isThere = Shows(document, append);
+        var isThere = HasEffect(document["l"], append.Step);
         if (killers.Count == 0) world.Checks.That(EditsStay, isThere, $"{key} lacks the append {items[0].Dot}");
         else if (killers.Exists(killer => killer.Op is not null) && !world.Checks.Excuses(RemovesHold, isThere && HasLostWrite(key)))
             world.Checks.That(RemovesHold, !isThere, $"{key} has the removed append {items[0].Dot}");
     }
 
     /// <summary>True if every disk that had some write was lost. Another check decides whether that was allowed.</summary>
-    private bool HasLostWrite(Key key) => world.Oracles[world.PartitionOf(key)].WritesOf(key).Any(write => write.HadNoCopy);
+    private bool HasLostWrite(Key key) => WritesOf(key).Any(write => write.HadNoCopy);
+
+    private IReadOnlyList<Write> WritesOf(Key key) => world.Oracles[world.PartitionOf(key)].WritesOf(key);
 }

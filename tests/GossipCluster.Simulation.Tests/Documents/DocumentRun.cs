@@ -82,7 +82,7 @@ internal sealed class DocumentRun : ISeededRun, IClients
         return new Operation.EditDocument(Default("{'a':'x','n':0,'l':[]}", steps));
     }
 
-    /// <summary>Edits of a document that no node has would all be refused.</summary>
+    /// <summary>Creates the document if no node has it. Otherwise most writes would be refused.</summary>
     private Operation Change(Key key) => World.Nodes.Any(node => node.IsAlive && node.ReplicaOf(World.PartitionOf(key)).Has(key))
         ? RandomEdit(_random, () => NextAmount(key), _writeCount)
         : Put("{'a':'x','n':0,'l':[],'o':{'a':'y','n':0,'l':[]}}");

@@ -16,7 +16,7 @@ public sealed class DocumentTests
     private static readonly Promise[] Promises =
     [
         DocumentChecks.AreWhole, DocumentChecks.CountOnce, DocumentChecks.EditsStay, DocumentChecks.RemovesHold,
-        DocumentChecks.LeaveNothing, Promise.WritesSurvive, Promise.WatcherIsCurrent, Promise.Converges,
+        DocumentChecks.LastWritesShow, DocumentChecks.LeaveNothing, Promise.WritesSurvive, Promise.WatcherIsCurrent, Promise.Converges,
     ];
 
     [Fact]

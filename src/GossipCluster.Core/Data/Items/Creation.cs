@@ -31,12 +31,6 @@ internal readonly record struct Creation(uint Stamp, Dot Marker, int ItemCount)
         writer.WriteCount(ItemCount);
     }
 
-    /// <summary>The same creation under the present names of its dots.</summary>
-    public Creation In(ReplicaTable table)
-    {
-        var slot = table.SlotOf(Marker.Replica);
-        var counter = Marker.Counter;
-        table.Resolve(ref slot, ref counter);
-        return this with { Marker = new Dot(table[slot], counter) };
-    }
+    /// <summary>True if both have the same dots, under their old or present names.</summary>
+    public bool IsSameAs(Creation other, ReplicaTable table) => table.Resolve(Dots).Equals(table.Resolve(other.Dots));
 }

@@ -5,7 +5,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>The payload of a version, an append or a witness: see <see cref="DocumentPath"/>.</summary>
+/// <summary>The payload of a version, an append or an owner item: see <see cref="DocumentPath"/>.</summary>
 /// <remarks>
 /// <code>
 /// payload := [00 id] flags signed(timestamp - time of the id) [varint(item count)] [prefixed(owner...)] text

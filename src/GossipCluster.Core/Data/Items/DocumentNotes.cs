@@ -28,6 +28,18 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes)
 
     public static byte[] RemovalPath(ReadOnlySpan<byte> place) => [place[0], ItemPath.Removed, .. place[1..], ItemPath.Value];
 
+    /// <summary>The size of the receipts, and of the notes about superseded writes. O(log n).</summary>
+    public static int BytesOfIds(ItemTree tree, byte root) =>
+        tree.BytesBefore([root, ItemPath.Removed + 1]) - tree.BytesBefore([root, ItemPath.Removed, ItemPath.Write]);
+
+    /// <summary>True if another write has superseded something that this one did.</summary>
+    public static bool Names(ItemTree tree, byte root, WriteId id)
+    {
+        Span<byte> bytes = stackalloc byte[WriteId.ByteCount];
+        id.CopyTo(bytes);
+        return tree.Below(SupersededPath([root], bytes)).MoveNext();
+    }
+
     /// <summary>The greatest id of a write that is noted as superseded; 0 if there is none.</summary>
     public static UInt128 LastSuperseded(ItemTree tree, byte root) =>
         tree.PathBefore([root, ItemPath.Removed, ItemPath.Write + 1])

@@ -3,7 +3,7 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>The paths of a document (docs/design.md#0076). A <i>place</i> is the path of the document or of a member.</summary>
 /// <remarks>
 /// <code>
-/// place 00                   a witness: names the owners of increments and appends
+/// place 00                   an owner item: names the owners of increments and appends
 /// place 01                   a version: the text of a scalar or array, or the marker of an object
 /// place 02 order hash        the elements of one append
 /// place 03 01 00 ...         a counter with the increments
@@ -24,7 +24,7 @@ internal static class DocumentPath
 
     public static bool IsVersion(ReadOnlySpan<byte> path) => IsInDocument(path) && path[PlaceOf(path).Length] == ItemPath.Value;
 
-    /// <summary>True for a version and for a witness.</summary>
+    /// <summary>True for a version and for an owner item.</summary>
     public static bool MayHaveOwners(ReadOnlySpan<byte> path) => IsInDocument(path) && path[PlaceOf(path).Length] <= ItemPath.Value;
 
     /// <summary>The place that an item belongs to.</summary>

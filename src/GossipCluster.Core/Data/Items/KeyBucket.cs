@@ -75,7 +75,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         : default;
 
     /// <summary>The items of the keys that have more than one leaf. All of them are loose.</summary>
-    public IEnumerable<ItemTree> LooseTrees => _loose.Values.Where(tree => tree.Root is ItemTree.Branch);
+    public IEnumerable<ItemTree> BranchedTrees => _loose.Values.Where(tree => tree.Root is ItemTree.Branch);
 
     /// <summary>Returns the bucket's own key with these flat bytes; null if it has no such loose key.</summary>
     public Key? FindLoose(ReadOnlySpan<byte> flat) =>

@@ -9,6 +9,9 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <remarks>The result has the same value, but is no state of a replica. It must not be joined or stored.</remarks>
 internal sealed class CondensedKey : KeyWalk
 {
+    // A document with more notes about ids is condensed even if it has no run.
+    private const int IdBytesMax = 16 << 10;
+
     // Null in the first pass, which only looks for a run.
     private readonly KeyEditor? _editor;
     private bool _hasRun;
@@ -24,7 +27,7 @@ internal sealed class CondensedKey : KeyWalk
         return await TryVisibleOf(tree, names, now, slicer) ?? await KeyScan.VisibleOf(tree, names, now, slicer);
     }
 
-    /// <summary>The same, but null if the key has no run.</summary>
+    /// <summary>The same, but null if the key has neither a run nor the many receipts of a busy document.</summary>
     public static async Sliced<ItemTree?> TryVisibleOf(ItemTree tree, ReplicaTable table, long now, Slicer slicer)
     {
         if (!MayHaveRun(tree)) return null;
@@ -34,16 +37,26 @@ internal sealed class CondensedKey : KeyWalk
         var notes = KeyNotes.Of(tree, names, now);
         var search = new CondensedKey(tree, names, notes, editor: null);
         await search.Run(slicer);
-        if (!search._hasRun) return null;
+        var isDocument = tree.Type == DataType.Document;
+        if (!search._hasRun && !(isDocument && DocumentNotes.BytesOfIds(tree, tree.RootByte) > IdBytesMax)) return null;
 
         var editor = new KeyEditor().Start(ItemTree.Empty, slicer);
         await new CondensedKey(tree, names, notes, editor).Run(slicer);
+        if (isDocument) AddExpiry(tree, editor);
         return await KeyScan.VisibleOf(editor.Apply(), names, now, slicer);
     }
 
     protected override Slicer.Pause Visit(Slicer slicer, long bytes) => _editor?.Visit(bytes) ?? slicer.Visit(bytes);
 
-    protected override void Take(in ItemView item) => _editor?.Add(ItemEdit.Add(item));
+    /// <summary>The receipts of a document, and its notes about versions, are not visited.</summary>
+    protected override bool EndsAt(ReadOnlySpan<byte> path) =>
+        DocumentPath.IsInDocument(path) && path is [_, ItemPath.Removed, >= ItemPath.Write, ..] or [_, > ItemPath.Removed, ..];
+
+    protected override void Take(in ItemView item)
+    {
+        if (_editor is null || (DocumentPath.IsVersion(item.Path) && Notes?.IsRemoved(item) == true)) return;
+        _editor.Add(ItemEdit.Add(item));
+    }
 
     protected override bool TryTake(IdRun run)
     {
@@ -56,6 +69,11 @@ internal sealed class CondensedKey : KeyWalk
         payload.WriteSigned((long)run.Sum.Total);
         _editor?.Add(ItemEdit.Add(first.PathMemory, first.Slot, first.Counter, payload.ToArray()));
         return true;
+    }
+
+    private static void AddExpiry(ItemTree tree, KeyEditor editor)
+    {
+        foreach (ref readonly var record in tree.From([tree.RootByte, ItemPath.Life])) editor.Add(ItemEdit.Add(record));
     }
 
     private static bool MayHaveRun(ItemTree tree) =>

@@ -126,7 +126,7 @@ public sealed class FrozenReplica
     {
         var places = bucket.Count;
         if (bucket.Bytes <= _pieces.KeyBytesMax) return places;
-        foreach (var tree in bucket.LooseTrees) places += _pieces.CountOf(tree) - 1;
+        foreach (var tree in bucket.BranchedTrees) places += _pieces.CountOf(tree) - 1;
         return places;
     }
 

@@ -39,8 +39,13 @@ public abstract partial record Operation
                 return receipt.RefuseOther(stager);
             }
 
+            // The first attempt was done and superseded, but has not arrived here.
+            var cursor = stager.Cursor;
+            if (stager.Ids.Id is { } repeated && DocumentNotes.Names(cursor.Tree, cursor.Root, repeated)) return DocumentErrors.NeedsState;
+
+            stager.Ids.DropIfDocumentIsFull();
             if (await stager.DocumentRules.Stage(this, stager) is { } refused) return refused;
-            receipt?.Add(stager);
+            if (stager.Ids.Id is not null) receipt!.Add(stager);
             return null;
         }
 

@@ -11,7 +11,7 @@ internal static class DocumentErrors
         Of(OperationProblem.NeedsState, "No primary that has the document can be reached. Try again later.");
 
     public static readonly OperationError ReadsTooMuch =
-        Of(OperationProblem.TooLarge, "The expectations read too much. Each pointer into an array reads the whole array.");
+        Of(OperationProblem.TooLarge, "The expectations read too much. Name smaller members, and fewer elements of large arrays.");
 
     public static OperationError NoObject(ReadOnlySpan<byte> place) => place.Length == 1
         ? Of(OperationProblem.NotPresent, "The document does not exist.")

@@ -21,7 +21,7 @@ internal sealed class DocumentStaging(OperationStager stager)
         {
             var (found, readBytes) = await DocumentMember.JsonAt(_cursor, path, stager.Slicer);
             bytesLeft -= readBytes;
-            if (bytesLeft < 0) return DocumentErrors.ReadsTooMuch;
+            if (bytesLeft < 0 || found.Length > stager.Ids.Limits.OperationBytesMax) return DocumentErrors.ReadsTooMuch;
             if (DocumentText.AreEqual(found, expected)) continue;
             return edit.Root is Enter && !_cursor.HasValue ? DocumentErrors.NoObject(_cursor.Path) : DocumentErrors.Unexpected(path);
         }
@@ -63,10 +63,10 @@ internal sealed class DocumentStaging(OperationStager stager)
             case Default given when found is not null:
                 return given.Then is null ? null : await Change(given.Then, parents);
             case Increment increment:
-                _writer.AddWitness(parents);
+                _writer.AddOwnerItem(parents);
                 return await _writer.Increment(increment, found);
             case Append append:
-                _writer.AddWitness(parents);
+                _writer.AddOwnerItem(parents);
                 return _writer.Append(append, found);
             default:
                 return await Replace(step, parents);
@@ -91,13 +91,20 @@ internal sealed class DocumentStaging(OperationStager stager)
         var superseded = stager.Removes.Versions!;
         var isSet = step is Set or SetObject;
 
-        // Edits have overtaken their object. A patch or default must not take it for missing, and a retry must not undo them.
-        if (superseded.Unseen.Count > 0 && (!isSet || superseded.Unseen.Exists(IsEarlierAttempt))) return DocumentErrors.NeedsState;
+        // If edits have overtaken their object, a patch or default must not take it for missing.
+        if ((!isSet && superseded.Unseen.Count > 0) || MayUndoLaterWrites(superseded)) return DocumentErrors.NeedsState;
         if (!isSet) stager.Removes.HideFields();
         return await Create(step, superseded.OwnersOfSuccessor(parents));
     }
 
-    private bool IsEarlierAttempt(Creation creation) => stager.Ids.Id is { } id && creation.Stamp == DocumentItem.StampOf(id.AsNumber);
+    /// <summary>A replica that lacks the past may also lack the receipt of a first attempt.</summary>
+    private bool MayUndoLaterWrites(SupersededVersions superseded)
+    {
+        if (stager.Ids.Id is not { } id || (stager.Context.MayRemove && superseded.Unseen.Count == 0)) return false;
+
+        var stamp = DocumentItem.StampOf(id.AsNumber);
+        return superseded.NewestMadeAt > id.MadeAt || superseded.Unseen.Exists(creation => creation.Stamp == stamp);
+    }
 
     /// <summary>Runs a step at a place that is empty. Only the top of a new value has <paramref name="owners"/>.</summary>
     private Sliced<OperationError?> Create(DocumentStep step, IReadOnlyList<Creation> owners)

@@ -30,9 +30,15 @@ internal static class DocumentText
         try
         {
             var reader = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = OperationLimits.DepthMax });
-            return reader.Read() && reader.TrySkip() && reader.BytesConsumed == text.Length;
+            while (reader.Read())
+            {
+                // This throws for half of a surrogate pair.
+                if (reader.ValueIsEscaped) _ = reader.GetString();
+            }
+
+            return text[^1] > ' ';
         }
-        catch (JsonException)
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             return false;
         }
@@ -50,9 +56,9 @@ internal static class DocumentText
             using var second = JsonDocument.Parse(other, options);
             return JsonElement.DeepEquals(first.RootElement, second.RootElement);
         }
-        catch (Exception error) when (error is JsonException or ArgumentOutOfRangeException or InvalidOperationException)
+        catch (Exception error) when (error is JsonException or ArgumentOutOfRangeException)
         {
-            // An exponent beyond 32 bits, or half of a surrogate pair, equals only the same text.
+            // An exponent beyond 32 bits equals only the same text.
             return false;
         }
     }

@@ -25,10 +25,10 @@ internal readonly struct DocumentWriter(OperationStager stager)
         Add(isDefault ? -Now : Now, itemCount, owners, text: []);
     }
 
-    /// <summary>Names the owners of an increment or append. One item serves all of them, so that they stay small.</summary>
-    public void AddWitness(IReadOnlyList<Creation> owners)
+    /// <summary>Increments and appends do not name their owners. This one item does it for the whole member.</summary>
+    public void AddOwnerItem(IReadOnlyList<Creation> owners)
     {
-        using var witness = Cursor.Enter(ItemPath.Presence);
+        using var ownerItem = Cursor.Enter(ItemPath.Presence);
         stager.Writer.SupersedeAll();
         DocumentItem.WriteHead(stager.Writer.Payload, id: null, timestamp: 0, itemCount: null, owners);
         stager.Writer.Add();
@@ -59,7 +59,8 @@ internal readonly struct DocumentWriter(OperationStager stager)
         var text = DocumentText.ArrayOf(append.Elements);
         var appendedBytes = Cursor.Tree.BytesBefore(end) - Cursor.Tree.BytesBefore(first);
         var bytesMax = stager.Ids.Limits.MemberBytesMax;
-        if ((found?.Text.Length ?? 0) + appendedBytes + text.Length > bytesMax) return DocumentErrors.ArrayFull(Cursor.Path, bytesMax);
+        var room = bytesMax - (found?.Text.Length ?? 0) - text.Length;
+        if (appendedBytes > room && appendedBytes - HiddenBytesBelow(first) > room) return DocumentErrors.ArrayFull(Cursor.Path, bytesMax);
 
         // The elements go to the end even if this node's clock is behind. The hash orders appends of the same moment.
         var last = Cursor.Tree.PathBefore(end);
@@ -71,6 +72,18 @@ internal readonly struct DocumentWriter(OperationStager stager)
         using var elements = Cursor.Enter(ItemPath.Element, position);
         Add(Now, itemCount: null, owners: [], text);
         return null;
+    }
+
+    /// <summary>The size of the first appends, as far as they are hidden. Those of an expired document are the first.</summary>
+    private int HiddenBytesBelow(byte[] appends)
+    {
+        var start = Cursor.Tree.BytesBefore(appends);
+        foreach (ref readonly var item in Cursor.Tree.From(appends))
+        {
+            if (!item.Path.StartsWith(appends) || !Cursor.IsRemoved(item)) return Cursor.Tree.BytesBefore(item.Path) - start;
+        }
+
+        return Cursor.Tree.ByteCount - start;
     }
 
     private void Add(long timestamp, int? itemCount, IReadOnlyList<Creation> owners, ReadOnlySpan<byte> text)

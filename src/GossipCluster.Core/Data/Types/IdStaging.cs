@@ -33,7 +33,7 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
 
     public OperationLimits Limits { get; set; } = OperationLimits.Default;
 
-    /// <summary>True if a counter or limit had no room for the client's id. If the write is repeated, it counts again.</summary>
+    /// <summary>True if the key had no room for the client's id. If the write is repeated, it counts again.</summary>
     public bool IsDropped { get; private set; }
 
     /// <summary>True once the id was found in the key, or added to it. A retry can then tell that the write was done.</summary>
@@ -56,6 +56,16 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
         var isFull = ItemPath.TypeOf(cursor.Root) == DataType.Limit ? cursor.Tree.ByteCount > LimitBytesMax : IsCounterFull();
         IsDropped |= isFull && Id is { IsOfNode: false };
         return isFull;
+    }
+
+    /// <summary>Lets the write go on without its id if notes about ids take a quarter of the room of its document.</summary>
+    public void DropIfDocumentIsFull()
+    {
+        var bytesMax = Limits.KeyBytesMax / 4;
+        if (Id is null || cursor.Tree.ByteCount <= bytesMax || DocumentNotes.BytesOfIds(cursor.Tree, cursor.Root) <= bytesMax) return;
+
+        Id = null;
+        IsDropped = true;
     }
 
     /// <summary>Goes to the place of what this write adds to a counter, or of the note that it was done.</summary>

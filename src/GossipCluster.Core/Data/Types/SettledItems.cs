@@ -112,7 +112,11 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
             var orphans = new Orphans(tree, table, CompleteSince, DocumentRules);
             await orphans.Find(slicer);
             isOpen |= orphans.MustWait;
-            foreach (var (slot, counter) in orphans.MustWait ? [] : orphans.Dots) (left ??= new DotBitmap()).Add(slot, counter);
+            if (orphans is { MustWait: false, Dots.Count: > 0 })
+            {
+                left ??= new DotBitmap();
+                foreach (var (slot, counter) in orphans.Dots) left.Add(slot, counter);
+            }
         }
 
         if (left is not null) await Supersede(tree, left, isWhole, slicer);
@@ -124,7 +128,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     public async Sliced Evict(ItemTree tree, Slicer slicer)
     {
         var (dots, isWhole) = (new DotBitmap(), true);
-        var owners = DotSet.Empty;
+        var owners = new DotSet.Builder();
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
@@ -133,14 +137,14 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 if (stays) isWhole = false;
                 else dots.Add(item.Slot, item.Counter);
                 if (!DocumentPath.MayHaveOwners(item.Path)) continue;
-                foreach (var owner in new DocumentItem(item.Payload).Owners) owners = owners.Union(owner.In(table).Dots);
+                foreach (var owner in new DocumentItem(item.Payload).Owners) owners.Add(owner.Dots);
             }
 
             await slicer.Visit(slice.ByteCount);
         }
 
         await Supersede(tree, dots, isWhole, slicer);
-        delta.SupersedeBelow([], owners);
+        delta.SupersedeBelow([], table.Resolve(owners.ToSet()));
     }
 
     private bool IsAgreed(in ItemView item) => Agreed.Contains(table[item.Slot], item.Counter);

@@ -12,20 +12,25 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
 
     private readonly KeyCursor _cursor = stager.Cursor;
     private readonly List<Creation> _inherited = [];
-    private HashSet<Creation>? _removed;
+    private readonly HashSet<Creation> _removed = [];
     private HashSet<UInt128>? _ids;
     private UInt128 _lastNoted;
 
     /// <summary>The creations that the last remove knew only from their edits. The replica lacks a part of the past.</summary>
     public List<Creation> Unseen { get; } = [];
 
+    /// <summary>When the newest superseded write began, in milliseconds since 1970 UTC.</summary>
+    public long NewestMadeAt { get; private set; }
+
     /// <summary>A delete is at the empty path.</summary>
     private byte[] Place => _cursor.Path.IsEmpty ? [_cursor.Root] : _cursor.Path.ToArray();
 
-    /// <summary>Takes a version or a witness at or below the cursor.</summary>
+    /// <summary>Takes a version or an owner item at or below the cursor.</summary>
     public void Take(in ItemView item)
     {
         var version = new DocumentItem(item.Payload);
+        var madeAt = version.Id.IsEmpty ? version.Timestamp / TimeSpan.TicksPerMillisecond : WriteId.MadeAtOf(version.Id);
+        NewestMadeAt = Math.Max(NewestMadeAt, madeAt);
         if (!version.Id.IsEmpty && !stager.Settled.IsSettled(version.Id))
         {
             _ids ??= [];
@@ -35,8 +40,8 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
         var isAtCursor = item.Path.Length == _cursor.Path.Length + 1;
         foreach (var owner in version.Owners)
         {
-            ICollection<Creation> owners = isAtCursor ? _inherited : _removed ??= [];
-            owners.Add(owner.In(_cursor.Table));
+            if (isAtCursor) _inherited.Add(owner);
+            else _removed.Add(owner);
         }
     }
 
@@ -44,9 +49,9 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
     public void End()
     {
         Unseen.Clear();
-        if (_removed is not null && stager.DocumentRules.SupersedesOwners) SupersedeOwners(_removed);
+        if (_removed.Count > 0 && stager.DocumentRules.SupersedesOwners) SupersedeOwners(_removed);
         if (_ids is not null) NoteSuperseded(_ids);
-        _removed = null;
+        _removed.Clear();
         _ids = null;
     }
 
@@ -56,7 +61,8 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
         var owners = parents;
         foreach (var owner in _inherited)
         {
-            if (!owners.Contains(owner) && (owners.Count < OwnersMax || !HasSeen(owner))) owners = [.. owners, owner];
+            if (owners.Contains(owner) || owners.Any(known => known.IsSameAs(owner, _cursor.Table))) continue;
+            if (owners.Count < OwnersMax || !HasSeen(owner)) owners = [.. owners, owner];
         }
 
         _inherited.Clear();
@@ -90,7 +96,7 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
             if (!HasSeen(owner)) Unseen.Add(owner);
         }
 
-        delta.SupersedeBelow(_cursor.Path, dots.ToSet());
+        delta.SupersedeBelow(_cursor.Path, _cursor.Table.Resolve(dots.ToSet()));
     }
 
     private void NoteSuperseded(HashSet<UInt128> ids)
@@ -110,5 +116,5 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
         stager.Writer.AddAt(path);
     }
 
-    private bool HasSeen(Creation creation) => stagedClock.Contains(creation.Marker.Replica, creation.Marker.Counter);
+    private bool HasSeen(Creation creation) => stagedClock.Dominates(_cursor.Table.Resolve(creation.Dots));
 }

@@ -90,6 +90,23 @@ public sealed class DocumentMergeTests
         Assert.Equal("{'a':1,'b':2}", _copies.Settled());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replica_that_lacks_the_first_attempt_does_not_let_a_retry_undo_a_later_put(bool isFallbackWithoutNote)
+    {
+        var id = _copies.NewId();
+        _copies.Write(A, Put("{'v':1}"), id);
+        if (isFallbackWithoutNote) _copies.Write(A, Operation.Delete.Instance);
+        Deliver(B, _copies.Write(A, Put("{'v':2}")));
+
+        var context = new WriteContext(_copies.Now, MayRemove: !isFallbackWithoutNote, Id: id);
+        var retry = B.Stage(DataType.Document, Order, Put("{'v':1}"), context);
+
+        Assert.Equal(OperationProblem.NeedsState, retry.Error?.Problem);
+        Assert.Equal("{'v':2}", _copies.Settled());
+    }
+
     [Fact]
     public void A_replica_that_has_only_an_edit_does_not_take_the_document_for_missing()
     {

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Types.DocumentCopies;
 
@@ -93,7 +94,7 @@ public sealed class DocumentTests
         AssertRefused(Put($"{{'a':'{new string('x', 5_000)}'}}"), OperationProblem.TooLarge, "5002 bytes");
         AssertRefused(Edit($"/{name}", wide), OperationProblem.TooLarge, "The operation holds");
         AssertRefused(Edit("/a", Increment(1, atLeast: 0)), OperationProblem.BadField, "must decide");
-        foreach (var text in (string[])["", "1,2", "[", "[ ]", "tru"])
+        foreach (var text in (string[])["", "1,2", "[", "[ ]", "tru", "1 ", @"{'\ud800':1}"])
             AssertRefused(Edit("/a", Append(text)), OperationProblem.BadField, "not compact JSON");
     }
 
@@ -168,6 +169,49 @@ public sealed class DocumentTests
 
         AssertRefused(take, OperationProblem.GuardFailed, "'/left' would be -1");
         Assert.Equal("{'left':0}", _copies.Settled());
+    }
+
+    [Fact]
+    public void Ids_that_do_not_settle_are_dropped_before_they_fill_the_document()
+    {
+        var copies = new DocumentCopies(limits: new OperationLimits { KeyBytesMax = 8_000 });
+        var edit = Edit("", Default("{}", Enter(("a", Set("1")), ("n", Increment(1)))));
+        var first = copies.NewId();
+        Assert.False(copies.Try(copies.A, edit, first).IsIdDropped);
+        for (var i = 0; i < 298; i++) copies.Write(copies.A, edit, copies.NewId());
+
+        Assert.True(copies.Try(copies.A, edit, copies.NewId()).IsIdDropped);
+        Assert.True(copies.Try(copies.A, edit, first).IsUnchanged);
+        Assert.Equal("{'a':1,'n':300}", copies.Settled());
+        Assert.False(copies.Try(copies.A, edit, copies.NewId()).IsIdDropped);
+    }
+
+    [Fact]
+    public void A_reader_gets_a_busy_document_without_its_receipts_and_hidden_retries()
+    {
+        var id = _copies.NewId();
+        _copies.Write(A, Put("{'old':1}"), id);
+        _copies.Write(A, Put("{}"), life: new TimeToLive(Default: null, TimeSpan.FromHours(1)));
+        for (var i = 0; i < 500; i++) _copies.Write(A, Edit("/a", Set($"{i}")), _copies.NewId());
+        Deliver(A, _copies.Write(_copies.B, Put("{'old':1}"), id));
+
+        var sent = CondensedKey.TryVisibleOf(A.Durable.TreeOf(Order), A.Table, A.Now(), Slicer.Unlimited).GetResult()!.Value;
+
+        Assert.InRange(sent.ByteCount, 1, 300);
+        Assert.Equal("""{"a":499}""", Show.Of(ValueReader.Read(sent, A.Table, now: 0)));
+        Assert.Equal(A.SnapshotOf(Order).ExpiresAt, ValueReader.TimeOfEnd(sent, A.Table, now: 0));
+    }
+
+    [Fact]
+    public void Expired_appends_take_no_room_in_a_new_array()
+    {
+        var append = Edit("", Default("{}", Enter(("l", Append($"'{new string('x', 3_000)}'")))));
+        _copies.Write(A, append, life: new TimeToLive(TimeSpan.FromSeconds(1)));
+        _copies.Now += TimeSpan.FromMinutes(1);
+
+        _copies.Write(A, append);
+
+        AssertRefused(append, OperationProblem.TooLarge, "'/l'");
     }
 
     [Fact]
