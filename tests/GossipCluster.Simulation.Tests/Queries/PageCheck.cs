@@ -29,6 +29,8 @@ internal sealed class PageCheck(Simulation world, SimNode at, Search search, Que
         world.Checks.That(
             Promise.QueriesShowReads, expected.SequenceEqual(page.Matches),
             $"{search} returns [{NamesOf(page.Matches)}], but its reads show [{NamesOf(expected)}]");
+        var isStrict = query.NeedsMajority || query.Quorum.Pr >= query.Quorum.R;
+        Check.That(!(isStrict && page.IsPartial), $"{search} is strict, but its page is partial");
         if (page.IsPartial || at.View != _view) return;
 
         foreach (var key in keys.Except(client.Read.Keys))

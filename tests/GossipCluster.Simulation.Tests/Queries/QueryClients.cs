@@ -27,18 +27,25 @@ internal sealed class QueryClients(Simulation world, IReadOnlyList<Key> keys, st
         var from = _random.Next(valueMax);
         var to = _random.Next(3) switch { 0 => from, 1 => from + _random.Next(valueMax), _ => long.MaxValue };
         var search = new Search(indexes[_random.Next(indexes.Length)], from, to, IsDescending: _random.Next(3) == 0);
-        BeginPage(search, QueryOf(search) with { Limit = _random.Next(1, 4), BytesMax = _random.Next(5) == 0 ? 100 : 1 << 20 });
+        var query = QueryOf(search) with { Limit = _random.Next(1, 4), BytesMax = _random.Next(5) == 0 ? 100 : 1 << 20 };
+        BeginPage(search, _random.Next(12) switch
+        {
+            0 => query with { NeedsMajority = true },
+            1 => query with { Quorum = query.Quorum with { Pr = query.Quorum.R } },
+            2 => query with { Quorum = query.Quorum with { R = query.Quorum.N, InAllRegions = true } },
+            _ => query,
+        });
         CheckIndexes(AnyNode());
     }
 
-    /// <summary>Without faults, each index must answer.</summary>
+    /// <summary>Without faults, each index must answer with a majority.</summary>
     public void CheckEnd()
     {
         foreach (var node in world.Nodes) CheckIndexes(node);
         foreach (var index in indexes)
         {
             var search = new Search(index, long.MinValue, long.MaxValue, IsDescending: false);
-            var client = BeginPage(search, QueryOf(search))!;
+            var client = BeginPage(search, QueryOf(search) with { NeedsMajority = true, Timeout = TimeSpan.FromSeconds(30) })!;
             world.AdvanceUntil(() => client.Reply is not null);
             Check.That(client.Reply is QueryReply.Page { Next: null }, $"there are no faults, but {search} ends with {client.Reply}");
         }

@@ -111,6 +111,22 @@ public sealed class QueryStoryTests
     }
 
     [Fact]
+    public void A_strict_query_does_not_count_a_primary_that_has_lost_its_data()
+    {
+        Declare();
+        Isolate(C);
+        PutAll(A, "a");
+        _story.Crash(A);
+        _story.LoseDisk(B);
+        _story.Hold<Core.Shards.Replication.PeerMessage>();
+        _story.Heal();
+        _story.Start(B);
+
+        Assert.Equal(" (partial)", Keys(C, Between(1, 1)));
+        Assert.Equal(QueryFailures.TimedOut, Ask(C, Between(1, 1) with { NeedsMajority = true }));
+    }
+
+    [Fact]
     public void A_query_waits_for_a_new_index()
     {
         PutAll(A, "a");
@@ -121,11 +137,11 @@ public sealed class QueryStoryTests
     }
 
     [Fact]
-    public void An_index_is_built_only_while_there_is_memory_and_counts_as_memory()
+    public void A_new_index_leaves_memory_for_writes_and_counts_as_memory()
     {
         PutAll(A, "a");
         var bytesBefore = A.Shard.Parts.Replicas.Memory.Keys;
-        foreach (var node in _story.Nodes) node.Do(shard => shard.SeeMemory(new MemoryUse(90, 100)));
+        foreach (var node in _story.Nodes) node.Do(shard => shard.SeeMemory(new MemoryUse(71_000, 100_000)));
         Declare();
 
         Assert.Equal(QueryFailures.NoMemory(A.Name), Ask(A, Between(1, 1)));

@@ -5,7 +5,7 @@ namespace GossipCluster.Core.Data.Indexes;
 /// <summary>The place of a key in the index of its bucket: the kept part of an <see cref="IndexValue"/>, a 0, and the key's name.</summary>
 internal static class IndexPosition
 {
-    /// <summary>The size of the longest position, and of a bound just behind it.</summary>
+    /// <summary>The size of the longest position, and of a bound just after it.</summary>
     public const int BytesMax = IndexValue.KeptBytesMax + Key.NameBytesMax + 2;
 
     public static IComparer<byte[]> Ascending { get; } = Comparer<byte[]>.Create(static (a, b) => a.SequenceCompareTo(b));
@@ -30,6 +30,10 @@ internal sealed record PositionRange(byte[] Low, byte[] High, bool IsDescending)
 
     public bool Contains(ReadOnlySpan<byte> position) => position.SequenceCompareTo(Low) >= 0 && position.SequenceCompareTo(High) < 0;
 
-    /// <summary>What follows a position of this range.</summary>
-    public PositionRange After(byte[] position) => IsDescending ? this with { High = position } : this with { Low = [.. position, 0] };
+    /// <summary>The part of this range that follows a position.</summary>
+    public PositionRange After(byte[] position)
+    {
+        if (IsDescending) return position.SequenceCompareTo(High) < 0 ? this with { High = position } : this;
+        return position.SequenceCompareTo(Low) >= 0 ? this with { Low = [.. position, 0] } : this;
+    }
 }

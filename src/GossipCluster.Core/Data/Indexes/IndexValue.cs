@@ -35,7 +35,7 @@ internal static class IndexValue
     /// <summary>The part of a value that an entry keeps.</summary>
     public static ReadOnlySpan<byte> Kept(ReadOnlySpan<byte> value) => value[..Math.Min(value.Length, KeptBytesMax)];
 
-    /// <summary>Adds the scalar at which a reader stands, or the scalars of an array, until the list has so many values.</summary>
+    /// <summary>Adds the scalar at which a reader stands, or the scalars of an array. Stops when the list is full.</summary>
     public static void AddAll(ref Utf8JsonReader json, List<byte[]> values, int countMax)
     {
         if (Of(ref json) is { } scalar) values.Add(scalar);

@@ -91,21 +91,30 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
     private void Replace(Key key, List<byte[]> old, List<byte[]> current)
     {
-        // If values were only added at the end, as by an append, the others stay.
-        var same = 0;
-        while (same < old.Count && same < current.Count && old[same].AsSpan().SequenceEqual(current[same])) same++;
-        var kept = same == old.Count ? same : 0;
-
-        for (var i = kept; i < old.Count; i++) Change(key, old[i], isAdded: false);
-        for (var i = kept; i < current.Count; i++) Change(key, current[i], isAdded: true);
+        var staying = old.Count > 1 && current.Count > 1 ? KeptOf(old) : null;
+        staying?.IntersectWith(KeptOf(current));
+        ChangeAll(key, old, staying, isAdded: false);
+        ChangeAll(key, current, staying, isAdded: true);
     }
+
+    private void ChangeAll(Key key, List<byte[]> values, HashSet<ReadOnlyMemory<byte>>? except, bool isAdded)
+    {
+        foreach (var value in values)
+        {
+            if (except?.Contains(KeptOf(value)) != true) Change(key, value, isAdded);
+        }
+    }
+
+    private static HashSet<ReadOnlyMemory<byte>> KeptOf(List<byte[]> values) => values.Select(KeptOf).ToHashSet(ElementList.ByContent);
+
+    private static ReadOnlyMemory<byte> KeptOf(byte[] value) => value.AsMemory(0, IndexValue.Kept(value).Length);
 
     private void Change(Key key, byte[] value, bool isAdded)
     {
         byte[] entry = [.. PrefixOf(key), .. IndexPosition.Of(value, key.NameBytes)];
         if (isAdded) Entries.Add(entry);
         else Entries.Remove(entry);
-        if (value == IndexValue.LongArray) _longArrayCount += isAdded ? 1 : -1;
+        if (value.AsSpan().SequenceEqual(IndexValue.LongArray)) _longArrayCount += isAdded ? 1 : -1;
     }
 
     private bool IsOfType(Key key) => key.TypeBytes.SequenceEqual(_type) && !key.IsHidden;

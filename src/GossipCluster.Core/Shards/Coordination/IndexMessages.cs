@@ -31,7 +31,7 @@ internal readonly record struct IndexEntry(byte[] Position, int Bytes);
 /// <summary>A partition to search. With a clock, the replica also names the keys that have changes beyond that clock.</summary>
 internal readonly record struct AskedPartition(int Partition, DotSet? Known);
 
-/// <summary>What the answer of a replica is worth.</summary>
+/// <summary>Whether the answer of a replica counts for the quorum.</summary>
 internal enum IndexState
 {
     UpToDate,

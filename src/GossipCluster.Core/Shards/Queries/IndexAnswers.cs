@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Shards.Queries;
 /// <summary>Answers an <see cref="IndexRequest"/> with one merged list for all its partitions.</summary>
 internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, IndexBuilder builder) : ShardPart
 {
-    // Limits the time for one partition. Replicas that differ by more must sync first.
+    // Limits the time for one request. Replicas that differ by more must sync first.
     private const int LogEntriesMax = 16_384;
 
     public override void AddRoutes(Routes routes) =>
@@ -29,16 +29,17 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
 
             if (replicas.Find(address) is not { IsVacant: false } hosted) searched.Add(Empty(asked));
             else if (builder.Find(hosted, definition) is { IsBuilt: true } index) sources.Add(new Source(hosted, index, asked.Known));
-            else searched.Add(new(asked.Partition, builder.HasRoom ? IndexState.Building : IndexState.NoMemory));
+            else searched.Add(new(asked.Partition, builder.HasRoomFor(definition) ? IndexState.Building : IndexState.NoMemory));
         }
 
         var longArrays = selection with { Range = PositionRange.LongArrays, Limit = IndexReply.UnplacedMax };
         var unplaced = Merge(sources.FindAll(source => source.Index.HasLongArrays), longArrays);
+        var budget = LogEntriesMax;
         foreach (var (hosted, index, known) in sources)
         {
             var state = shard.Rules.IsBehind(hosted.Protocol, request.RingVersion) ? IndexState.Behind : IndexState.UpToDate;
             var needsClock = known is not null || index.HasSums;
-            var named = known is null ? null : NameChanges(hosted.Replica, known, selection.Bucket, unplaced);
+            var named = known is null ? null : NameChanges(hosted.Replica, known, selection.Bucket, unplaced, ref budget);
             searched.Add(new SearchedPartition(hosted.Address.Partition, state, needsClock ? hosted.Replica.Clock : null, named));
         }
 
@@ -70,13 +71,15 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
     }
 
     /// <summary>Adds the keys of the bucket that have logged changes beyond a clock. Returns these changes; null if too many.</summary>
-    private static DotSet? NameChanges(Replica replica, DotSet known, Key bucket, List<IndexEntry> unplaced)
+    private static DotSet? NameChanges(Replica replica, DotSet known, Key bucket, List<IndexEntry> unplaced, ref int budget)
     {
         var changes = replica.Clock.Except(replica.Resolve(known)).Except(replica.Log.Unlogged.ToSet());
         HashSet<Key> keys = [];
-        foreach (var (count, entry) in replica.Log.EntriesOf(changes).Index())
+        foreach (var entry in replica.Log.EntriesOf(changes))
         {
-            if (entry is null || count == LogEntriesMax) return null;
+            if (entry is null || budget == 0) return null;
+
+            budget--;
             if (entry.IdCompaction is null && entry.Key.Flat.StartsWith(bucket.BucketPrefix) && !entry.Key.IsHidden) keys.Add(entry.Key);
         }
 

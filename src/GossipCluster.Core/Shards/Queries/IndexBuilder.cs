@@ -8,15 +8,22 @@ namespace GossipCluster.Core.Shards.Queries;
 /// <summary>Gives each replica the indexes that the bucket types declare, and builds them in slices, one after another.</summary>
 internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, SlicedWork work) : ShardPart
 {
+    // Declared while this node was running, and not built yet.
+    private readonly HashSet<IndexDefinition> _new = [];
     private bool _isRunning;
 
     // The last report of the heap, and what was built since.
     private MemoryUse _reported;
     private long _unreportedBytes;
 
-    public bool HasRoom => !(shard.Memory with { UsedBytes = shard.Memory.UsedBytes + UnreportedBytes }).IsFull;
-
     private long UnreportedBytes => _reported == shard.Memory ? _unreportedBytes : 0;
+
+    /// <summary>A new index must leave room for the writes of clients. One that queries already rely on may take more.</summary>
+    public bool HasRoomFor(IndexDefinition index)
+    {
+        var memory = shard.Memory with { UsedBytes = shard.Memory.UsedBytes + UnreportedBytes };
+        return _new.Contains(index) ? memory.UsedBytes < memory.WritableBytes - (memory.LimitBytes / 20) : !memory.IsFull;
+    }
 
     /// <summary>Returns an index, which may not be built yet; null if this node does not know it.</summary>
     public ReplicaIndex? Find(HostedReplica hosted, IndexDefinition definition)
@@ -30,7 +37,10 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
 
     public override void ViewChanged(ShardView before)
     {
-        if (!before.Indexes.SequenceEqual(shard.View.Indexes)) DeclareAll();
+        if (before.Indexes.SequenceEqual(shard.View.Indexes)) return;
+
+        if (before.HasRing) _new.UnionWith(shard.View.Indexes.Except(before.Indexes));
+        DeclareAll();
     }
 
     public override void Durable(HostedReplica hosted, Batch batch)
@@ -69,18 +79,23 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
 
     private void Start()
     {
-        if (_isRunning || !HasRoom) return;
+        if (_isRunning) return;
         _isRunning = true;
         work.StartBackground(BuildAll);
     }
 
     private async Sliced BuildAll(Slicer slicer)
     {
-        while (HasRoom && replicas.All.FirstOrDefault(hosted => Unbuilt(hosted) is not null) is { } next)
+        while (replicas.All.FirstOrDefault(hosted => Unbuilt(hosted) is not null) is { } next)
         {
-            while (HasRoom && Unbuilt(next) is { } index) await slicer.Visit(BuildStep(next, index));
+            while (Unbuilt(next) is { } index)
+            {
+                var visited = BuildStep(next, index);
+                await slicer.Visit(visited);
+            }
         }
 
+        _new.RemoveWhere(index => replicas.All.All(hosted => Existing(hosted, index) is not { IsBuilt: false }));
         _isRunning = false;
     }
 
@@ -93,5 +108,6 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
         return visited;
     }
 
-    private static ReplicaIndex? Unbuilt(HostedReplica hosted) => Array.Find(hosted.Replica.Durable.Indexes, index => !index.IsBuilt);
+    private ReplicaIndex? Unbuilt(HostedReplica hosted) =>
+        Array.Find(hosted.Replica.Durable.Indexes, index => !index.IsBuilt && HasRoomFor(index.Definition));
 }

@@ -94,7 +94,7 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
 
         if (scan.Open.Count == 0 || scan.Result.Failure is not null) End(scan, scan.Result.Failure);
         else if (shard.Now >= scan.EndsAt) End(scan, scan.Open.Values.First().Overdue);
-        else foreach (var ((node, _), asked) in questions) Send(scan, node, asked);
+        else Send(scan, questions);
 
         void Ask(NodeName node, AskedPartition question)
         {
@@ -104,10 +104,13 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
         }
     }
 
-    private void Send(RunningScan scan, NodeName node, List<AskedPartition> asked)
+    private void Send(RunningScan scan, Dictionary<(NodeName Node, int Shard), List<AskedPartition>> questions)
     {
-        var request = new IndexRequest(scan.Call, shard.View.Ring.Version, scan.Step.Selection, asked);
-        shard.Send(node, new ReplicaAddress(scan.Step.Quorum.N, asked[0].Partition), request);
+        foreach (var ((node, _), asked) in questions)
+        {
+            var request = new IndexRequest(scan.Call, shard.View.Ring.Version, scan.Step.Selection, asked);
+            shard.Send(node, new ReplicaAddress(scan.Step.Quorum.N, asked[0].Partition), request);
+        }
     }
 
     private int ShardCountOf(NodeName node) => _shardCounts.GetValueOrDefault(node, shard.Count);

@@ -55,9 +55,10 @@ internal sealed class PageCoordination
     /// <param name="elapsed">The time since the query began.</param>
     public QueryStep Next(TimeSpan elapsed)
     {
+        var left = _query.Timeout - elapsed;
+        if (left <= TimeSpan.Zero && UnreadLongArray() is { } key) _failure = QueryFailures.SlowLongArrays(key.Name);
         if ((_failure ?? TryFinish(elapsed)) is { } reply) return new QueryStep.Answer(reply);
 
-        var left = _query.Timeout - elapsed;
         if (left <= TimeSpan.Zero) return new QueryStep.Answer(QueryFailures.TimedOut);
         if (_unplaced.Count + _entries.Count == 0) return new QueryStep.Scan(Selection, _query.Quorum, _query.NeedsMajority, left);
 
@@ -87,10 +88,15 @@ internal sealed class PageCoordination
         }
     }
 
+    private Key? UnreadLongArray() =>
+        _reached is null && _unplaced.TryPeek(out var entry) && PositionRange.LongArrays.Contains(entry.Position)
+            ? IndexPosition.KeyOf(entry.Position, _query.Bucket)
+            : null;
+
+    /// <summary>The unplaced keys of a scan are read before its entries, so all matches up to the reached entry are known.</summary>
     private QueryReply.Page? TryFinish(TimeSpan elapsed)
     {
-        if (_unplaced.Count > 0) return null;
-        if (_hasAllEntries && _entries.Count == 0) return PageUpTo(_matches.HasMore ? _matches.End : null);
+        if (_hasAllEntries && _unplaced.Count + _entries.Count == 0) return PageUpTo(_matches.HasMore ? _matches.End : null);
         if (_reached is null) return null;
         if (_matches.End is { } end && _range.Order.Compare(end, _reached) <= 0) return PageUpTo(end);
         return elapsed >= _query.Timeout / 2 ? PageUpTo(_reached) : null;

@@ -15,7 +15,7 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(100);
 
-    // So many comparisons of sums follow each other at once. Further ones wait for a sync.
+    // The first comparisons of sums run without a pause. Later ones wait longer and longer for a sync.
     private const int QuickComparisonsMax = 3;
 
     private readonly List<Call> _calls = [];
@@ -59,13 +59,8 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
         if (Failure is not null || _sums is null || HasAllSums(_sums)) return true;
 
         _comparisons++;
-        foreach (var call in _calls)
-        {
-            call.State = null;
-            call.TimesAsked = 0;
-            call.AskAt = _comparisons > QuickComparisonsMax ? shard.Now + AskAgainAfter : shard.Now;
-        }
-
+        var pause = AskAgainAfter * Math.Max(0, _comparisons - QuickComparisonsMax);
+        foreach (var call in _calls) call.RepeatAt(shard.Now + pause);
         return PollRegions(ask);
     }
 
@@ -85,9 +80,16 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
             var tally = Poll(region, ask);
             if (tally.UpToDate > 0 && shard.Rules.Indexes.TrustsOneCopy) return true;
 
-            var hasQuorum = tally.UpToDate >= r && tally.Primaries >= pr;
+            var hasQuorum = tally.UpToDate >= Math.Max(r, pr);
             var waits = hasQuorum ? tally.Silent > 0 && shard.Now < _graceEndsAt : tally.Silent + tally.Building > 0;
             if (waits) return false;
+
+            if (tally.UpToDate < pr && tally.Primaries >= pr)
+            {
+                // A strict query waits until enough primaries have caught up.
+                foreach (var call in _calls.Where(call => call.State == IndexState.Behind)) call.RepeatAt(shard.Now + AskAgainAfter);
+                return false;
+            }
 
             IsPartial |= !hasQuorum;
             if (tally.Primaries < pr) Failure = QueryFailures.TooFewPrimaries(tally.Primaries, pr);
@@ -144,6 +146,14 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
         public int TimesAsked { get; set; }
 
         public bool HasAnswered => State is IndexState.UpToDate or IndexState.Behind;
+
+        /// <summary>Forgets the answer.</summary>
+        public void RepeatAt(TimeSpan time)
+        {
+            State = null;
+            TimesAsked = 0;
+            AskAt = time;
+        }
     }
 
     /// <summary>Counts the asked nodes of a region.</summary>

@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Shards.Queries;
 internal static class QueryFailures
 {
     public static QueryReply TimedOut { get; } =
-        new QueryReply.Incomplete("Some replicas did not answer in time, so the result would be incomplete. Try again.");
+        new QueryReply.Incomplete("Some replicas did not answer or catch up in time, so the result would be incomplete. Try again.");
 
     public static QueryReply Unavailable { get; } =
         new QueryReply.Incomplete("This node is starting or has too many requests. Try again later, or use another node.");
@@ -18,11 +18,15 @@ internal static class QueryFailures
     public static QueryReply TooManyLongArrays { get; } = new QueryReply.Incomplete(
         $"Too many documents have more than {MemberItems.ValuesMax} elements in the indexed member. Shorten these arrays.");
 
+    public static QueryReply SlowLongArrays(string example) => new QueryReply.Incomplete(
+        $"The time was too short to read all documents with more than {MemberItems.ValuesMax} elements in the indexed member, "
+        + $"such as '{example}'. Shorten these arrays, or send a longer timeout.");
+
     public static QueryReply TooFewPrimaries(int got, int wanted) =>
         new QueryReply.Incomplete($"The query needs {wanted} primaries of each partition, but one has only {got} that can answer.");
 
     public static QueryReply Building(NodeName node) =>
-        new QueryReply.Building($"Node '{node}' is still building the index. Try again, or send a longer timeout.");
+        new QueryReply.Building($"Node '{node}' has not built the index. Try again, or send a longer timeout.");
 
     public static QueryReply NoMemory(NodeName node) =>
         new QueryReply.Building($"Node '{node}' has no memory to build the index. Add memory, delete keys, or drop an index.");

@@ -44,8 +44,8 @@ public sealed class QueryFilter
     public static QueryFilter? OfRange(string index, QueryBound? from, QueryBound? to)
     {
         var isOfKeys = index == IndexList.Keys;
-        var low = from is { } first ? Encode(first.Text, isOfKeys, isBehind: !first.IsIncluded) : null;
-        var high = to is { } last ? Encode(last.Text, isOfKeys, isBehind: last.IsIncluded) : null;
+        var low = from is { } first ? Encode(first.Text, isOfKeys, isAfter: !first.IsIncluded) : null;
+        var high = to is { } last ? Encode(last.Text, isOfKeys, isAfter: last.IsIncluded) : null;
         if (isOfKeys) return new QueryFilter(index, low ?? [], high ?? [byte.MaxValue]);
         if ((low ?? high) is not [var kind, ..]) return new QueryFilter(index, [IndexValue.Null], [IndexValue.Text + 1]);
         return high is null || high[0] == kind ? new QueryFilter(index, low ?? [kind], high ?? [(byte)(kind + 1)]) : null;
@@ -74,14 +74,14 @@ public sealed class QueryFilter
     private static byte[] PositionOfName(ReadOnlySpan<byte> name) =>
         IndexPosition.Of(IndexValue.OfKeys, name[..Math.Min(name.Length, Key.NameBytesMax + 1)]);
 
-    /// <summary>Encodes a bound, or the least value behind it.</summary>
-    private static byte[] Encode(string text, bool isOfKeys, bool isBehind)
+    /// <summary>Encodes a bound, or the least value after it.</summary>
+    private static byte[] Encode(string text, bool isOfKeys, bool isAfter)
     {
         var utf8 = Encoding.UTF8.GetBytes(text);
-        if (isOfKeys) return isBehind ? [.. utf8, 0] : utf8;
+        if (isOfKeys) return isAfter ? [.. utf8, 0] : utf8;
 
         var value = ScalarIn(utf8) ?? IndexValue.OfString(utf8);
-        return isBehind ? [.. value, 1] : value;
+        return isAfter ? [.. value, 1] : value;
     }
 
     /// <summary>Null if the text is no JSON scalar.</summary>

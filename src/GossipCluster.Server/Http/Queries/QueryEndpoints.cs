@@ -35,10 +35,13 @@ internal sealed class QueryEndpoints(StoreGateway gateway)
         var query = new Query(bucket, filter, quorum) { Timeout = parameters.Timeout, NeedsMajority = decides };
         if (QueryParser.ReadPage(http.Request.Query, ref query) is { } badPage) return badPage;
 
+        using var turn = await QueryTurns.OfProcess.WaitAsync(parameters.Timeout, http.RequestAborted);
+        if (turn is null) return QueryTurns.Busy;
+
         var source = new HttpSource(http);
         return await gateway.Store.QueryAsync(query, ReadAsync, http.RequestAborted) switch
         {
-            QueryReply.Page page => await ShowAsync(http, page, parameters.Timeout),
+            QueryReply.Page page => await ShowAsync(http, page, turn, parameters.Timeout),
             QueryReply.Building building => Refusal.Again("index-building", building.Sentence),
             QueryReply.Incomplete incomplete => Refusal.Again("query-incomplete", incomplete.Sentence),
             QueryReply.ReadFailed failed => Refusal.Of(failed.Reply, place.Type.DataType)!,
@@ -52,15 +55,19 @@ internal sealed class QueryEndpoints(StoreGateway gateway)
         }
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, QueryReply.Page page, TimeSpan patience)
+    private static async Task<IResult> ShowAsync(HttpContext http, QueryReply.Page page, IDisposable turn, TimeSpan patience)
     {
-        if (page.Matches.Any(match => Placeholder.Is(match.Value))) return Refusal.ValueTooLarge;
+        if (page.Matches.FirstOrDefault(match => Placeholder.Is(match.Value)) is { } huge)
+            return Refusal.ValueTooLarge with { Sentence = $"The value of '{huge.Key.Name}' is too large for a page. Send values=false." };
 
         var bytes = page.Matches.Sum(match => match.Key.Flat.Length + (match.Value is { } one ? TypeJson.BytesOf(one, int.MaxValue) : 0));
         if (bytes <= ReplyMemory.SmallBytes) return Show(page);
 
         using var reserved = await ReplyMemory.OfProcess.ReserveAsync(http, bytes, patience);
         if (reserved is null) return ReplyMemory.Busy;
+
+        // The reservation now counts the page, so a slow client need not delay other queries.
+        turn.Dispose();
         await Show(page).ExecuteAsync(http);
         return Results.Empty;
     }

@@ -55,6 +55,26 @@ public sealed class PageCoordinationTests
         Assert.Equal(new QueryReply.ReadFailed(failed), Answer(TimeSpan.Zero));
     }
 
+    [Fact]
+    public void A_query_that_has_no_time_for_its_long_arrays_names_one()
+    {
+        var result = new ScanResult(Assert.IsType<QueryStep.Scan>(_page.Next(TimeSpan.Zero)).Selection, IndexRules.Default);
+        result.Unplaced.Add(IndexPosition.Of(IndexValue.LongArray, "a"u8), 10);
+        _page.Scanned([result]);
+
+        Assert.Equal(QueryFailures.SlowLongArrays("a"), Answer(Two.Timeout));
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 9)]
+    public void A_cursor_before_the_range_does_not_widen_it(bool isDescending, byte cursor)
+    {
+        var range = new PositionRange([4], [5], isDescending);
+
+        Assert.Equal(range, range.After([cursor]));
+    }
+
     private static IndexEntry Entry(int value, string name) =>
         new(IndexPosition.Of(IndexValue.OfNumber(Encoding.UTF8.GetBytes($"{value}")), Encoding.UTF8.GetBytes(name)), Bytes: 10);
 
