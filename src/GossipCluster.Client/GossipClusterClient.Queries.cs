@@ -63,11 +63,12 @@ public sealed partial class GossipClusterClient
     /// <summary>Reads the list again after each change, because another client may have replaced it at the same moment.</summary>
     private async Task AddMissingIndexesAsync(string path, IReadOnlyCollection<string> indexes, CancellationToken cancel)
     {
-        for (var attempt = 1; attempt <= IndexAttemptsMax; attempt++)
+        for (var attempt = 1; ; attempt++)
         {
             var present = await IndexesAsync(path, cancel);
             var all = new JsonArray([.. present.Union(indexes, StringComparer.Ordinal).Select(index => (JsonNode)index)]);
             if (all.Count == present.Length) return;
+            if (attempt > IndexAttemptsMax) break;
 
             var body = new JsonObject { ["props"] = new JsonObject { ["indexes"] = all } };
             using var response = await SendAsync(HttpMethod.Put, path, body.ToJsonString(), null, repeatable: true, cancel);

@@ -7,14 +7,15 @@ internal sealed partial class SalesSetup(Sales sales, ILogger<SalesSetup> log) :
 {
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        for (var attempt = 1; ; attempt++)
         {
             try
             {
                 await sales.DeclareAsync(cancellationToken);
                 return;
             }
-            catch (GossipClusterException failed) when (failed.Failure != Failure.Refused || failed.Title == "schema-refused")
+            catch (GossipClusterException failed)
+                when (failed.Failure != Failure.Refused || (failed.Title == "schema-refused" && attempt < 60))
             {
                 // The cluster is still starting, or another instance declares the type at the same moment.
                 SayWaiting(log, failed.Sentence);

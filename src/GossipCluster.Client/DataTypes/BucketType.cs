@@ -23,6 +23,7 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
     public Task AddKeyIndexAsync(CancellationToken cancel = default) => client.AddIndexesAsync(name, [IndexQuery.KeyIndex], cancel);
 
     /// <summary>Finds keys with their values, in the order of the keys' bytes. The type needs <see cref="AddKeyIndexAsync"/>.</summary>
+    /// <remarks>In a split, it returns only what its side has. To get an exception instead, set <see cref="IndexQuery.PR"/>.</remarks>
     /// <exception cref="GossipClusterException">The keys have no index, or a page could not be read.</exception>
     public IAsyncEnumerable<Found<T>> QueryKeysAsync(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
         PagesOf(bucket, IndexQuery.KeyIndex, query, found => parse(found.Value)).AllAsync(cancel);

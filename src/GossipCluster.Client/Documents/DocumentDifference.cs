@@ -9,7 +9,7 @@ namespace GossipCluster.Client;
 /// </remarks>
 internal sealed class DocumentDifference
 {
-    private readonly Dictionary<string, JsonNode?> _replacedArrays = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, JsonNode?> _replaced = new(StringComparer.Ordinal);
 
     private DocumentDifference()
     {
@@ -17,11 +17,11 @@ internal sealed class DocumentDifference
 
     public DocumentSteps Steps { get; } = new();
 
-    /// <summary>The stored values of the arrays that are replaced whole, by pointer. That would drop concurrent changes.</summary>
-    public IReadOnlyDictionary<string, JsonNode?> ReplacedArrays => _replacedArrays;
+    /// <summary>What is stored where an array or a first object is written whole. That would drop concurrent changes.</summary>
+    public IReadOnlyDictionary<string, JsonNode?> Replaced => _replaced;
 
-    /// <summary>True if an array is replaced that is not stored yet, so that it is not in <see cref="ReplacedArrays"/>.</summary>
-    public bool ReplacesMissingArray { get; private set; }
+    /// <summary>True if such a place is not stored yet, so that it is not in <see cref="Replaced"/>.</summary>
+    public bool ReplacesMissing { get; private set; }
 
     /// <param name="stored">Null if the document does not exist. The steps then create it, unless another client is faster.</param>
     /// <param name="before">The object before the edit.</param>
@@ -40,7 +40,7 @@ internal sealed class DocumentDifference
         foreach (var (name, _) in before.Where(member => !after.ContainsKey(member.Key)))
         {
             var place = PlaceOf(name);
-            if (place.Stored is JsonArray) NoteReplacedArray(place);
+            if (place.Stored is JsonArray) NoteReplaced(place);
             Steps.Remove(place.Pointer);
         }
 
@@ -61,19 +61,41 @@ internal sealed class DocumentDifference
 
     private void CompareMembers(Place place, JsonNode? before, JsonNode? after)
     {
+        if (place.Origin == Origin.Missing && before is null && after is JsonObject added)
+        {
+            AddObject(place.Pointer, added);
+            return;
+        }
+
         if (before is JsonObject old && after is JsonObject edited && place.CanHave<JsonObject>())
         {
+            if (!JsonNode.DeepEquals(old["$type"], edited["$type"]))
+            {
+                Steps.Set(place.Pointer, edited);
+                return;
+            }
+
             if (place.Origin == Origin.Missing) Steps.Default(place.Pointer, old);
             CompareObjects(place.Pointer, place.Stored as JsonObject, old, edited);
             return;
         }
 
         if (after is JsonArray elements && TryAppend(place, before, elements)) return;
-        if (before is JsonArray || after is JsonArray) NoteReplacedArray(place);
+        if (before is JsonArray || after is JsonArray or JsonObject) NoteReplaced(place);
 
         var value = after?.DeepClone();
         UnknownMembers.Keep(place.Pointer, place.Stored, before, value);
         Steps.Set(place.Pointer, value);
+    }
+
+    /// <summary>Another client may add the same object meanwhile. Members that are left empty must not replace its values.</summary>
+    private void AddObject(string pointer, JsonObject added)
+    {
+        var empty = new JsonObject(added
+            .Where(member => member.Value is null or JsonArray { Count: 0 })
+            .Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone())));
+        Steps.Default(pointer, empty);
+        CompareObjects(pointer, stored: null, empty, added);
     }
 
     private bool TryAppend(Place place, JsonNode? before, JsonArray after)
@@ -87,10 +109,10 @@ internal sealed class DocumentDifference
         return true;
     }
 
-    private void NoteReplacedArray(Place place)
+    private void NoteReplaced(Place place)
     {
-        if (place.Origin == Origin.Stored) _replacedArrays[place.Pointer] = place.Stored;
-        else ReplacesMissingArray = true;
+        if (place.Origin == Origin.Stored) _replaced[place.Pointer] = place.Stored;
+        else ReplacesMissing = true;
     }
 
     /// <summary>Whether a member is stored, comes with the default of an object above it, or neither.</summary>

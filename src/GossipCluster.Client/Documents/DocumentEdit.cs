@@ -47,7 +47,7 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
         var before = json.Write(document);
         var edited = edit(document) ?? throw new InvalidOperationException("The edit has returned null. To delete, use DeleteAsync.");
         if (!ReferenceEquals(edited, document) && IsMemberOf(document, edited))
-            throw new InvalidOperationException("The edit has returned a member of the document. Put the assignment into braces.");
+            throw new InvalidOperationException("The edit has returned a member of the document. Use braces: x => { x.Parent = y; }");
 
         var stored = read.Exists ? JsonObject.Create(read.Value) : null;
         return (edited, DocumentDifference.Between(stored, before, json.Write(edited)));
@@ -59,22 +59,25 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
 
     private async Task<Datum<T>> WriteAsync(Datum<JsonElement> read, T edited, DocumentDifference difference, CancellationToken cancel)
     {
-        if (difference.Steps.IsEmpty)
+        if (difference.Steps.IsEmpty && !HasOwnCondition)
         {
-            if (options.Write.TimeToLive is { } time && !HasOwnCondition) await client.TouchAsync(key, time, cancel);
-            return new Datum<T>(Exists: true, edited, read.Context) { ETag = read.ETag };
+            var exists = options.Write.TimeToLive is not { } time || await client.TouchAsync(key, time, cancel);
+            return new Datum<T>(exists, exists ? edited : null, read.Context) { ETag = read.ETag };
         }
+
+        // This changes nothing in an existing document, but the node checks the condition.
+        if (difference.Steps.IsEmpty) difference.Steps.Default(string.Empty, json.Write(edited));
 
         var writing = options.Write;
         var merges = options.Mode == EditMode.Merge;
-        if (options.Mode == EditMode.IfUnchanged || (merges && difference.ReplacesMissingArray))
+        if (options.Mode == EditMode.IfUnchanged || (merges && difference.ReplacesMissing))
         {
             if (writing.IfMatch is null or "*") writing = writing with { IfMatch = read.ETag ?? string.Empty };
         }
         else if (merges)
         {
             // A condition on the whole document would fail again and again beside a busy counter.
-            foreach (var (pointer, array) in difference.ReplacedArrays) difference.Steps.Expect(pointer, array);
+            foreach (var (pointer, stored) in difference.Replaced) difference.Steps.Expect(pointer, stored);
         }
 
         var written = await client.WriteJsonAsync(key, DocumentOperation.Edit(difference.Steps), writing, cancel);

@@ -18,25 +18,28 @@ internal sealed class DocumentJson
         Options = options;
     }
 
-    /// <summary>A node orders members by name, so the discriminator of a derived type need not come first.</summary>
-    public static DocumentJson Default { get; } =
-        new(new JsonSerializerOptions(JsonSerializerDefaults.Web) { IncludeFields = true, AllowOutOfOrderMetadataProperties = true });
+    public static DocumentJson Default { get; } = Of(new JsonSerializerOptions(JsonSerializerDefaults.Web) { IncludeFields = true });
 
     public JsonSerializerOptions Options { get; }
 
-    public static DocumentJson Of(JsonSerializerOptions options) =>
-        new(new JsonSerializerOptions(options) { AllowOutOfOrderMetadataProperties = true });
-
-    /// <summary>Without a naming policy, a context gets the default one. So it reads what reflection has written.</summary>
-    public static DocumentJson Of(JsonSerializerContext context) => OfContexts.GetValue(context, static given =>
+    public static DocumentJson Of(JsonSerializerOptions options) => new(new JsonSerializerOptions(options)
     {
-        if (given.Options.PropertyNamingPolicy is not null) return Of(given.Options);
-        return Of(new JsonSerializerOptions(given.Options)
-        {
-            PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-            PropertyNameCaseInsensitive = true,
-        });
+        // A node orders members by name, so the discriminator of a derived type need not come first.
+        AllowOutOfOrderMetadataProperties = true,
+
+        // Of "Stock" and "stock", one would silently hide the other.
+        AllowDuplicateProperties = false,
     });
+
+    /// <summary>A context gets the settings of <see cref="Default"/>, so that it reads what reflection has written.</summary>
+    public static DocumentJson Of(JsonSerializerContext context) =>
+        OfContexts.GetValue(context, static given => Of(new JsonSerializerOptions(given.Options)
+        {
+            PropertyNamingPolicy = given.Options.PropertyNamingPolicy ?? JsonNamingPolicy.CamelCase,
+            PropertyNameCaseInsensitive = true,
+            IncludeFields = true,
+            NumberHandling = given.Options.NumberHandling | JsonNumberHandling.AllowReadingFromString,
+        }));
 
     /// <summary>Nodes from the serializer would ignore the case of names, which the keys of a dictionary do not.</summary>
     public static JsonNode? NodeOf(object? value, JsonTypeInfo contract) =>
@@ -47,8 +50,15 @@ internal sealed class DocumentJson
             $"Reflection is disabled for JSON. Call {nameof(DocumentType.With)} with a JsonSerializerContext that has {type.Name}.")
         : Options.GetTypeInfo(type);
 
-    public JsonObject Write<T>(T document) => NodeOf(document, ContractOf(typeof(T))) as JsonObject
-        ?? throw new ArgumentException($"A document must be a JSON object, and this {typeof(T).Name} is none.", nameof(document));
+    /// <summary>An object of a derived class is written with all its members.</summary>
+    public JsonObject Write<T>(T document)
+    {
+        var contract = ContractOf(typeof(T));
+        if (document is not null && contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null })
+            contract = ContractOf(document.GetType());
+        return NodeOf(document, contract) as JsonObject
+            ?? throw new ArgumentException($"This {typeof(T).Name} is not serialized as a JSON object.", nameof(document));
+    }
 
     /// <param name="document">The stored JSON.</param>
     /// <param name="place">Its bucket and key, for the error.</param>

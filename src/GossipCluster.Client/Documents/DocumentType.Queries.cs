@@ -16,6 +16,7 @@ public sealed partial class DocumentType
         _client.AddIndexesAsync(_name, [PointerOf(member)], cancel);
 
     /// <summary>Finds documents by an indexed member, in the order of its values. It fetches one page after another.</summary>
+    /// <remarks>In a split, it returns only what its side has. To get an exception instead, set <see cref="IndexQuery.PR"/>.</remarks>
     /// <param name="bucket">The bucket.</param>
     /// <param name="member">The member. If it is an array, any of its elements can match.</param>
     /// <param name="query">The values to find, in the type of the member. Default: all.</param>

@@ -58,7 +58,7 @@ public sealed partial class DocumentType : BucketType<JsonElement>
             : _client.DeleteWithAsync(new DataKey(_name, bucket, key), options, cancel);
 
     /// <summary>Changes members in one write, without reading the document.</summary>
-    /// <exception cref="GossipClusterException">The document does not exist (404), a guard has failed, or the write has.</exception>
+    /// <exception cref="GossipClusterException">The document does not exist (404), or a guard or the request has failed.</exception>
     public Task<Written<T>> UpdateAsync<T>(
         string bucket, string key, Action<DocumentChange<T>> change, WriteOptions? options = null, CancellationToken cancel = default) =>
         WriteAsAsync<T>(bucket, key, DocumentOperation.Edit(DocumentChange<T>.StepsOf(change, _json)), options, cancel);

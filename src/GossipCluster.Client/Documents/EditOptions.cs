@@ -4,8 +4,8 @@ namespace GossipCluster.Client;
 public enum EditMode
 {
     /// <summary>
-    /// Changed members and appended elements merge. Any other change of an array needs a majority of the key's primaries, and the edit
-    /// runs again if that array has changed meanwhile.
+    /// Changed members and appended elements merge. Any other change of an array, and an object in place of null, need a
+    /// majority of the key's primaries. The edit then runs again if that member has changed meanwhile.
     /// </summary>
     Merge,
 

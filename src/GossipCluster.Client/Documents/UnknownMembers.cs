@@ -5,8 +5,9 @@ namespace GossipCluster.Client;
 
 /// <summary>An array is written whole. This copies into it the members of its stored elements that their class does not know.</summary>
 /// <remarks>
-/// An element that the edit has not changed is recognized by its value, wherever it has moved. A changed element is recognized by its
-/// <i>identity</i>: the member <c>id</c>, or else the first whose name ends in <c>Id</c>, or else the first string.
+/// An element that the edit has not changed is recognized by its value, wherever it has moved. A changed element is recognized by all
+/// its ids and strings, or else by an <i>identity</i> that no other element has.
+/// That is the member <c>id</c>, or else the first whose name ends in <c>Id</c>, or else the first string.
 /// </remarks>
 internal static class UnknownMembers
 {
@@ -30,10 +31,13 @@ internal static class UnknownMembers
     private static void KeepInObject(string pointer, JsonObject stored, JsonObject before, JsonObject after)
     {
         var known = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var name in before.Concat(after).Select(member => member.Key))
+        foreach (var name in before.Concat(after).Select(member => member.Key).ToList())
         {
-            if (StoredName(name, stored, before) is { } storedName && known.Add(storedName))
-                Keep(pointer, stored[storedName], before[name], after[name]);
+            if (StoredName(name, stored, before) is not { } storedName || !known.Add(storedName)) continue;
+
+            Keep(pointer, stored[storedName], before[name], after[name]);
+            if (StoredPrecision.IsLost(stored[storedName], before[name]) && JsonNode.DeepEquals(before[name], after[name]))
+                after[name] = stored[storedName]!.DeepClone();
         }
 
         foreach (var (name, value) in stored.Where(member => !known.Contains(member.Key))) after[name] = value?.DeepClone();
@@ -43,8 +47,11 @@ internal static class UnknownMembers
     {
         var old = ElementsOf(stored, before).ToList();
         var edited = after.Where(element => element is JsonObject or JsonArray).OfType<JsonNode>().ToList();
-        Pair(pointer, old, edited, element => element.ToJsonString(), mayLeaveSome: true);
-        Pair(pointer, old, edited, IdentityOf, mayLeaveSome: false);
+        var identities = old.ToLookup(element => IdentityOf(element.Before), StringComparer.Ordinal);
+        PairUnchanged(pointer, old, edited);
+        PairChanged(pointer, old, edited, IdsAndStringsOf);
+        PairChanged(pointer, old, edited, element => identities[IdentityOf(element)].Skip(1).Any() ? null : IdentityOf(element));
+        StoredPrecision.KeepInArray(stored, before, after);
         if (edited.Count == 0 || !old.Exists(element => !HasId(element.Before) && HasUnknown(element))) return;
 
         throw new InvalidOperationException(
@@ -52,26 +59,41 @@ internal static class UnknownMembers
             + "Nothing was written. Give the class an Id or a property with [JsonExtensionData], or remove and add in two edits.");
     }
 
-    /// <summary>Pairs elements that have the same mark, in their order, and takes them out of both lists.</summary>
-    private static void Pair(string pointer, List<Element> old, List<JsonNode> edited, Func<JsonNode, string> markOf, bool mayLeaveSome)
+    /// <summary>Pairs equal elements, and takes them out of both lists.</summary>
+    private static void PairUnchanged(string pointer, List<Element> old, List<JsonNode> edited)
+    {
+        var candidates = edited.ToLookup(element => element.ToJsonString(), StringComparer.Ordinal);
+        var pairs = new List<(Element, JsonNode)>();
+        foreach (var group in old.GroupBy(element => element.Before.ToJsonString(), StringComparer.Ordinal))
+        {
+            // If only some of several equal elements are left, prefer those that are still in their place.
+            var partners = candidates[group.Key].ToList();
+            HashSet<int> places = group.Skip(partners.Count).Any() ? [.. partners.Select(partner => partner.GetElementIndex())] : [];
+            var chosen = group.OrderByDescending(element => places.Contains(element.Place)).Take(partners.Count);
+            pairs.AddRange(chosen.OrderBy(element => element.Place).Zip(partners));
+        }
+
+        KeepInPairs(pointer, pairs, old, edited);
+    }
+
+    /// <summary>The same for elements that are the only ones with their mark in both lists. Null is no mark.</summary>
+    private static void PairChanged(string pointer, List<Element> old, List<JsonNode> edited, Func<JsonNode, string?> markOf)
     {
         var candidates = edited.ToLookup(markOf, StringComparer.Ordinal);
-        var paired = new HashSet<JsonNode>();
-        foreach (var group in old.GroupBy(element => markOf(element.Before), StringComparer.Ordinal))
-        {
-            // Of equal elements, the ones that are still in their place are the unchanged ones.
-            var partners = candidates[group.Key].ToList();
-            var hasTooFew = group.Skip(partners.Count).Any();
-            if (hasTooFew && !mayLeaveSome) continue;
+        var pairs = old.GroupBy(element => markOf(element.Before), StringComparer.Ordinal)
+            .Where(group => group.Key is not null && !group.Skip(1).Any() && !candidates[group.Key].Skip(1).Any())
+            .SelectMany(group => group.Zip(candidates[group.Key]));
+        KeepInPairs(pointer, [.. pairs], old, edited);
+    }
 
-            HashSet<int> places = hasTooFew ? [.. partners.Select(partner => partner.GetElementIndex())] : [];
-            var chosen = group.OrderByDescending(element => places.Contains(element.Place)).Take(partners.Count);
-            foreach (var (element, partner) in chosen.OrderBy(element => element.Place).Zip(partners))
-            {
-                Keep(pointer, element.Stored, element.Before, partner);
-                paired.Add(element.Before);
-                paired.Add(partner);
-            }
+    private static void KeepInPairs(string pointer, List<(Element, JsonNode)> pairs, List<Element> old, List<JsonNode> edited)
+    {
+        var paired = new HashSet<JsonNode>();
+        foreach (var (element, partner) in pairs)
+        {
+            Keep(pointer, element.Stored, element.Before, partner);
+            paired.Add(element.Before);
+            paired.Add(partner);
         }
 
         old.RemoveAll(element => paired.Contains(element.Before));
@@ -96,6 +118,13 @@ internal static class UnknownMembers
         }
     }
 
+    private static string IdsAndStringsOf(JsonNode element) => string.Join(',', (element as JsonObject ?? [])
+        .Where(member => IsId(member.Key) || member.Value?.GetValueKind() == JsonValueKind.String)
+        .Select(member => $"{member.Key}:{member.Value?.ToJsonString()}"));
+
+    private static bool IsId(string name) =>
+        IsSameName(name, "id") || name.EndsWith("Id", StringComparison.Ordinal) || name.EndsWith("_id", StringComparison.Ordinal);
+
     private static string IdentityOf(JsonNode element) =>
         element is JsonObject members && IdentityName(members) is { } name ? $"{name}:{members[name]}" : string.Empty;
 
@@ -103,7 +132,7 @@ internal static class UnknownMembers
     {
         var names = element.Where(member => member.Value is not null && !member.Key.StartsWith('$')).Select(member => member.Key).ToList();
         return names.Find(name => IsSameName(name, "id"))
-            ?? names.Find(name => name.EndsWith("Id", StringComparison.Ordinal) || name.EndsWith("_id", StringComparison.Ordinal))
+            ?? names.Find(IsId)
             ?? names.Find(name => element[name]!.GetValueKind() == JsonValueKind.String);
     }
 
@@ -113,8 +142,15 @@ internal static class UnknownMembers
     {
         var whole = element.Before.DeepClone();
         Keep(string.Empty, element.Stored, element.Before, whole);
-        return !JsonNode.DeepEquals(whole, element.Before);
+        return SizeOf(whole) > SizeOf(element.Before);
     }
+
+    private static int SizeOf(JsonNode? node) => node switch
+    {
+        JsonObject members => members.Sum(member => 1 + SizeOf(member.Value)),
+        JsonArray elements => elements.Sum(SizeOf),
+        _ => 0,
+    };
 
     private readonly record struct Element(int Place, JsonNode? Stored, JsonNode Before);
 }

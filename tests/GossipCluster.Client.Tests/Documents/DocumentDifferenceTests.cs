@@ -11,7 +11,8 @@ public sealed class DocumentDifferenceTests
     [InlineData("{'Note':1}", "{'note':1}", "{'note':2}", "{'set':{'/Note':2}}")]
     [InlineData("{'A':1}", "{'A':1}", "{'A':1,'a':2}", "{'set':{'/a':2}}")]
     [InlineData("{}", "{'o':{'a':1,'b':1}}", "{'o':{'a':2,'b':1}}", "{'default':{'/o':{'a':1,'b':1}},'set':{'/o/a':2}}")]
-    [InlineData("{'o':null}", "{'o':{'a':1}}", "{'o':{'a':2}}", "{'set':{'/o':{'a':2}}}")]
+    [InlineData("{}", "{'o':null}", "{'o':{'a':2,'b':null}}", "{'default':{'/o':{'b':null}},'set':{'/o/a':2}}")]
+    [InlineData("{'o':{'$type':1,'x':1}}", "{'o':{'$type':1}}", "{'o':{'$type':2}}", "{'set':{'/o':{'$type':2}}}")]
     [InlineData("{'l':[1]}", "{'l':[1]}", "{'l':[1,2,3]}", "{'append':{'/l':[2,3]}}")]
     [InlineData("{}", "{'l':null}", "{'l':[1]}", "{'append':{'/l':[1]}}")]
     [InlineData("{}", "{'l':[1]}", "{'l':[1,2]}", "{'default':{'/l':[1]},'append':{'/l':[2]}}")]
@@ -21,8 +22,8 @@ public sealed class DocumentDifferenceTests
         var difference = Between(stored, before, after);
 
         Assert.Equal(steps, TextOf(difference.Steps.Json));
-        Assert.Empty(difference.ReplacedArrays);
-        Assert.False(difference.ReplacesMissingArray);
+        Assert.Empty(difference.Replaced);
+        Assert.False(difference.ReplacesMissing);
     }
 
     [Theory]
@@ -50,10 +51,26 @@ public sealed class DocumentDifferenceTests
     public void An_element_that_may_be_changed_or_new_is_refused() =>
         Assert.Throws<InvalidOperationException>(() => WrittenArray("[{'s':'a','x':1}]", "[{'s':'a'}]", "[{'s':'b'}]"));
 
+    [Fact]
+    public void An_id_that_elements_share_does_not_identify_one()
+    {
+        const string stored = "[{'aId':7,'s':'a','x':1},{'aId':7,'s':'b'}]";
+        const string before = "[{'aId':7,'s':'a'},{'aId':7,'s':'b'}]";
+
+        Assert.Throws<InvalidOperationException>(() => WrittenArray(stored, before, "[{'aId':7,'s':'b'},{'aId':7,'s':'c'}]"));
+        Assert.Equal("[{'aId':7,'s':'a','n':2,'x':1}]", WrittenArray(stored, before, "[{'aId':7,'s':'a','n':2}]"));
+    }
+
+    [Theory]
+    [InlineData("0.123456789012", "0.12345679")]
+    [InlineData("{'at':'2030-01-01T10:00:00-02:00'}", "{'at':'2030-01-01T12:00:00Z'}")]
+    public void Untouched_numbers_and_times_stay_as_stored(string stored, string read) =>
+        Assert.Equal($"[{stored}]", WrittenArray($"[1,{stored}]", $"[1,{read}]", $"[{read}]"));
+
     private static string WrittenArray(string stored, string before, string after)
     {
         var difference = Between($"{{'l':{stored}}}", $"{{'l':{before}}}", $"{{'l':{after}}}");
-        Assert.Equal(stored, TextOf(difference.ReplacedArrays["/l"]));
+        Assert.Equal(stored, TextOf(difference.Replaced["/l"]));
         return TextOf(difference.Steps.Json["set"]!["/l"]);
     }
 

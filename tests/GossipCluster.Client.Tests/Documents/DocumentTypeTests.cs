@@ -126,6 +126,14 @@ public sealed partial class DocumentTypeTests
         await Assert.ThrowsAsync<GossipClusterException>(() => client.Lists.ReadPartAsync("b", "k", new() { Ranks = ..1 }, cancel: Cancel));
     }
 
+    [Fact]
+    public void A_context_writes_fields_and_the_members_of_a_derived_class() => Assert.Equal(
+        """{"size":{"item1":1,"item2":2}}""", DocumentJson.Of(Generated.Default).Write<Product>(new Book((1, 2))).ToJsonString());
+
+    [Fact]
+    public void A_member_in_two_spellings_is_an_error() => Assert.Throws<JsonException>(() =>
+        DocumentJson.Of(Generated.Default).Read<Order>(JsonElement.Parse("""{"NetPrice":100,"netPrice":-1}"""), "b/k"));
+
     private static string Ok(string json) => ScriptedServer.Answer("200 OK", json);
 
     private sealed class Order
@@ -151,6 +159,12 @@ public sealed partial class DocumentTypeTests
         public Dictionary<DayOfWeek, int> Hours { get; set; } = [];
     }
 
+    private record Product;
+
+    private sealed record Book((int, int) Size) : Product;
+
+    [JsonSerializable(typeof(Product))]
+    [JsonSerializable(typeof(Book))]
     [JsonSerializable(typeof(Order))]
     private sealed partial class Generated : JsonSerializerContext;
 }

@@ -82,6 +82,38 @@ public sealed class DocumentTests : IDisposable
         Assert.Equal(conflicts ? """{"tags":["a"],"views":1}""" : """{"tags":[],"views":1}""", await TextAsync());
     }
 
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("""{"parent":null}""")]
+    public async Task Two_first_edits_below_a_member_without_a_value_both_stay(string stored)
+    {
+        await PutAsync(stored);
+
+        await AddAsync(RacingWith(() => AddAsync(Documents, "a")), "b");
+
+        Assert.Equal(["a", "b"], (await ReadAsync()).Parent!.Tags);
+
+        static Task AddAsync(DocumentType documents, string tag) =>
+            documents.EditAsync<Order>("b", "k", order => (order.Parent ??= new()).Tags.Add(tag), cancel: Cancel);
+    }
+
+    [Fact]
+    public async Task An_edit_without_a_difference_still_has_its_condition()
+    {
+        await PutAsync("{}");
+        var first = await Documents.ReadAsync("b", "k", cancel: Cancel);
+        await ClaimAsync(first.ETag);
+
+        var failed = await Assert.ThrowsAsync<GossipClusterException>(() => ClaimAsync(first.ETag));
+
+        Assert.True(failed.IsConditionFailed);
+        await ClaimAsync((await Documents.ReadAsync("b", "k", cancel: Cancel)).ETag);
+        Assert.Equal("""{"customer":"ann"}""", await TextAsync());
+
+        Task ClaimAsync(string? tag) =>
+            Documents.EditAsync<Order>("b", "k", order => order.Customer = "ann", new() { Write = new() { IfMatch = tag } }, Cancel);
+    }
+
     [Fact]
     public async Task An_edit_does_not_bring_a_deleted_document_back()
     {

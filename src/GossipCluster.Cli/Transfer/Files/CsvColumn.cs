@@ -12,6 +12,7 @@ internal sealed class CsvColumn(string name, char separator, char? decimalMark)
     private bool _fitsPoint = decimalMark != ',';
     private bool _fitsComma = decimalMark != '.';
     private long _numbers;
+    private long _booleans;
     private long _others;
     private string? _firstOther;
 
@@ -20,9 +21,9 @@ internal sealed class CsvColumn(string name, char separator, char? decimalMark)
     /// <summary>True if the user has said that the cells are text.</summary>
     public bool IsVerbatim { get; init; }
 
-    /// <summary>Why a column of mostly numbers is text; null for other columns.</summary>
-    public string? Surprise => !IsNumber && _numbers > 0 && _numbers >= _others
-        ? $"The column {FileKey.Quote(name)} is imported as text, because {_firstOther ?? "it has both decimal points and commas"}."
+    /// <summary>Why a column of mostly numbers or booleans is text; null for other columns.</summary>
+    public string? Surprise => !IsNumber && !_fitsBoolean && _numbers + _booleans >= Math.Max(_others, 1)
+        ? $"The column {FileKey.Quote(name)} is imported as text, because {_firstOther ?? "its values have different forms"}."
         : null;
 
     public bool IsNumber => _numbers > 0 && (_fitsPoint || _fitsComma);
@@ -43,7 +44,14 @@ internal sealed class CsvColumn(string name, char separator, char? decimalMark)
             return;
         }
 
-        _others++;
+        if (bool.TryParse(cell, out _))
+        {
+            _booleans++;
+            return;
+        }
+
+        // R and SQL tools write these for missing values, which can be most of a column.
+        if (cell is not ("NA" or "NULL" or @"\N")) _others++;
         _firstOther ??= $"line {line} has {FileKey.Quote(cell)}";
     }
 
@@ -51,7 +59,7 @@ internal sealed class CsvColumn(string name, char separator, char? decimalMark)
     /// <exception cref="InvalidDataException">The cell has more than one meaning, or a spreadsheet has damaged it.</exception>
     public void Write(Utf8JsonWriter json, string cell)
     {
-        if (string.IsNullOrWhiteSpace(cell)) return;
+        if (IsVerbatim ? cell.Length == 0 : string.IsNullOrWhiteSpace(cell)) return;
 
         json.WritePropertyName(name);
         if (IsVerbatim) json.WriteStringValue(cell);

@@ -23,6 +23,7 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
         if (string.IsNullOrWhiteSpace(cell)) throw new InvalidDataException($"The row has no key: {FileKey.Quote(column.Name)} is empty.");
 
         var key = column.IsVerbatim ? cell : NameOf(cell, column.Name);
+        if (column.IsNumber && key.EndsWith(".0", StringComparison.Ordinal)) key = key[..^2];
         return new FileKey(Type!, Bucket!, key, DocumentLayout.Datatype, DocumentOfRow());
     }
 
@@ -67,6 +68,8 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
         if (_columns[0].Name.Length == 0) Note("The first column has no name, and is ignored.");
 
         var named = Array.FindAll(_columns, column => column.Name.Length > 0);
+        if (DocumentLayout.NoteOnCapitals(named.Select(column => column.Name)) is { } capitals) Note(capitals);
+
         var numbers = string.Join(", ", named.Where(column => column.IsNumber).Select(column => FileKey.Quote(column.Name)));
         if (numbers.Length > 0) Note($"Columns with numbers: {numbers}.");
         foreach (var surprise in named.Select(column => column.Surprise).OfType<string>()) Note(surprise);

@@ -14,4 +14,12 @@ internal sealed record DocumentLayout(string Key)
 
     /// <summary>A point or a comma; null to accept only numbers that have one meaning.</summary>
     public char? DecimalMark { get; init; }
+
+    /// <summary>A warning if a name begins with a capital letter; otherwise null.</summary>
+    public static string? NoteOnCapitals(IEnumerable<string> names)
+    {
+        if (names.FirstOrDefault(name => name is [var first, ..] && char.IsUpper(first)) is not { } capitalized) return null;
+        return $"Names keep their case, as in {FileKey.Quote(capitalized)}. Indexes and increments need the exact name, "
+            + "and the .NET client uses camel case by default.";
+    }
 }

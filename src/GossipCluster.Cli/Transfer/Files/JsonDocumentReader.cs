@@ -48,6 +48,8 @@ internal sealed class JsonDocumentReader : KeyFileReader
         try
         {
             var document = JsonElement.Parse(_object, Options);
+            var names = document.EnumerateObject().Select(member => member.Name);
+            if (_count == 1 && DocumentLayout.NoteOnCapitals(names) is { } capitals) Note(capitals);
             return new FileKey(Type!, Bucket!, KeyOf(document), DocumentLayout.Datatype, document);
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException)

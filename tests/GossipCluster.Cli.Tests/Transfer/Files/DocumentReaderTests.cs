@@ -63,6 +63,16 @@ public sealed class DocumentReaderTests : IDisposable
     }
 
     [Fact]
+    public async Task Capitals_and_words_for_missing_values_get_notes()
+    {
+        var (keys, notes) = await ReadAsync("id,Paid\n1.0,TRUE\n2.0,NA\n3.0,NA\n", ById);
+
+        Assert.Equal("1", keys[0].Key);
+        Assert.StartsWith("Names keep their case, as in 'Paid'", notes[0], StringComparison.Ordinal);
+        Assert.Contains("The column 'Paid' is imported as text, because line 3 has 'NA'.", notes);
+    }
+
+    [Fact]
     public async Task A_long_array_is_read_with_keys_from_a_pointer()
     {
         var numbers = Enumerable.Range(0, 5_000).Select(number => $"{number}").ToList();
