@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Queries;
@@ -14,7 +15,7 @@ namespace GossipCluster.Simulation.Tests.Queries;
 internal sealed class PageCheck(Simulation world, SimNode at, Search search, Query query)
 {
     private readonly DotSet[][] _clocks = ClocksOf(world);
-    private readonly int _view = at.View;
+    private readonly Ring _ring = at.Ring;
     private readonly IComparer<byte[]> _order = search.IsDescending ? IndexPosition.Descending : IndexPosition.Ascending;
     private byte[]? _end;
 
@@ -31,29 +32,31 @@ internal sealed class PageCheck(Simulation world, SimNode at, Search search, Que
             $"{search} returns [{NamesOf(page.Matches)}], but its reads show [{NamesOf(expected)}]");
         var isStrict = query.NeedsMajority || query.Quorum.Pr >= query.Quorum.R;
         Check.That(!(isStrict && page.IsPartial), $"{search} is strict, but its page is partial");
-        if (page.IsPartial || at.View != _view) return;
-
-        foreach (var key in keys.Except(client.Read.Keys))
-            world.Checks.That(Promise.QueriesMissNothing, !IsOwed(key), $"{search} at {at.Name} has missed {key}");
+        foreach (var key in keys.Except(client.Read.Keys)) CheckUnread(key, page.IsPartial);
     }
 
-    private bool IsOwed(Key key)
+    private void CheckUnread(Key key, bool isPartial)
     {
         var partition = world.PartitionOf(key);
         var oracle = world.Oracles[partition];
         var now = world.Clock(at).ToUnixTimeMilliseconds();
-        return QuorumClocks(partition).Distinct().All(clock => IsOnPage(search.PositionOf(key, oracle.ValueAt(clock, key, now))))
-            && !HasChanged(key, partition);
+        var primaries = _ring.PreferenceList(partition).RegionsFor(at.Name).First().Take(query.Quorum.N).ToList();
+        var isMissed = QuorumClocks(partition, primaries, isPartial).Distinct()
+            .All(clock => IsOnPage(search.PositionOf(key, oracle.ValueAt(clock, key, now))));
+        var mayLackPartition = at.Ring.Version != _ring.Version || (isPartial && !primaries.Contains(at.Name));
+        if (world.Checks.Excuses(Promise.QueriesMissNothing, isMissed && (mayLackPartition || HasChanged(key, partition)))) return;
+
+        world.Checks.That(Promise.QueriesMissNothing, !isMissed, $"{search} at {at.Name} has missed {key}");
     }
 
-    /// <summary>What each set of nodes with a read quorum of the primaries had when the query began.</summary>
-    private IEnumerable<DotSet> QuorumClocks(int partition)
+    /// <summary>What each set of nodes with a read quorum had when the query began. For a partial page, its own node is enough.</summary>
+    private IEnumerable<DotSet> QuorumClocks(int partition, List<NodeName> primaries, bool isPartial)
     {
-        var primaries = at.Ring.PreferenceList(partition).RegionsFor(at.Name).First().Take(query.Quorum.N).ToList();
         for (var set = 1; set < 1 << world.Nodes.Count; set++)
         {
             var members = Enumerable.Range(0, world.Nodes.Count).Where(node => ((set >> node) & 1) != 0).ToList();
-            if (members.Count(node => primaries.Contains(world.Nodes[node].Name)) < Math.Min(query.Quorum.R, primaries.Count)) continue;
+            var answering = members.Select(node => world.Nodes[node].Name).Intersect(primaries).ToList();
+            if (answering.Count < Math.Min(query.Quorum.R, primaries.Count) && !(isPartial && answering.Contains(at.Name))) continue;
             yield return members.Aggregate(DotSet.Empty, (all, node) => all.Union(_clocks[partition][node]));
         }
     }

@@ -10,9 +10,9 @@ public sealed class QueryTests
         Seeds.Run(countDefault: 150, Promise.OfQueries, (seed, trace) => new QueryRun(seed, trace: trace));
 
     [Theory]
-    [InlineData(QueryMutant.TrustCandidates, 4, "but its reads show")]
-    [InlineData(QueryMutant.CheckOnlyRange, 4, "but its reads show")]
-    [InlineData(QueryMutant.AskOneCopy, 44, "has missed")]
+    [InlineData(QueryMutant.TrustCandidates, 5, "but its reads show")]
+    [InlineData(QueryMutant.CheckOnlyRange, 7, "but its reads show")]
+    [InlineData(QueryMutant.AskOneCopy, 48, "has missed")]
     public void A_wrong_design_is_detected(QueryMutant mutant, int known, string error) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(new QueryRun(seed, mutant), error));
 }
