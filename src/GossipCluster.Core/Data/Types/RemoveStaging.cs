@@ -76,8 +76,7 @@ internal sealed class RemoveStaging(
     /// <summary>Returns false if the item stays for certain, because the client has not observed it and it has no id.</summary>
     private bool SupersedeIfObserved(in ItemView item, KeyEditor? fields)
     {
-        // A client that has seen an expired item removes it, too: the key may have been renewed elsewhere.
-        if (!ItemPath.IsOfValue(item.Path) || (cursor.IsRemoved(item) && !(observed is not null && cursor.HasExpired(item)))) return true;
+        if (!ItemPath.IsOfValue(item.Path) || (cursor.IsRemoved(item) && !TakesHidden(item))) return true;
         var id = WriteId.Of(item.Path, item.Payload);
         var isObserved = observed?.Contains(cursor.WriterOf(item), item.Counter) != false;
         if (ResetStaging.Concerns(item)) isObserved = resets.Take(item, isObserved);
@@ -95,6 +94,10 @@ internal sealed class RemoveStaging(
         fields?.Add(ItemEdit.Drop(item));
         return true;
     }
+
+    /// <summary>A client that has seen an expired item removes it, too: the key may have been renewed elsewhere.</summary>
+    private bool TakesHidden(in ItemView item) =>
+        (observed is not null && cursor.HasExpired(item)) || Versions?.SharesMembers(item) == true;
 
     /// <summary>What an observed write has added on another node counts as observed too. Returns false if the item stays.</summary>
     private bool SupersedeIfRepeated(in ItemEdit item, KeyEditor? fields)

@@ -25,6 +25,19 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
     /// <summary>A delete is at the empty path.</summary>
     private byte[] Place => _cursor.Path.IsEmpty ? [_cursor.Root] : _cursor.Path.ToArray();
 
+    /// <summary>True for a hidden marker whose members count, because another attempt of its write does.</summary>
+    /// <remarks>It must be superseded with these members. It may still count on another replica.</remarks>
+    public bool SharesMembers(in ItemView hidden)
+    {
+        if (!DocumentPath.IsVersion(hidden.Path) || new DocumentItem(hidden.Payload) is not { IsMarker: true } marker) return false;
+        foreach (ref readonly var other in _cursor.Tree.At(hidden.Path))
+        {
+            if (new DocumentItem(other.Payload).Stamp == marker.Stamp && !_cursor.IsRemoved(other)) return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Takes a version or an owner item at or below the cursor.</summary>
     public void Take(in ItemView item)
     {

@@ -108,6 +108,24 @@ public sealed class DocumentMergeTests
     }
 
     [Fact]
+    public void An_attempt_that_has_expired_only_here_is_removed_together_with_its_members()
+    {
+        var id = _copies.NewId();
+        var life = new TimeToLive(TimeSpan.FromSeconds(1));
+        _copies.Write(A, Put("{'o':{}}"), life: life);
+        var first = _copies.Write(A, Edit("/o/p", Set("{'a':1}")), id);
+        _copies.Write(A, Operation.Touch.Instance, life: life with { Renewed = TimeToLive.Never });
+        _copies.Now += TimeSpan.FromMinutes(1);
+        _copies.Write(B, Put("{'o':{}}"), life: life);
+        _copies.Write(B, Edit("/o/p", Set("{'a':1}")), id);
+        Deliver(B, first);
+
+        _copies.Write(B, Edit("/o", Set("{'b':2}")));
+
+        Assert.Equal("{'o':{'b':2}}", _copies.Settled());
+    }
+
+    [Fact]
     public void A_replica_that_has_only_an_edit_does_not_take_the_document_for_missing()
     {
         var id = _copies.NewId();
