@@ -27,6 +27,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
 
     private readonly ShardContext _shard = replica.Shard;
     private readonly List<VotingRecord> _records = [];
+    private readonly List<Voter> _reporters = [];
     private Round? _round;
     private ulong _call;
     private TimeSpan _patientUntil = replica.Shard.Now + Patience;
@@ -62,7 +63,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
     public void Continue()
     {
         if (IsDone) return;
-        if (!IsCurrent || _round is null || _round.IsOverdue) Begin();
+        if (!IsCurrent || _round is null || _round.IsOverdue || _reporters.Exists(HasOtherDisk)) Begin();
         if (_round is not { } round) return;
 
         // While a successor is being chosen, this node may have voted in it already, and forgotten that.
@@ -77,8 +78,14 @@ internal sealed class VoterRecovery(VoterReplica replica)
     public void Receive(NodeName from, VotersReply reply)
     {
         if (IsDone || reply.Call != _call || reply.Record is not { } record) return;
-        if (_round?.Receive(from, record.Clock) == true) _records.Add(record);
+        if (_round?.Receive(from, record.Clock) != true) return;
+
+        _records.Add(record);
+        if (reply.State.Disk != 0) _reporters.Add(new Voter(from, reply.State.Disk));
     }
+
+    /// <summary>Changes that the voter has reported from its former disk may never arrive.</summary>
+    private bool HasOtherDisk(Voter reporter) => replica.DiskOf(reporter.Name) is { } disk and not 0 && disk != reporter.Disk;
 
     private bool IsPeerAway(Round round) =>
         _shard.Now >= _patientUntil && (!round.IsWon || !round.Answered.All(_shard.Reaches));
@@ -90,6 +97,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
         _hasAdopted = false;
         _round = null;
         _records.Clear();
+        _reporters.Clear();
         var views = replica.Views.Where(view => view.HasPlace).ToList();
         if (views.Count == 0) return;
 
