@@ -30,7 +30,9 @@ internal sealed class DocumentEndpoints(StoreGateway gateway, DatatypeEndpoints 
 
     /// <summary>Read a document</summary>
     /// <remarks>Returns the JSON object, with its members in the order of their names. `ETag` identifies it, for `If-Match`.</remarks>
-    internal Task<IResult> GetAsync(HttpContext http) => RefuseOtherType(http) ?? datatypes.ReadKeyAsync(http, BodyForm.Document);
+    internal Task<IResult> GetAsync(HttpContext http) => RefuseOtherType(http) is { } refusal
+        ? Task.FromResult<IResult>(refusal)
+        : datatypes.ReadKeyAsync(http, BodyForm.Document);
 
     /// <summary>Set a whole document</summary>
     /// <remarks>The body is a JSON object. With `If-None-Match: *`, the request only creates the document.</remarks>
@@ -48,18 +50,21 @@ internal sealed class DocumentEndpoints(StoreGateway gateway, DatatypeEndpoints 
 
     /// <summary>Delete a document</summary>
     /// <remarks>The delete wins over concurrent changes of single members.</remarks>
-    internal Task<IResult> DeleteAsync(HttpContext http) => RefuseOtherType(http) ?? datatypes.DeleteAsync(http);
+    internal Task<IResult> DeleteAsync(HttpContext http) => RefuseOtherType(http) is { } refusal
+        ? Task.FromResult<IResult>(refusal)
+        : datatypes.DeleteAsync(http);
 
-    private Task<IResult> WriteAsync(HttpContext http, BodyForm form) =>
-        RefuseOtherType(http) ?? datatypes.WriteKeyAsync(http, RequestPath.Of(http).Key, location: null, form);
+    private Task<IResult> WriteAsync(HttpContext http, BodyForm form) => RefuseOtherType(http) is { } refusal
+        ? Task.FromResult<IResult>(refusal)
+        : datatypes.WriteKeyAsync(http, RequestPath.Of(http).Key, location: null, form);
 
-    private Task<IResult>? RefuseOtherType(HttpContext http)
+    private Refusal? RefuseOtherType(HttpContext http)
     {
         var path = RequestPath.Of(http);
-        if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return Task.FromResult<IResult>(unknown);
+        if (gateway.Resolve(path.Type, path.Bucket, out var place) is { } unknown) return unknown;
         if (place.Type.DataType == DataType.Document) return null;
 
         var sentence = $"The bucket type '{path.Type}' has the data type {TypeJson.Of(place.Type.DataType).Name}, not document.";
-        return Task.FromResult<IResult>(new Refusal(400, "not-documents", sentence));
+        return new Refusal(400, "not-documents", sentence);
     }
 }
