@@ -26,7 +26,7 @@ internal sealed class SumWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes
         if (item.Payload.IsEmpty || Notes?.Has(item) == true) return;
 
         _member.Take(item.Path[place.Length..], item, Table, Notes);
-        ValidUntil = Math.Min(ValidUntil, Notes?.EndOf(item) ?? Lifespan.Never);
+        ValidUntil = Math.Min(ValidUntil, Notes?.NextEndOf(item) ?? Lifespan.Never);
     }
 
     protected override bool TryTake(IdRun run)

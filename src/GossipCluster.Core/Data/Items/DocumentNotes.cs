@@ -77,6 +77,22 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes)
         return false;
     }
 
+    /// <summary>The next time at which an object above a version may expire. Only then can the version lose its owner.</summary>
+    public long NextEndAbove(in ItemView version)
+    {
+        var next = Lifespan.Never;
+        for (var end = 1; end > 0; end = DocumentPath.EndOfMember(version.Path, end))
+        {
+            foreach (ref readonly var marker in tree.At(DocumentPath.VersionsAt(version.Path[..end])))
+            {
+                var time = notes.EndOf(marker);
+                if (time > notes.Now) next = Math.Min(next, time);
+            }
+        }
+
+        return next;
+    }
+
     private static bool Owns(in ItemView marker, in ItemView version) =>
         new DocumentItem(marker.Payload) is { IsMarker: true } owner && new DocumentItem(version.Payload).BelongsTo(owner.Stamp);
 

@@ -120,6 +120,13 @@ internal sealed class KeyNotes
         return own.Until;
     }
 
+    /// <summary>For an item that has not expired: a time after <see cref="Now"/>, before which it does not expire.</summary>
+    public long NextEndOf(in ItemView item)
+    {
+        var own = EndOf(item);
+        return own > _now || _document is null ? own : _document.NextEndAbove(item);
+    }
+
     /// <summary>True if the item has expired.</summary>
     public bool HasExpired(in ItemView item)
     {

@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Core.Tests.Data.Types;
 
 namespace GossipCluster.Core.Tests.Data.Indexes;
 
@@ -46,6 +47,24 @@ public sealed class ReplicaIndexTests
 
         Assert.Equal(["a"], KeysWith(index, "1600"));
         Assert.Equal(1, index.Entries.Count);
+    }
+
+    [Fact]
+    public void A_version_that_outlives_its_own_time_gives_a_sum_only_for_each_end()
+    {
+        var copies = new DocumentCopies();
+        var id = copies.NewId();
+        var life = new TimeToLive(TimeSpan.FromSeconds(1));
+        var first = copies.Write(copies.A, DocumentSteps.Put("{'v':1}"), id, life);
+        copies.Now += TimeSpan.FromSeconds(5);
+        copies.Write(copies.B, DocumentSteps.Put("{'v':1}"), id, life);
+        copies.Write(copies.B, DocumentSteps.Edit("/v", DocumentSteps.Increment(2)), life: life);
+        DocumentCopies.Deliver(copies.B, first);
+
+        var member = new MemberItems(new IndexedMember("/v"), copies.B.Table, IndexRules.Default);
+        var sums = member.TextsOf(copies.B.Durable.Keys[DocumentCopies.Order], out _);
+
+        Assert.Equal(["3", "3"], sums.Select(sum => Encoding.UTF8.GetString(sum.Span)));
     }
 
     [Fact]
