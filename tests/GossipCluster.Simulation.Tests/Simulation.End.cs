@@ -28,10 +28,10 @@ internal sealed partial class Simulation
         ServeReads();
         CheckAnswered();
         CheckWatcher();
-        if (_clients is not null) return;
 
-        if (Plan.Mutant == Mutant.None) CheckAudit();
-        if (Rings[^1].Regions.Length > 1) new LocalRequests(this).Run();
+        // An audit takes long, and does not depend on the data type.
+        if (Plan.Mutant == Mutant.None && (_clients is null || Plan.Seed % 8 == 0)) CheckAudit();
+        if (_clients is null && Rings[^1].Regions.Length > 1) new LocalRequests(this).Run();
     }
 
     /// <summary>Ends all faults: all nodes are up, reachable, and see the newest ring. Continues until nothing is left to do.</summary>

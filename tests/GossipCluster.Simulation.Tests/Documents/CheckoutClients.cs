@@ -1,12 +1,15 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;
+using GossipCluster.Simulation.Tests.Queries;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Simulation.Tests.Documents;
@@ -16,12 +19,15 @@ internal sealed class CheckoutClients(Random random) : IDecidingClients
 {
     public static readonly Promise AreWhole = new("a checkout takes effect once or not at all", _ => true);
     public static readonly Promise GuardsHold = new("guards refuse exactly what they must", _ => true);
+    public static readonly Promise AreFound = new("a query finds each acknowledged checkout", _ => true);
 
+    private const string OrdersIndex = "/all";
     private const int Stock = 15;
 
     private static readonly Key Bucket = Key.OfAtomicBucket("shop", "b");
 
     private readonly List<Checkout> _checkouts = [];
+    private readonly List<(string Order, ClientQuery Query)> _queries = [];
 
     public TimeSpan SkewMax => TimeSpan.FromMilliseconds(200);
 
@@ -32,6 +38,8 @@ internal sealed class CheckoutClients(Random random) : IDecidingClients
         var expected = random.Next(3) == 0 ? _checkouts.Min(earlier => earlier.Left) : null;
         var isRetry = _checkouts.Count > 2 && random.Next(4) == 0;
         var order = isRetry ? _checkouts[^random.Next(1, 4)].Order : new Order(value, expected, world.NewWriteId());
+        if (_checkouts.Count == 0) DeclareIndex(world);
+        if (_checkouts.FindLast(earlier => earlier.Reply is WriteReply.Written) is { } done) Find(world, done.Order!.Name);
         _checkouts.Add(Send(world, order));
     }
 
@@ -49,6 +57,18 @@ internal sealed class CheckoutClients(Random random) : IDecidingClients
         world.Checks.That(GuardsHold, sold.Count <= Stock, $"{DecidingRun.Noticed}: {sold.Count} are sold");
         foreach (var attempts in _checkouts.GroupBy(checkout => checkout.Order!, checkout => checkout.Reply))
             CheckOrder(world, attempts.Key, [.. attempts], sold);
+
+        foreach (var (order, query) in _queries)
+        {
+            if (query.Reply is not QueryReply.Page { Next: null } page) continue;
+            world.Checks.That(AreFound, page.Matches.Count == 1, $"{DecidingRun.Noticed}: a query has missed the order {order}");
+        }
+    }
+
+    private static void DeclareIndex(Simulation world)
+    {
+        world.Indexes = [new IndexDefinition(Bucket.Type, world.Plan.N, OrdersIndex)];
+        foreach (var node in world.Nodes) node.See(node.View);
     }
 
     private static void CheckOrder(Simulation world, Order order, List<WriteReply?> replies, List<string> sold)
@@ -75,6 +95,20 @@ internal sealed class CheckoutClients(Random random) : IDecidingClients
         var take = Default($"{{'left':{Stock}}}", Enter(("left", Increment(-1, atLeast: 0))));
         Expectation[] expect = order.Expected is { } left ? [Expecting("/left", $"{left}")] : [];
         return [StepOf("orders", Edit("", record)), StepOf("stock", Edit("", take) with { Expect = expect })];
+    }
+
+    private void Find(Simulation world, string order)
+    {
+        var node = world.Nodes[random.Next(world.Nodes.Count)];
+        if (node is not { IsAlive: true, KnowsTypes: true }) return;
+
+        var majority = (world.Plan.N / 2) + 1;
+        var quorum = new ReadQuorum(world.Plan.N, majority, majority) { InAllRegions = true };
+        var filter = QueryFilter.OfRange(OrdersIndex, new QueryBound(order), new QueryBound(order))!;
+        var query = new ClientQuery(world, node, new Query(Bucket, filter, quorum) { NeedsMajority = true });
+        world.Trace($"{node.Name} gets a query for {order}");
+        _queries.Add((order, query));
+        query.Advance();
     }
 
     private Checkout ReadAtEnd(Simulation world)

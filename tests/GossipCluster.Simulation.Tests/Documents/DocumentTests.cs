@@ -26,7 +26,7 @@ public sealed class DocumentTests
     [Fact]
     public void Guarded_checkouts_never_oversell_through_all_faults() => Seeds.Run(
         Seeds.AreLong ? 150 : 40,
-        [CheckoutClients.AreWhole, CheckoutClients.GuardsHold, Promise.Converges],
+        [CheckoutClients.AreWhole, CheckoutClients.GuardsHold, CheckoutClients.AreFound, Promise.Converges],
         (seed, trace) => new DecidingRun(seed, CheckoutClients.Of, trace: trace));
 
     [Theory]
