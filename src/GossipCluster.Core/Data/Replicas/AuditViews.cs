@@ -1,4 +1,6 @@
+using System.Numerics;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -37,6 +39,22 @@ internal sealed class AuditViews(DurableState durable)
         }
 
         return [.. drifts.Select(drift => drift.Leaf)];
+    }
+
+    /// <summary>True if the items in the leaf of a key are known to be those that were written.</summary>
+    /// <remarks>That is unknown during an audit, which corrects the hash tree before it repairs the items.</remarks>
+    public async Sliced<bool> IsUndamaged(Key key, Slicer slicer)
+    {
+        if (_views.Count > 0) return false;
+
+        var leaf = MerkleTree.LeafOf(key.Hash);
+        var drift = durable.HashTree.Leaves[leaf];
+
+        // A copy, because a commit may change the keys during a pause.
+        var keys = durable.Keys.Of(new HashRange((uint)leaf, BitOperations.Log2(MerkleTree.LeafCount))).ToList();
+        await slicer.Visit(KeyPage.BytesMax);
+        foreach (var (other, items) in keys) drift = unchecked(drift - await StateHash.Of(other, items, durable.Table, slicer));
+        return drift == 0;
     }
 
     /// <summary>Gives each view the items of a key that is about to change.</summary>

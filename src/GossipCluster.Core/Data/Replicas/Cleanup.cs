@@ -13,7 +13,7 @@ namespace GossipCluster.Core.Data.Replicas;
 /// </remarks>
 internal sealed class Cleanup(
     DurableState durable, PendingChanges pending, CleanupQueues queues, SettledItems settled, LocalWrites writes, ReplicaFeed feed,
-    Func<long> time)
+    AuditViews views, Func<long> time)
 {
     // A key that is gone costs little, so a step passes over this many for each key that it may look into.
     private const int GonePerKey = 16;
@@ -138,12 +138,15 @@ internal sealed class Cleanup(
         ? Math.Min(ValueReader.EndOf(tree, notes), notes.Covers?.NextEnd ?? Lifespan.Never)
         : Lifespan.Never;
 
+    private Func<Sliced<bool>> DamageCheckOf(Key key, Slicer slicer) => () => views.IsUndamaged(key, slicer);
+
     /// <summary>Deletes what is settled in one key, and queues the key if more must be deleted later.</summary>
     private async Sliced<(Delta? Delta, bool IsOpen)> StageSettled(Key key, bool deletes, Slicer slicer)
     {
         var tree = writes.Start(key);
         if (tree.IsEmpty || Aliases.IsAllOf(tree)) return default;
-        var isOpen = await settled.Delete(tree, time(), slicer) || (!deletes && !writes.IsDeltaEmpty);
+        var isUndamaged = deletes && tree.Type == DataType.Document ? DamageCheckOf(key, slicer) : null;
+        var isOpen = await settled.Delete(tree, time(), isUndamaged, slicer) || (!deletes && !writes.IsDeltaEmpty);
         if (isOpen) queues.AddWithNotes(key);
         else if (writes.IsDeltaEmpty && tree.CanExpire) durable.Keys.LookAgainAt(key, NextEndOf(tree, time()));
         return (deletes ? await writes.End(key, tree, slicer) : null, isOpen);

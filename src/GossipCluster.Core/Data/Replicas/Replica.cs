@@ -59,7 +59,7 @@ public sealed class Replica
         _rewrites = new Rewrites(Durable, pending, queues, incoming, Compactions, Views, Feed);
         _join = new KeyJoin(Table, pending, queues);
         _writes = new LocalWrites(Durable, pending, _join, delta, Settled);
-        Cleanup = new Cleanup(Durable, pending, queues, Settled, _writes, Feed, now);
+        Cleanup = new Cleanup(Durable, pending, queues, Settled, _writes, Feed, Views, now);
         Removed = new RemovedItems(Durable, _writes, delta);
         _missing = new MissingChanges(Durable, joiner);
         _past = new DeltaPast(Durable, joiner, Compactions);

@@ -58,9 +58,10 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// <summary>Supersedes what is settled in a key.</summary>
     /// <param name="tree">The items of the key, which must exist.</param>
     /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
+    /// <param name="isUndamaged">Is asked before orphans are swept, because damage can take a marker too. Null keeps them.</param>
     /// <param name="slicer">Pauses inside a large key. The caller must not change <see cref="UpTo"/>, <see cref="ExpiredUpTo"/> or <see cref="CompleteSince"/> during a pause.</param>
     /// <returns>True if something must be kept for now.</returns>
-    public async Sliced<bool> Delete(ItemTree tree, long now, Slicer slicer)
+    public async Sliced<bool> Delete(ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
         var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, slicer);
@@ -111,8 +112,9 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         {
             var orphans = new Orphans(tree, table, CompleteSince, DocumentRules);
             await orphans.Find(slicer);
-            isOpen |= orphans.MustWait;
-            if (orphans is { MustWait: false, Dots.Count: > 0 })
+            var sweeps = orphans is { MustWait: false, Dots.Count: > 0 } && isUndamaged is not null && await isUndamaged();
+            isOpen |= orphans.Dots.Count > 0 && !sweeps;
+            if (sweeps)
             {
                 left ??= new DotBitmap();
                 foreach (var (slot, counter) in orphans.Dots) left.Add(slot, counter);

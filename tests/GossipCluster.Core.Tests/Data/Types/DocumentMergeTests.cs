@@ -125,6 +125,29 @@ public sealed class DocumentMergeTests
         Assert.Equal("{'o':{'b':2}}", _copies.Settled());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replica_whose_memory_has_lost_a_marker_does_not_sweep_the_members(bool isAudited)
+    {
+        _copies.Start("{'a':1,'b':2}");
+        DamageInjector.Spoil(A, Order, DamageKind.LoseItem);
+        Deliver(A, _copies.Write(B, Edit("/a", Set("3"))));
+        A.Settled.CompleteSince = A.Clock;
+        if (isAudited)
+        {
+            // An audit adapts the hash tree to the items before it repairs them.
+            A.Views.Open();
+            var items = StateHash.Of(Order, A.Durable.TreeOf(Order), A.Table);
+            A.HashTree.Add(Order.Hash, unchecked(items - A.HashTree.Leaves[MerkleTree.LeafOf(Order.Hash)]));
+        }
+
+        Sweep(A);
+        TestReplicas.Sync(B, A);
+
+        Assert.Equal("{'a':3,'b':2}", TextAt(B));
+    }
+
     [Fact]
     public void A_replica_that_has_only_an_edit_does_not_take_the_document_for_missing()
     {
