@@ -12,14 +12,17 @@ namespace GossipCluster.Simulation.Tests.Queries;
 /// Of the keys that the query has read, the page must have exactly those that match. It must have read every key that the oracle puts
 /// on the page for each possible read quorum, unless a copy of that key has changed during the query.
 /// </remarks>
-internal sealed class PageCheck(Simulation world, SimNode at, Search search, Query query)
+internal sealed class PageCheck(Simulation world, SimNode at, Search search, Query query, IReadOnlyList<Key> keys)
 {
     private readonly DotSet[][] _clocks = ClocksOf(world);
+    private readonly Dictionary<Key, int> _writeCounts =
+        keys.ToDictionary(key => key, key => world.Oracles[world.PartitionOf(key)].WritesOf(key).Count);
+
     private readonly Ring _ring = at.Ring;
     private readonly IComparer<byte[]> _order = search.IsDescending ? IndexPosition.Descending : IndexPosition.Ascending;
     private byte[]? _end;
 
-    public void Run(ClientQuery client, QueryReply.Page page, IEnumerable<Key> keys)
+    public void Run(ClientQuery client, QueryReply.Page page)
     {
         _end = page.Next is { } next ? QueryCursor.Resume(query, next)!.After : null;
         Check.That(_end is null || IsOnPage(_end), $"the cursor of {search} does not move on");
@@ -64,6 +67,10 @@ internal sealed class PageCheck(Simulation world, SimNode at, Search search, Que
     private bool HasChanged(Key key, int partition)
     {
         var oracle = world.Oracles[partition];
+
+        // A write during the query is in no clock if it was lost with its disk.
+        if (oracle.WritesOf(key).Skip(_writeCounts[key]).Any(write => write.HadNoCopy)) return true;
+
         var dots = oracle.WritesOf(key).Aggregate(DotSet.Empty, (all, write) => all.Union(oracle.Present(write)));
         var before = _clocks[partition].Select(clock => oracle.Present(clock).Intersect(dots));
         return !before.SequenceEqual(world.Nodes.Select(node => oracle.Present(node.ClockOf(partition)).Intersect(dots)));

@@ -63,7 +63,7 @@ internal sealed class QueryClients(Simulation world, IReadOnlyList<Key> keys, st
         if (!node.IsAlive) return null;
 
         world.Trace($"client: {search} at {node.Name}");
-        var check = new PageCheck(world, node, search, query);
+        var check = new PageCheck(world, node, search, query, keys);
         var client = new ClientQuery(world, node, query, Answered);
         client.Advance();
         return client;
@@ -71,7 +71,7 @@ internal sealed class QueryClients(Simulation world, IReadOnlyList<Key> keys, st
         void Answered(ClientQuery answered)
         {
             if (answered.Reply is not QueryReply.Page page) return;
-            check.Run(answered, page, keys);
+            check.Run(answered, page);
             if (page.Next is { } next && _random.Next(3) > 0) BeginPage(search, QueryCursor.Resume(query, next)!);
         }
     }
