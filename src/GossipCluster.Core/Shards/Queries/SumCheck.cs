@@ -23,8 +23,11 @@ internal sealed class SumCheck(Replica own)
 
     public void Add(NodeName node, DotSet clock, DotSet? named)
     {
-        _needed.TryAdd(node, clock);
+        if (!_needed.TryGetValue(node, out var first) || IsRenamed(first, clock)) _needed[node] = clock;
         if (named is not null) _named = _named.Union(named);
         if (clock.Count > Greatest.Count) Greatest = clock;
     }
+
+    /// <summary>True after a compaction of ids. A node that is no primary never learns the new names of the first clock.</summary>
+    private static bool IsRenamed(DotSet first, DotSet present) => present.Count >= first.Count && !present.Dominates(first);
 }
