@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace GossipCluster.Client;
@@ -61,8 +62,18 @@ public sealed record IndexQuery
 
     internal IndexQuery WithValues(Func<object?, JsonNode?> write)
     {
-        var range = this with { From = write(From), Above = write(Above), To = write(To), Below = write(Below) };
+        var range = this with { From = Bound(From), Above = Bound(Above), To = Bound(To), Below = Bound(Below) };
         return _hasEqualTo ? range with { EqualTo = write(EqualTo) } : range;
+
+        JsonNode? Bound(object? value)
+        {
+            var json = write(value);
+            var sortsByValue = value is TimeSpan or Enum or int or long or decimal or double;
+            if (!sortsByValue || json?.GetValueKind() != JsonValueKind.String) return json;
+
+            throw new NotSupportedException(
+                $"This {value!.GetType().Name} is stored as text, which has another order. For a range, index a member with a number.");
+        }
     }
 
     internal string Query(string index)

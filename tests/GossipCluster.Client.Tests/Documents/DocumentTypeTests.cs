@@ -46,6 +46,15 @@ public sealed partial class DocumentTypeTests
     }
 
     [Fact]
+    public void A_range_of_values_that_are_stored_as_text_is_refused()
+    {
+        var day = TimeSpan.FromDays(1);
+
+        Assert.Throws<NotSupportedException>(() => new IndexQuery { From = day }.WithValues(value => value?.ToString()));
+        Assert.Equal("1.00:00:00", new IndexQuery { EqualTo = day }.WithValues(value => value?.ToString()).EqualTo?.ToString());
+    }
+
+    [Fact]
     public async Task Without_a_context_the_error_asks_for_one()
     {
         await using var server = new ScriptedServer(Stored);

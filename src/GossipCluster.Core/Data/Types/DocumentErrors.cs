@@ -17,6 +17,10 @@ internal static class DocumentErrors
         ? Of(OperationProblem.NotPresent, "The document does not exist.")
         : Of(OperationProblem.NoParent, $"There is no object at '{PointerOf(place)}'. Set it first, or use a merge patch.");
 
+    public static OperationError InsideArray(ReadOnlySpan<byte> place) => Of(
+        OperationProblem.NoParent,
+        $"'{PointerOf(place)}' is an array, and an edit cannot change one element. Append to it, or set the whole array.");
+
     public static OperationError NoInteger(ReadOnlySpan<byte> place) =>
         Of(OperationProblem.WrongKind, $"'{PointerOf(place)}' is not an integer of 64 bits, so it cannot be incremented.");
 
@@ -33,8 +37,12 @@ internal static class DocumentErrors
         OperationProblem.GuardFailed,
         FormattableString.Invariant($"'{PointerOf(place)}' would be {result}, but must be at least {least}."));
 
-    public static OperationError Unexpected(IEnumerable<ReadOnlyMemory<byte>> path) => Of(
-        OperationProblem.GuardFailed, $"'{string.Concat(path.Select(name => TokenOf(name.Span)))}' does not have the expected value.");
+    public static OperationError Unexpected(IEnumerable<ReadOnlyMemory<byte>> path, bool mustBeMissing)
+    {
+        var pointer = string.Concat(path.Select(name => TokenOf(name.Span)));
+        var sentence = mustBeMissing ? $"'{pointer}' exists, but must be missing." : $"'{pointer}' does not have the expected value.";
+        return Of(OperationProblem.GuardFailed, sentence);
+    }
 
     private static OperationError Of(OperationProblem problem, string sentence) => new(problem, sentence, DataType.Document);
 

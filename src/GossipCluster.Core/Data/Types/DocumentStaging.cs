@@ -23,7 +23,8 @@ internal sealed class DocumentStaging(OperationStager stager)
             bytesLeft -= readBytes;
             if (bytesLeft < 0 || found.Length > stager.Ids.Limits.OperationBytesMax) return DocumentErrors.ReadsTooMuch;
             if (DocumentText.AreEqual(found, expected)) continue;
-            return edit.Root is Enter && !_cursor.HasValue ? DocumentErrors.NoObject(_cursor.Path) : DocumentErrors.Unexpected(path);
+            if (edit.Root is Enter && !_cursor.HasValue) return DocumentErrors.NoObject(_cursor.Path);
+            return DocumentErrors.Unexpected(path, mustBeMissing: expected.IsEmpty);
         }
 
         return await Change(edit.Root, parents: []);
@@ -58,6 +59,8 @@ internal sealed class DocumentStaging(OperationStager stager)
         {
             case OnMembers inner when found is { IsObject: true }:
                 return await ChangeMembers(inner.Members, creations);
+            case Enter when found is { Text.Span: [(byte)'[', ..] }:
+                return DocumentErrors.InsideArray(_cursor.Path);
             case Enter:
                 return DocumentErrors.NoObject(_cursor.Path);
             case Default given when found is not null:

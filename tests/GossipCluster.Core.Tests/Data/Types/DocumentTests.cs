@@ -67,6 +67,17 @@ public sealed class DocumentTests
     }
 
     [Fact]
+    public void An_edit_inside_an_array_and_a_member_that_must_be_missing_get_their_own_errors()
+    {
+        _copies.Start("{'l':[1]}");
+        var isMissing = new Expectation(["l"u8.ToArray()], Json: default);
+
+        AssertRefused(Edit("/l/0", Set("2")), OperationProblem.NoParent, "'/l' is an array");
+        var guarded = new Operation.Conditional(Edit("/a", Set("2")) with { Expect = [isMissing] });
+        AssertRefused(guarded, OperationProblem.GuardFailed, "'/l' exists");
+    }
+
+    [Fact]
     public void A_step_that_does_not_fit_refuses_the_whole_edit()
     {
         AssertRefused(Edit("/a", Set("1")), OperationProblem.NotPresent, "does not exist");
