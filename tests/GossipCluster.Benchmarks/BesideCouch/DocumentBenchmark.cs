@@ -85,7 +85,7 @@ internal sealed class DocumentBenchmark(string programs, GossipStore ours, Couch
         await couch.LoadAsync("edited", EditedOrders);
         await Rounds.CompareAsync(
             Writers,
-            warmUpRounds: 4,
+            warmUpRounds: 7,
             Edits("edit of one member", ours, "edited", "note"),
             new Load("update of a map", ours, writer => ours.UpdateMapAsync(writer, OrderOf(writer), "note", Orders.NewText())),
             Edits("CouchDB, read and write", couch, "edited", "note"));

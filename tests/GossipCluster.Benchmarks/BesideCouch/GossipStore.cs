@@ -30,7 +30,9 @@ internal sealed class GossipStore(string programs) : DocumentStore
 
     public override Task EditAsync(int node, string collection, int order, string member, string text, int copies = 2)
     {
-        var path = Invariant($"{PathOf(collection, "datatypes", order)}?w={copies}&dw={copies}");
+        // Two copies are the default, which the update of a map uses too.
+        var path = PathOf(collection, "datatypes", order);
+        if (copies != 2) path += Invariant($"?w={copies}&dw={copies}");
         return SendAsync(node, HttpMethod.Post, path, $$$"""{"set":{"/{{{member}}}":"{{{text}}}"}}""");
     }
 
