@@ -15,7 +15,8 @@ public static class LongTests
     /// <summary>Whether the current test runs in its long form.</summary>
     public static bool AreOn => AreRequested && IsInSelectedFifth;
 
-    private static bool AreRequested => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1";
+    /// <summary>Whether long tests run, in whichever fifth.</summary>
+    public static bool AreRequested => Environment.GetEnvironmentVariable("GOSSIPCLUSTER_LONG") == "1";
 
     private static bool IsInSelectedFifth
     {

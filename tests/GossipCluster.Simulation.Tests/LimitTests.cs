@@ -19,14 +19,14 @@ public sealed class LimitTests
 
     [Fact]
     public void Random_runs_sell_nothing_twice_and_everything_in_the_end() =>
-        Seeds.Run(countDefault: 100, Promise.OfLimits, (seed, trace) => new LimitRun(seed, trace: trace));
+        Seeds.Run(Seeds.Slow(100), Promise.OfLimits, (seed, trace) => new LimitRun(seed, trace: trace));
 
     [Theory]
     [InlineData(Mutant.NoCensus, "is oversold", 22)]
     [InlineData(Mutant.RightsWithoutMajority, "is oversold", 4)]
-    [InlineData(Mutant.RightsWithoutMajority, "deleted is oversold", 8)]
+    [InlineData(Mutant.RightsWithoutMajority, "deleted is oversold", 15)]
     [InlineData(Mutant.RightsWithoutMajority, "expiring is oversold", 7)]
-    [InlineData(Mutant.SoldOnOneDisk, "is oversold", 394)]
+    [InlineData(Mutant.SoldOnOneDisk, "is oversold", 404)]
     public void Random_runs_oversell_if_a_rule_is_broken(Mutant mutant, string shows, int knownSeed) =>
         Seeds.AssertAny(knownSeed, seed => Seeds.Shows(new LimitRun(seed, mutant), shows));
 

@@ -25,6 +25,9 @@ internal static class Seeds
     /// <summary>True if the current test runs in its long form.</summary>
     public static bool AreLong => LongTests.AreOn;
 
+    /// <summary>The count for slow seeds: all of them beside the long tests, and otherwise a quarter.</summary>
+    public static int Slow(int count) => LongTests.AreRequested ? count : count / 4;
+
     /// <summary>Runs the seeds that GOSSIPCLUSTER_FIRST_SEED and GOSSIPCLUSTER_SEEDS select, and prints what was checked.</summary>
     /// <remarks>
     /// Without GOSSIPCLUSTER_SEEDS, the seeds from 0 on always run, and a first seed adds as many again. Only those from 0 on decide

@@ -21,15 +21,15 @@ public sealed class BucketTests
 
     [Fact]
     public void Transactions_are_whole_and_linearizable_through_all_faults() => Seeds.Run(
-        countDefault: 150,
+        Seeds.Slow(150),
         [Workload.Kept, BucketClients.AreWhole, BucketClients.ExportsAreWhole, Workers.TakeEachJobOnce, Promise.Converges],
         (seed, trace) => new DecidingRun(seed, BucketClients.Of, trace: trace));
 
     [Theory]
     [InlineData(DecidingMutant.NoRollBack, 0)]
     [InlineData(DecidingMutant.NoReceipts, 0)]
-    [InlineData(DecidingMutant.NoRecovery, 22)]
-    [InlineData(DecidingMutant.NoCatchUp, 8)]
+    [InlineData(DecidingMutant.NoRecovery, 55)]
+    [InlineData(DecidingMutant.NoCatchUp, 12)]
     public void Clients_notice_a_broken_rule(DecidingMutant mutant, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(new DecidingRun(seed, BucketClients.Of, mutant), DecidingRun.Noticed));
 

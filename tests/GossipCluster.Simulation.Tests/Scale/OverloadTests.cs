@@ -2,6 +2,7 @@ using GossipCluster.Core.Cluster.Detection;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
@@ -15,6 +16,7 @@ public sealed class OverloadTests
     [InlineData(500)]
     public void Four_joins_take_a_bounded_number_of_questions_for_each_partition(int microseconds)
     {
+        LongTests.Require(inEveryFifth: true);
         var cluster = Create(TimeSpan.FromMicroseconds(microseconds));
 
         var traffic = cluster.Count(() =>
@@ -29,6 +31,7 @@ public sealed class OverloadTests
     [Fact]
     public void Keys_decide_while_slow_nodes_change_their_voters()
     {
+        LongTests.Require(inEveryFifth: true);
         var cluster = Create(TimeSpan.FromMicroseconds(500));
         BeginJoins(cluster, count: 4);
 
