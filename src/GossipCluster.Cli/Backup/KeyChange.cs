@@ -27,7 +27,11 @@ internal sealed record KeyChange(string Key, string? Now, string? Backup)
 
         var isComparable = old.Parts is null && now.Value.ValueKind != JsonValueKind.Undefined;
         if (!isComparable || old.Registers != now.Registers || !ValueEquality.Holds(old.Datatype, old.Value, now.Value))
-            return new KeyChange(old.Key, Shorten(now.Value), Shorten(old.Value));
+        {
+            var skipped = isComparable ? BytesToSkip(now.Value, old.Value) : 0;
+            return new KeyChange(old.Key, Shorten(now.Value, skipped), Shorten(old.Value, skipped));
+        }
+
         if (old.Initial != now.Initial) return new KeyChange(old.Key, $"initial stock {now.Initial}", $"initial stock {old.Initial}");
         return ExpiryOf(old) == ExpiryOf(now) ? null : new KeyChange(old.Key, ExpiryOf(now), ExpiryOf(old));
     }
@@ -37,11 +41,20 @@ internal sealed record KeyChange(string Key, string? Now, string? Backup)
     private static string ExpiryOf(BackupKey key) =>
         key.Expires is { } end && !BatchEntry.IsNever(end) ? $"expires {end.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff}Z" : "never expires";
 
-    private static string Shorten(JsonElement value)
+    /// <summary>If two values begin alike, the text starts shortly before their first difference.</summary>
+    private static int BytesToSkip(JsonElement one, JsonElement other)
+    {
+        var equal = JsonMarshal.GetRawUtf8Value(one).CommonPrefixLength(JsonMarshal.GetRawUtf8Value(other));
+        return equal < ShownBytesMax ? 0 : equal - (ShownBytesMax / 2);
+    }
+
+    private static string Shorten(JsonElement value, int skipped = 0)
     {
         if (value.ValueKind == JsonValueKind.Undefined) return "a very large value";
-        var json = JsonMarshal.GetRawUtf8Value(value);
-        return json.Length <= ShownBytesMax ? value.GetRawText() : $"{Encoding.UTF8.GetString(json[..ShownBytesMax]).TrimEnd('\uFFFD')}...";
+        var json = JsonMarshal.GetRawUtf8Value(value)[skipped..];
+        var text = Encoding.UTF8.GetString(json[..Math.Min(json.Length, ShownBytesMax)]).Trim('\uFFFD');
+        if (skipped > 0) text = $"...{text}";
+        return json.Length > ShownBytesMax ? $"{text}..." : text;
     }
 }
 
