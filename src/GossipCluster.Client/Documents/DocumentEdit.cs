@@ -33,7 +33,21 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
                 if (failed.IsConditionFailed) reading = reading with { Decides = true };
                 await Task.Delay(Random.Shared.Next(Math.Min(attempt * attempt, PauseMillisecondsMax)), cancel);
             }
+            catch (GossipClusterException failed) when (failed.Title == Problem.Unavailable && GuardedPartOf(difference) is { } part)
+            {
+                throw failed.Saying(
+                    $"{failed.Sentence} The edit replaces {part}, so it needs a majority to rule out a concurrent change. "
+                    + "To write without that check, use EditMode.LaterWins.");
+            }
         }
+    }
+
+    /// <summary>What makes an edit conditional although the application has not asked for that; null if nothing does.</summary>
+    private string? GuardedPartOf(DocumentDifference difference)
+    {
+        if (options.Mode != EditMode.Merge || HasOwnCondition) return null;
+        if (difference.ReplacesMissing) return "a member that is not stored yet";
+        return difference.Replaced.Select(replaced => $"'{replaced.Key}'").FirstOrDefault();
     }
 
     /// <summary>An attempt that may have taken effect must not be followed by another, which would count too.</summary>

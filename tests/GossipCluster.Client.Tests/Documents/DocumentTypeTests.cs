@@ -93,6 +93,21 @@ public sealed partial class DocumentTypeTests
     }
 
     [Fact]
+    public async Task An_edit_without_a_majority_says_which_member_needs_one()
+    {
+        var refusal = ScriptedServer.Answer("503 No", """{"title":"unavailable"}""", Problem.MediaType);
+        await using var server = new ScriptedServer(Stored, refusal);
+        var once = new GossipClusterClientOptions { Nodes = [new Uri(server.Url)], SingleAddressAttempts = 1 };
+        using var client = new GossipClusterClient(once);
+
+        var failed = await Assert.ThrowsAsync<GossipClusterException>(() =>
+            client.Documents.With(Generated.Default).EditAsync<Order>("b", "k", order => order.Days.RemoveAt(0), cancel: Cancel));
+
+        Assert.Matches("replaces '/days'.*LaterWins", failed.Message);
+        Assert.False(failed.MayHaveBeenApplied);
+    }
+
+    [Fact]
     public async Task A_page_is_filled_from_short_and_empty_answers()
     {
         await using var server = new ScriptedServer(

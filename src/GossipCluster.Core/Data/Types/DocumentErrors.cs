@@ -24,8 +24,8 @@ internal static class DocumentErrors
     public static OperationError NoInteger(ReadOnlySpan<byte> place) =>
         Of(OperationProblem.WrongKind, $"'{PointerOf(place)}' is not an integer of 64 bits, so it cannot be incremented.");
 
-    public static OperationError NoArray(ReadOnlySpan<byte> place) =>
-        Of(OperationProblem.WrongKind, $"'{PointerOf(place)}' is not an array, so nothing can be appended to it.");
+    public static OperationError NoArray(ReadOnlySpan<byte> place) => Of(
+        OperationProblem.WrongKind, $"'{PointerOf(place)}' is not an array, so nothing can be appended to it. If it is null, set it.");
 
     public static OperationError Overflow(ReadOnlySpan<byte> place) =>
         Of(OperationProblem.CounterOverflow, $"The increment would take '{PointerOf(place)}' beyond 64 bits.");
