@@ -48,6 +48,7 @@ internal sealed class RandomWrites(ClusterNode node, int seed, CancellationToken
             if (datatype != "limit" && before.TryGetProperty("evict", out var evict)) props["evict"] = !evict.GetBoolean();
             if (datatype == "hll") props["hll_precision"] = 10;
             if (datatype is "set" or "register") props["decide"] = "all";
+            if (datatype == "document") props["indexes"] = new JsonArray("/count", "$key");
             if (type == "redis") props["multi"] = "one-key";
             await PutAsync($"{path}/props", props);
             await ChangeBucketAsync(path, Buckets[2], datatype == "hll" ? 8 : null);
@@ -115,7 +116,23 @@ internal sealed class RandomWrites(ClusterNode node, int seed, CancellationToken
         "register" => Bytes(),
         "flag" => Pick("enable", "disable"),
         "map" => Update([.. Enumerable.Range(0, _random.Next(5 - depth)).Select(_ => Field(depth))]),
+        "document" => Pick(true, false) ? new JsonObject { [Pick("put", "patch")] = Document(depth) } : Additions(),
         _ => throw new NotSupportedException($"Add the data type {datatype} here, so that its backup is tested."),
+    };
+
+    private JsonObject Document(int depth)
+    {
+        var document = new JsonObject();
+        for (var left = _random.Next(4 - depth); left > 0; left--)
+            document[Text()] = Pick<JsonNode?>(null, true, 2.50m, Text(), Many(_random.Next(3), Bytes), Document(depth + 1));
+        return document;
+    }
+
+    private JsonObject Additions() => new()
+    {
+        ["default"] = new JsonObject { [""] = new JsonObject() },
+        ["increment"] = new JsonObject { ["/count"] = Pick(Amounts) },
+        ["append"] = new JsonObject { ["/lines"] = Many(2, Bytes) },
     };
 
     private (string Name, JsonNode Operation) Field(int depth)
