@@ -95,6 +95,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
     public async Sliced<bool> Stage(IReadOnlyList<NamedItems> page, IReadOnlySet<int> places, Slicer slicer)
     {
         var place = 0;
+        var documents = new Dictionary<Key, DotSet.Builder>();
         foreach (var (key, items) in page)
         {
             var tree = writes.Start(key);
@@ -103,6 +104,13 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
                 if (!places.Contains(place++) || !TryResolve(dot, out var slot, out var counter)) continue;
                 if (!Has(tree, path.Span, slot, counter)) continue;
 
+                if (tree.Type == DataType.Document)
+                {
+                    if (!documents.ContainsKey(key)) documents[key] = new DotSet.Builder();
+                    documents[key].Add(Table[slot], counter, counter);
+                    continue;
+                }
+
                 delta.Supersede(slot, counter);
                 delta.EndGroup(path.Span, isBelow: false);
             }
@@ -110,7 +118,31 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
             await writes.End(key, tree, slicer);
         }
 
+        foreach (var (key, removed) in documents)
+        {
+            var tree = writes.Start(key);
+            if (WithOwners(tree, removed) is { IsEmpty: false } whole) delta.SupersedeBelow([], whole);
+            await writes.End(key, tree, slicer);
+        }
+
         return true;
+    }
+
+    /// <summary>The removed items of a document and their owners; null if a part of it may be live.</summary>
+    /// <remarks>The delta may reach a node that lacks the removes. It must not leave an incomplete object there.</remarks>
+    private DotSet? WithOwners(ItemTree document, DotSet.Builder removed)
+    {
+        var owners = new DotSet.Builder();
+        foreach (ref readonly var item in document)
+        {
+            if (!ItemPath.IsOfValue(item.Path)) break;
+            if (!removed.Contains(Table[item.Slot], item.Counter)) return null;
+            if (!DocumentPath.MayHaveOwners(item.Path)) continue;
+            foreach (var owner in new DocumentItem(item.Payload).Owners) owners.Add(owner.Dots);
+        }
+
+        var named = Table.Resolve(owners.ToSet());
+        return durable.Clock.Dominates(named) ? named.Union(removed.ToSet()) : null;
     }
 
     /// <summary>True if an element, a field or a plain value is gone without a successor. Numbers need their notes, so they stay.</summary>

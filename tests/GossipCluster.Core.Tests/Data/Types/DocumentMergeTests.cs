@@ -1,6 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Types.DocumentCopies;
 
@@ -146,6 +147,23 @@ public sealed class DocumentMergeTests
         TestReplicas.Sync(B, A);
 
         Assert.Equal("{'a':3,'b':2}", TextAt(B));
+    }
+
+    [Theory]
+    [InlineData(false, "{'a':1}")]
+    [InlineData(true, Missing)]
+    public void A_full_replica_frees_a_document_whole_or_not_at_all(bool isDeleted, string atThird)
+    {
+        _copies.Start("{'a':1}");
+        _copies.Write(B, Edit("/a", Set("2")));
+        Deliver(A, _copies.Write(B, Edit("/a", Set("3"))));
+        if (isDeleted) _copies.Write(B, Operation.Delete.Instance);
+        var page = A.Removed.Pages().Single();
+
+        A.Removed.Stage(page, B.Removed.Find(page, A.Clock).ToHashSet(), Slicer.Unlimited).GetResult();
+        TestReplicas.Feed(_copies.C, A.Seal().Records);
+
+        Assert.Equal(atThird, TextAt(_copies.C));
     }
 
     [Fact]
