@@ -1,5 +1,7 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
@@ -38,6 +40,23 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
         }
     }
 
+    /// <summary>A node reads the keys of an atomic bucket with decisions.</summary>
+    private static WriteCommand AsDecision(ReadCommand read)
+    {
+        var quorum = new WriteQuorum(read.Quorum.N, read.Quorum.R, read.Quorum.R, 0, 0);
+        return new WriteCommand(read.Key, DataType.Document, new Operation.Conditional(Inner: null), quorum)
+        {
+            Timeout = read.Timeout, Observed = read.AtLeast, TimeToLive = null, ReturnValue = true, Deciding = Deciding.Always,
+        };
+    }
+
+    private static ReadReply AsRead(WriteReply reply) => reply switch
+    {
+        WriteReply.Written { Value: { } value } done => new ReadReply.Found(value, done.Clock),
+        WriteReply.Written or WriteReply.Refused { Error.Problem: OperationProblem.NotPresent } => new ReadReply.NotFound(DotSet.Empty),
+        _ => new ReadReply.Unsatisfied(reply.ToString()),
+    };
+
     private void Scanned(ScanResult result)
     {
         _page.Scanned([result]);
@@ -50,8 +69,11 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
         ContinueIfComplete();
         foreach (var command in commands)
         {
-            var client = new Later<ReadReply>(world, reply => Receive(command.Key, reply));
-            at.Do(shard => shard.Read(client, command, new ReplicaAddress(command.Quorum.N, world.PartitionOf(command.Key)), trace: null));
+            var address = new ReplicaAddress(command.Quorum.N, world.PartitionOf(command.Key));
+            var reader = new Later<ReadReply>(world, reply => Receive(command.Key, reply));
+            var decider = new Later<WriteReply>(world, reply => Receive(command.Key, AsRead(reply)));
+            if (command.Key.IsAtomic) at.Do(shard => shard.Write(decider, AsDecision(command), address, trace: null));
+            else at.Do(shard => shard.Read(reader, command, address, trace: null));
         }
 
         void Receive(Key key, ReadReply reply)
