@@ -55,7 +55,12 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         422, "value-too-large",
         "The key is too large to be read whole. Read parts of it with Redis commands, or copy it with gossip backup.");
 
-    public static Refusal BadJson(string why) => new(400, "bad-json", $"Couldn't decode JSON: {why}");
+    /// <summary>Leaves out the parser's advice about a trailing comma, which a client cannot follow.</summary>
+    public static Refusal BadJson(string why)
+    {
+        var cause = why.Replace(" in this mode. Change the reader options", string.Empty, StringComparison.Ordinal);
+        return new Refusal(400, "bad-json", $"Couldn't decode JSON: {cause}");
+    }
 
     public static Refusal BadOperation(DataType type, string operation) => new(400, "bad-operation", $"Invalid operation on datatype '{NameOf(type)}': {Cut(operation)}");
 

@@ -18,6 +18,7 @@ public sealed class DocumentRefusalsTests(RedisNode node)
 
     [Theory]
     [InlineData("[]", "400 bad-document", "must be a JSON object")]
+    [InlineData("""{"a":1,}""", "400 bad-json", "trailing comma at the end which is not supported.")]
     [InlineData("null", "400 bad-document", "must be a JSON object")]
     [InlineData("""{"a":1,"b":2,"a":null}""", "400 bad-document", "twice")]
     [InlineData("""{"o":{"ü":1,"\u00FC":2}}""", "400 bad-document", "twice")]
