@@ -12,7 +12,10 @@ internal sealed partial class SimNode
 
     private static readonly TimeSpan DrainPatience = TimeSpan.FromMilliseconds(500);
 
-    public void Start()
+    public void Start() => Start(knowsRing: true);
+
+    /// <param name="knowsRing">False if the shard starts before the node has read its metadata.</param>
+    public void Start(bool knowsRing)
     {
         if (IsAlive) return;
         Incarnation++;
@@ -30,7 +33,7 @@ internal sealed partial class SimNode
         Shard.Adopt(RecoverFounders().Concat(hasReplicas ? replicas : []), 0, Disk.Facts);
         if (!world.IsScheduled) Do(shard => shard.PauseHandoff(true));
         foreach (var other in world.Nodes.Where(other => other != this)) Do(shard => shard.SeeReachability(other.Name, true));
-        See(View);
+        if (knowsRing) See(View);
         var isKept = Mutant is Mutant.KeptId or Mutant.SpeakFirst && Disk.Id is not null;
         var generation = Mutant == Mutant.GenIncrement ? (Disk.Id?.Generation ?? 0) + 1 : world.Random64();
         Do(shard => shard.Parts.Replicas.Assume(isKept ? Disk.Id!.Value : new ReplicaId(Name, generation)));

@@ -44,6 +44,8 @@ internal static class SyncedFacts
     /// <summary>Deletes the fact of a former primary that has handed off all its data. What it holds from now on are hints.</summary>
     internal static void Forget(ShardContext shard, HostedReplica hosted)
     {
+        // After a start, no replica is a primary until the ring is known.
+        if (!shard.View.HasRing) return;
         if (!hosted.WasPrimary || !hosted.Replica.Clock.IsEmpty) return;
         hosted.SyncedOnDisk = SyncedRing.None;
         shard.Effects.PutFact(Prefix + hosted.Address, ReadOnlyMemory<byte>.Empty);
