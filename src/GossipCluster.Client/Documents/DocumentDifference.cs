@@ -20,8 +20,10 @@ internal sealed class DocumentDifference
     /// <summary>What is stored where an array or a first object is written whole. That would drop concurrent changes.</summary>
     public IReadOnlyDictionary<string, JsonNode?> Replaced => _replaced;
 
-    /// <summary>True if such a place is not stored yet, so that it is not in <see cref="Replaced"/>.</summary>
-    public bool ReplacesMissing { get; private set; }
+    /// <summary>Such places that are not stored yet, so that they are not in <see cref="Replaced"/>.</summary>
+    public List<string> ReplacedMissing { get; } = [];
+
+    public bool ReplacesMissing => ReplacedMissing.Count > 0;
 
     /// <param name="stored">Null if the document does not exist. The steps then create it, unless another client is faster.</param>
     /// <param name="before">The object before the edit.</param>
@@ -112,7 +114,7 @@ internal sealed class DocumentDifference
     private void NoteReplaced(Place place)
     {
         if (place.Origin == Origin.Stored) _replaced[place.Pointer] = place.Stored;
-        else ReplacesMissing = true;
+        else ReplacedMissing.Add(place.Pointer);
     }
 
     /// <summary>Whether a member is stored, comes with the default of an object above it, or neither.</summary>

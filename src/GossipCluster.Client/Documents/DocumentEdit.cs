@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 
 namespace GossipCluster.Client;
 
@@ -22,7 +21,7 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
             var read = await client.ReadJsonAsync(key, reading, cancel);
             if (!read.Exists && Initial is null) return new Datum<T>(Exists: false, Value: null, read.Context) { ETag = read.ETag };
 
-            var (edited, difference) = Apply(read);
+            var (edited, difference) = ObjectEdit.Run(read.Exists ? read.Value : null, Initial, edit, json, $"{key.Bucket}/{key.Key}");
             try
             {
                 return await WriteAsync(read, edited, difference, cancel);
@@ -53,23 +52,6 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
     /// <summary>An attempt that may have taken effect must not be followed by another, which would count too.</summary>
     private bool IsConflict(GossipClusterException failed) => !failed.MayHaveBeenApplied && !HasOwnCondition
         && (failed.IsConditionFailed || failed.Title is Problem.NotFound or Problem.DocumentMismatch);
-
-    private (T Edited, DocumentDifference Difference) Apply(Datum<JsonElement> read)
-    {
-        // Each attempt gets its own copy of the initial object.
-        var document = Parse(read.Exists ? read.Value : JsonElement.Parse(json.Write(Initial).ToJsonString()));
-        var before = json.Write(document);
-        var edited = edit(document) ?? throw new InvalidOperationException("The edit has returned null. To delete, use DeleteAsync.");
-        if (!ReferenceEquals(edited, document) && IsMemberOf(document, edited))
-            throw new InvalidOperationException("The edit has returned a member of the document. Use braces: x => { x.Parent = y; }");
-
-        var stored = read.Exists ? JsonObject.Create(read.Value) : null;
-        return (edited, DocumentDifference.Between(stored, before, json.Write(edited)));
-    }
-
-    /// <summary>For <c>item => item.Parent = other</c>, the compiler chooses the overload that would store the other item.</summary>
-    private bool IsMemberOf(T document, T edited) => json.ContractOf(typeof(T)).Properties
-        .Any(property => property.PropertyType.IsInstanceOfType(edited) && ReferenceEquals(property.Get?.Invoke(document), edited));
 
     private async Task<Datum<T>> WriteAsync(Datum<JsonElement> read, T edited, DocumentDifference difference, CancellationToken cancel)
     {

@@ -16,6 +16,8 @@ internal sealed class DocumentSteps
 
     public void Expect(string pointer, JsonNode? value) => Add("expect", pointer, value?.DeepClone());
 
+    public void ExpectMissing(string pointer) => ArrayIn(Json, "expect_missing").Add((JsonNode)pointer);
+
     public void Increment(string pointer, long by, long? atLeast) =>
         Add("increment", pointer, atLeast is null ? by : new JsonObject { ["by"] = by, ["at_least"] = atLeast });
 

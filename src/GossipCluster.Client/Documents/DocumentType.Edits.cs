@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 #pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
 
 namespace GossipCluster.Client;
@@ -18,7 +16,7 @@ public sealed partial class DocumentType
     /// </returns>
     public Task<Datum<T>> EditAsync<T>(
         string bucket, string key, Action<T> edit, EditOptions? options = null, CancellationToken cancel = default)
-        where T : class => RunEditAsync(bucket, key, initial: null, InPlace(edit), options, cancel);
+        where T : class => RunEditAsync(bucket, key, initial: null, ObjectEdit.InPlace(edit), options, cancel);
 
     /// <summary>Edits an immutable object. The callback returns the new one, as in <c>order => order with { Note = "x" }</c>.</summary>
     /// <inheritdoc cref="EditAsync{T}(string, string, Action{T}, EditOptions?, CancellationToken)"/>
@@ -29,7 +27,7 @@ public sealed partial class DocumentType
     /// <summary>Edits a document that starts as <paramref name="initial"/> if it is missing. Concurrent first edits merge too.</summary>
     public Task<Datum<T>> EditOrCreateAsync<T>(
         string bucket, string key, T initial, Action<T> edit, EditOptions? options = null, CancellationToken cancel = default)
-        where T : class => EditOrCreateAsync(bucket, key, initial, InPlace(edit), options, cancel);
+        where T : class => EditOrCreateAsync(bucket, key, initial, ObjectEdit.InPlace(edit), options, cancel);
 
     /// <inheritdoc cref="EditOrCreateAsync{T}(string, string, T, Action{T}, EditOptions?, CancellationToken)"/>
     public Task<Datum<T>> EditOrCreateAsync<T>(
@@ -38,18 +36,6 @@ public sealed partial class DocumentType
     {
         ArgumentNullException.ThrowIfNull(initial);
         return RunEditAsync(bucket, key, initial, edit, options, cancel);
-    }
-
-    private static Func<T, T> InPlace<T>(Action<T> edit)
-    {
-        ArgumentNullException.ThrowIfNull(edit);
-        if (edit.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
-            throw new ArgumentException("The callback must not be async: changes after its first await would be lost.", nameof(edit));
-        return document =>
-        {
-            edit(document);
-            return document;
-        };
     }
 
     private Task<Datum<T>> RunEditAsync<T>(
