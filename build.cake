@@ -193,7 +193,7 @@ Task("Pack")
     .Does(() =>
     {
         CleanDirectory(packages);
-        foreach (var library in new[] { "Core", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire" })
+        foreach (var library in new[] { "Core", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire", "Offline" })
             Run("dotnet", $"pack src/GossipCluster.{library} {common} -o \"{packages}\"");
     });
 

@@ -84,7 +84,7 @@ public sealed class DockerFilesTests
 
         // The adapter for pbm is built on request only.
         var projects = Directory.GetFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories)
-            .Where(project => Path.GetFileName(project).Split('.')[1] is not ("PetabridgeCmd" or "Extensions" or "Aspire"));
+            .Where(project => Path.GetFileName(project).Split('.')[1] is not ("PetabridgeCmd" or "Extensions" or "Aspire" or "Offline"));
         Assert.All(projects, project =>
             Assert.Contains(Path.GetRelativePath(Repository.Folder, project).Replace('\\', '/'), copied));
     }

@@ -37,7 +37,8 @@ public sealed class ShopTests : ClusterTest
 
     private async Task PackAsync()
     {
-        foreach (var name in (string[])["Core", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire"])
+        string[] names = ["Core", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire", "Offline"];
+        foreach (var name in names)
         {
             await Command.SucceedAsync(["dotnet", "pack", $"src/GossipCluster.{name}", "--no-build", "--disable-build-servers", "-c", Repository.BuildOutput.Split('/')[1], "-o", $"{_folder}/feed"]);
             var file = Assert.Single(Directory.GetFiles($"{_folder}/feed", $"GossipCluster.{name}.*.nupkg"));

@@ -1,0 +1,77 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GossipCluster.Client;
+using GossipCluster.Offline.Protocol;
+
+#pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
+
+namespace GossipCluster.Offline;
+
+/// <content>Edits, which write the difference that a callback has made.</content>
+public sealed partial class OfflineBucket
+{
+    /// <summary>Reads a document, runs the callback, and writes what it has changed. Members that the class does not know stay.</summary>
+    /// <remarks>
+    /// The callback runs again if the local document changes meanwhile. A conflict that only the cluster finds refuses the change.
+    /// <c>order.Views++</c> sets a number: to count, use <see cref="IncrementAsync"/>.
+    /// </remarks>
+    /// <returns>The edited object; null if there is no such document.</returns>
+    public Task<T?> EditAsync<T>(string key, Action<T> edit, EditMode mode = EditMode.Merge, CancellationToken cancel = default)
+        where T : class => RunEditAsync(key, initial: null, ObjectEdit.InPlace(edit), mode, cancel);
+
+    /// <summary>Edits an immutable object. The callback returns the new one, as in <c>order => order with { Note = "x" }</c>.</summary>
+    /// <inheritdoc cref="EditAsync{T}(string, Action{T}, EditMode, CancellationToken)"/>
+    public Task<T?> EditAsync<T>(string key, Func<T, T> edit, EditMode mode = EditMode.Merge, CancellationToken cancel = default)
+        where T : class => RunEditAsync(key, initial: null, edit, mode, cancel);
+
+    /// <summary>Edits a document that starts as <paramref name="initial"/> if it is missing. The first edits of devices merge.</summary>
+    public Task<T> EditOrCreateAsync<T>(
+        string key, T initial, Action<T> edit, EditMode mode = EditMode.Merge, CancellationToken cancel = default)
+        where T : class => EditOrCreateAsync(key, initial, ObjectEdit.InPlace(edit), mode, cancel);
+
+    /// <inheritdoc cref="EditOrCreateAsync{T}(string, T, Action{T}, EditMode, CancellationToken)"/>
+    public Task<T> EditOrCreateAsync<T>(
+        string key, T initial, Func<T, T> edit, EditMode mode = EditMode.Merge, CancellationToken cancel = default)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(initial);
+        return RunEditAsync(key, initial, edit, mode, cancel)!;
+    }
+
+    private static void AddGuards(DocumentDifference difference, string? stored, EditMode mode)
+    {
+        if (mode == EditMode.Merge)
+        {
+            foreach (var (pointer, value) in difference.Replaced) difference.Steps.Expect(pointer, value);
+            foreach (var pointer in difference.ReplacedMissing) difference.Steps.ExpectMissing(pointer);
+        }
+        else if (mode == EditMode.IfUnchanged)
+        {
+            if (stored is null) difference.Steps.ExpectMissing(string.Empty);
+            else difference.Steps.Expect(string.Empty, JsonNode.Parse(stored));
+        }
+    }
+
+    /// <summary>The callback runs outside the lock and in the caller's context, so it may use a user interface.</summary>
+    private async Task<T?> RunEditAsync<T>(string key, T? initial, Func<T, T> edit, EditMode mode, CancellationToken cancel)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(edit);
+        while (true)
+        {
+            var text = await Task.Run(() => TextOf(key), cancel);
+            if (text is null && initial is null) return null;
+
+            JsonElement? stored = text is null ? null : JsonElement.Parse(text);
+            var (edited, difference) = ObjectEdit.Run(stored, initial, edit, _json, $"{Name}/{key}");
+            if (difference.Steps.IsEmpty) return edited;
+
+            // The document may exist only through a waiting change, which can still be refused.
+            if (text is not null && initial is not null) difference.Steps.Default(string.Empty, _json.Write(initial));
+            AddGuards(difference, text, mode);
+            var step = Step.Edit(key, difference.Steps.Json);
+            var isStored = await WriteAsync((rules, now) => rules.Read(key) == text ? rules.Make([step], now) : null, cancel);
+            if (isStored) return edited;
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using System.Diagnostics;
+using GossipCluster.Client;
+using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Sync;
+
+namespace GossipCluster.Offline;
+
+/// <summary>The documents of one bucket on a device. Reads and writes use only the file, and a write is durable when it returns.</summary>
+/// <remarks>
+/// Thread-safe. Events are raised on threads of the pool. A handler may read and write, but must not block until a sync ends.
+/// A write throws <see cref="GossipClusterException"/> if it does not fit the local documents, and <see cref="IOException"/> if the
+/// disk is full. Nothing is changed then.
+/// </remarks>
+public sealed partial class OfflineBucket
+{
+    private readonly DocumentJson _json;
+    private readonly OfflineOptions _options;
+    private OfflineStatus _reported;
+    private int _statusReportsDue;
+
+    internal OfflineBucket(string name, GuardedCopy copy, SyncEndpoint endpoint, DocumentJson json, OfflineOptions options)
+    {
+        _json = json;
+        _options = options;
+        _reported = copy.Status;
+        Name = name;
+        Copy = copy;
+        Loop = new SyncLoop(copy, new SyncRound(name, copy, endpoint, options.Clock, Report), options, ReportStatus);
+    }
+
+    /// <summary>Raised after a write, a download, or the outcome of a change.</summary>
+    public event EventHandler<DocumentsChangedEventArgs>? Changed;
+
+    /// <summary>Raised when a change joins <see cref="FailedChanges"/>. A crash can lose the event, so read that list at the start.</summary>
+    public event EventHandler<ChangeFailedEventArgs>? ChangeFailed;
+
+    /// <summary>Raised when <see cref="Status"/> has changed.</summary>
+    public event EventHandler<StatusChangedEventArgs>? StatusChanged;
+
+    /// <summary>The name of the bucket.</summary>
+    public string Name { get; }
+
+    /// <inheritdoc cref="OfflineStatus"/>
+    public OfflineStatus Status => Copy.Status;
+
+    internal GuardedCopy Copy { get; }
+
+    internal SyncLoop Loop { get; }
+
+    /// <summary>Syncs now. Afterwards, all earlier changes have an outcome, and the copy has all that the bucket had at the call.</summary>
+    /// <param name="cancel">Stops waiting. The sync goes on.</param>
+    /// <exception cref="GossipClusterException">A request has failed. A refused change is no such failure.</exception>
+    public Task SyncAsync(CancellationToken cancel = default) => Loop.SyncAsync().WaitAsync(cancel);
+
+    /// <summary>The refused and uncertain changes, oldest first.</summary>
+    public IReadOnlyList<FailedChange> FailedChanges() =>
+        Copy.Use(rules => rules.Failed.Select(change => new FailedChange(this, change)).ToList());
+
+    /// <summary>Deletes a failed change from the file. Returns false if it was dismissed or repeated before.</summary>
+    public Task<bool> DismissAsync(FailedChange change, CancellationToken cancel = default)
+    {
+        var id = IdOf(change);
+        return Task.Run(Dismiss, cancel);
+
+        bool Dismiss()
+        {
+            var existed = Copy.Use(rules => rules.Dismiss(id));
+            ReportStatus();
+            return existed;
+        }
+    }
+
+    /// <summary>Replaces a failed change with a new one that has the same steps. An uncertain change may then count twice.</summary>
+    /// <returns>False if it was dismissed or repeated before.</returns>
+    /// <exception cref="GossipClusterException">The steps do not fit the local documents. The failed change stays.</exception>
+    public Task<bool> RepeatAsync(FailedChange change, CancellationToken cancel = default)
+    {
+        var id = IdOf(change);
+        return WriteAsync((rules, now) => rules.Repeat(id, now), cancel);
+    }
+
+    /// <summary>Lets the sync go on after a <see cref="OfflineStatus.Reset"/>. It then replaces the local documents.</summary>
+    /// <remarks>After <see cref="ResetCause.MarkLost"/>, all waiting changes become uncertain. Without a reset, nothing happens.</remarks>
+    public async Task AcceptResetAsync(CancellationToken cancel = default)
+    {
+        await Task.Run(() => Report(Copy.Use(rules => rules.AcceptReset())), cancel).ConfigureAwait(false);
+        if (_options.SyncsInBackground) _ = Loop.SyncAsync();
+    }
+
+    /// <summary>Returns false if the callback has made no change. The disk is never awaited on the caller's thread.</summary>
+    internal Task<bool> WriteAsync(Func<BucketCopy, DateTimeOffset, Change?> make, CancellationToken cancel) =>
+        Task.Run(() => Write(make), cancel);
+
+    private bool Write(Func<BucketCopy, DateTimeOffset, Change?> make)
+    {
+        var change = Copy.Use(rules => make(rules, _options.Clock.GetUtcNow()));
+        if (change is null) return false;
+
+        Loop.NoteChange();
+        var keys = change.Steps.Select(step => step.Key).Distinct(StringComparer.Ordinal);
+        Raise(Changed, new DocumentsChangedEventArgs([.. keys], isLocal: true));
+        ReportStatus();
+        return true;
+    }
+
+    private long IdOf(FailedChange change)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        return change.Bucket == this ? change.Id : throw new ArgumentException("The change is of another bucket or copy.", nameof(change));
+    }
+
+    private void Report(Received received)
+    {
+        if (received.ChangedKeys.Count > 0) Raise(Changed, new DocumentsChangedEventArgs(received.ChangedKeys, isLocal: false));
+        foreach (var change in received.Failed) Raise(ChangeFailed, new ChangeFailedEventArgs(new FailedChange(this, change)));
+        ReportStatus();
+    }
+
+    /// <summary>The first thread also reports for those that arrive meanwhile, so the last event has the newest status.</summary>
+    private void ReportStatus()
+    {
+        if (Interlocked.Increment(ref _statusReportsDue) > 1) return;
+        do
+        {
+            var status = Status;
+            if (status != _reported) Raise(StatusChanged, new StatusChangedEventArgs(status));
+            _reported = status;
+        }
+        while (Interlocked.Decrement(ref _statusReportsDue) > 0);
+    }
+
+    private void Raise<T>(EventHandler<T>? handlers, T data)
+    {
+        foreach (var handler in Delegate.EnumerateInvocationList(handlers))
+        {
+            try
+            {
+                handler(this, data);
+            }
+            catch (Exception failed)
+            {
+                // If a stored write threw, the application would make it a second time.
+                Trace.TraceError($"A handler of the offline bucket '{Name}' has thrown: {failed}");
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using GossipCluster.Client;
+using GossipCluster.Offline.Rules;
+
+namespace GossipCluster.Offline;
+
+/// <summary>Settings of an <see cref="OfflineCopy"/>.</summary>
+public sealed class OfflineOptions
+{
+    /// <summary>The address at which your web application has called <c>MapGossipOffline</c>.</summary>
+    /// <value>Absolute, or relative to <see cref="HttpClient.BaseAddress"/>. Default: <c>sync</c>.</value>
+    public Uri Endpoint { get; init; } = new("sync", UriKind.Relative);
+
+    /// <summary>The name that operators see. A new file adds a random suffix, and keeps the result for good.</summary>
+    /// <value>1 to 100 bytes of UTF-8, without control characters. Default: <c>device</c>.</value>
+    public string DeviceName { get; init; } = "device";
+
+    /// <summary>The source-generated contracts of your classes. A trimmed application needs them.</summary>
+    public JsonSerializerContext? JsonContext { get; init; }
+
+    /// <summary>Your own options of the serializer, in place of <see cref="JsonContext"/>.</summary>
+    public JsonSerializerOptions? JsonOptions { get; init; }
+
+    /// <summary>If false, the copy uses the network only during <see cref="OfflineBucket.SyncAsync"/>.</summary>
+    /// <value>Default: true.</value>
+    public bool SyncsInBackground { get; init; } = true;
+
+    /// <summary>How long the server may hold a request while nothing changes.</summary>
+    /// <value>1 to 60 seconds. Default: 25 seconds, because many proxies end a request after 30.</value>
+    public TimeSpan LongPoll { get; init; } = TimeSpan.FromSeconds(25);
+
+    /// <summary>The longest pause between two attempts, unless the server asks for more.</summary>
+    /// <value>1 millisecond to 1 day. Default: 30 seconds.</value>
+    public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long a request waits for the first or next bytes of its reply, in addition to a long poll.</summary>
+    /// <value>1 millisecond to 1 day. Default: 30 seconds.</value>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Gives timers, and the times that are shown. No outcome depends on it.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    internal DocumentJson CreateJson() => (JsonContext, JsonOptions) switch
+    {
+        (null, null) when JsonSerializer.IsReflectionEnabledByDefault => DocumentJson.Default,
+        (null, null) => throw Invalid($"Reflection is disabled for JSON. Set {nameof(JsonContext)} to a context that has your classes."),
+        (not null, null) => DocumentJson.Of(JsonContext),
+        (null, not null) => DocumentJson.Of(JsonOptions),
+        _ => throw Invalid($"Set either {nameof(JsonContext)} or {nameof(JsonOptions)}."),
+    };
+
+    internal Uri AddressFor(HttpClient http)
+    {
+        var address = http.BaseAddress is { } root ? new Uri(root, Endpoint) : Endpoint;
+        return address is { IsAbsoluteUri: true, Scheme: "http" or "https" }
+            ? address
+            : throw Invalid($"'{address}' is no HTTP address. Set the BaseAddress of the HttpClient, or an absolute {nameof(Endpoint)}.");
+    }
+
+    internal void Validate()
+    {
+        ChangeLimits.RequireName(DeviceName, bytesMax: 100);
+        if (DeviceName.Any(char.IsControl)) throw Invalid($"{nameof(DeviceName)} must not have control characters.");
+        if (LongPoll.TotalSeconds is < 1 or > 60) throw Invalid($"{nameof(LongPoll)} must be 1 to 60 seconds.");
+        RequireTimer(RetryDelayMax, nameof(RetryDelayMax));
+        RequireTimer(RequestTimeout, nameof(RequestTimeout));
+    }
+
+    private static void RequireTimer(TimeSpan time, string name)
+    {
+        if (time.TotalMilliseconds < 1 || time.TotalDays > 1) throw Invalid($"{name} must be 1 millisecond to 1 day.");
+    }
+
+    private static ArgumentException Invalid(string sentence, string parameter = "options") => new(sentence, parameter);
+}

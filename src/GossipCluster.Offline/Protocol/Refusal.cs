@@ -1,0 +1,26 @@
+using System.Net;
+using GossipCluster.Client;
+
+namespace GossipCluster.Offline.Protocol;
+
+/// <summary>Why a change has no effect: a code for programs, and a sentence for people.</summary>
+internal sealed record Refusal(string Error, string Message)
+{
+    public const string TooLarge = "operation-too-large";
+
+    public static readonly Refusal FollowsRefused = new("follows-refused", "The change builds on a document whose creation has failed.");
+
+    /// <summary>The exception that the client throws if a node refuses a write for this reason.</summary>
+    public GossipClusterException ToException() => new(Failure.Refused, Message)
+    {
+        Title = Error,
+        Status = Error switch
+        {
+            Problem.NotFound => HttpStatusCode.NotFound,
+            Problem.ConditionFailed or Problem.GuardFailed => HttpStatusCode.PreconditionFailed,
+            Problem.DocumentMismatch => HttpStatusCode.Conflict,
+            TooLarge => HttpStatusCode.RequestEntityTooLarge,
+            _ => HttpStatusCode.BadRequest,
+        },
+    };
+}

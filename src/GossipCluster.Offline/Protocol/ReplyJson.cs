@@ -1,0 +1,69 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace GossipCluster.Offline.Protocol;
+
+/// <summary>Reads replies. It ignores unknown members, because a device can be years older than its cluster.</summary>
+internal static class ReplyJson
+{
+    /// <exception cref="InvalidDataException">The text is no reply of the protocol.</exception>
+    public static SyncReply Read(ReadOnlyMemory<byte> text)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = 128 });
+            return ReplyOf(json.RootElement);
+        }
+        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or FormatException or OverflowException)
+        {
+            throw new InvalidDataException($"The answer is no sync reply. It may come from a login page or a proxy. {wrong.Message}", wrong);
+        }
+    }
+
+    private static SyncReply ReplyOf(JsonElement reply)
+    {
+        if (Number(reply, "version") != SyncRequest.Version) throw new FormatException("It has another version.");
+
+        var outcomes = reply.TryGetProperty("outcomes", out var mark)
+            ? new Outcomes(Number(mark, "forgotten"), List(mark, "runs", RunOf))
+            : null;
+        var ranges = List(reply, "ranges", AnswerOf);
+        return new SyncReply(HashOf(Member(reply, "mark")), Number(reply, "revision"), Number(reply, "epoch"), outcomes, ranges);
+    }
+
+    private static RunOutcome RunOf(JsonElement run) =>
+        new(HashOf(Member(run, "run")), Number(run, "start"), Number(run, "last"), Number(run, "uncertain"), List(run, "refused", SpanOf));
+
+    private static RefusedSpan SpanOf(JsonElement span) =>
+        new(Number(span, "first"), Number(span, "last"), new Refusal(Text(span, "error"), Text(span, "message")));
+
+    private static RangeAnswer AnswerOf(JsonElement range)
+    {
+        var sums = List(range, "sums", HashOf);
+        var documents = List(range, "documents", DocumentOf);
+        return new RangeAnswer(Text(range, "prefix"), sums is [] ? null : sums, documents, List(range, "gone", HashOf));
+    }
+
+    private static TaggedDocument DocumentOf(JsonElement document)
+    {
+        var isTooLarge = document.TryGetProperty("too_large", out var flag) && flag.GetBoolean();
+        var json = isTooLarge ? null : Member(document, "value").GetRawText();
+        if (json is [not '{', ..]) throw new FormatException("A document is not an object.");
+        return new TaggedDocument(Text(document, "key"), HashOf(Member(document, "tag")), json);
+    }
+
+    private static ulong HashOf(JsonElement hash) =>
+        ulong.Parse(hash.GetString().AsSpan(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+
+    private static long Number(JsonElement parent, string name) => Member(parent, name).GetInt64();
+
+    private static string Text(JsonElement parent, string name) => Member(parent, name).GetString()!;
+
+    private static T[] List<T>(JsonElement parent, string name, Func<JsonElement, T> read) =>
+        parent.TryGetProperty(name, out var list) ? [.. list.EnumerateArray().Select(read)] : [];
+
+    private static JsonElement Member(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out var member) && member.ValueKind != JsonValueKind.Null
+            ? member
+            : throw new FormatException($"It lacks '{name}'.");
+}

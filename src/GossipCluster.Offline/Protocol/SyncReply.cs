@@ -1,0 +1,22 @@
+namespace GossipCluster.Offline.Protocol;
+
+/// <summary>The mark and some ranges, all of one moment. It has no outcomes if the device knows them all.</summary>
+internal sealed record SyncReply(ulong Mark, long Revision, long Epoch, Outcomes? Outcomes, IReadOnlyList<RangeAnswer> Ranges);
+
+/// <summary>The runs that a mark lists, and the greatest start of those that it has dropped.</summary>
+internal sealed record Outcomes(long Forgotten, IReadOnlyList<RunOutcome> Runs)
+{
+    public bool MayHaveDropped(ulong run, long start) => start <= Forgotten && Runs.All(listed => listed.Run != run);
+}
+
+/// <summary>Changes up to <paramref name="Last"/> are processed. Up to <paramref name="Uncertain"/>, refusals may be missing.</summary>
+internal sealed record RunOutcome(ulong Run, long Start, long Last, long Uncertain, IReadOnlyList<RefusedSpan> Refused);
+
+internal sealed record RefusedSpan(long First, long Last, Refusal Refusal);
+
+/// <summary>Either the sums of the 16 smaller ranges, or all that the device needs to make the range equal.</summary>
+internal sealed record RangeAnswer(
+    string Prefix, IReadOnlyList<ulong>? Sums, IReadOnlyList<TaggedDocument> Documents, IReadOnlyList<ulong> Gone);
+
+/// <summary>A document as the bucket has it. <paramref name="Json"/> is null if it is too large for devices.</summary>
+internal sealed record TaggedDocument(string Key, ulong Tag, string? Json);

@@ -1,0 +1,101 @@
+using GossipCluster.Offline.Protocol;
+
+namespace GossipCluster.Offline.Rules;
+
+/// <content>What the device sends.</content>
+internal sealed partial class BucketCopy
+{
+    private static readonly Refusal TooLargeToSend = new(Refusal.TooLarge, "The server or a proxy accepts no request of this size.");
+
+    // The prefixes that the current comparison has yet to ask for. Without any, the next request starts at the root.
+    private List<string> _openRanges = [];
+    private SyncRequest? _newest;
+    private int _requestBytesMax = SyncRequest.BytesMax;
+    private long? _unsendableId;
+
+    public bool IsComparing => _openRanges.Count > 0;
+
+    /// <summary>True if nothing is left to upload or to download, as far as the device knows.</summary>
+    public bool IsSettled => KnowsBucket && !IsComparing && !HasOutboxUpTo(LastId);
+
+    /// <summary>Without the mark and the epoch, the device could not tell if a restore has undone an upload.</summary>
+    private bool KnowsBucket => _state is { Mark: not null, Epoch: not null } && Reset == ResetCause.None;
+
+    /// <summary>True if a change up to this one still waits for its outcome or its documents.</summary>
+    public bool HasOutboxUpTo(long id) => _outbox.Waiting.Keys.Take(1).Concat(_outbox.Applied.Keys.Take(1)).Any(first => first <= id);
+
+    /// <summary>Makes the next comparison see all that the bucket has by now. What was downloaded stays.</summary>
+    public void RestartComparison()
+    {
+        _openRanges = [];
+        _newest = null;
+    }
+
+    /// <summary>The next request. Replies to earlier ones are ignored from now on.</summary>
+    public SyncRequest NextRequest(int waitSeconds = 0, bool uploads = true)
+    {
+        var changes = uploads && KnowsBucket ? OldestChanges() : [];
+        var questions = _openRanges.DefaultIfEmpty(string.Empty).Take(_rules.RangesMax)
+            .Select(prefix => _confirmed.QuestionFor(prefix, _rules.ListedTagsMax));
+
+        var room = _requestBytesMax;
+        var sent = TakeWhatFits(changes, RequestJson.Write, ref room);
+        var asked = TakeWhatFits(questions, RequestJson.Write, ref room);
+        _newest = new SyncRequest(_device, _state.Mark, _state.Revision, _state.Epoch, sent, asked, IsSettled ? waitSeconds : 0);
+        return _newest;
+    }
+
+    /// <summary>Halves the next request after one has taken too long. Each reply doubles the size again.</summary>
+    public void Shrink(SyncRequest request)
+    {
+        if (CanShrink(request)) _requestBytesMax = Math.Max(1, Math.Min(_requestBytesMax, RequestJson.Write(request).Length) / 2);
+    }
+
+    /// <summary>Takes the answer that a request is too large. Returns false if no smaller one exists.</summary>
+    public bool ReceiveTooLarge(SyncRequest request)
+    {
+        Shrink(request);
+        if (CanShrink(request)) return true;
+        if (!ReferenceEquals(request, _newest) || request.Changes is not [{ Refusal: null }]) return false;
+
+        // This change would block all later ones. Its refusal goes through the mark, in case an earlier attempt has arrived.
+        _unsendableId = _outbox.Waiting.Keys.First();
+        return true;
+    }
+
+    private static bool CanShrink(SyncRequest request) => request.Changes.Count > 1 || request.Ranges.Count > 1;
+
+    /// <summary>Always takes the first item.</summary>
+    private static List<T> TakeWhatFits<T>(IEnumerable<T> items, Func<T, byte[]> write, ref int room)
+    {
+        List<T> taken = [];
+        foreach (var item in items)
+        {
+            var bytes = write(item).Length;
+            if (bytes > room && taken.Count > 0) break;
+
+            room -= bytes;
+            taken.Add(item);
+        }
+
+        return taken;
+    }
+
+    private IEnumerable<SentChange> OldestChanges()
+    {
+        HashSet<ulong> runs = [];
+        Dictionary<long, int> positions = [];
+        foreach (var change in _outbox.Waiting.Values.Take(_rules.ChangesMax))
+        {
+            runs.Add(change.Run);
+            if (runs.Count > _rules.UploadRunsMax) yield break;
+
+            positions.Add(change.Id, positions.Count);
+            var refusal = change.Id == _unsendableId ? TooLargeToSend : change.Refusal;
+            var needs = change.Follows.Where(positions.ContainsKey).Select(id => positions[id]);
+            yield return refusal is null
+                ? new SentChange(change.Run, change.Start, change.Number, change.Steps, [.. needs], Refusal: null)
+                : new SentChange(change.Run, change.Start, change.Number, Steps: [], Needs: [], refusal);
+        }
+    }
+}

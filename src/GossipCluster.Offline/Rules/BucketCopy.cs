@@ -1,0 +1,162 @@
+using System.Text.Json.Nodes;
+using GossipCluster.Offline.Protocol;
+
+namespace GossipCluster.Offline.Rules;
+
+/// <summary>The rules of a device for one bucket. It shows the confirmed documents with the steps of the outbox applied.</summary>
+/// <remarks>
+/// Not thread-safe. Each input becomes at most one <see cref="BucketWrite"/>, and memory changes only after the file has taken it.
+/// So a crash or a full disk leaves the state before or after an input, and nothing is sent that the file lacks.
+/// </remarks>
+internal sealed partial class BucketCopy
+{
+    private readonly IBucketFile _file;
+    private readonly string _device;
+    private readonly Func<ulong> _newRunId;
+    private readonly DeviceRules _rules;
+    private readonly ConfirmedTags _confirmed = new();
+    private readonly Outbox _outbox = new();
+    private BucketState _state = BucketState.New;
+
+    // A run is never continued from the file, because a copy of the file may have used its next numbers.
+    private Change? _lastOfRun;
+
+    public BucketCopy(IBucketFile file, string device, Func<ulong> newRunId, DeviceRules? rules = null)
+    {
+        _file = file;
+        _device = device;
+        _newRunId = newRunId;
+        _rules = rules ?? new DeviceRules();
+        Remember(file.Load());
+        LastSync = _state.LastSync;
+    }
+
+    public int WaitingCount => _outbox.Waiting.Count;
+
+    public int FailedCount => _outbox.Failed.Count;
+
+    public IEnumerable<Change> Failed => _outbox.Failed.Values;
+
+    public long LastId => _outbox.LastId;
+
+    /// <summary>The text of a document; null if it does not exist.</summary>
+    public string? Read(string key) => _outbox.Views.ContainsKey(key) ? ViewOf(key)?.ToJsonString() : ConfirmedText(key);
+
+    public bool Exists(string key) => _outbox.Views.ContainsKey(key) ? ViewOf(key) is not null : _confirmed.Find(key) is not null;
+
+    /// <summary>True if the device knows only that the document exists. It counts as an empty object.</summary>
+    public bool IsTooLarge(string key) => _confirmed.Find(key) is { IsTooLarge: true } && Exists(key);
+
+    public IReadOnlyList<string> Keys(string prefix = "") => [.. _confirmed.Keys
+        .Concat(_outbox.Views.Keys)
+        .Where(key => key.StartsWith(prefix, StringComparison.Ordinal))
+        .Distinct(StringComparer.Ordinal)
+        .Where(Exists)
+        .Order(StringComparer.Ordinal)];
+
+    /// <summary>Stores a change in the outbox.</summary>
+    /// <exception cref="Client.GossipClusterException">The change does not fit the documents that the device shows.</exception>
+    public Change Make(IReadOnlyList<Step> steps, DateTimeOffset now) => Enqueue(Prepare(steps, putsCreate: true), now, replaced: null);
+
+    /// <summary>Replaces a failed change with a new one that has its steps. Returns null if it is gone.</summary>
+    public Change? Repeat(long id, DateTimeOffset now) =>
+        _outbox.Failed.TryGetValue(id, out var failed) ? Enqueue(Prepare(failed.Steps, putsCreate: false), now, failed) : null;
+
+    public bool Dismiss(long id)
+    {
+        if (!_outbox.Failed.ContainsKey(id)) return false;
+
+        Commit(new BucketWrite(_state) { Changes = { [id] = null } });
+        return true;
+    }
+
+    /// <summary>Tries the steps on the view, and returns them as they are uploaded.</summary>
+    private Step[] Prepare(IReadOnlyList<Step> steps, bool putsCreate)
+    {
+        if (ChangeLimits.Check(steps) is { } excess) throw excess.ToException();
+
+        var drafts = steps.Select(step => step.Key).Distinct(StringComparer.Ordinal)
+            .ToDictionary(key => key, key => new DocumentDraft(ViewOf(key)), StringComparer.Ordinal);
+        try
+        {
+            return [.. steps.Select(step => Prepare(step, drafts[step.Key], putsCreate))];
+        }
+        finally
+        {
+            foreach (var draft in drafts.Values) draft.Undo();
+        }
+    }
+
+    private Step Prepare(Step step, DocumentDraft draft, bool putsCreate)
+    {
+        var wasSeen = draft.Document is not null && _confirmed.Find(step.Key) is not null;
+        if (step.Kind == StepKind.Put && draft.Document is null && putsCreate) step = step with { Kind = StepKind.Create };
+        if (step.Kind == StepKind.Edit && wasSeen && _rules.EditsNeverCreate) step = WithoutCreation(step);
+        if (draft.Apply(step, checksGuards: true) is { } refusal) throw refusal.ToException();
+        return step;
+    }
+
+    private static Step WithoutCreation(Step step)
+    {
+        var edit = step.Parse();
+        if (edit["default"] is not JsonObject defaults) return step;
+
+        defaults.Remove(string.Empty);
+        if (defaults.Count == 0) edit.Remove("default");
+        return Step.Edit(step.Key, edit);
+    }
+
+    private Change Enqueue(Step[] steps, DateTimeOffset now, Change? replaced)
+    {
+        long[] follows = _rules.FollowsCreations ? [.. steps.Select(CreationBefore).OfType<long>().Distinct()] : [];
+        var change = _lastOfRun is { } last
+            ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows)
+            : new Change(LastId + 1, _newRunId(), _state.Start + 1, Number: 1, now, steps, follows);
+
+        var write = new BucketWrite(_state with { Start = Math.Max(_state.Start, change.Start) }) { Changes = { [change.Id] = change } };
+        if (replaced is not null) write.Changes[replaced.Id] = null;
+        Commit(write);
+        _lastOfRun = change;
+        return change;
+    }
+
+    /// <summary>The waiting change that creates the document of a step. A step that can create it too needs none.</summary>
+    private long? CreationBefore(Step step)
+    {
+        if (_outbox.Views.GetValueOrDefault(step.Key)?.Creations is not [.., var id] || !_outbox.Waiting.ContainsKey(id)) return null;
+
+        var creates = step.Kind == StepKind.Create || (step.Kind == StepKind.Edit && step.Parse().MayCreate());
+        return creates ? null : id;
+    }
+
+    private JsonObject? ViewOf(string key) =>
+        _outbox.Views.TryGetValue(key, out var view) ? view.Over(() => ConfirmedDocument(key)) : ConfirmedDocument(key);
+
+    private JsonObject? ConfirmedDocument(string key) => ConfirmedText(key) is { } text ? JsonNode.Parse(text)!.AsObject() : null;
+
+    private string? ConfirmedText(string key) => _confirmed.Find(key) switch
+    {
+        null => null,
+        { IsTooLarge: true } => "{}",
+        _ => _file.TextOf(key),
+    };
+
+    private void Commit(BucketWrite write)
+    {
+        if (write.State == _state && write.Documents.Count == 0 && write.Changes.Count == 0) return;
+
+        _file.Commit(write);
+        Remember(write);
+    }
+
+    private void Remember(BucketWrite write)
+    {
+        _state = write.State;
+        foreach (var (id, change) in write.Changes) _outbox.Store(id, change);
+        foreach (var (key, document) in write.Documents)
+        {
+            _confirmed.Store(key, document);
+            _outbox.Views.GetValueOrDefault(key)?.Invalidate();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using System.Text;
+using GossipCluster.Offline.Protocol;
+
+namespace GossipCluster.Offline.Rules;
+
+/// <summary>The keys and tags of the confirmed documents. A range has the keys whose hashes start with its prefix.</summary>
+internal sealed class ConfirmedTags
+{
+    public const int HashDigits = 16;
+
+    private readonly Dictionary<string, Entry> _byKey = new(StringComparer.Ordinal);
+    private readonly SortedSet<Entry> _byHash = new(Comparer<Entry>.Create(Compare));
+    private ulong _rootSum;
+
+    public IEnumerable<string> Keys => _byKey.Keys;
+
+    public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, HashDigits / 2);
+
+    public Entry? Find(string key) => _byKey.GetValueOrDefault(key);
+
+    /// <summary>Adds, replaces or (with null) removes a document.</summary>
+    public void Store(string key, TaggedDocument? document)
+    {
+        if (_byKey.Remove(key, out var old))
+        {
+            _byHash.Remove(old);
+            _rootSum -= old.Tag;
+        }
+
+        if (document is null) return;
+
+        var entry = new Entry(HashOf(key), key, document.Tag, IsTooLarge: document.Json is null);
+        _byKey.Add(key, entry);
+        _byHash.Add(entry);
+        _rootSum += entry.Tag;
+    }
+
+    // The letter g follows all hexadecimal digits.
+    public IEnumerable<Entry> In(string prefix) => _byHash.GetViewBetween(Bound(prefix), Bound($"{prefix}g"));
+
+    public ulong SumOf(string prefix) => In(prefix).Aggregate(0UL, (sum, entry) => sum + entry.Tag);
+
+    /// <summary>The root goes as a sum, so that a sync without news is small. A small range goes as tags, which saves a request.</summary>
+    public RangeQuestion QuestionFor(string prefix, int tagsMax)
+    {
+        if (prefix.Length == 0) return new RangeQuestion(prefix, _rootSum, Tags: null);
+
+        var tags = In(prefix).Take(tagsMax + 1).Select(entry => entry.Tag).ToList();
+        return new RangeQuestion(prefix, SumOf(prefix), tags.Count <= tagsMax ? tags : null);
+    }
+
+    private static Entry Bound(string hash) => new(hash, string.Empty, Tag: 0, IsTooLarge: false);
+
+    private static int Compare(Entry one, Entry other)
+    {
+        var order = string.CompareOrdinal(one.Hash, other.Hash);
+        return order != 0 ? order : string.CompareOrdinal(one.Key, other.Key);
+    }
+
+    public sealed record Entry(string Hash, string Key, ulong Tag, bool IsTooLarge);
+}

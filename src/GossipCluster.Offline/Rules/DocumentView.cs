@@ -1,0 +1,103 @@
+using System.Text.Json.Nodes;
+using GossipCluster.Client;
+using GossipCluster.Offline.Protocol;
+
+namespace GossipCluster.Offline.Rules;
+
+/// <summary>The steps of the outbox for one document, and what they make of the confirmed document.</summary>
+/// <remarks>
+/// The view ignores guards, because only the cluster refuses a change, and then as a whole. It skips a step that no longer fits.
+/// Each download runs the steps again. They are summed up in blocks, so that this stays cheap after weeks of increments.
+/// </remarks>
+internal sealed class DocumentView
+{
+    private const int BlockIdsMax = 512;
+
+    // A long outbox has many documents with few steps. Keeping their results would cost more than computing them.
+    private const int UncachedStepsMax = 4;
+
+    private readonly SortedList<long, Block> _blocks = new(capacity: 1);
+    private int _stepCount;
+    private bool _isCached;
+    private JsonObject? _cached;
+
+    public bool IsEmpty => _stepCount == 0;
+
+    /// <summary>The ids of the changes that create the document, in order.</summary>
+    public List<long> Creations { get; } = [];
+
+    /// <summary>Adds a step of the newest change.</summary>
+    public void Add(long id, Step step)
+    {
+        _blocks.TryAdd(id / BlockIdsMax, new Block());
+        _blocks[id / BlockIdsMax].Add(id, step);
+        _stepCount++;
+        if (step.Kind == StepKind.Create) Creations.Add(id);
+        if (!_isCached) return;
+
+        var draft = new DocumentDraft(_cached);
+        draft.Apply(step, checksGuards: false);
+        _cached = draft.Document;
+    }
+
+    /// <summary>Removes the steps of a change.</summary>
+    public void Strike(long id)
+    {
+        var block = _blocks[id / BlockIdsMax];
+        _stepCount -= block.Strike(id);
+        if (block.IsEmpty) _blocks.Remove(id / BlockIdsMax);
+        Creations.RemoveAll(creation => creation == id);
+        Invalidate();
+    }
+
+    public void Invalidate()
+    {
+        _isCached = false;
+        _cached = null;
+    }
+
+    /// <summary>The document with all steps. A caller that changes it must undo that.</summary>
+    public JsonObject? Over(Func<JsonObject?> confirmed)
+    {
+        if (_isCached) return _cached;
+
+        var draft = new DocumentDraft(confirmed());
+        foreach (var block in _blocks.Values) block.ApplyTo(draft);
+        _isCached = _stepCount > UncachedStepsMax;
+        if (_isCached) _cached = draft.Document;
+        return draft.Document;
+    }
+
+    private sealed class Block
+    {
+        private readonly List<(long Id, Step Step)> _steps = new(capacity: 1);
+        private Lazy<Step?>? _summary;
+
+        public bool IsEmpty => _steps.Count == 0;
+
+        public void Add(long id, Step step)
+        {
+            _summary = null;
+            _steps.Add((id, step));
+        }
+
+        public int Strike(long id)
+        {
+            _summary = null;
+            return _steps.RemoveAll(entry => entry.Id == id);
+        }
+
+        public void ApplyTo(DocumentDraft draft)
+        {
+            if (_steps.Count > 1) _summary ??= new Lazy<Step?>(() => StepSummary.Of(_steps.ConvertAll(entry => entry.Step)));
+            if (_summary?.Value is { } summary)
+            {
+                // If the summary finds no document, none of its steps would.
+                var refusal = draft.Apply(summary, checksGuards: false);
+                if (refusal is null or { Error: Problem.NotFound }) return;
+            }
+
+            foreach (var (_, step) in _steps) draft.Apply(step, checksGuards: false);
+        }
+    }
+}

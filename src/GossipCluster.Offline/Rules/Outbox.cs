@@ -1,0 +1,57 @@
+using System.Diagnostics;
+
+namespace GossipCluster.Offline.Rules;
+
+/// <summary>The changes in the file, by state and by document.</summary>
+internal sealed class Outbox
+{
+    private readonly SortedDictionary<long, Change> _waiting = [];
+    private readonly SortedDictionary<long, Change> _applied = [];
+    private readonly SortedDictionary<long, Change> _failed = [];
+    private readonly Dictionary<string, DocumentView> _views = new(StringComparer.Ordinal);
+
+    public long LastId { get; private set; }
+
+    public IReadOnlyDictionary<long, Change> Waiting => _waiting;
+
+    public IReadOnlyDictionary<long, Change> Applied => _applied;
+
+    public IReadOnlyDictionary<long, Change> Failed => _failed;
+
+    public IReadOnlyDictionary<string, DocumentView> Views => _views;
+
+    /// <summary>Adds, replaces or (with null) removes a change. A replacement never shows more steps than the old change.</summary>
+    public void Store(long id, Change? change)
+    {
+        if (_waiting.Remove(id, out var old) || _applied.Remove(id, out old) || _failed.Remove(id, out old)) Strike(old, change);
+        else Show(change!);
+
+        if (change is null) return;
+        if (change.HasFailed) _failed.Add(id, change);
+        else if (change.State == ChangeState.Applied) _applied.Add(id, change);
+        else _waiting.Add(id, change);
+    }
+
+    private static IEnumerable<string> KeysOf(Change? change) => change?.ShownSteps.Select(step => step.Key) ?? [];
+
+    private void Show(Change change)
+    {
+        if (change.Id <= LastId) throw new UnreachableException("A new change must follow all others.");
+
+        LastId = change.Id;
+        foreach (var step in change.ShownSteps)
+        {
+            if (!_views.ContainsKey(step.Key)) _views[step.Key] = new DocumentView();
+            _views[step.Key].Add(change.Id, step);
+        }
+    }
+
+    private void Strike(Change old, Change? replacement)
+    {
+        foreach (var key in KeysOf(old).Except(KeysOf(replacement), StringComparer.Ordinal))
+        {
+            _views[key].Strike(old.Id);
+            if (_views[key].IsEmpty) _views.Remove(key);
+        }
+    }
+}

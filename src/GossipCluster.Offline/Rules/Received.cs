@@ -1,0 +1,7 @@
+namespace GossipCluster.Offline.Rules;
+
+/// <summary>What the application is told: the documents that may look different now, and the changes that have just failed.</summary>
+internal sealed record Received(IReadOnlyList<string> ChangedKeys, IReadOnlyList<Change> Failed)
+{
+    public static readonly Received Nothing = new([], []);
+}

@@ -1,0 +1,43 @@
+using GossipCluster.Offline.Rules;
+
+namespace GossipCluster.Tests;
+
+/// <summary>The file of a device, in memory.</summary>
+internal sealed class MemoryBucketFile : IBucketFile
+{
+    private BucketWrite _content = new(BucketState.New);
+
+    public bool IsFull { get; set; }
+
+    public int CommitCount { get; private set; }
+
+    public BucketWrite Load() => _content;
+
+    public string? TextOf(string key) => _content.Documents.GetValueOrDefault(key)?.Json;
+
+    public void Commit(BucketWrite write)
+    {
+        if (IsFull) throw new IOException("The disk is full.");
+
+        CommitCount++;
+        _content = _content with { State = write.State };
+        Store(write.Documents, _content.Documents);
+        Store(write.Changes, _content.Changes);
+    }
+
+    public MemoryBucketFile Copy()
+    {
+        var copy = new MemoryBucketFile();
+        copy.Commit(_content);
+        return copy;
+    }
+
+    private static void Store<TKey, TRow>(IDictionary<TKey, TRow> rows, IDictionary<TKey, TRow> table)
+    {
+        foreach (var (key, row) in rows)
+        {
+            if (row is null) table.Remove(key);
+            else table[key] = row;
+        }
+    }
+}
