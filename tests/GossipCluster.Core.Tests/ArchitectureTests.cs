@@ -60,6 +60,7 @@ public sealed class ArchitectureTests
             "Data.Indexes",
             "Data.Replicas",
             "Data.Atomic",
+            "Data.Devices",
             "Shards.Rounds",
             "Shards.Replication",
             "Shards.Coordination",

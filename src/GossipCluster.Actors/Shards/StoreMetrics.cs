@@ -28,7 +28,7 @@ internal static class StoreMetrics
     public static void Ended(WriteReply reply, TimeSpan took, WriteCommand command)
     {
         // The client of a blocking command wants it to take long.
-        if (command.Operation is Operation.RunInBucket { Patience.Ticks: > 0 }) return;
+        if (command.Operation is Operation.OnBucket { Patience.Ticks: > 0 }) return;
         Ended(reply, took, command.Operation is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true });
     }
 

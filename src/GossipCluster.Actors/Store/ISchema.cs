@@ -131,7 +131,8 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     /// </summary>
     public OperationError? Refuse(Operation operation) => Properties.Retired
         && operation.WithoutConditions()
-            is not (null or Operation.Delete or Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true })
+            is not (null or Operation.Delete or Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true }
+                or Operation.ForgetDevice)
         ? new OperationError(OperationProblem.Retired, $"The bucket type '{Name}' is retired: its keys can be read and deleted. To write to it again, set its property \"retired\" to false.", DataType)
         : null;
 }

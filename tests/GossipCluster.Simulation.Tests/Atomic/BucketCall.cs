@@ -18,7 +18,7 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
     /// <inheritdoc cref="Operation.RunInBucket.Room"/>
     public long Room { get; init; }
 
-    /// <inheritdoc cref="Operation.RunInBucket.Patience"/>
+    /// <inheritdoc cref="Operation.OnBucket.Patience"/>
     public TimeSpan Patience { get; init; }
 
     /// <inheritdoc cref="Operation.OnBucket.Grows"/>

@@ -18,6 +18,9 @@ public enum Capability : byte
 
     /// <summary>Stores documents, and answers queries on indexes.</summary>
     Documents = 32,
+
+    /// <summary>Decides the requests of devices that keep offline copies.</summary>
+    OfflineCopies = 33,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -33,6 +36,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
+        "offline-copies",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -41,15 +41,16 @@ public static class BatchRunner
         return bucket.ResultSince(start, replies: null, error);
     }
 
-    private static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, Operation.AtomicBatch batch, RedisReply[] replies)
+    /// <summary>Stops at the first error. The caller must then roll back.</summary>
+    internal static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, Operation.AtomicBatch batch, RedisReply[]? replies)
     {
-        for (var i = 0; i < replies.Length; i++)
+        for (var i = 0; i < batch.Steps.Count; i++)
         {
             var step = batch.Steps[i];
             var key = bucket.Key.AtomicSibling(Encoding.UTF8.GetBytes(step.Name));
             if (await Apply(bucket, batch.Type!.Value, key, step) is { } error) return batch.RefusalOf(i, error);
 
-            replies[i] = step.ReturnsValue ? await StateOf(bucket, key) : RedisReply.Nil;
+            if (replies is not null) replies[i] = step.ReturnsValue ? await StateOf(bucket, key) : RedisReply.Nil;
         }
 
         return null;

@@ -59,6 +59,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public ulong Seed { get; set; }
 
     /// <summary>The keys of which a command has found none ready; null if it need not wait.</summary>
+    /// <remarks><see cref="Key"/> stands for all documents of the bucket.</remarks>
     public IReadOnlyList<Key>? Awaited { get; set; }
 
     public int Random(int count)

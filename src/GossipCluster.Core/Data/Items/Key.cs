@@ -67,6 +67,9 @@ public readonly struct Key : IEquatable<Key>
     /// <summary>True in the two bucket types that hold the databases of Redis clients.</summary>
     internal bool IsOfRedis => TypeBytes.SequenceEqual("redis"u8) || TypeBytes.SequenceEqual("redis-atomic"u8);
 
+    /// <summary>The key from <see cref="OfAtomicBucket"/>; null if no device can have a copy of this key.</summary>
+    internal Key? SharedBucket => IsAtomic && !IsHidden && !IsOfRedis ? HiddenSibling([]) : null;
+
     /// <summary>The key within its bucket, in UTF-8.</summary>
     internal ReadOnlySpan<byte> NameBytes => AfterBucket.TrimStart(AtomicMark);
 

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -24,6 +26,7 @@ internal sealed class Drafts
     private readonly Func<Key, ItemTree> _treeOf;
     private List<Delta> _deltas = [];
     private RecordPacker _packer = new();
+    private long _discardedCount;
 
     public Drafts(Replica replica, ReplicaId id, DeltaBuilder delta)
     {
@@ -48,6 +51,26 @@ internal sealed class Drafts
     public Redis.IScriptEngine? Scripts => _replica.Options.Scripts;
 
     public ReplicaOptions Options => _replica.Options;
+
+    public ReplicaTable Table => _replica.Table;
+
+    public KeyTable DurableKeys => _replica.Durable.Keys;
+
+    public TagIndexes Tags => _replica.Tags;
+
+    /// <summary>Names the present draft. While the name stays the same, <see cref="Deltas"/> only grows.</summary>
+    public (ReplicaId Proposer, long Number) Current => (_changes.Own.Id, _discardedCount);
+
+    /// <summary>As good as a random id for the next delta, because no dot is used twice.</summary>
+    public ulong HashOfNextDot
+    {
+        get
+        {
+            Span<byte> generation = stackalloc byte[sizeof(ulong)];
+            BinaryPrimitives.WriteUInt64LittleEndian(generation, _changes.Own.Id.Generation);
+            return XxHash3.HashToUInt64(generation, seed: _changes.Own.Next);
+        }
+    }
 
     /// <summary>The size of a key's items.</summary>
     public int BytesOf(Key key) => _changes.TreeOf(key).ByteCount;
@@ -161,6 +184,7 @@ internal sealed class Drafts
     private void Discard()
     {
         _deltas = [];
+        _discardedCount++;
         if (_packer.Count > 0) _packer = new RecordPacker();
         if (_changes.Seal() is { IsEmpty: false } batch) _changes.Remove(batch);
         _changes.ReleaseCommitted();

@@ -8,8 +8,12 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>What is on disk of a replica, in memory: items, clock, hash tree and delta log. A commit changes them together.</summary>
 internal sealed class DurableState
 {
-    public DurableState(ReplicaOptions options) =>
-        (Options, Log) = (options, new DeltaLog(Table, options.LogDeltaBytesMax, options.LogEntriesMax));
+    public DurableState(ReplicaOptions options)
+    {
+        Options = options;
+        Log = new DeltaLog(Table, options.LogDeltaBytesMax, options.LogEntriesMax);
+        Tags = new TagIndexes(this);
+    }
 
     public ReplicaOptions Options { get; }
 
@@ -35,12 +39,15 @@ internal sealed class DurableState
     /// <summary>Derived from <see cref="Keys"/>, and only in memory.</summary>
     public ReplicaIndex[] Indexes { get; set; } = [];
 
+    /// <inheritdoc cref="Indexes"/>
+    public TagIndexes Tags { get; }
+
     /// <summary>The approximate memory that the indexes take.</summary>
     public long IndexBytes
     {
         get
         {
-            var bytes = 0L;
+            var bytes = Tags.Bytes;
             foreach (var index in Indexes) bytes += index.Entries.Bytes;
             return bytes;
         }
@@ -60,6 +67,7 @@ internal sealed class DurableState
             index.Update(key, before.Value, tree);
         }
 
+        Tags.NoteChange(key);
         Keys.Put(key, tree);
     }
 
@@ -81,6 +89,7 @@ internal sealed class DurableState
         (Keys, HashTree) = (new KeyTable(), new MerkleTree());
         Clock.Clear();
         Log.Clear();
+        Tags.Clear();
         foreach (var index in Indexes) index.Reset();
     }
 }

@@ -136,6 +136,8 @@ public sealed class Replica
 
     internal DeltaLog Log => Durable.Log;
 
+    internal TagIndexes Tags => Durable.Tags;
+
     internal ReplicaTable Table => Durable.Table;
 
     internal ReplicaOptions Options => Durable.Options;

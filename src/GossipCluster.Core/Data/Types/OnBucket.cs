@@ -33,6 +33,9 @@ public abstract partial record Operation
         /// <summary>True if it can add data, so that a node without free memory must not run it.</summary>
         public bool Grows { get; init; }
 
+        /// <summary>How long the answer may wait for a change, if the request only reads and finds nothing that it wants.</summary>
+        public TimeSpan Patience { get; init; }
+
         /// <inheritdoc/>
         public override bool IsRepeatable => OnlyReads;
 
@@ -69,9 +72,6 @@ public abstract partial record Operation
         /// <summary>The bytes that the replies may have; 0 for no limit.</summary>
         public long Room { get; init; }
 
-        /// <summary>How long the answer may wait while a command that only reads finds none of its keys ready.</summary>
-        public TimeSpan Patience { get; init; }
-
         /// <summary>Null for a request that only reads.</summary>
         internal RequestId? Id { get; init; }
 
@@ -83,7 +83,7 @@ public abstract partial record Operation
     {
         private static readonly Form<Conditional> ConditionalForm = new(Conditional.Read, (writer, operation) => operation.Write(writer));
 
-        private static readonly Form<BatchStep> StepForm = Forms.Fields(
+        internal static readonly Form<BatchStep> StepForm = Forms.Fields(
             Forms.Text(Key.NameBytesMax).Where(name => name.Length > 0, "a key"), ConditionalForm, Forms.OptionalValue(TimeToLive.Form),
             Forms.Flag,
             (name, operation, timeToLive, returnsValue) => new BatchStep(name, operation, timeToLive, returnsValue),

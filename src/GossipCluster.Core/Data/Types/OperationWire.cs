@@ -6,12 +6,13 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>The binary form of an <see cref="Operation"/>, for a node that forwards it to the coordinator: the data type, then what <see
 /// cref="Operation.Write"/> writes. The data type of a delete is 0, of conditions 253, of commands 254, and of a touch 255.
 /// That of a replacement is 251. 252 and the <see cref="SeenShares"/> may come first.
-/// In an atomic bucket, commands have 250, and a batch has 249.</summary>
+/// In an atomic bucket, commands have 250, a batch has 249, and operations for devices have 248.</summary>
 /// <remarks>
 /// Reading checks only the form, and that maps are nested no deeper than <see cref="OperationLimits.DepthMax"/>. <see cref="OperationValidator"/> checks the content.
 /// </remarks>
 public static class OperationWire
 {
+    private const byte DevicesType = 248;
     private const byte BatchType = 249;
     private const byte BucketCommandsType = 250;
     private const byte ReplaceType = 251;
@@ -34,6 +35,7 @@ public static class OperationWire
             Operation.RunCommands => CommandsType,
             Operation.RunInBucket => BucketCommandsType,
             Operation.AtomicBatch => BatchType,
+            Operation.OnDevices => DevicesType,
             Operation.Conditional => ConditionalType,
             Operation.Touch => TouchType,
             Operation.Replace => ReplaceType,
@@ -51,6 +53,7 @@ public static class OperationWire
             ConditionalType => Operation.Conditional.Read(ref reader),
             BucketCommandsType => Operation.RunInBucket.Form.Read(ref reader),
             BatchType => Operation.AtomicBatch.Form.Read(ref reader),
+            DevicesType => DeviceWire.Form.Read(ref reader),
             _ => Read(type, ref reader, depth: 0),
         };
         return reader.Failed ? null : operation;

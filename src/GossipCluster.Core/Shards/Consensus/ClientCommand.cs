@@ -37,6 +37,9 @@ internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Re
     /// <summary>The keys whose next change the request wants to wait for; null if it wants its answer now.</summary>
     public IReadOnlyList<Key>? Awaited { get; init; }
 
+    /// <summary>True if its own batch has changed one of these keys, so that it runs again at once.</summary>
+    public bool IsOutdated { get; init; }
+
     /// <summary>Why the command was taken back; null if it was not.</summary>
     public RefusalReason? Refusal { get; init; }
 }

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -41,13 +42,21 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         routes.On<RegionAnswered>((_, answer) => RequestOf(answer.Request)?.RegionAnswered(answer.Clock));
     }
 
-    public override WriteReply? Refuse(WriteCommand command) => command is { Deciding: not Deciding.Never, Type: DataType.Limit }
-        ? new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type))
-        : null;
+    public override WriteReply? Refuse(WriteCommand command) => command switch
+    {
+        { Deciding: not Deciding.Never, Type: DataType.Limit } =>
+            new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type)),
+        { Type: DataType.Document, Operation: Operation.OnDevices } when _shard.View.HasMemberWithout(Capability.OfflineCopies) =>
+            new WriteReply.Refused(new(OperationProblem.OlderNodes, "Offline copies need version 0.5 on all nodes.", command.Type)),
+        _ => null,
+    };
 
     public override KeyRequest? Take(RequestParts requestParts, HostedReplica hosted, WriteCommand command)
     {
         if (command.Deciding == Deciding.Never && !IsAtomicChange(command)) return null;
+        if (command.Operation is Operation.SyncDevice sync)
+            command = command with { Operation = sync.Checked(_shard.Options.Replica.Limits) };
+
         var acceptors = SeatOf(hosted, command.Key.Type).Acceptors;
         return new RunningDecision(requestParts, hosted, WithId(command), acceptors, parts.RegionWaits);
     }
@@ -107,6 +116,8 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override void Check()
     {
         foreach (var proposer in _busy) proposer.ReportLongBatch();
+        foreach (var replica in _seats.Keys.Select(hosted => hosted.Replica).Where(replica => !replica.Tags.IsEmpty))
+            replica.Tags.DropIdle(replica.Now());
         foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol is { IsPrimary: true, Commit.IsPaused: false }))
         {
             foreach (var ballot in hosted.Replica.Ballots.All) ClearSlot(hosted, ballot);
@@ -137,8 +148,9 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
         var result = chosen.Command.Result;
         if (result.Refusal is { } refusal) request.Continue(refusal);
-        else if (result.Awaited is { } keys && request.TryWait(result)) _waits.Add(request, keys);
-        else request.Decided(result, chosen.Copies);
+        else if (result.Awaited is not { } keys || !request.TryWait(result)) request.Decided(result, chosen.Copies);
+        else if (result.IsOutdated) request.Wake();
+        else _waits.Add(request, keys);
     }
 
     private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;

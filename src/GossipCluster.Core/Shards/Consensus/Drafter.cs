@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -73,13 +74,17 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         (result.State?.Bytes.Length ?? 0) + (result.Staged.Replies?.Sum(reply => reply.Size) ?? 0);
 
     /// <summary>A command can only wait for changes of later batches. So it does not wait for a key that this batch changes.</summary>
+    /// <remarks>The request of a device runs again here, because an empty reply would cost the device a round trip.</remarks>
     private static void EndWaitsFor(List<Delta> deltas, List<ClientCommand> commands)
     {
         HashSet<Key>? changed = null;
         foreach (var command in commands.Where(command => command.Result.Awaited is not null))
         {
-            changed ??= [.. deltas.Select(delta => delta.Key)];
-            if (changed.Overlaps(command.Result.Awaited!)) command.Result = command.Result with { Awaited = null };
+            changed ??= [.. deltas.Select(delta => delta.Key), .. deltas.Select(delta => delta.Key.SharedBucket).OfType<Key>()];
+            if (!changed.Overlaps(command.Result.Awaited!)) continue;
+
+            var isOfDevice = command.Write.Operation is Operation.SyncDevice;
+            command.Result = isOfDevice ? command.Result with { IsOutdated = true } : command.Result with { Awaited = null };
         }
     }
 
@@ -108,7 +113,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             Reaches = _shard.Reaches,
         };
         var result = await RunIn(bucket, write);
-        await WaitingMoves.Serve(bucket);
+        if (write.Operation is not Operation.OnDevices) await WaitingMoves.Serve(bucket);
         return result;
     }
 
@@ -116,7 +121,10 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
     {
         if (write.Operation is Operation.OnBucket operation)
         {
-            var result = new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null);
+            var done = operation is Operation.OnDevices forDevices
+                ? await DeviceRunner.Run(bucket, forDevices, mayBuildIndex: !_shard.Memory.IsExhausted)
+                : await BucketRunner.Run(bucket, operation);
+            var result = new DraftResult(done, _drafts.Clock, State: null);
             return result with { Awaited = bucket.Awaited?.Select(_drafts.HomeOf).ToArray() };
         }
 

@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
-/// <summary>The reads that wait on their proposer's node for a change of some keys, on behalf of blocking commands.</summary>
+/// <summary>The reads that wait on their proposer's node for a change of some keys, for blocking commands and devices.</summary>
 internal sealed class KeyWaits
 {
     private readonly Dictionary<Key, HashSet<RunningDecision>> _byKey = [];
@@ -26,12 +26,8 @@ internal sealed class KeyWaits
         if (_byKey.Count == 0) return;
         foreach (var key in batch.ChangedKeys)
         {
-            if (!_byKey.Remove(key, out var waiting)) continue;
-            foreach (var request in waiting)
-            {
-                Remove(request);
-                request.Wake();
-            }
+            Wake(key);
+            if (key.SharedBucket is { } bucket) Wake(bucket);
         }
     }
 
@@ -44,6 +40,16 @@ internal sealed class KeyWaits
 
             waiting.Remove((RunningDecision)request);
             if (waiting.Count == 0) _byKey.Remove(key);
+        }
+    }
+
+    private void Wake(Key key)
+    {
+        if (!_byKey.Remove(key, out var waiting)) return;
+        foreach (var request in waiting)
+        {
+            Remove(request);
+            request.Wake();
         }
     }
 }

@@ -50,7 +50,7 @@ internal sealed class RunningDecision(
 
     private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true };
 
-    private TimeSpan Patience => (Operation as Operation.RunInBucket)?.Patience ?? TimeSpan.Zero;
+    private TimeSpan Patience => (Operation as Operation.OnBucket)?.Patience ?? TimeSpan.Zero;
 
     /// <summary>A plain pop takes its element before others have a copy. If it must then fail without them, the element is lost.</summary>
     private bool MayRunPlain => Command.Deciding == Deciding.IfPossible && !NeedsOtherCopies;

@@ -30,9 +30,14 @@ internal readonly record struct KeyAccess(Key Key, string Command, bool IsRead)
     {
         Operation.RunCommands run => run.Commands.Where(IsOfClient).Select(words => OnKey(key, words)),
         Operation.RunInBucket run => run.Commands.Where(IsOfClient).Select(words => InBucket(key, words)),
-        Operation.AtomicBatch batch => batch.Steps.Select(step => OverHttp(SiblingOf(key, step.Name), step.Operation)),
+        Operation.AtomicBatch batch => OfSteps(key, batch.Steps),
+        Operation.SyncDevice { OnlyReads: false } sync => sync.Changes.SelectMany(change => OfSteps(key, change.Steps)),
+        Operation.OnDevices { OnlyReads: true } => [OverHttp(key, operation: null)],
         _ => [OverHttp(key, operation)],
     };
+
+    private static IEnumerable<KeyAccess> OfSteps(Key bucket, IReadOnlyList<BatchStep> steps) =>
+        steps.Select(step => OverHttp(SiblingOf(bucket, step.Name), step.Operation));
 
     private static KeyAccess OverHttp(Key key, Operation? operation) => operation?.WithoutConditions() switch
     {

@@ -1,0 +1,71 @@
+using GossipCluster.Core.Data.Types;
+
+namespace GossipCluster.Core.Data.Devices;
+
+/// <summary>Whether the request of a device was served. If not, none of its changes was processed.</summary>
+public enum DeviceStatus
+{
+    /// <summary>It was served.</summary>
+    Ok,
+
+    /// <summary>The bucket does not have the mark that the device knows. It cannot tell which changes were applied.</summary>
+    MarkLost,
+
+    /// <summary>Old values were restored since the device's last sync. Its mark is intact.</summary>
+    BucketRestored,
+
+    /// <summary>The bucket has <see cref="DeviceLimits.DevicesMax"/> other devices.</summary>
+    TooManyDevices,
+
+    /// <summary>The user has <see cref="Operation.SyncDevice.UserDevicesMax"/> other devices.</summary>
+    TooManyDevicesOfUser,
+
+    /// <summary>The node has no memory for the index of the bucket's tags.</summary>
+    NoMemory,
+}
+
+/// <summary>The reply to an <see cref="Operation.SyncDevice"/>. Its mark and its documents are from the same moment.</summary>
+/// <param name="Status">The other members have a meaning only with <see cref="DeviceStatus.Ok"/>.</param>
+/// <param name="Mark">The id of the device's mark.</param>
+/// <param name="Revision">How many of the device's changes were processed.</param>
+/// <param name="Epoch">How often the bucket was restored.</param>
+/// <param name="Outcomes">Null if the device has sent no changes, and knows this revision.</param>
+/// <param name="Ranges">The answers to the first ranges of the request, in order.</param>
+public sealed record DeviceReply(
+    DeviceStatus Status, ulong Mark, long Revision, long Epoch, Outcomes? Outcomes, IReadOnlyList<RangeAnswer> Ranges)
+{
+    /// <summary>How many changes this request has applied.</summary>
+    public int AppliedCount { get; init; }
+
+    /// <summary>How many changes this request has refused.</summary>
+    public int RefusedCount { get; init; }
+}
+
+/// <summary>Either the sums of a range's children, or all differences in the range.</summary>
+/// <param name="Range">The range.</param>
+/// <param name="Sums">The sums of its 16 children; null if the answer has the differences.</param>
+/// <param name="Documents">The documents that the device lacks.</param>
+/// <param name="Gone">The tags that only the device has.</param>
+public sealed record RangeAnswer(
+    NameRange Range, IReadOnlyList<ulong>? Sums, IReadOnlyList<TaggedDocument> Documents, IReadOnlyList<ulong> Gone)
+{
+    internal bool IsEqual => Sums is null && Documents.Count == 0 && Gone.Count == 0;
+}
+
+/// <summary>A document for a device.</summary>
+public sealed record TaggedDocument(string Name, ulong Tag, ReadOnlyMemory<byte> Json)
+{
+    /// <summary>True if its text is left out, because it is longer than <see cref="DeviceLimits.DocumentBytesMax"/>.</summary>
+    public bool IsTooLarge => Json.IsEmpty;
+}
+
+/// <summary>The reply to an <see cref="Operation.ListDevices"/>. The total counts the devices of all pages.</summary>
+public sealed record DevicePage(int Total, IReadOnlyList<DeviceSummary> Devices, bool HasMore);
+
+/// <summary>A device, as an operator sees it.</summary>
+/// <param name="Name">Its user and name.</param>
+/// <param name="FirstSync">When it registered.</param>
+/// <param name="LastSync">When it last synced. If it has only downloaded since, this can be ten minutes too early.</param>
+/// <param name="Changes">How many of its changes were processed.</param>
+/// <param name="Refused">How many of them were refused.</param>
+public sealed record DeviceSummary(DeviceName Name, DateTimeOffset FirstSync, DateTimeOffset LastSync, long Changes, long Refused);

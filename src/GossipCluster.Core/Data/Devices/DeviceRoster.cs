@@ -1,0 +1,130 @@
+using System.Text;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Devices;
+
+/// <summary>The hidden keys that a bucket has for its devices, while one request runs. None of them expires.</summary>
+/// <remarks>
+/// <code>
+///   device:USER 00 DEVICE   a register with the mark
+///   devices                 a sorted set of all USER 00 DEVICE, for listings and limits
+///   epoch                   a register that counts the restores; missing before the first
+/// </code>
+/// </remarks>
+internal sealed class DeviceRoster(BucketDraft bucket)
+{
+    private static readonly Form<long> EpochForm = Forms.Versioned("the epoch of a bucket", 1, Forms.Long);
+
+    /// <summary>The first failure to read or write a key. The request must then be taken back.</summary>
+    public OperationError? Error { get; private set; }
+
+    public Key EpochKey { get; } = bucket.Key.HiddenSibling("epoch"u8);
+
+    public long Epoch => Read(EpochKey, EpochForm);
+
+    public Key KeyOf(DeviceName device) => bucket.Key.HiddenSibling(Encoding.UTF8.GetBytes($"device:{MemberOf(device)}"));
+
+    public DeviceMark? Find(DeviceName device) => Read(KeyOf(device), DeviceMark.Form);
+
+    public Sliced<int> Count() => NumberOf("ZCARD");
+
+    public Sliced<int> CountOf(string user) => NumberOf("ZLEXCOUNT", $"[{user}\0", $"({user}\u0001");
+
+    public async Sliced<DeviceMark> Register(DeviceName device)
+    {
+        var now = bucket.Context.Now;
+        var mark = new DeviceMark(bucket.Drafts.HashOfNextDot, Revision: 0, RefusedCount: 0, now, now, new Outcomes(Forgotten: 0, []));
+        await Store(device, mark);
+        await OnNames("ZADD", "0", MemberOf(device));
+        return mark;
+    }
+
+    public Sliced Store(DeviceName device, DeviceMark mark) => Write(KeyOf(device), DeviceMark.Form, mark);
+
+    /// <summary>Returns false if the device is unknown. The last device leaves no key behind.</summary>
+    public async Sliced<bool> Forget(DeviceName device)
+    {
+        var wasListed = await NumberOf("ZREM", MemberOf(device)) > 0;
+        await Delete(KeyOf(device));
+        if (await Count() == 0) await Delete(EpochKey);
+        return wasListed;
+    }
+
+    /// <summary>Returns how many devices will be told.</summary>
+    public async Sliced<int> NoteRestore()
+    {
+        var count = await Count();
+        if (count > 0) await Write(EpochKey, EpochForm, Epoch + 1);
+        return count;
+    }
+
+    public async Sliced<DevicePage> List(DeviceName? after, int count)
+    {
+        var from = after is { } last ? $"({MemberOf(last)}" : "-";
+        var found = await OnNames("ZRANGEBYLEX", from, "+", "LIMIT", "0", FormattableString.Invariant($"{count + 1}"));
+        var members = (found as RedisReply.Aggregate)?.Items ?? [];
+        var devices = new List<DeviceSummary>();
+        foreach (var device in members.Take(count).Select(DeviceOf))
+        {
+            if (Find(device) is { } mark) devices.Add(new(device, mark.FirstSync, mark.LastSync, mark.Revision, mark.RefusedCount));
+            await bucket.Slicer.Visit(bucket.Drafts.BytesOf(KeyOf(device)));
+        }
+
+        return new DevicePage(await Count(), devices, HasMore: members.Count > count);
+    }
+
+    private static string MemberOf(DeviceName device) => $"{device.User}\0{device.Device}";
+
+    private static DeviceName DeviceOf(RedisReply member)
+    {
+        var parts = Encoding.UTF8.GetString(RedisReply.WordOf(member).Span).Split('\0');
+        return new DeviceName(parts[0], parts[^1]);
+    }
+
+    private T? Read<T>(Key key, Form<T> form)
+    {
+        if (ValueReader.Read(bucket.Drafts.TreeOf(key), bucket.Drafts.Table, now: 0) is not DataValue.Register stored) return default;
+        if (form.TryRead(stored.Value.Span, out var value, out var error)) return value;
+
+        Fail($"This node cannot read what the bucket stores about its devices: {error}");
+        return default;
+    }
+
+    private async Sliced Write<T>(Key key, Form<T> form, T value)
+    {
+        var writer = new WireWriter();
+        form.Write(writer, value);
+        await Run(DataType.Register, key, new Operation.Assign(writer.ToArray()));
+    }
+
+    private async Sliced Delete(Key key)
+    {
+        if (bucket.Drafts.HasValue(key)) await Run(DataType.Register, key, Operation.Delete.Instance);
+    }
+
+    private async Sliced<int> NumberOf(params string[] command) => await OnNames(command) is RedisReply.Whole count ? (int)count.Value : 0;
+
+    private Sliced<RedisReply?> OnNames(params string[] command)
+    {
+        ReadOnlyMemory<byte>[] words = [.. command.Select(Encoding.UTF8.GetBytes)];
+        var operation = new Operation.RunCommands([words], OnlyReads: false, R: 1, Seed: 0, IsAtomic: true);
+        return Run(DataType.Map, bucket.Key.HiddenSibling("devices"u8), operation);
+    }
+
+    private async Sliced<RedisReply?> Run(DataType type, Key key, Operation operation)
+    {
+        var staged = await bucket.Run(type, key, operation, bucket.Context with { Id = null, TimeToLive = null });
+        var reply = staged.Replies?[0];
+        if ((staged.Error?.Sentence ?? (reply as RedisReply.Failure)?.Text) is { } cause)
+            Fail($"The bucket cannot store the mark of the device: {cause}");
+        return reply;
+    }
+
+    /// <summary>The fault is not in the request, so the device must get an error after which it tries again.</summary>
+    private void Fail(string sentence) => Error ??= new OperationError(OperationProblem.NeedsState, sentence, DataType.Document);
+}

@@ -1,0 +1,75 @@
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Replicas;
+
+/// <summary>A <see cref="TagIndex"/> for each bucket of a replica that devices have recently asked for.</summary>
+internal sealed class TagIndexes(DurableState durable)
+{
+    // Several times the longest wait of a device.
+    private static readonly TimeSpan IdleTimeMax = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<Key, TagIndex> _byBucket = [];
+
+    public bool IsEmpty => _byBucket.Count == 0;
+
+    /// <summary>The approximate memory that the indexes take.</summary>
+    public long Bytes => IsEmpty ? 0 : _byBucket.Values.Sum(index => index.Bytes);
+
+    public bool IsBuilt(Key bucket) => _byBucket.GetValueOrDefault(bucket) is { IsBuilt: true };
+
+    /// <summary>Returns the index of a bucket for a request. A new one is empty.</summary>
+    public TagIndex Use(Key bucket, long now, int recentSumsMin)
+    {
+        if (!_byBucket.TryGetValue(bucket, out var index))
+        {
+            index = new TagIndex(bucket, recentSumsMin);
+            _byBucket.Add(bucket, index);
+        }
+
+        index.Use(now);
+        return index;
+    }
+
+    /// <summary>A commit computes no tag. It leaves that to the next request of a device.</summary>
+    public void NoteChange(Key key)
+    {
+        if (IsEmpty || key.SharedBucket is not { } bucket || !_byBucket.TryGetValue(bucket, out var index)) return;
+
+        index.Stale.Add(key);
+
+        // Keys that come and go must not pile up while no device asks.
+        if (index.Stale.Count > index.Count + DeviceLimits.DocumentsMax) _byBucket.Remove(bucket);
+    }
+
+    public void DropIdle(long now)
+    {
+        foreach (var (bucket, index) in _byBucket)
+        {
+            if (Math.Abs(now - index.UsedAt) > IdleTimeMax.TotalMilliseconds) _byBucket.Remove(bucket);
+        }
+    }
+
+    public void Clear() => _byBucket.Clear();
+
+    /// <summary>For tests: compares the indexes with a scan of all keys. Returns null, or the first difference.</summary>
+    public string? FindMismatch() => _byBucket.Values.Where(index => index.IsWalked).Select(FindMismatch).OfType<string>().FirstOrDefault();
+
+    private string? FindMismatch(TagIndex index)
+    {
+        var indexed = index.Tree.In(NameRange.Root).ToList();
+        var sum = indexed.Aggregate(0UL, (before, document) => unchecked(before + document.Tag));
+        if (sum != index.Tree.Sum || indexed.Count != index.Count) return "The sum or the count of an index is not that of its tags.";
+
+        var keys = durable.Keys.Select(entry => entry.Key).Where(index.Stale.IsOfBucket).Union(indexed.Select(document => document.Key));
+        foreach (var key in keys.Where(key => !index.Stale.Contains(key)))
+        {
+            var scanned = DocumentTag.Of(key, durable.TreeOf(key), durable.Table, index.UsedAt, Slicer.Unlimited).GetResult();
+            if (scanned?.Tag != index.Find(key)?.Tag) return $"The index has a wrong tag for {key}.";
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,96 @@
+using System.Text;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Tests.Data.Devices;
+
+/// <summary>A bucket on one replica. Each request is drafted in small slices, and is a proposal of its own.</summary>
+internal sealed class SharedBucket
+{
+    public static readonly Key Key = Key.OfAtomicBucket("shops", "north");
+    public static readonly DeviceName Till = new("ann", "till");
+
+    private readonly Drafts _drafts;
+
+    public SharedBucket()
+    {
+        Replica = new Replica(TestReplicas.Id(0), now: () => Now.ToUnixTimeMilliseconds());
+        _drafts = Replica.NewDrafts(TestReplicas.Id(1));
+        Mark = Register(Till).Mark;
+    }
+
+    public Replica Replica { get; }
+
+    /// <summary>The id of the first mark of <see cref="Till"/>.</summary>
+    public ulong Mark { get; }
+
+    public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch.AddYears(50);
+
+    public bool LosesProposals { get; set; }
+
+    public bool HasMemory { get; set; } = true;
+
+    /// <summary>The keys in the last proposal.</summary>
+    public List<Key> Changed { get; private set; } = [];
+
+    public IReadOnlyList<Key>? Awaited { get; private set; }
+
+    public static Key KeyOf(string name) => Key.AtomicSibling(Encoding.UTF8.GetBytes(name));
+
+    public static BatchStep Step(string name, Operation operation) => new(name, new(operation), TimeToLive: null, ReturnsValue: false);
+
+    public static BatchStep AddOne(string name) => Step(name, DocumentSteps.Edit("/n", DocumentSteps.Increment(1)));
+
+    public static DeviceChange Change(long number, params BatchStep[] steps) => new(Run: 1, Start: 1, number, steps);
+
+    public void Put(string name, string json) => Replica.Write(DataType.Document, KeyOf(name), DocumentSteps.Put(json));
+
+    public void Delete(string name) => Replica.Write(DataType.Document, KeyOf(name), Operation.Delete.Instance);
+
+    public string? TextOf(string name) =>
+        Replica.Read(KeyOf(name)) is DataValue.Document found ? Encoding.UTF8.GetString(found.Json.Span).Replace('"', '\'') : null;
+
+    public DeviceReply Register(DeviceName device) => Sync(new Operation.SyncDevice(device, [], []));
+
+    public Operation.SyncDevice Request(IEnumerable<DeviceChange> changes, params RangeQuestion[] ranges) =>
+        new(Till, [.. changes], ranges) { Mark = Mark, Epoch = 0 };
+
+    public DeviceReply Upload(params IEnumerable<DeviceChange> changes) => Sync(Request(changes));
+
+    public DeviceReply Sync(Operation.SyncDevice request) => DeviceReplies.OfSync(Run(request.Checked(OperationLimits.Default)));
+
+    public IReadOnlyList<RedisReply> Run(Operation.OnDevices operation)
+    {
+        var result = TryRun(operation);
+        Assert.Null(result.Error);
+        return result.Replies!;
+    }
+
+    public StageResult TryRun(Operation.OnDevices operation)
+    {
+        Assert.Null(operation.Complaint);
+        _drafts.Start();
+        var slicer = new Slicer(sliceBytes: 512);
+        var bucket = new BucketDraft(_drafts, Key, new WriteContext(Now), long.MaxValue, slicer)
+        {
+            Rules = BucketRules.Standard,
+            RetryWindow = TimeSpan.FromMinutes(5),
+            Reaches = _ => true,
+        };
+        var work = DeviceRunner.Run(bucket, operation, HasMemory);
+        while (slicer.IsPaused) slicer.RunSlice();
+
+        var result = work.GetResult();
+        var (proposal, deltas) = _drafts.End(new Term(1, TestReplicas.Id(1)), sequence: 1, refusedUpTo: 0);
+        if (!LosesProposals) TestReplicas.Feed(Replica, proposal.Records);
+        Changed = [.. deltas.Select(delta => delta.Key)];
+        Awaited = bucket.Awaited;
+        return result;
+    }
+}
