@@ -15,7 +15,7 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 namespace GossipCluster.Simulation.Tests.Documents;
 
 /// <summary>Buyers record an order and take stock in one atomic batch. Some insist on the stock that they saw last.</summary>
-internal sealed class CheckoutClients(Random random) : IDecidingClients
+internal sealed class CheckoutClients(Random random, QueryMutant mutant = QueryMutant.None) : IDecidingClients
 {
     public static readonly Promise AreWhole = new("a checkout takes effect once or not at all", _ => true);
     public static readonly Promise GuardsHold = new("guards refuse exactly what they must", _ => true);
@@ -58,6 +58,7 @@ internal sealed class CheckoutClients(Random random) : IDecidingClients
         foreach (var attempts in _checkouts.GroupBy(checkout => checkout.Order!, checkout => checkout.Reply))
             CheckOrder(world, attempts.Key, [.. attempts], sold);
 
+        if (sold.Count > 0) FindAtEnd(world, sold[^1]);
         foreach (var (order, query) in _queries)
         {
             if (query.Reply is not QueryReply.Page { Next: null } page) continue;
@@ -65,8 +66,9 @@ internal sealed class CheckoutClients(Random random) : IDecidingClients
         }
     }
 
-    private static void DeclareIndex(Simulation world)
+    private void DeclareIndex(Simulation world)
     {
+        world.IndexRules = new SimIndexRules(mutant);
         world.Indexes = [new IndexDefinition(Bucket.Type, world.Plan.N, OrdersIndex)];
         foreach (var node in world.Nodes) node.See(node.View);
     }
@@ -103,12 +105,24 @@ internal sealed class CheckoutClients(Random random) : IDecidingClients
         if (node is not { IsAlive: true, KnowsTypes: true }) return;
 
         var majority = (world.Plan.N / 2) + 1;
-        var quorum = new ReadQuorum(world.Plan.N, majority, majority) { InAllRegions = true };
+        var quorum = new ReadQuorum(world.Plan.N, majority, majority);
         var filter = QueryFilter.OfRange(OrdersIndex, new QueryBound(order), new QueryBound(order))!;
         var query = new ClientQuery(world, node, new Query(Bucket, filter, quorum) { NeedsMajority = true });
         world.Trace($"{node.Name} gets a query for {order}");
         _queries.Add((order, query));
         query.Advance();
+    }
+
+    private void FindAtEnd(Simulation world, string order)
+    {
+        var endsAt = world.Now + DecidingRun.RecoveryMax;
+        var earlier = _queries.Count;
+        while (!_queries.Skip(earlier).Any(asked => asked.Query.Reply is QueryReply.Page))
+        {
+            Check.That(world.Now < endsAt, "there are no faults, but no query gets a page");
+            Find(world, order);
+            world.Advance(TimeSpan.FromMilliseconds(200));
+        }
     }
 
     private Checkout ReadAtEnd(Simulation world)

@@ -36,6 +36,14 @@ public sealed class DocumentTests
         Seeds.AssertAny(known, seed => Seeds.Shows(new DocumentRun(seed, mutant), DocumentChecks.Husk));
 
     [Fact]
+    public void Buyers_notice_a_query_that_does_not_decide_first()
+    {
+        Seeds.AssertAny(known: 82, seed => Seeds.Shows(new DecidingRun(seed, Buyers), "a query has missed the order"));
+
+        static IDecidingClients Buyers(Random random) => new CheckoutClients(random, Queries.QueryMutant.TrustQuorumForDecisions);
+    }
+
+    [Fact]
     public void Buyers_notice_a_failed_guard_that_is_not_rolled_back() => Seeds.AssertAny(
         known: 0, seed => Seeds.Shows(new DecidingRun(seed, CheckoutClients.Of, DecidingMutant.NoRollBack), DecidingRun.Noticed));
 

@@ -1,4 +1,3 @@
-using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -53,7 +52,7 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
     private static ReadReply AsRead(WriteReply reply) => reply switch
     {
         WriteReply.Written { Value: { } value } done => new ReadReply.Found(value, done.Clock),
-        WriteReply.Written or WriteReply.Refused { Error.Problem: OperationProblem.NotPresent } => new ReadReply.NotFound(DotSet.Empty),
+        WriteReply.Written done => new ReadReply.NotFound(done.Clock),
         _ => new ReadReply.Unsatisfied(reply.ToString()),
     };
 

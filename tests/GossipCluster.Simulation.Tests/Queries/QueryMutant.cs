@@ -26,6 +26,9 @@ public enum QueryMutant
 
     /// <summary>A query relies on the sums that single replicas have.</summary>
     TrustLocalSums,
+
+    /// <summary>A query of an atomic bucket relies on a quorum of indexes.</summary>
+    TrustQuorumForDecisions,
 }
 
 /// <summary>The rules of indexes, with one broken if the run asks for it.</summary>
@@ -34,6 +37,8 @@ internal sealed class SimIndexRules(QueryMutant mutant) : IndexRules
     public override bool TrustsOneCopy => mutant == QueryMutant.AskOneCopy;
 
     public override bool ComparesSums => mutant != QueryMutant.TrustLocalSums;
+
+    public override bool DecidesFirst => mutant != QueryMutant.TrustQuorumForDecisions;
 
     public override int CompleteCount(int limit) => mutant == QueryMutant.ContinueAfterGreatest ? int.MaxValue : limit;
 

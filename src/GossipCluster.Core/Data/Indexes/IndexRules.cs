@@ -15,6 +15,9 @@ internal class IndexRules
     /// <summary>One copy of a partition can lack acknowledged writes.</summary>
     public virtual bool TrustsOneCopy => false;
 
+    /// <summary>A quorum of copies can lack a decision of an atomic bucket.</summary>
+    public virtual bool DecidesFirst => true;
+
     /// <summary>The sum of concurrent increments may be in no index.</summary>
     public virtual bool ComparesSums => true;
 

@@ -28,15 +28,18 @@ internal sealed record IndexSelection(Key Bucket, string Index, PositionRange Ra
 /// <summary>A key that may match a query: its <see cref="IndexPosition"/> on some replica, and the size of its items there.</summary>
 internal readonly record struct IndexEntry(byte[] Position, int Bytes);
 
-/// <summary>A partition to search. With a clock, the replica also names the keys that have changes beyond that clock.</summary>
-internal readonly record struct AskedPartition(int Partition, DotSet? Known);
+/// <summary>A partition to search.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Known">If set, the replica also names the keys that have changes beyond this clock.</param>
+/// <param name="Decided">If set, the replica is up to date exactly if it has all of this clock.</param>
+internal readonly record struct AskedPartition(int Partition, DotSet? Known, DotSet? Decided = null);
 
 /// <summary>Whether the answer of a replica counts for the quorum.</summary>
 internal enum IndexState
 {
     UpToDate,
 
-    /// <summary>It is a fallback, has not synced yet, or sees another ring.</summary>
+    /// <summary>It is a fallback, has not synced yet, sees another ring, or lacks a decision.</summary>
     Behind,
 
     /// <summary>It has not built the index yet, and has sent no entries.</summary>
@@ -58,8 +61,8 @@ internal sealed record IndexRequest(ulong Call, long RingVersion, IndexSelection
     : CoordinationMessage(Call)
 {
     private static readonly Form<AskedPartition> Partition = Fields(
-        Number(0, Partitions.CountMax - 1, "a partition"), Optional(DotSet.Form),
-        (partition, known) => new AskedPartition(partition, known), asked => (asked.Partition, asked.Known));
+        Number(0, Partitions.CountMax - 1, "a partition"), Optional(DotSet.Form), Optional(DotSet.Form),
+        (partition, known, decided) => new AskedPartition(partition, known, decided), m => (m.Partition, m.Known, m.Decided));
 
     public static readonly Form<IndexRequest> Form = Fields(
         Varint, Long, IndexSelection.Form, ListOf(Partition, Partitions.CountMax),

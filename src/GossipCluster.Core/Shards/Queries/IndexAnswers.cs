@@ -28,17 +28,18 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
             if (!shard.Owns(address)) continue;
 
             if (replicas.Find(address) is not { IsVacant: false } hosted) searched.Add(Empty(asked));
-            else if (builder.Find(hosted, definition) is { IsBuilt: true } index) sources.Add(new Source(hosted, index, asked.Known));
+            else if (builder.Find(hosted, definition) is { IsBuilt: true } index) sources.Add(new Source(hosted, index, asked));
             else searched.Add(new(asked.Partition, builder.HasRoomFor(definition) ? IndexState.Building : IndexState.NoMemory));
         }
 
         var longArrays = selection with { Range = PositionRange.LongArrays, Limit = IndexReply.UnplacedMax };
         var unplaced = Merge(sources.FindAll(source => source.Index.HasLongArrays), longArrays);
         var budget = LogEntriesMax;
-        foreach (var (hosted, index, known) in sources)
+        foreach (var (hosted, index, (_, known, decided)) in sources)
         {
-            var state = shard.Rules.IsBehind(hosted.Protocol, request.RingVersion) ? IndexState.Behind : IndexState.UpToDate;
-            var needsClock = known is not null || index.HasSums;
+            var isBehind = decided is null ? shard.Rules.IsBehind(hosted.Protocol, request.RingVersion) : !hosted.HasAll(decided);
+            var state = isBehind ? IndexState.Behind : IndexState.UpToDate;
+            var needsClock = known is not null || (index.HasSums && decided is null);
             var named = known is null ? null : NameChanges(hosted.Replica, known, selection.Bucket, unplaced, ref budget);
             searched.Add(new SearchedPartition(hosted.Address.Partition, state, needsClock ? hosted.Replica.Clock : null, named));
         }
@@ -95,5 +96,5 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
         return replica.Durable.Keys.PackedBytesOf(key) ?? replica.Durable.TreeOf(key).ByteCount;
     }
 
-    private readonly record struct Source(HostedReplica Hosted, ReplicaIndex Index, DotSet? Known);
+    private readonly record struct Source(HostedReplica Hosted, ReplicaIndex Index, AskedPartition Asked);
 }

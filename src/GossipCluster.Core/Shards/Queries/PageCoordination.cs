@@ -1,3 +1,4 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
@@ -13,7 +14,8 @@ namespace GossipCluster.Core.Shards.Queries;
 ///          +--- too few match ---+
 /// </code>
 /// A key is read once, and takes the first position that its value gives it. That need not be the position of its entry. A match is
-/// returned only when all candidates before it have been read.
+/// returned only when all candidates before it have been read. In an atomic bucket, a deciding read comes first. Its clock tells which
+/// indexes have all earlier decisions.
 /// </remarks>
 internal sealed class PageCoordination
 {
@@ -28,6 +30,7 @@ internal sealed class PageCoordination
     private readonly List<(Key Key, IndexEntry Entry)> _reading = [];
     private readonly HashSet<Key> _seen = [];
     private QueryReply? _failure;
+    private DotSet? _decided;
     private bool _isPartial;
     private bool _hasAllEntries;
     private int _takenCount;
@@ -47,6 +50,8 @@ internal sealed class PageCoordination
     /// <summary>How many keys were read so far.</summary>
     public int ReadCount => _seen.Count;
 
+    private bool NeedsDecisions => _query.Bucket.IsAtomic && _decided is null && _rules.DecidesFirst;
+
     /// <summary>One entry more than the page shows whether it is the last. The more candidates fail, the more are fetched.</summary>
     private IndexSelection Selection => new(
         _query.Bucket, _query.Filter.Index, _reached is null ? _range : _range.After(_reached),
@@ -60,10 +65,12 @@ internal sealed class PageCoordination
         if ((_failure ?? TryFinish(elapsed)) is { } reply) return new QueryStep.Answer(reply);
 
         if (left <= TimeSpan.Zero) return new QueryStep.Answer(QueryFailures.TimedOut);
-        if (_unplaced.Count + _entries.Count == 0) return new QueryStep.Scan(Selection, _query.Quorum, _query.NeedsMajority, left);
+        if (NeedsDecisions) return ReadOf([_query.Bucket.HiddenSibling([])], left);
+        if (_unplaced.Count + _entries.Count == 0)
+            return new QueryStep.Scan(Selection, _query.Quorum, _query.NeedsMajority, left) { Decided = _decided };
 
         TakeCandidates();
-        return new QueryStep.Read([.. _reading.Select(candidate => new ReadCommand(candidate.Key, _query.Quorum) { Timeout = left })]);
+        return ReadOf(_reading.Select(candidate => candidate.Key), left);
     }
 
     public void Scanned(IEnumerable<ScanResult> ofShards)
@@ -81,11 +88,22 @@ internal sealed class PageCoordination
 
     public void Read(IReadOnlyList<ReadReply> replies)
     {
+        if (NeedsDecisions) NoteDecisions(replies[0]);
         foreach (var ((key, entry), reply) in _reading.Zip(replies))
         {
             if (reply is ReadReply.Found found) Place(key, entry, found);
             else if (reply is not ReadReply.NotFound) _failure = new QueryReply.ReadFailed(reply);
         }
+    }
+
+    private QueryStep.Read ReadOf(IEnumerable<Key> keys, TimeSpan timeout) =>
+        new([.. keys.Select(key => new ReadCommand(key, _query.Quorum) { Timeout = timeout })]);
+
+    /// <summary>The key of the bucket itself never has a value.</summary>
+    private void NoteDecisions(ReadReply reply)
+    {
+        if (reply is ReadReply.NotFound read) _decided = read.Clock;
+        else _failure = new QueryReply.ReadFailed(reply);
     }
 
     private Key? UnreadLongArray() =>

@@ -22,6 +22,7 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     private readonly TimeSpan _graceEndsAt = shard.Now + Grace;
     private SumCheck? _sums;
     private int _comparisons;
+    private TimeSpan _repeatsAt = shard.Now + Grace;
 
     public HostedReplica Hosted => hosted;
 
@@ -55,6 +56,7 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     /// <summary>Asks the nodes whose answers are missing. Returns true if the poll has ended.</summary>
     public bool Advance(Action<NodeName, AskedPartition> ask)
     {
+        if (scan.Decided is not null) return PollForDecisions(ask);
         if (!PollRegions(ask)) return false;
         if (Failure is not null || _sums is null || HasAllSums(_sums)) return true;
 
@@ -65,6 +67,25 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     }
 
     private bool HasAllSums(SumCheck sums) => _calls.TrueForAll(call => !call.HasAnswered || sums.Covers(call.Node));
+
+    /// <summary>Asks until one replica has all decisions. A quorum would prove less, because a node can run on an old disk.</summary>
+    private bool PollForDecisions(Action<NodeName, AskedPartition> ask)
+    {
+        if (_calls.Exists(call => call.State == IndexState.UpToDate)) return true;
+        if (shard.Now >= _repeatsAt)
+        {
+            _repeatsAt = shard.Now + AskAgainAfter;
+            foreach (var call in _calls.Where(call => call.HasAnswered)) call.RepeatAt(shard.Now);
+        }
+
+        foreach (var region in hosted.Regions)
+        {
+            var tally = Poll(region, ask);
+            if (tally.Silent > 0 && shard.Now < _graceEndsAt) break;
+        }
+
+        return false;
+    }
 
     private bool PollRegions(Action<NodeName, AskedPartition> ask)
     {
@@ -117,7 +138,7 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
 
             call.AskAt = shard.Now + LatencyEstimate.Doubled(AskAgainAfter, call.TimesAsked);
             call.TimesAsked++;
-            ask(call.Node, new AskedPartition(hosted.Address.Partition, _sums?.Greatest));
+            ask(call.Node, new AskedPartition(hosted.Address.Partition, _sums?.Greatest, scan.Decided));
         }
 
         return tally;

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 
@@ -11,7 +12,11 @@ internal abstract record QueryStep
     }
 
     /// <summary>Pass this to <see cref="IndexScans"/> in every shard, and the results to <see cref="PageCoordination.Scanned"/>.</summary>
-    public sealed record Scan(IndexSelection Selection, ReadQuorum Quorum, bool NeedsMajority, TimeSpan Timeout) : QueryStep;
+    public sealed record Scan(IndexSelection Selection, ReadQuorum Quorum, bool NeedsMajority, TimeSpan Timeout) : QueryStep
+    {
+        /// <summary>In an atomic bucket, a clock with all decisions before the query. One replica with it replaces the quorum.</summary>
+        public DotSet? Decided { get; init; }
+    }
 
     /// <summary>Run these reads, and pass their replies in the same order to <see cref="PageCoordination.Read"/>.</summary>
     public sealed record Read(IReadOnlyList<ReadCommand> Commands) : QueryStep;

@@ -58,7 +58,7 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
         new CoordinationMessage.TypedReplies(new(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [new RedisReply.RoomNeeded(800)])),
         new CoordinationMessage.RoomRefusal(3, 800),
-        new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(0, null), new(7, Clock)]),
+        new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(0, null, Clock), new(7, Clock)]),
         new IndexReply(3, 2, [new(7, IndexState.Behind, Clock, Clock)], [new([2, 0, 97], 500)], [new([0, 98], 0)]),
         new CoordinationMessage.Extended(4, TimeSpan.FromSeconds(7)),
         new CoordinationMessage.ReadState(5, Key, 17),
@@ -130,7 +130,7 @@ public sealed class CoordinationWireTests
         var request = new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(7, null)]);
         var reply = new IndexReply(3, 2, [new(7, IndexState.Behind)], [new(IndexPosition.Of(IndexValue.OfNumber("12"u8), "a"u8), 9)], []);
 
-        Assert.Equal("01290311" + "0C08636F756E7465727301626B" + "022F76010401050115" + "010700", Convert.ToHexString(Bytes(request)));
+        Assert.Equal("01290311" + "0C08636F756E7465727301626B" + "022F76010401050115" + "01070000", Convert.ToHexString(Bytes(request)));
         Assert.Equal("012A0302" + "0107010000" + "010B0403C0808080823132006109" + "00", Convert.ToHexString(Bytes(reply)));
     }
 
