@@ -1,0 +1,146 @@
+using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Simulation.Tests.Decisions;
+
+namespace GossipCluster.Simulation.Tests.Atomic;
+
+/// <summary>Requests of devices that wait at the proposer, and that other nodes forward there.</summary>
+public sealed class DeviceWaitTests
+{
+    private static readonly DeviceName Till = new("ann", "till");
+
+    private static readonly Operation PutTea = new Operation.AtomicBatch(DataType.Document, [OnTea(DocumentSteps.Put("{}"))]);
+
+    private readonly Story _story = new(change: plan => plan with { HasAtomicBucket = true });
+    private readonly ulong _mark;
+
+    public DeviceWaitTests() => _mark = Await(Send(_story.B, new Operation.SyncDevice(Till, [], []))).Sync.Mark;
+
+    private Operation.SyncDevice Wait => new(Till, [], [new RangeQuestion(NameRange.Root, Sum: 0)])
+    {
+        Mark = _mark, Epoch = 0, Patience = TimeSpan.FromSeconds(5),
+    };
+
+    [Fact]
+    public void A_change_of_the_bucket_ends_all_waits_with_its_document()
+    {
+        Request[] waiting = [Send(_story.A, Wait), Send(_story.B, Wait), Send(_story.C, Wait)];
+        Await(Send(_story.B, PutTea, bucket: "south"));
+        Await(Send(_story.B, new Operation.SyncDevice(Till with { User = "bob" }, [], [])));
+        _story.Wait(4.5);
+        Assert.All(waiting, request => Assert.Null(request.Reply));
+
+        Await(Send(_story.B, PutTea));
+        _story.Wait(.05);
+
+        Assert.All(waiting, request => Assert.Equal("tea", Assert.Single(request.Sync.Ranges[0].Documents).Name));
+    }
+
+    [Fact]
+    public void A_wait_gets_a_change_that_follows_it_in_the_same_batch()
+    {
+        Send(_story.A, PutTea, bucket: "south");
+        var waiting = Send(_story.A, Wait);
+
+        Await(Send(_story.A, PutTea));
+        _story.Wait(.05);
+
+        Assert.Single(waiting.Sync.Ranges[0].Documents);
+    }
+
+    [Fact]
+    public void A_wait_without_a_change_ends_in_time_and_writes_nothing()
+    {
+        _story.Wait(10);
+        var batches = NextBatches();
+
+        var waiting = Send(_story.C, Wait);
+        _story.Wait(5.2);
+
+        Assert.True(waiting.Sync.Ranges[0].IsEqual);
+        Assert.Equal(batches, NextBatches());
+
+        long[] NextBatches() => [.. Enumerable.Range(0, 3).Select(place => _story.Member(place).ReplicaOf(0).Pending.Gathering.Number)];
+    }
+
+    [Theory]
+    [InlineData(DeviceStatus.MarkLost)]
+    [InlineData(DeviceStatus.BucketRestored)]
+    public void A_waiting_device_learns_at_once_what_an_operator_has_done(DeviceStatus status)
+    {
+        var waiting = Send(_story.C, Wait);
+        _story.Wait(.3);
+
+        Await(Send(_story.B, status == DeviceStatus.MarkLost ? new Operation.ForgetDevice(Till) : new Operation.NoteRestore()));
+        _story.Wait(.05);
+
+        Assert.Equal(status, waiting.Sync.Status);
+    }
+
+    [Fact]
+    public void A_change_that_is_too_deep_to_be_forwarded_is_refused_and_ends_the_own_wait()
+    {
+        var waiting = Send(_story.C, Wait);
+        var step = OnTea(DocumentSteps.Edit(string.Concat(Enumerable.Repeat("/a", 100)), DocumentSteps.Remove));
+        _story.Wait(.3);
+
+        Await(Send(_story.B, new Operation.SyncDevice(Till, [new DeviceChange(1, 1, 1, [step])], []) { Mark = _mark, Epoch = 0 }));
+        _story.Wait(.05);
+
+        Assert.Equal("too-deep", waiting.Sync.Outcomes!.Runs[0].Refused[0].Refusal.Error);
+    }
+
+    [Fact]
+    public void The_index_is_dropped_when_no_device_asks_any_more()
+    {
+        Assert.False(_story.A.ReplicaOf(0).Tags.IsEmpty);
+
+        _story.Wait(620);
+
+        Assert.True(_story.A.ReplicaOf(0).Tags.IsEmpty);
+    }
+
+    [Fact]
+    public void No_request_is_forwarded_while_a_member_could_not_read_it()
+    {
+        var upgrade = new Story(change: plan => plan with { HasAtomicBucket = true, IsUpgrade = true });
+
+        var request = Send(new[] { upgrade.A, upgrade.B, upgrade.C }.First(node => !node.IsOld), Wait);
+        upgrade.Wait(.05);
+
+        Assert.Equal(OperationProblem.OlderNodes, Assert.IsType<WriteReply.Refused>(request.Reply).Error.Problem);
+    }
+
+    private static BatchStep OnTea(Operation operation) => new("tea", new(operation), TimeToLive: null, ReturnsValue: false);
+
+    private static Request Send(SimNode node, Operation operation, string bucket = "north")
+    {
+        var request = new Request();
+        var command = new WriteCommand(Key.OfAtomicBucket("shops", bucket), DataType.Document, operation, new WriteQuorum(3, 2, 2, 0, 0))
+        {
+            Timeout = TimeSpan.FromSeconds(7), TimeToLive = null, Deciding = Deciding.Always,
+        };
+        node.Do(shard => shard.Write(request, command, new ReplicaAddress(3, 0), trace: null));
+        return request;
+    }
+
+    private Request Await(Request request)
+    {
+        _story.World.AdvanceUntil(() => request.Reply is not null);
+        Assert.IsType<WriteReply.Written>(request.Reply);
+        return request;
+    }
+
+    private sealed class Request : IReply<WriteReply>
+    {
+        public WriteReply? Reply { get; private set; }
+
+        public DeviceReply Sync => DeviceReplies.OfSync(Assert.IsType<WriteReply.Written>(Reply).Replies!);
+
+        public void Send(WriteReply reply) => Reply = reply;
+    }
+}
