@@ -25,6 +25,7 @@
     - href: develop/dotnet.md
     - href: develop/dotnet-documents.md
     - href: develop/change-feed.md
+    - href: develop/offline-endpoint.md
     - href: develop/scripts.md
     - href: develop/import-export.md
     - href: develop/moving-from-redis.md
@@ -42,6 +43,7 @@
     - href: operate/backup-storage.md
     - href: operate/upgrading.md
     - href: operate/regions.md
+    - href: operate/devices.md
     - href: operate/cli.md
     - href: operate/dashboard.md
     - href: operate/slow-requests.md
@@ -62,6 +64,7 @@
     - href: reference/expert-settings.md
     - href: reference/metrics.md
     - href: reference/redis-commands.md
+    - href: reference/offline-protocol.md
 - name: Contribute
   items:
     - href: architecture.md

@@ -17,12 +17,13 @@ internal sealed class ClientCall : IDisposable
     private TagList _tags;
     private string? _error = "no-answer";
 
-    public ClientCall(HttpMethod method, string path)
+    public ClientCall(HttpMethod method, string path, bool waits = false)
     {
         if (!Source.HasListeners() && !Duration.Enabled) return;
         var segments = path.Split(['/', '?'], 4);
         var type = segments is [_, "types", var name, ..] ? name : null;
         var operation = segments is [_, "batch", ..] ? "batch" : method == HttpMethod.Get ? "read" : method == HttpMethod.Delete ? "delete" : "write";
+        if (waits) operation = "wait";
         _tags = new TagList { { "db.system.name", "gossipcluster" }, { "db.operation.name", operation }, { "db.namespace", type } };
         _activity = Source.StartActivity($"{operation} {type}".TrimEnd(), ActivityKind.Client, default(ActivityContext), _tags);
     }

@@ -230,17 +230,17 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string pathAndQuery, string? body, string? context, bool repeatable, CancellationToken cancel, HttpCompletionOption completion = HttpCompletionOption.ResponseContentRead,
-        bool makesId = false, Guid? id = null, WriteOptions? conditions = null, bool onlyReads = false)
+        bool makesId = false, Guid? id = null, WriteOptions? conditions = null, bool onlyReads = false, TimeSpan wait = default)
     {
         onlyReads |= method == HttpMethod.Get;
         RequireHeader(context, "context");
         RequireHeader(conditions?.IfMatch, "ETag");
-        using var call = new ClientCall(method, pathAndQuery);
+        using var call = new ClientCall(method, pathAndQuery, waits: wait > TimeSpan.Zero);
         var isOwnId = makesId;
         if (makesId) id ??= _clock.NewId();
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(_requestTimeout);
+        if (_requestTimeout != Timeout.InfiniteTimeSpan) deadline.CancelAfter(_requestTimeout + wait);
         var tried = new List<NodeRotation.Node>();
         var mayBeDone = false;
         var attempts = _nodes.Count == 1 && pathAndQuery != ReadyPath ? Options.SingleAddressAttempts : _nodes.Count;
@@ -261,7 +261,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             try
             {
                 if (repeats > 1) await Task.Delay(RetryStep * (repeats - 1), deadline.Token);
-                var response = await SendAsync(repeats > 0 ? _unpooled : _http, node, request, completion, deadline.Token);
+                var response = await SendAsync(repeats > 0 ? _unpooled : _http, node, request, completion, deadline.Token, wait);
                 var isNewTime = _clock.Note(response.Headers.Date);
                 if (isOwnId && id is not null && !mayBeDone && await IsTooOldAsync(response, deadline.Token))
                 {
@@ -325,7 +325,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     /// <summary>Sends one request to one node. The request is cancelled early if the node turns out to hang.</summary>
     private async Task<HttpResponseMessage> SendAsync(
-        HttpClient http, NodeRotation.Node node, HttpRequestMessage request, HttpCompletionOption completion, CancellationToken cancel)
+        HttpClient http, NodeRotation.Node node, HttpRequestMessage request, HttpCompletionOption completion, CancellationToken cancel,
+        TimeSpan wait = default)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, node.Hanging.Token);
         var answer = http.SendAsync(request, completion, either.Token);
@@ -333,10 +334,11 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         {
             try
             {
-                return await answer.WaitAsync(NodeRotation.SlowAfter, CancellationToken.None);
+                return await answer.WaitAsync(wait + NodeRotation.SlowAfter, CancellationToken.None);
             }
             catch (TimeoutException)
             {
+                wait = TimeSpan.Zero;
                 _nodes.Slow(node);
             }
         }

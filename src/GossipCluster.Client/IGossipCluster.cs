@@ -96,6 +96,12 @@ public interface IGossipCluster
     Task CreateAtomicTypeAsync(string name, string dataType, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(CreateAtomicTypeAsync)}.");
 
+    /// <summary>Sends the request of a device to a node, for <c>MapGossipOffline</c>. A decorator must pass it on.</summary>
+    /// <returns>The successful answer, whose body is not read yet. The caller disposes of it.</returns>
+    /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
+    Task<HttpResponseMessage> SyncDeviceAsync(DeviceSync sync, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SyncDeviceAsync)}.");
+
     /// <summary>Adds the indexes that a bucket type lacks, which needs the permission <c>admin</c>. A decorator must pass it on.</summary>
     /// <param name="bucketType">The bucket type. It can have eight indexes.</param>
     /// <param name="indexes">JSON pointers such as <c>/customer</c> for documents, or <see cref="IndexQuery.KeyIndex"/>.</param>

@@ -22,6 +22,7 @@ public sealed partial class ArchitectureTests
             "Http.Data.Types",
             "Http.Data",
             "Http.Queries",
+            "Http.Devices",
             "Http.Schema",
             "Http.Cluster",
             "Http.Admin",

@@ -10,6 +10,7 @@ internal sealed class RestoreKeysRun(
     GossipClusterClient node, BackupFolder folder, IReadOnlyList<BackupManifest> chain, KeyScope scope, Action<string> progress)
 {
     private KeyProgress? _changed;
+    private bool _canHaveDevices;
     private List<BackupKey> _largeInProgress = [];
 
     public RetryTimes Times { get; init; } = RetryTimes.Default;
@@ -73,6 +74,15 @@ internal sealed class RestoreKeysRun(
     public async Task<long> ApplyAsync(RestorePlan plan, CancellationToken cancel)
     {
         await LoadNotice.SendAsync(node, cancel);
+        var notices = new RestoreNotices(node, Times);
+        if (_canHaveDevices) await notices.SendAsync(scope.Type, scope.Bucket, cancel);
+
+        await notices.RepeatAfterAsync(() => WriteAsync(plan, cancel), cancel);
+        return _changed!.Count;
+    }
+
+    private async Task WriteAsync(RestorePlan plan, CancellationToken cancel)
+    {
         _changed = new KeyProgress("changed", progress) { Total = plan.Changes.Count };
 
         using var writer = new KeyWriter(node, Times, progress);
@@ -94,8 +104,6 @@ internal sealed class RestoreKeysRun(
             await Task.WhenAll(keys.Select(key => DeleteAsync(deletes, scope.NameOf(key), cancel)));
             _changed.Add(keys.Length);
         }
-
-        return _changed.Count;
     }
 
     private static bool HasExpired(BackupKey key) => key.Expires <= DateTimeOffset.UtcNow;
@@ -154,7 +162,9 @@ internal sealed class RestoreKeysRun(
     {
         var datatype = DatatypeInBackup();
         var path = $"/types/{Uri.EscapeDataString(scope.Type)}/buckets/{Uri.EscapeDataString(scope.Bucket)}/props";
-        var now = (await node.GetAsync(path, cancel)).GetProperty("props").TextOf("datatype");
+        var props = (await node.GetAsync(path, cancel)).GetProperty("props");
+        _canHaveDevices = RestoreNotices.AreNeededFor(props);
+        var now = props.TextOf("datatype");
         if (now != datatype)
             throw new CommandException($"'{scope.Type}' has the data type {now} in this cluster, but {datatype} in the backup.");
     }

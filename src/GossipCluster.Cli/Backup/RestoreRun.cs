@@ -51,7 +51,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         // Later backups repeat an unknown number of keys.
         _restored.Total = chain is [var full] ? full.KeyCount : null;
         await CreateTypesAsync(chain[0], cancel);
-        await WriteAsync(partitions, target, cancel);
+        await WriteAsync(chain[0], partitions, target, cancel);
 
         // The files may have changed since the first check.
         await _restored.DuringAsync("Checking the files of the backup", RequireUndamagedAsync(chain, cancel));
@@ -80,17 +80,27 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         }
     }
 
-    private async Task WriteAsync(IEnumerable<IAsyncEnumerable<BackupKey>> partitions, RestoreTarget target, CancellationToken cancel)
+    private async Task WriteAsync(
+        BackupManifest backup, IEnumerable<IAsyncEnumerable<BackupKey>> partitions, RestoreTarget target, CancellationToken cancel)
     {
         using var cluster = await WholeClusterAsync(cancel);
         using var writer = new KeyWriter(cluster, Times, progress);
+
+        // A cluster whose keys were all deleted still knows its devices.
+        var notices = new RestoreNotices(cluster, Times);
+        var typesWithDevices = backup.Types.EnumerateArray()
+            .Where(type => RestoreNotices.AreNeededFor(type.GetProperty("props")))
+            .Select(type => type.TextOf("name"))
+            .ToHashSet(StringComparer.Ordinal);
         var parallel = Math.Min(ParallelMax, ParallelPerNode * cluster.Options.Nodes.Count);
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = cancel };
-        await Parallel.ForEachAsync(partitions, options, async (keys, stop) =>
+        await notices.RepeatAfterAsync(() => Parallel.ForEachAsync(partitions, options, WritePartitionAsync), cancel);
+
+        async ValueTask WritePartitionAsync(IAsyncEnumerable<BackupKey> keys, CancellationToken stop)
         {
             await foreach (var group in keys.InGroupsAsync(GroupKeysMax)) await WriteGroupAsync(group, stop);
             _restored.EndPartition();
-        });
+        }
 
         async Task WriteGroupAsync(List<BackupKey> group, CancellationToken stop)
         {
@@ -98,6 +108,9 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             var expired = group.RemoveAll(key => key.Expires <= now);
             Interlocked.Add(ref _expired, expired);
             _restored.LeaveOut(expired);
+
+            var shared = group.Where(key => typesWithDevices.Contains(key.Type));
+            await Parallel.ForEachAsync(shared, stop, async (key, _) => await notices.SendAsync(key.Type, key.Bucket, cancel));
 
             var left = await GroupWriter.TryReplaceAsync(cluster, group.FindAll(key => !target.Has(key)), stop);
             await Task.WhenAll(left.Select(key => writer.ReplaceAsync(key, stop)));

@@ -22,7 +22,7 @@ public static class Palettes
         .. new[]
         {
             HealthPalette.Create(), ClusterPalette.Create(), RingPalette.Create(), HintsPalette.Create(), SyncPalette.Create(), TypesPalette.Create(), DataPalette.Create(), TokenPalette.Create(),
-            LeasePalette.Create(), ActorPalette.Create(),
+            LeasePalette.Create(), DevicePalette.Create(), ActorPalette.Create(),
         }.Select(WithAdvice),
     ];
 

@@ -6,6 +6,7 @@ using GossipCluster.Node.Embedding;
 using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Devices;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Queries;
 using GossipCluster.Node.Http.Schema;
@@ -96,6 +97,10 @@ public sealed class InMemoryNode : IDisposable
             ("DELETE", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().DeleteAsync(http),
             ("GET", "/types/-/buckets/-/query") => await Get<QueryEndpoints>().QueryAsync(http),
             ("POST", "/types/-/buckets/-/batch") => await Get<AtomicEndpoints>().RunAsync(http),
+            ("POST", "/types/-/buckets/-/sync") => await Get<SyncEndpoints>().SyncAsync(http),
+            ("GET", "/types/-/buckets/-/devices") => await Get<DeviceEndpoints>().ListAsync(http),
+            ("DELETE", "/types/-/buckets/-/devices") => await Get<DeviceEndpoints>().ForgetAsync(http),
+            ("POST", "/types/-/buckets/-/restores") => await Get<DeviceEndpoints>().NoteRestoreAsync(http),
             ("POST", "/batch") => await Get<BatchEndpoints>().RunAsync(http),
             ("GET", "/types/-/buckets/-/watch") => await Get<WatchEndpoints>().WatchBucketAsync(http),
             ("GET", "/types/-/buckets/-/keys/-/watch") => await Get<WatchEndpoints>().WatchKeyAsync(http),

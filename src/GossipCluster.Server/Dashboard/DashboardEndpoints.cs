@@ -25,6 +25,7 @@ internal static class DashboardEndpoints
     public static bool Uses(string method, string target) => (method, target.Split('?', '#')[0].Split('/', StringSplitOptions.RemoveEmptyEntries)) is
         ("GET" or "HEAD", ["dashboard" or "types", ..] or ["search"] or ["cluster", "overview" or "ring" or "top", ..])
         or ("POST", ["types", _, "buckets", _, "datatypes", _])
+        or ("DELETE", ["types", _, "buckets", _, "devices"])
         or ("POST" or "PUT", ["cluster", "members", _, "leave" or "join" or "weight"] or ["commands", "health", "doctor"]);
 
     private static IResult Serve(string? file, HttpContext http)

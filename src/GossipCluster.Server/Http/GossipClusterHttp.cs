@@ -5,6 +5,7 @@ using GossipCluster.Node.Dashboard;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Cluster;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Devices;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Overview;
 using GossipCluster.Node.Http.Queries;
@@ -31,8 +32,6 @@ internal static class GossipClusterHttp
         services.AddSingleton<CommandEndpoints>();
         services.TryAddSingleton(AccessTokens.None);
         services.AddAccess();
-        services.AddSingleton<ClientLimits>();
-        services.AddSingleton<AddressConnections>();
         services.AddSingleton<Actors.Hosting.PartHealth>();
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton<RelayClient>();
@@ -101,6 +100,11 @@ internal static class GossipClusterHttp
         services.AddSingleton(new Core.Shards.Feeds.FeedToken(options.TokenKeys));
         services.AddSingleton<WatchEndpoints>();
         services.AddSingleton<QueryEndpoints>();
+        services.AddSingleton<ClientLimits>();
+        services.AddSingleton<AddressConnections>();
+        services.AddSingleton<SyncEndpoints>();
+        services.AddSingleton<DeviceEndpoints>();
+        DeviceMetrics.Publish();
     }
 
     /// <summary>Adds the API to an application. Call it once, before you map endpoints of your own.</summary>
@@ -133,6 +137,8 @@ internal static class GossipClusterHttp
         services.GetRequiredService<AtomicEndpoints>().Map(data);
         services.GetRequiredService<WatchEndpoints>().Map(data);
         services.GetRequiredService<QueryEndpoints>().Map(data);
+        services.GetRequiredService<SyncEndpoints>().Map(data);
+        services.GetRequiredService<DeviceEndpoints>().Map(data);
         services.GetRequiredService<ReplicaEndpoints>().Map(data);
         services.GetRequiredService<ListEndpoints>().Map(app.MapGroup(string.Empty).WithTags("Keys and buckets").Needs(Access.Read));
         services.GetRequiredService<SearchEndpoints>().Map(app.MapGroup(string.Empty).WithTags("Keys and buckets"));

@@ -18,6 +18,9 @@ internal enum RequestKind
     /// <summary>A command of <c>/commands</c>.</summary>
     Command,
 
+    /// <summary>The sync of a device. Its endpoint counts it, because only the body shows whether it will wait.</summary>
+    Device,
+
     /// <summary>A health check, which is never refused.</summary>
     Health,
 }
@@ -26,7 +29,7 @@ internal enum RequestKind
 /// <remarks>The rate limiter of ASP.NET Core would wake an idle node twenty times a second.</remarks>
 internal sealed class ClientLimits(HttpOptions options)
 {
-    private static readonly Refusal TooMany = new(
+    public static readonly Refusal TooMany = new(
         429, "too-many-requests", "This client has too many requests open on this node. Wait for some to end. The limits are in gossip-cluster.http-server (requests-per-client-max, commands-max).")
         { RetryAfter = TimeSpan.FromSeconds(1) };
 
@@ -36,7 +39,14 @@ internal sealed class ClientLimits(HttpOptions options)
     /// <summary>Runs for each request. An endpoint has its <see cref="RequestKind"/> among its metadata, unless it is short.</summary>
     public async Task RunAsync(HttpContext http, RequestDelegate next)
     {
-        using var place = TryEnter(http, http.GetEndpoint()?.Metadata.OfType<RequestKind>().FirstOrDefault() ?? RequestKind.Short);
+        var kind = http.GetEndpoint()?.Metadata.OfType<RequestKind>().FirstOrDefault() ?? RequestKind.Short;
+        if (kind == RequestKind.Device)
+        {
+            await next(http);
+            return;
+        }
+
+        using var place = TryEnter(http, kind);
         await (place is null ? TooMany.ExecuteAsync(http) : next(http));
     }
 

@@ -50,6 +50,32 @@ public sealed class DocumentBackupTests : ClusterTest
     }
 
     [Fact]
+    public async Task Devices_are_told_before_and_after_a_restore_but_not_of_an_import()
+    {
+        TakesLong();
+        var node = (await StartCompleteAsync(1, Small))[0];
+        await node.Client.CreateAtomicTypeAsync("shop", "document", Cancel);
+        await EditAsync(node, "k", """{"put":{"n":1}}""");
+        Assert.Equal(0, await EpochAfterAsync("backup", "create", BackupPath));
+        await EditAsync(node, "k", """{"put":{"n":2}}""");
+        await RunAsync(node, "export", "shop", "--file", ExportPath);
+
+        Assert.Equal(2, await EpochAfterAsync("backup", "restore-keys", BackupPath, "shop", "b", "k", "--yes"));
+        Assert.Equal(2, await EpochAfterAsync("backup", "restore-keys", BackupPath, "shop", "b", "k", "--yes"));
+        Assert.Equal(2, await EpochAfterAsync("import", ExportPath));
+        await node.Client.DeleteAsync(new DataKey("shop", "b", "k"), cancel: Cancel);
+        Assert.Equal(4, await EpochAfterAsync("backup", "restore", BackupPath));
+
+        async Task<int> EpochAfterAsync(params string[] command)
+        {
+            const string Register = """{"version":1,"device":"till"}""";
+            await RunAsync(node, command);
+            var reply = await node.Client.JsonAsync(HttpMethod.Post, "/types/shop/buckets/b/sync?user=ann", Register, Cancel);
+            return reply.GetProperty("epoch").GetInt32();
+        }
+    }
+
+    [Fact]
     public async Task A_document_that_differs_only_in_the_text_of_a_number_is_written_back()
     {
         TakesLong();

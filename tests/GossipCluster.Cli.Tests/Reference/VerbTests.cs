@@ -62,6 +62,8 @@ public sealed partial class VerbTests : ClusterTest
         ("lease renew jobs mail 1", "Held by ann until", "lease renew jobs report 1 --for 2h"),
         ("lease show jobs report", "with fencing number 1.", null),
         ("lease release jobs mail 1", "Released.", "lease release jobs report 1"),
+        ("devices list shops north", "till-2", null),
+        ("devices forget shops north ann till-2", "The device is forgotten.", "devices forget shops north ann till-1"),
         ("enable flags features dark", "Acknowledged by ", null),
         ("disable flags features dark", "Acknowledged by ", null),
         ("get flags features dark", "disabled", null),
@@ -105,6 +107,7 @@ public sealed partial class VerbTests : ClusterTest
         var cluster = await StartCompleteAsync();
         var page = ReferencePage.Read();
         var (shown, examples) = (ReferencePage.ExamplesIn(page), new Dictionary<string, string>(StringComparer.Ordinal));
+        await RegisterDevicesAsync(cluster[0]);
         await WaitCleanAsync(cluster);
 
         foreach (var (line, says, forPrograms) in Steps)
@@ -167,6 +170,16 @@ public sealed partial class VerbTests : ClusterTest
     {
         var (documented, told) = (MembersOf(shown), MembersOf(now));
         return shown.Split('\n')[0] == now.Split('\n')[0] && told.Count > 0 && InCommon(documented, told).SequenceEqual(InCommon(told, documented), StringComparer.Ordinal);
+    }
+
+    private static async Task RegisterDevicesAsync(ClusterNode node)
+    {
+        await node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);
+        foreach (var device in (string[])["till-1", "till-2"])
+        {
+            var request = $$"""{"version":1,"device":"{{device}}"}""";
+            await node.Client.JsonAsync(HttpMethod.Post, "/types/shops/buckets/north/sync?user=ann", request, Cancel);
+        }
     }
 
     private async Task AssertRefusalsAsync(ProcessCluster cluster)

@@ -58,6 +58,8 @@ public sealed class MemoryNode : IHttpNode, IAsyncLifetime
     /// <summary>The certificate for HTTPS; null for HTTP.</summary>
     internal HttpCertificate? Certificate { get; init; }
 
+    internal IServiceProvider Services => _app!.Services;
+
     /// <summary>All endpoints of the application.</summary>
     internal IReadOnlyList<Endpoint> Endpoints => _app!.Services.GetRequiredService<EndpointDataSource>().Endpoints;
 

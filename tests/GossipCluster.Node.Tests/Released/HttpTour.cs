@@ -41,6 +41,7 @@ internal sealed class HttpTour(WatchedServer server)
 
         if (reply.Token is { } context) _variables["$context"] = context;
         if (path == "/cluster/tokens" && method == "POST") _variables["$token"] = (string)JsonNode.Parse(reply.Body)!["id"]!;
+        if (path.Contains("/sync?user=")) _variables["$mark"] = (string)JsonNode.Parse(reply.Body)!["mark"]!;
         return LinesOf(path, body, reply).Select(line => $"{reply.Header(WatchedServer.RouteHeader)} {method} {line}");
     }
 

@@ -48,7 +48,7 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
         [
             "GET /", "GET /ping", "GET /health/live", "GET /health/ready", "GET /types/sets/buckets/b/datatypes/k", "GET /types/sets/buckets/b/datatypes", "GET /types/sets/buckets/b/keys/k",
             "GET /types/sets/buckets/b/keys", "GET /types/sets/buckets/b/keys/k/replicas", "GET /types/sets/buckets/b/keys/k/watch", "GET /types/sets/buckets/b/watch", "GET /types/sets/buckets/b/props",
-            "GET /types/sets/buckets/b/documents/k", "GET /cluster/redis", "GET /cluster/top",
+            "GET /types/sets/buckets/b/documents/k", "GET /types/sets/buckets/b/devices", "GET /cluster/redis", "GET /cluster/top",
             "POST /types/sets/buckets/b/batch", "GET /types/sets/buckets/b/snapshot", "GET /types/sets/buckets/b/query",
             "POST /batch", "GET /search", "GET /commands", "POST /commands/p/c",
         ];
@@ -85,6 +85,12 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
     [InlineData("write:documents/b", "DELETE", "/types/documents/buckets/b/documents/k", true)]
     [InlineData("write:documents/a", "DELETE", "/types/documents/buckets/b/documents/k", false)]
     [InlineData("read", "DELETE", "/types/documents/buckets/b/documents/k", false)]
+    [InlineData("write:documents/b", "POST", "/types/documents/buckets/b/sync", true)]
+    [InlineData("write:documents/a", "POST", "/types/documents/buckets/b/sync", false)]
+    [InlineData("write:documents/b", "DELETE", "/types/documents/buckets/b/devices", true)]
+    [InlineData("write:documents/a", "DELETE", "/types/documents/buckets/b/devices", false)]
+    [InlineData("write:documents/b", "POST", "/types/documents/buckets/b/restores", true)]
+    [InlineData("write:documents/a", "POST", "/types/documents/buckets/b/restores", false)]
     [InlineData("read", "GET", "/types/sets/buckets", true)]
     [InlineData("read", "GET", "/cluster/members", false)]
     [InlineData("read", "GET", "/cluster/backup", true)]

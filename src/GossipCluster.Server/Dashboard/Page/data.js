@@ -1,6 +1,7 @@
 // The browser of keys: a search in one bucket, with the beginning of each value.
 import { getStart, inParallel, keyPath, parseExactly } from './api.js';
 import * as buckets from './buckets.js';
+import * as devices from './devices.js';
 import { byId, errorText, h, render } from './dom.js';
 import { count, duration, linkTo, now, percent } from './format.js';
 import * as query from './query.js';
@@ -64,6 +65,7 @@ function start({ type, bucket, match = '' }) {
   list = { type, bucket, match, search: new Search({ type, bucket, match }), values: new Map(), controller: new AbortController() };
   buckets.choose({ type, bucket });
   query.open({ type, bucket });
+  devices.open({ type, bucket });
   proceed(list);
 }
 

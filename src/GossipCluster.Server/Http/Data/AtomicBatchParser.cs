@@ -30,6 +30,10 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         "It must be an object with the string key, and exactly one of op, \"read\":true and \"delete\":true. "
         + "It can have if_match and if_none_match, and with an op also \"replace\":true and a ttl in seconds.");
 
+    private static readonly Refusal BadChange = new(
+        400, "bad-operation",
+        "A change is an array of objects with a key, and either op or \"delete\":true. They can have if_match and if_none_match.");
+
     /// <summary>Returns null, or the error.</summary>
     public Refusal? Parse(List<BatchStep> steps)
     {
@@ -39,14 +43,7 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
             var reader = new Utf8JsonReader(body, Depth);
             if (Next(ref reader) != JsonTokenType.StartObject || Next(ref reader) != JsonTokenType.PropertyName) return NotABatch;
             if (!reader.ValueTextEquals("operations"u8) || Next(ref reader) != JsonTokenType.StartArray) return NotABatch;
-            while (Next(ref reader) != JsonTokenType.EndArray)
-            {
-                var countMax = gateway.Options.BatchOperationsMax;
-                if (steps.Count == countMax)
-                    return new Refusal(413, "too-many-operations", $"The batch has more than {countMax} operations.");
-                if (Add(body[BatchOperation.Skip(ref reader)], steps) is { } bad)
-                    return bad with { Sentence = $"Nothing was changed. Operation {steps.Count + 1}: {bad.Sentence}" };
-            }
+            if (AddAll(ref reader, body, steps, isOfDevice: false) is { } bad) return bad;
 
             return Next(ref reader) == JsonTokenType.EndObject && !reader.Read() ? null : NotABatch;
         }
@@ -54,8 +51,35 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         {
             return Refusal.BadJson(bad.Message);
         }
+    }
 
-        static JsonTokenType Next(ref Utf8JsonReader reader) => reader.Read() ? reader.TokenType : JsonTokenType.None;
+    /// <summary>Parses the operations of a device's change, which are known to be JSON.</summary>
+    public Refusal? ParseChange(ReadOnlySpan<byte> operations, List<BatchStep> steps)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(operations, Depth);
+            return Next(ref reader) == JsonTokenType.StartArray ? AddAll(ref reader, operations, steps, isOfDevice: true) : BadChange;
+        }
+        catch (JsonException)
+        {
+            return DocumentRefusals.TooDeep;
+        }
+    }
+
+    private static JsonTokenType Next(ref Utf8JsonReader reader) => reader.Read() ? reader.TokenType : JsonTokenType.None;
+
+    private Refusal? AddAll(ref Utf8JsonReader reader, ReadOnlySpan<byte> json, List<BatchStep> steps, bool isOfDevice)
+    {
+        while (Next(ref reader) != JsonTokenType.EndArray)
+        {
+            var countMax = gateway.Options.BatchOperationsMax;
+            if (steps.Count == countMax) return new Refusal(413, "too-many-operations", $"The batch has more than {countMax} operations.");
+            if (Add(json[BatchOperation.Skip(ref reader)], steps, isOfDevice) is { } bad)
+                return bad with { Sentence = $"Nothing was changed. Operation {steps.Count + 1}: {bad.Sentence}" };
+        }
+
+        return null;
     }
 
     private Entry? EntryOf(ReadOnlySpan<byte> json)
@@ -77,9 +101,11 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
     /// <summary>In JSON, a tag needs no quotes of its own.</summary>
     private static StringValues HeaderOf(string? tag) => tag is null or "*" or ['"', ..] or ['W', '/', ..] ? tag : $"\"{tag}\"";
 
-    private Refusal? Add(ReadOnlySpan<byte> json, List<BatchStep> steps)
+    private Refusal? Add(ReadOnlySpan<byte> json, List<BatchStep> steps, bool isOfDevice)
     {
-        if (EntryOf(json) is not { IsValid: true } entry) return BadEntry;
+        var entry = EntryOf(json);
+        if (isOfDevice && entry is not { IsValid: true, Read: false, Replace: false, Ttl: null }) return BadChange;
+        if (entry is not { IsValid: true }) return BadEntry;
         if (!type.TryKey(bucket, entry.Key!, out _, out var badKey)) return Refusal.BadKey(badKey);
         if (Conditions.Parse(HeaderOf(entry.IfMatch), HeaderOf(entry.IfNoneMatch), out var conditions) is { } badTag) return badTag;
 

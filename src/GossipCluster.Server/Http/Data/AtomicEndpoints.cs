@@ -44,7 +44,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
     internal async Task<IResult> RunAsync(HttpContext http)
     {
         var path = RequestPath.Of(http);
-        if (Resolve(path, out var type, out var bucket) is { } badBucket) return badBucket;
+        if (Resolve(gateway, path, out var type, out var bucket) is { } badBucket) return badBucket;
         if (RequestParameters.Parse(http.Request, gateway.Options, out var parameters) is { } badParameter) return badParameter;
         if (RefuseQuorum(type, parameters) is { } badQuorum) return badQuorum;
         if (!Negotiation.AcceptsJson(http.Request)) return Refusal.NotAcceptable;
@@ -85,7 +85,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
     internal async Task<IResult> SnapshotAsync(HttpContext http, ICluster cluster, IExports exports)
     {
         var path = RequestPath.Of(http);
-        if (Resolve(path, out var type, out var bucket) is { } badBucket) return badBucket;
+        if (Resolve(gateway, path, out var type, out var bucket) is { } badBucket) return badBucket;
 
         var replica = new ReplicaAddress(type.N, cluster.State.Ring.PartitionOf(bucket.PlacementHash));
         Key? tooLarge = null;
@@ -154,7 +154,8 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         if (expires is { } end) json.Name("expires"u8).String(Answer.Time(end));
     }
 
-    private Refusal? Resolve(RequestPath path, out BucketType type, out Key bucket)
+    /// <summary>Looks up the atomic bucket that the path names.</summary>
+    public static Refusal? Resolve(StoreGateway gateway, RequestPath path, out BucketType type, out Key bucket)
     {
         bucket = default;
         var unknown = gateway.Resolve(path.Type, path.Bucket, out var place);

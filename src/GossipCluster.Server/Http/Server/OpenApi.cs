@@ -51,7 +51,7 @@ internal static class OpenApi
         ["keys"] = "`true`: all keys in one object. `stream`: one object for each part, an empty one last.",
         ["buckets"] = "`true`: all buckets in one object. `stream`: one object for each part, an empty one last.",
         ["prefix"] = "Only names, or in a query only strings, that start with this text.",
-        ["limit"] = "At most this number of names, in no particular order. In a query: the size of a page, 1 to 1,000.",
+        ["limit"] = "At most this number of names, in no particular order. For queries and devices: the size of a page, 1 to 1,000.",
         ["index"] = "One of the `indexes` of the bucket type: a JSON pointer such as `/customer`, or `$key`.",
         ["eq"] = "Only this value. `42` is a number and `\"42\"` a string. Text that is no JSON needs no quotes, and keys never have any.",
         ["from"] = "Only this value and greater ones of its kind, written as for `eq`.",
@@ -60,6 +60,9 @@ internal static class OpenApi
         ["below"] = "Like `to`, without the value itself.",
         ["after"] = "The `next` of the previous page.",
         ["values"] = "`false`: a query returns only keys.",
+        ["user"] = "The user of a device, as the application names them: up to 256 bytes.",
+        ["device"] = "The name of a device.",
+        ["devices_max"] = "How many devices the user may have in this bucket, 1 to 10,000. Default: 100.",
         ["snapshot"] = "`true`: report all existing keys first. The first position marks their end.",
     };
 

@@ -1,0 +1,86 @@
+using GossipCluster.Client.Devices;
+using GossipCluster.Extensions.Devices;
+
+namespace GossipCluster.Extensions;
+
+/// <summary>What a device may do with a bucket.</summary>
+public sealed class OfflineAccess
+{
+    // A mark keeps no more than this.
+    private const int ReasonLengthMax = 256;
+
+    private static readonly SyncError ReadOnly = new("read-only", "This user may only read the bucket.");
+
+    private readonly bool _canWrite;
+    private readonly Func<OfflineChange, ValueTask<string?>>[] _rules;
+
+    private OfflineAccess(bool canRead, bool canWrite, params Func<OfflineChange, ValueTask<string?>>[] rules)
+    {
+        CanRead = canRead;
+        _canWrite = canWrite;
+        _rules = rules;
+    }
+
+    /// <summary>The device gets 403. It keeps its copy, and its changes wait.</summary>
+    public static OfflineAccess None { get; } = new(canRead: false, canWrite: false);
+
+    /// <summary>The device gets all documents. Its changes are refused with the error <c>read-only</c>.</summary>
+    public static OfflineAccess Read { get; } = new(canRead: true, canWrite: false);
+
+    /// <summary>The device gets all documents, and can create, change and delete any.</summary>
+    public static OfflineAccess Write { get; } = new(canRead: true, canWrite: true);
+
+    internal bool CanRead { get; }
+
+    /// <summary>Returns this access with one more rule for single changes.</summary>
+    /// <param name="rule">
+    /// Returns null to accept a change, or a reason, which the device gets with the error <c>forbidden</c>. It can see a change several
+    /// times. If it throws, the request fails and the device sends its changes again.
+    /// </param>
+    public OfflineAccess Refusing(Func<OfflineChange, string?> rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return Refusing(change => ValueTask.FromResult(rule(change)));
+    }
+
+    /// <inheritdoc cref="Refusing(Func{OfflineChange, string})"/>
+    public OfflineAccess Refusing(Func<OfflineChange, ValueTask<string?>> rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return new OfflineAccess(CanRead, _canWrite, [.. _rules, rule]);
+    }
+
+    /// <summary>Replaces the operations of each change that is not allowed with a refusal.</summary>
+    /// <remarks>The change still goes to the node, because only the mark knows whether an earlier attempt was applied.</remarks>
+    internal async Task<SyncRequest> ApplyToAsync(SyncRequest request, CancellationToken cancel)
+    {
+        if (request.Changes is null) return request;
+
+        List<SentChange> changes = [];
+        foreach (var change in request.Changes)
+        {
+            cancel.ThrowIfCancellationRequested();
+            var refusal = change.Operations is { } operations ? await RefusalOfAsync(request.Device, operations) : null;
+            changes.Add(refusal is null ? change : change with { Operations = null, Refuse = refusal });
+        }
+
+        return request with { Changes = changes };
+    }
+
+    private async ValueTask<SyncError?> RefusalOfAsync(string device, RawJson operations)
+    {
+        if (!_canWrite) return ReadOnly;
+        if (_rules.Length == 0) return null;
+
+        List<OfflineStep> steps = [];
+        if (new StepReader(steps).Read(operations.Bytes.Span) is { } malformed) return malformed;
+
+        var change = new OfflineChange { Device = device, Steps = steps.AsReadOnly() };
+        foreach (var rule in _rules)
+        {
+            if (await rule(change) is { } reason) return new SyncError("forbidden", reason[..Math.Min(reason.Length, ReasonLengthMax)]);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,202 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Net;
+using System.Text;
+using GossipCluster.Client;
+using GossipCluster.Client.Devices;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace GossipCluster.Extensions.Devices;
+
+/// <summary>Checks the request of a device, passes it to the cluster under the user's name, and returns the reply.</summary>
+internal sealed partial class OfflineEndpoint
+{
+    private const int UserBytesMax = 256;
+    private const int BucketBytesMax = 1024;
+    private const int StepBytes = 64 << 10;
+
+    // A request exists as received, parsed for the rules, as text, and as sent on. The buffers grow by doubling.
+    private const int CopiesOfRequest = 8;
+
+    private static readonly TimeSpan ReplyTimeMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
+
+    private readonly string _bucketType;
+    private readonly Func<OfflineRequest, ValueTask<OfflineAccess>> _authorize;
+    private readonly OfflineEndpointOptions _options;
+    private readonly IGossipCluster _store;
+    private readonly TimeProvider _clock;
+    private readonly UserLimits _limits;
+    private readonly ILogger _log;
+    private readonly CancellationToken _stopping;
+    private long _warnedAt;
+
+    public OfflineEndpoint(
+        IServiceProvider services, string bucketType, Func<OfflineRequest, ValueTask<OfflineAccess>> authorize,
+        OfflineEndpointOptions options)
+    {
+        _bucketType = bucketType;
+        _authorize = authorize;
+        _options = options;
+        _store = options.Store ?? services.GetService<IGossipCluster>()
+            ?? throw new InvalidOperationException("MapGossipOffline needs a cluster. Call AddGossipClusterClient or AddGossipCluster.");
+        _clock = options.Store?.Clock ?? ApplicationClock.Of(services);
+        _limits = new UserLimits(options, _clock);
+        _log = services.GetRequiredService<ILogger<OfflineEndpoint>>();
+        _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+    }
+
+    public async Task ServeAsync(HttpContext http)
+    {
+        try
+        {
+            if (await AdmitAsync(http) is { } problem) await problem.SendAsync(http.Response);
+        }
+        catch (Exception cut) when (cut is OperationCanceledException or IOException && http.RequestAborted.IsCancellationRequested)
+        {
+            // Devices lose their connections all the time.
+        }
+    }
+
+    private static bool IsName(string name, int bytesMax) => Encoding.UTF8.GetByteCount(name) <= bytesMax && !name.Any(char.IsControl);
+
+    /// <summary>A proxy in front of the nodes could resolve a segment of dots, and so lead to another bucket.</summary>
+    private static bool IsBucket(string name) => IsName(name, BucketBytesMax) && !name.Split('/', '\\').Any(part => part is "." or "..");
+
+    /// <summary>Only these errors are about the device. The messages of others can name nodes, tokens and settings.</summary>
+    private static bool IsForDevice(GossipClusterException failed) => failed
+        is { Status: HttpStatusCode.BadRequest, Title: "bad-sync" or SyncError.UnsupportedVersion }
+        or { Status: HttpStatusCode.Conflict, Title: "mark-lost" or "bucket-restored" or "too-many-devices" };
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Devices cannot sync the bucket type {BucketType}, and get 503: {Cause}")]
+    private static partial void SayUnavailable(ILogger log, string bucketType, string cause);
+
+    private async Task<DeviceProblem?> AdmitAsync(HttpContext http)
+    {
+        if (_options.UserName(http) is not { Length: > 0 } user) return DeviceProblem.NotSignedIn;
+        if (!IsName(user, UserBytesMax)) return DeviceProblem.BadUser;
+        if (_limits.Enter(user, out var place) is { } tooMany) return tooMany;
+        try
+        {
+            return await SyncAsync(http, user, place);
+        }
+        finally
+        {
+            _limits.Leave(place);
+        }
+    }
+
+    private async Task<DeviceProblem?> SyncAsync(HttpContext http, string user, UserLimits.Place place)
+    {
+        if (http.Request.Query["bucket"] is not [{ Length: > 0 } bucket] || !IsBucket(bucket)) return DeviceProblem.BadBucket;
+
+        // A form on another site cannot send this type, so it cannot use the user's cookie.
+        if (!http.Request.HasJsonContentType() || http.Request.Headers.ContentEncoding.Count > 0) return DeviceProblem.NotJson;
+        if (http.Request.ContentLength > SyncRequest.BytesMax) return DeviceProblem.TooLarge;
+
+        var access = await _authorize(new OfflineRequest { Http = http, UserName = user, Bucket = bucket });
+        if (access is not { CanRead: true }) return DeviceProblem.NotAllowed;
+
+        var body = new ArrayBufferWriter<byte>();
+        if (await ReadRequestAsync(http, place, body) is { } unread) return unread;
+        if (!SyncRequest.TryParse(body.WrittenMemory, out var request, out var bad)) return new DeviceProblem(400, bad.Error, bad.Message);
+        if (request.Wait > 0 && _limits.BeginWait(place) is { } tooMany) return tooMany;
+
+        var allowed = await access.ApplyToAsync(request, http.RequestAborted);
+        var sync = new DeviceSync
+        {
+            BucketType = _bucketType,
+            Bucket = bucket,
+            User = user,
+            Json = allowed.ToJson(),
+            Wait = TimeSpan.FromSeconds(request.Wait),
+            DevicesMax = _options.DevicesMax,
+        };
+        List<byte[]> reply = [];
+        if (await AskClusterAsync(sync, place, reply) is { } failed) return failed;
+
+        http.Response.ContentType = "application/json";
+        http.Response.ContentLength = reply.Sum(part => part.Length);
+        foreach (var part in reply) await http.Response.Body.WriteAsync(part, http.RequestAborted);
+        return null;
+    }
+
+    /// <summary>Takes memory only for the bytes that arrive, whatever length is announced.</summary>
+    private async Task<DeviceProblem?> ReadRequestAsync(HttpContext http, UserLimits.Place place, ArrayBufferWriter<byte> body)
+    {
+        try
+        {
+            return await ReadAllAsync(http.Request.BodyReader, Add, http.RequestAborted);
+        }
+        catch (BadHttpRequestException bad)
+        {
+            return new DeviceProblem(bad.StatusCode, "bad-request", "The body is incomplete, too slow, or too large for this server.");
+        }
+
+        DeviceProblem? Add(ReadOnlySequence<byte> arrived)
+        {
+            if (body.WrittenCount + arrived.Length > SyncRequest.BytesMax) return DeviceProblem.TooLarge;
+            if (_limits.Take(place, arrived.Length, CopiesOfRequest) is { } noRoom) return noRoom;
+
+            foreach (var segment in arrived) body.Write(segment.Span);
+            return null;
+        }
+    }
+
+    /// <summary>Reads the whole reply, so that a slow device holds nothing on a node.</summary>
+    private async Task<DeviceProblem?> AskClusterAsync(DeviceSync sync, UserLimits.Place place, List<byte[]> reply)
+    {
+        try
+        {
+            // The node goes on if the device hangs up. So this does too, and the request still counts against its user.
+            using var response = await _store.SyncDeviceAsync(sync, sync.Wait > TimeSpan.Zero ? _stopping : CancellationToken.None);
+            using var deadline = new CancellationTokenSource(ReplyTimeMax);
+            var stream = await response.Content.ReadAsStreamAsync(deadline.Token);
+            var reader = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: StepBytes));
+            var problem = await ReadAllAsync(reader, Add, deadline.Token);
+            await reader.CompleteAsync();
+            return problem;
+        }
+        catch (GossipClusterException failed) when (IsForDevice(failed))
+        {
+            return new DeviceProblem((int)failed.Status!, failed.Title!, failed.Sentence);
+        }
+        catch (Exception failed) when (failed is GossipClusterException or IOException or HttpRequestException or InvalidDataException
+            or OperationCanceledException)
+        {
+            if (!_stopping.IsCancellationRequested && IsWarningDue()) SayUnavailable(_log, _bucketType, failed.Message);
+            return DeviceProblem.Unavailable;
+        }
+
+        DeviceProblem? Add(ReadOnlySequence<byte> arrived)
+        {
+            if (_limits.Take(place, arrived.Length, copies: 1) is { } noRoom) return noRoom;
+
+            reply.Add(arrived.ToArray());
+            return null;
+        }
+    }
+
+    private static async Task<DeviceProblem?> ReadAllAsync(
+        PipeReader reader, Func<ReadOnlySequence<byte>, DeviceProblem?> add, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var read = await reader.ReadAsync(cancel);
+            var problem = read.Buffer.IsEmpty ? null : add(read.Buffer);
+            reader.AdvanceTo(read.Buffer.End);
+            if (problem is not null || read.IsCompleted) return problem;
+        }
+    }
+
+    /// <summary>While the cluster is away, all devices fail again and again.</summary>
+    private bool IsWarningDue()
+    {
+        var last = Volatile.Read(ref _warnedAt);
+        if (last != 0 && _clock.GetElapsedTime(last) < WarningInterval) return false;
+        return Interlocked.CompareExchange(ref _warnedAt, _clock.GetTimestamp(), last) == last;
+    }
+}

@@ -1,0 +1,109 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Security;
+
+namespace GossipCluster.Node.Http.Devices;
+
+/// <summary>What operators do with the devices of a bucket.</summary>
+internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
+{
+    private static readonly Refusal UnknownDevice = new(404, "unknown-device", "This user has no such device in the bucket.");
+
+    public void Map(IEndpointRouteBuilder data)
+    {
+        data.MapRead($"{SharedBucket.Route}/devices", ListAsync).WithQuery("limit", "after");
+        data.MapDelete($"{SharedBucket.Route}/devices", (Delegate)ForgetAsync).WithQuery("user", "device");
+        data.MapPost($"{SharedBucket.Route}/restores", (Delegate)NoteRestoreAsync);
+    }
+
+    /// <summary>List the devices of a bucket</summary>
+    /// <remarks>They are ordered by user and device, up to 1,000 on a page. `last_sync` can be ten minutes behind.</remarks>
+    internal async Task<IResult> ListAsync(HttpContext http)
+    {
+        var query = http.Request.Query;
+        var count = DeviceLimits.PageMax;
+        if (query.First("limit") is { } limit && !int.TryParse(limit, CultureInfo.InvariantCulture, out count)) count = 0;
+        if (count is < 1 or > DeviceLimits.PageMax)
+            return Refusal.BadParameter($"limit query parameter must be 1 to {DeviceLimits.PageMax}");
+
+        var cursor = query.First("after");
+        var after = cursor is null ? null : DeviceAt(cursor);
+        if (cursor is not null && after is null) return Refusal.BadParameter("after query parameter must be the next of an earlier page");
+
+        return await DecideAsync(http, new Operation.ListDevices(after, count), replies => Show(DeviceReplies.OfList(replies)));
+    }
+
+    /// <summary>Forget a device</summary>
+    /// <remarks>
+    /// The documents stay. If the device returns, it is told, and its waiting changes become uncertain. It can register again, as long
+    /// as the application lets its user in.
+    /// </remarks>
+    internal async Task<IResult> ForgetAsync(HttpContext http)
+    {
+        var query = http.Request.Query;
+        if (query["user"] is not [{ } user] || query["device"] is not [{ } device] || !new DeviceName(user, device).IsValid)
+            return Refusal.BadParameter("user and device query parameters must name one device, as the list of devices shows it");
+
+        return await DecideAsync(http, new Operation.ForgetDevice(new DeviceName(user, device)), replies =>
+            DeviceReplies.OfForget(replies) ? Done(http, $"to forget the device '{device}' of '{user}'") : UnknownDevice);
+    }
+
+    /// <summary>Tell the devices of a bucket that it is being restored</summary>
+    /// <remarks>
+    /// Each device then keeps its copy until its application accepts the restored bucket. `gossip backup` sends this before it writes.
+    /// </remarks>
+    internal Task<IResult> NoteRestoreAsync(HttpContext http) =>
+        DecideAsync(http, new Operation.NoteRestore(), _ => Done(http, "to tell devices of a restore"));
+
+    private static Answer Show(DevicePage page) => Answer.Json(new
+    {
+        page.Total,
+        Devices = page.Devices.Select(device => new
+        {
+            device.Name.User,
+            device.Name.Device,
+            FirstSync = Answer.Time(device.FirstSync),
+            LastSync = Answer.Time(device.LastSync),
+            device.Changes,
+            device.Refused,
+        }),
+        Next = page.HasMore ? CursorOf(page.Devices[^1].Name) : null,
+    });
+
+    /// <summary>Neither name has a line break.</summary>
+    private static string CursorOf(DeviceName name) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes($"{name.User}\n{name.Device}"));
+
+    private static DeviceName? DeviceAt(string cursor)
+    {
+        var bytes = new byte[cursor.Length];
+        if (Base64Url.DecodeFromChars(cursor, bytes, out _, out var length) != OperationStatus.Done) return null;
+
+        var names = Encoding.UTF8.GetString(bytes, 0, length).Split('\n');
+        return names is [var user, var device] && new DeviceName(user, device) is { IsValid: true } name ? name : null;
+    }
+
+    private IResult Done(HttpContext http, string change)
+    {
+        var path = RequestPath.Of(http);
+        audit.Add(http, $"{change} in {path.Type}/{path.Bucket}", "done");
+        return Results.NoContent();
+    }
+
+    private async Task<IResult> DecideAsync(HttpContext http, Operation.OnBucket operation, Func<IReadOnlyList<RedisReply>, IResult> show)
+    {
+        if (SharedBucket.Resolve(gateway, http, out var bucket) is { } bad) return bad;
+
+        var command = bucket.CommandOf(http, operation, gateway.Options.TimeoutDefault);
+        var reply = await gateway.Store.WriteAsync(command);
+        return reply is WriteReply.Written written ? show(written.Replies ?? []) : Refusal.Of(reply, command)!;
+    }
+}

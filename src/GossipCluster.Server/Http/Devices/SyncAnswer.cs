@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using System.Text;
+using GossipCluster.Client.Devices;
+using GossipCluster.Core.Data.Devices;
+using GossipCluster.Node.Http.Messages;
+
+namespace GossipCluster.Node.Http.Devices;
+
+/// <summary>Writes the reply to a device. The messages of its errors with status 409 reach the device too.</summary>
+internal static class SyncAnswer
+{
+    public static Refusal? RefusalOf(DeviceStatus status) => status switch
+    {
+        DeviceStatus.Ok => null,
+        DeviceStatus.MarkLost => new(
+            409, "mark-lost", "The bucket does not know this device. It was forgotten, it has another user, or the server was restored."),
+        DeviceStatus.BucketRestored => new(409, "bucket-restored", "The bucket was restored from a backup, and may lack applied changes."),
+        DeviceStatus.TooManyDevices => new(409, "too-many-devices", "The bucket has too many devices. An operator can forget old ones."),
+        DeviceStatus.TooManyDevicesOfUser => new(
+            409, "too-many-devices", "This user has too many devices in the bucket. An operator can forget old ones."),
+        DeviceStatus.NoMemory => Refusal.Again("memory-short", "The node that decides for this bucket has no memory for its hashes."),
+        _ => throw new UnreachableException($"No answer for {status}."),
+    };
+
+    public static Answer Of(DeviceReply reply)
+    {
+        var json = new JsonBuffer().Raw((byte)'{');
+        json.Name("version"u8).Number(SyncRequest.CurrentVersion);
+        WriteHex(json.Name("mark"u8), reply.Mark);
+        json.Name("revision"u8).Number(reply.Revision);
+        json.Name("epoch"u8).Number(reply.Epoch);
+        if (reply.Outcomes is { } outcomes)
+        {
+            json.Name("outcomes"u8).Raw((byte)'{').Name("forgotten"u8).Number(outcomes.Forgotten);
+            WriteAll(json, "runs"u8, outcomes.Runs, WriteRun);
+            json.Raw((byte)'}');
+        }
+
+        WriteAll(json, "ranges"u8, reply.Ranges, WriteRange);
+        return Answer.Json(json.Raw((byte)'}'));
+    }
+
+    private static void WriteRun(JsonBuffer json, DeviceRun run)
+    {
+        WriteHex(json.Raw((byte)'{').Name("run"u8), run.Id);
+        json.Name("start"u8).Number(run.Start);
+        json.Name("last"u8).Number(run.Last);
+        json.Name("uncertain"u8).Number(run.Uncertain);
+        WriteAll(json, "refused"u8, run.Refused, WriteRefused);
+        json.Raw((byte)'}');
+    }
+
+    private static void WriteRefused(JsonBuffer json, RefusedSpan span)
+    {
+        json.Raw((byte)'{').Name("first"u8).Number(span.First);
+        json.Name("last"u8).Number(span.Last);
+        json.Name("error"u8).String(span.Refusal.Error);
+        json.Name("message"u8).String(span.Refusal.Message);
+        json.Raw((byte)'}');
+    }
+
+    private static void WriteRange(JsonBuffer json, RangeAnswer range)
+    {
+        json.Raw((byte)'{').Name("prefix"u8).String(range.Range.ToString());
+        WriteAll(json, "sums"u8, range.Sums ?? [], WriteHex);
+        WriteAll(json, "documents"u8, range.Documents, WriteDocument);
+        WriteAll(json, "gone"u8, range.Gone, WriteHex);
+        json.Raw((byte)'}');
+    }
+
+    private static void WriteDocument(JsonBuffer json, TaggedDocument document)
+    {
+        json.Raw((byte)'{').Name("key"u8).ShortestString(Encoding.UTF8.GetBytes(document.Name));
+        WriteHex(json.Name("tag"u8), document.Tag);
+        if (document.IsTooLarge) json.Name("too_large"u8).Boolean(true);
+        else json.Name("value"u8).Raw(document.Json.Span);
+        json.Raw((byte)'}');
+    }
+
+    private static void WriteHex(JsonBuffer json, ulong value) => json.String(new Hex(value).ToString());
+
+    /// <summary>An empty list is left out.</summary>
+    private static void WriteAll<T>(JsonBuffer json, ReadOnlySpan<byte> name, IReadOnlyList<T> items, Action<JsonBuffer, T> write)
+    {
+        if (items.Count == 0) return;
+
+        json.Name(name).Raw((byte)'[');
+        foreach (var item in items) write(json.Comma(), item);
+        json.Raw((byte)']');
+    }
+}

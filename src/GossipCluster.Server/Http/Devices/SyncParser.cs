@@ -1,0 +1,83 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using GossipCluster.Client.Devices;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Http.Messages;
+
+namespace GossipCluster.Node.Http.Devices;
+
+/// <summary>Turns the request of a device into an operation. A malformed change becomes a refusal, so later ones are not blocked.</summary>
+internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, RequestBody body)
+{
+    private readonly AtomicBatchParser _operations = new(gateway, bucket.Type, bucket.Name, returnsBodies: false, body);
+    private readonly List<DeviceChange> _changes = [];
+    private readonly List<RangeQuestion> _ranges = [];
+
+    public bool TryParse(IQueryCollection query, [NotNullWhen(true)] out Operation.SyncDevice? sync, [NotNullWhen(false)] out Refusal? bad)
+    {
+        sync = null;
+        bad = body.Refusal ?? Parse(query, out sync);
+        return bad is null;
+    }
+
+    private static Refusal BadSync(string sentence) => new(400, "bad-sync", sentence);
+
+    private static int DevicesMaxOf(string? text) =>
+        text is null ? DeviceLimits.UserDevicesMax : int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count : 0;
+
+    private Refusal? Parse(IQueryCollection query, out Operation.SyncDevice? sync)
+    {
+        sync = null;
+        if (query["user"] is not [{ } user]) return Refusal.BadParameter("user query parameter must name the device's user, once");
+
+        var devicesMax = DevicesMaxOf(query.First("devices_max"));
+        if (devicesMax is < 1 or > DeviceLimits.DevicesMax)
+            return Refusal.BadParameter($"devices_max query parameter must be 1 to {DeviceLimits.DevicesMax}");
+
+        if (!SyncRequest.TryParse(body.Bytes, out var request, out var error)) return new Refusal(400, error.Error, error.Message);
+        if ((AddRanges(request.Ranges ?? []) ?? AddChanges(request.Changes ?? [])) is { } bad) return bad;
+
+        sync = new Operation.SyncDevice(new DeviceName(user, request.Device), _changes, _ranges)
+        {
+            Mark = request.Mark?.Value,
+            Revision = request.Revision,
+            Epoch = request.Epoch,
+            Patience = TimeSpan.FromSeconds(request.Wait),
+            UserDevicesMax = devicesMax,
+        };
+        return sync.Complaint is { } complaint ? BadSync(complaint) : null;
+    }
+
+    private Refusal? AddRanges(IReadOnlyList<AskedRange> ranges)
+    {
+        foreach (var asked in ranges)
+        {
+            if (!NameRange.TryParse(asked.Prefix, out var range)) return BadSync("A prefix must be 0 to 16 lowercase hexadecimal digits.");
+            _ranges.Add(new RangeQuestion(range, asked.Sum?.Value ?? 0, asked.Tags?.Select(tag => tag.Value).ToList()));
+        }
+
+        return null;
+    }
+
+    private Refusal? AddChanges(IReadOnlyList<SentChange> changes)
+    {
+        foreach (var sent in changes)
+        {
+            List<BatchStep> steps = [];
+            var refusal = sent.Refuse is { } given ? new ChangeRefusal(given.Error, given.Message) : null;
+            if (sent.Operations is { } operations && _operations.ParseChange(operations.Bytes.Span, steps) is { } bad)
+            {
+                // A lack of memory is no fault of the change.
+                if (bad.RetryAfter is not null) return bad;
+
+                refusal = new ChangeRefusal(bad.Title, bad.Sentence);
+                steps.Clear();
+            }
+
+            _changes.Add(new DeviceChange(sent.Run.Value, sent.Start, sent.Number, steps) { Refusal = refusal, Needs = sent.Needs ?? [] });
+        }
+
+        return null;
+    }
+}
