@@ -7,7 +7,7 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Tells the devices of a bucket that it is being restored. Their copies may be all that is left of later changes.</summary>
 internal sealed class RestoreNotices(GossipClusterClient node, RetryTimes times)
 {
-    private static readonly TimeSpan PatienceAfterFailure = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PatienceAfterFailure = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<(string Type, string Bucket), Lazy<Task>> _sent = [];
 
