@@ -99,9 +99,23 @@ public sealed class DeviceWaitTests
     {
         Assert.False(_story.A.ReplicaOf(0).Tags.IsEmpty);
 
-        _story.Wait(620);
+        _story.A.Do(shard => shard.SeeMemory(new MemoryUse(80_000, 100_000)));
+        _story.Wait(130);
 
         Assert.True(_story.A.ReplicaOf(0).Tags.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(1, DeviceStatus.Ok)]
+    [InlineData(3, DeviceStatus.NoMemory)]
+    public void A_new_device_needs_a_majority_with_room_and_a_known_one_still_downloads(int fullCount, DeviceStatus status)
+    {
+        Await(Send(_story.B, PutTea));
+        for (var place = 0; place < fullCount; place++) _story.Member(place).Do(shard => shard.SeeMemory(new MemoryUse(92_000, 100_000)));
+        _story.Wait(3);
+
+        Assert.Equal(status, Await(Send(_story.C, new Operation.SyncDevice(new("bob", "phone"), [], []))).Sync.Status);
+        Assert.Single(Await(Send(_story.C, Wait)).Sync.Ranges[0].Documents);
     }
 
     [Fact]

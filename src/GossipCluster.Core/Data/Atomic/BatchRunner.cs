@@ -93,8 +93,10 @@ public static class BatchRunner
         if (bucket.Work > KeyCommand.ReplyBytesMax)
             return OperationError.TooLarge($"The batch reads or writes more than {KeyCommand.ReplyBytesMax} bytes.", type);
 
+        var guardBytesBefore = bucket.Drafts.GuardBytes;
         var staged = await bucket.Run(type, key, step.Operation, bucket.Context with { Id = null, TimeToLive = step.TimeToLive });
         bucket.Work += staged.Delta?.Bytes.Length ?? 0;
+        bucket.Work += bucket.Drafts.GuardBytes - guardBytesBefore;
         var isGoneAlready = step.Operation.Inner is Operation.Delete && staged.Error is { Problem: OperationProblem.NotPresent };
         return isGoneAlready ? null : staged.Error;
     }

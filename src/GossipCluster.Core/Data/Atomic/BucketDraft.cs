@@ -62,6 +62,9 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <remarks><see cref="Key"/> stands for all documents of the bucket.</remarks>
     public IReadOnlyList<Key>? Awaited { get; set; }
 
+    /// <summary>True if the request has done nothing, because memory is short.</summary>
+    public bool LacksMemory { get; set; }
+
     public int Random(int count)
     {
         Seed = XxHash3.HashToUInt64([], unchecked((long)Seed));

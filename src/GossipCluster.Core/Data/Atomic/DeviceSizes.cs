@@ -5,6 +5,12 @@ namespace GossipCluster.Core.Data.Atomic;
 /// <summary>What a proposer keeps and does for devices. The simulator lowers these sizes, so that short runs reach them.</summary>
 internal sealed record DeviceSizes
 {
+    /// <inheritdoc cref="DeviceLimits.DevicesMax"/>
+    public int DevicesMax { get; init; } = DeviceLimits.DevicesMax;
+
+    /// <inheritdoc cref="DeviceLimits.DocumentsMax"/>
+    public int DocumentsMax { get; init; } = DeviceLimits.DocumentsMax;
+
     /// <summary>The runs in a mark: twice those of an upload, so that a device learns all outcomes before their run is dropped.</summary>
     public int RunsMax { get; init; } = 2 * DeviceLimits.UploadRunsMax;
 

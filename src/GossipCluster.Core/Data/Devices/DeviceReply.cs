@@ -20,7 +20,7 @@ public enum DeviceStatus
     /// <summary>The user has <see cref="Operation.SyncDevice.UserDevicesMax"/> other devices.</summary>
     TooManyDevicesOfUser,
 
-    /// <summary>The node has no memory for the index of the bucket's tags.</summary>
+    /// <summary>The nodes have no memory for a new mark, or for the index of the bucket's tags.</summary>
     NoMemory,
 }
 
@@ -28,7 +28,7 @@ public enum DeviceStatus
 /// <param name="Status">The other members have a meaning only with <see cref="DeviceStatus.Ok"/>.</param>
 /// <param name="Mark">The id of the device's mark.</param>
 /// <param name="Revision">How many of the device's changes were processed.</param>
-/// <param name="Epoch">How often the bucket was restored.</param>
+/// <param name="Epoch">A number that grows before and after each restore of the bucket.</param>
 /// <param name="Outcomes">Null if the device has sent no changes, and knows this revision.</param>
 /// <param name="Ranges">The answers to the first ranges of the request, in order.</param>
 public sealed record DeviceReply(

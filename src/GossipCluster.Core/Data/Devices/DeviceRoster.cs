@@ -13,7 +13,7 @@ namespace GossipCluster.Core.Data.Devices;
 /// <code>
 ///   device:USER 00 DEVICE   a register with the mark
 ///   devices                 a sorted set of all USER 00 DEVICE, for listings and limits
-///   epoch                   a register that counts the restores; missing before the first
+///   epoch                   a register with the epoch; missing before the first restore
 /// </code>
 /// </remarks>
 internal sealed class DeviceRoster(BucketDraft bucket)

@@ -11,12 +11,15 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, Operat
     // A device that only downloads causes one write in this time.
     private static readonly TimeSpan LastSyncPrecision = TimeSpan.FromMinutes(10);
 
-    public async Sliced<DeviceReply> Run(bool mayBuildIndex)
+    private bool MayWait => request.Patience > TimeSpan.Zero;
+
+    public async Sliced<DeviceReply> Run(DeviceRoom room)
     {
         var mark = roster.Find(request.Device);
         var epoch = roster.Epoch;
         var status = request.Mark is null ? await CheckRegistration(mark) : await CheckMark(mark, epoch);
-        if (status == DeviceStatus.Ok && !mayBuildIndex && !bucket.Drafts.Tags.IsBuilt(bucket.Key)) status = DeviceStatus.NoMemory;
+        var hasRoom = (mark is not null || room.ForMark) && (bucket.Drafts.Tags.IsBuilt(bucket.Key) || room.ForIndex);
+        if (status == DeviceStatus.Ok && !hasRoom) status = DeviceStatus.NoMemory;
         if (status != DeviceStatus.Ok) return new DeviceReply(status, Mark: 0, Revision: 0, Epoch: 0, Outcomes: null, Ranges: []);
 
         mark ??= await roster.Register(request.Device);
@@ -24,7 +27,7 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, Operat
         var hasNoNews = reply.Outcomes is null && reply.Ranges.Count(answer => answer.IsEqual) == request.Ranges.Count;
 
         // A device that accepts any epoch must learn this one now, or it would also accept a restore during its wait.
-        if (hasNoNews && request.Epoch is not null && request.Patience > TimeSpan.Zero)
+        if (hasNoNews && request.Epoch is not null && MayWait)
             bucket.Awaited = [bucket.Key, roster.KeyOf(request.Device), roster.EpochKey];
         return reply;
     }
@@ -32,7 +35,7 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, Operat
     private async Sliced<DeviceStatus> CheckRegistration(DeviceMark? existing)
     {
         if (existing is not null) return DeviceStatus.Ok;
-        if (await roster.Count() >= DeviceLimits.DevicesMax) return DeviceStatus.TooManyDevices;
+        if (await roster.Count() >= bucket.Rules.Devices.DevicesMax) return DeviceStatus.TooManyDevices;
         return await roster.CountOf(request.Device.User) >= request.UserDevicesMax ? DeviceStatus.TooManyDevicesOfUser : DeviceStatus.Ok;
     }
 
@@ -58,20 +61,20 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, Operat
     private async Sliced<DeviceReply> Serve(DeviceMark before, long epoch)
     {
         var index = bucket.Drafts.Tags.Use(bucket.Key, bucket.Now, bucket.Rules.Devices.RecentSumsMin);
-        var isCurrent = await TagUpdate.TryFinish(bucket, index);
+        var isCurrent = await new TagUpdate(bucket, index).TryFinish();
         var mark = before;
         if (isCurrent && request.Changes.Count > 0)
         {
             var advanced = await new Upload(bucket, request.Changes, EditorOf(before), index.Count).Run();
             if (bucket.Rules.StoresMarkWithChanges()) mark = advanced;
-            isCurrent = await TagUpdate.TryFinish(bucket, index);
+            isCurrent = await new TagUpdate(bucket, index).TryFinish();
         }
 
         var now = bucket.Context.Now;
         if (mark.Revision != before.Revision || (now - mark.LastSync).Duration() >= LastSyncPrecision)
             await roster.Store(request.Device, mark with { LastSync = now });
 
-        var ranges = isCurrent ? await new RangeComparison(bucket, index).Answer(request.Ranges) : [];
+        var ranges = isCurrent ? await new RangeComparison(bucket, index, MayWait).Answer(request.Ranges) : [];
         var knowsOutcomes = request.Mark is not null && request.Changes.Count == 0 && request.Revision == mark.Revision;
         var refusedCount = (int)(mark.RefusedCount - before.RefusedCount);
         return new DeviceReply(DeviceStatus.Ok, mark.Id, mark.Revision, epoch, knowsOutcomes ? null : mark.Outcomes, ranges)

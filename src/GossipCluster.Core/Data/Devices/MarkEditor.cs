@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Types;
 
@@ -21,10 +22,10 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, BucketRul
     public bool HasRoom => _unacknowledgedCount < rules.Devices.SpansMax;
 
     /// <summary>True if the change has certainly not been processed.</summary>
-    public bool IsNew(DeviceChange change) => change.Number > RunOf(change)?.Last;
+    public bool IsNew(DeviceChange change) => RunOf(change) is { } run && change.Number > run.Last;
 
     /// <summary>True if the mark lacks the change before this one.</summary>
-    public bool IsAfterGap(DeviceChange change) => change.Number > RunOf(change)?.Last + 1;
+    public bool IsAfterGap(DeviceChange change) => RunOf(change) is { } run && change.Number > run.Last + 1;
 
     /// <summary>True if the change has certainly been applied.</summary>
     public bool IsApplied(DeviceChange change) =>
@@ -34,6 +35,8 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, BucketRul
     /// <summary>Records the outcome of a new change. The refusal is null if it was applied.</summary>
     public void Add(DeviceChange change, ChangeRefusal? refusal)
     {
+        if (rules.ChecksRevision && IsAfterGap(change)) throw new UnreachableException("A gap in a run would count as applied.");
+
         _advanced.Add(change.Run);
         _revision++;
         if (refusal is not null) _refusedCount++;
@@ -75,7 +78,8 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, BucketRul
         return run with { Refused = [.. run.Refused, new RefusedSpan(run.Last, run.Last, refusal, _revision)] };
     }
 
-    /// <summary>The reason for a span that also has the next refusal; null if that needs its own. Messages give way to progress.</summary>
+    /// <summary>The reason for a span that also has the next refusal; null if that needs its own.</summary>
+    /// <remarks>When half of the spans are used, different messages share a span.</remarks>
     private ChangeRefusal? SharedBy(RefusedSpan span, ChangeRefusal next)
     {
         if (span.Revision <= acknowledged || span.Refusal.Error != next.Error) return null;

@@ -6,8 +6,11 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Devices;
 
 /// <summary>Answers the ranges of one request from an index that is up to date (docs/design.md#0082).</summary>
-internal sealed class RangeComparison(BucketDraft bucket, TagIndex index)
+internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, bool mayWait)
 {
+    // One change wakes all devices of a bucket at once. Beyond this size they get sums, and fetch the documents with further requests.
+    private const int WakeUpBytesMax = 32 << 10;
+
     // The tag and the JSON around a document.
     private const int FrameBytes = 48;
 
@@ -26,6 +29,9 @@ internal sealed class RangeComparison(BucketDraft bucket, TagIndex index)
         foreach (var question in questions)
         {
             var difference = DifferenceOf(question);
+            if (mayWait && question.Range == NameRange.Root && difference is not null && BytesOf(difference) > WakeUpBytesMax)
+                difference = null;
+
             replyBytes += difference is null ? 0 : BytesOf(difference);
             if (answers.Count > 0 && (replyBytes > ReplyBytesMax || _visitedCount > VisitedMax)) break;
 
@@ -84,10 +90,14 @@ internal sealed class RangeComparison(BucketDraft bucket, TagIndex index)
     private async Sliced<RangeAnswer> Settle(NameRange range, TagDifference difference)
     {
         var documents = new List<TaggedDocument>(difference.Missing.Count);
+
+        // Only names with the same hash can exceed this together, because their range cannot be split.
+        var bytesLeft = DeviceLimits.DocumentBytesMax;
         foreach (var document in difference.Missing)
         {
-            var items = IsSent(document) ? bucket.Drafts.TreeOf(document.Key) : default;
+            var items = document.TextBytes <= bytesLeft ? bucket.Drafts.TreeOf(document.Key) : default;
             var (text, _) = await DocumentTag.Read(items, bucket.Drafts.Table, bucket.Now, bucket.Slicer);
+            bytesLeft -= text.Length;
             documents.Add(new TaggedDocument(document.Key.Name, document.Tag, text));
             await bucket.Slicer.Visit(text.Length);
         }

@@ -6,28 +6,31 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Devices;
 
 /// <summary>Brings a <see cref="TagIndex"/> to the state of a draft. The first build of a large bucket takes several requests.</summary>
-internal static class TagUpdate
+/// <remarks>Writers cannot keep the index behind: stale keys come last, and each request that leaves some allows the next more.</remarks>
+internal sealed class TagUpdate(BucketDraft bucket, TagIndex index)
 {
     // The fixed cost of the two hashes.
     private const int DocumentWork = 512;
 
+    private long _workLeft = bucket.Rules.Devices.IndexWorkMax * (1 + index.UnfinishedCount);
+
     /// <summary>Returns false if there is work left for the next request.</summary>
-    public static async Sliced<bool> TryFinish(BucketDraft bucket, TagIndex index)
+    public async Sliced<bool> TryFinish()
     {
-        // The share of a request grows, so that fast writers cannot keep the index behind for ever.
-        var left = bucket.Rules.Devices.IndexWorkMax * (1 + index.UnfinishedCount);
-        FollowDraft(bucket, index);
-        while (index.Stale.Take() is var stale && (stale is not null || !index.IsWalked))
+        FollowDraft();
+        if (!index.IsWalked) await Walk();
+        if (!index.IsWalked) return false;
+
+        while (index.Stale.Take() is { } key)
         {
-            if (left <= 0)
+            if (_workLeft <= 0)
             {
-                if (index.IsWalked || index.Stale.Count > KeyTable.BucketKeysMax) index.UnfinishedCount++;
+                index.UnfinishedCount++;
                 return false;
             }
 
-            var work = stale is { } key ? await Renew(bucket, index, key) : index.WalkOn(bucket.Drafts.DurableKeys) * Slicer.LookupBytes;
-            left -= work;
-            await bucket.Slicer.Visit(work);
+            await Renew(key);
+            index.Stale.Done();
         }
 
         index.IsBuilt = true;
@@ -35,20 +38,42 @@ internal static class TagUpdate
         return true;
     }
 
-    /// <summary>Returns the work that it took.</summary>
-    private static async Sliced<int> Renew(BucketDraft bucket, TagIndex index, Key key)
+    private async Sliced Walk()
+    {
+        var keys = bucket.Drafts.Tags.KeysOfType(bucket.Key);
+        while (_workLeft > 0 && !keys.IsComplete)
+        {
+            var visitedCount = keys.WalkOn(bucket.Drafts.DurableKeys);
+            await Spend(visitedCount * Slicer.LookupBytes);
+        }
+
+        while (_workLeft > 0 && index.WalkedUpTo is { } last)
+        {
+            var next = keys.After(last);
+            if (next is { } key) await Renew(key);
+            index.WalkedUpTo = next;
+        }
+    }
+
+    private async Sliced Renew(Key key)
     {
         var drafts = bucket.Drafts;
         await drafts.DeleteIfExpired(key, bucket.Now, bucket.Slicer);
-        FollowDraft(bucket, index);
+        FollowDraft();
 
         var tree = drafts.TreeOf(key);
-        index.Set(key, await DocumentTag.Of(key, tree, drafts.Table, bucket.Now, bucket.Slicer));
-        index.Stale.Done();
-        return DocumentWork + tree.ByteCount;
+        var document = await DocumentTag.Of(key, tree, drafts.Table, bucket.Now, bucket.Slicer);
+        index.Set(key, document);
+        await Spend(DocumentWork + tree.ByteCount);
     }
 
-    private static void FollowDraft(BucketDraft bucket, TagIndex index)
+    private async Sliced Spend(int bytes)
+    {
+        _workLeft -= bytes;
+        await bucket.Slicer.Visit(bytes);
+    }
+
+    private void FollowDraft()
     {
         if (bucket.Rules.TagsFollowDrafts) index.Stale.Follow(bucket.Drafts.Current, bucket.Drafts.Deltas);
     }

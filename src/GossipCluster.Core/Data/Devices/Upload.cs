@@ -12,6 +12,12 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
     // In bytes that are read, written or drafted again after a refusal. Other requests of the partition wait meanwhile.
     private const long WorkMax = 4 << 20;
 
+    // Each change of a document hashes all of it. Items take more bytes than their text.
+    private const int ItemBytesMax = 2 * DeviceLimits.DocumentBytesMax;
+
+    private static readonly ChangeRefusal TooLarge =
+        new("operation-too-large", $"A device cannot make a document take more than {ItemBytesMax} bytes in the cluster.");
+
     private static readonly ChangeRefusal FollowsRefused =
         new("follows-refused", "The change builds on an earlier one that was refused, or whose outcome is uncertain.");
 
@@ -30,7 +36,8 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
 
             // Whether a change is too large must not depend on the changes that travel with it.
             bucket.Work = 0;
-            mark.Add(change, change.Refusal ?? await Apply(change));
+            var refusal = change.Refusal ?? await Apply(change);
+            mark.Add(change, refusal);
             work += bucket.Work;
             await bucket.Slicer.Visit((1 + change.Needs.Count) * Slicer.LookupBytes);
         }
@@ -42,18 +49,28 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
     {
         if (!change.Needs.Distinct().All(position => mark.IsApplied(changes[position]))) return FollowsRefused;
 
-        var start = bucket.Drafts.Savepoint;
+        var drafts = bucket.Drafts;
+        var start = drafts.Savepoint;
         var keys = change.Steps.Select(step => bucket.Key.AtomicSibling(Encoding.UTF8.GetBytes(step.Name))).ToHashSet();
-        var countBefore = keys.Count(bucket.Drafts.HasValue);
-        var error = await BatchRunner.ApplyAll(bucket, new Operation.AtomicBatch(DataType.Document, change.Steps), replies: null);
-        var addedCount = keys.Count(bucket.Drafts.HasValue) - countBefore;
-        if (error is null && (addedCount <= 0 || _documentCount + addedCount <= DeviceLimits.DocumentsMax))
+        var bytesBefore = keys.ToDictionary(key => key, drafts.BytesOf);
+        var countBefore = keys.Count(drafts.HasValue);
+
+        var batch = new Operation.AtomicBatch(DataType.Document, change.Steps);
+        var error = await BatchRunner.ApplyAll(bucket, batch, replies: null);
+        var addedCount = keys.Count(drafts.HasValue) - countBefore;
+        var refusal = error is not null ? ChangeRefusal.Of(error, change.Steps)
+            : addedCount > 0 && _documentCount + addedCount > bucket.Rules.Devices.DocumentsMax ? BucketFull
+            : batch.Grows && keys.Any(key => drafts.BytesOf(key) > Math.Max(ItemBytesMax, bytesBefore[key])) ? TooLarge
+            : null;
+        if (refusal is null)
         {
             _documentCount += addedCount;
             return null;
         }
 
+        // Its steps may have visited all items, and the next change can do the same.
+        bucket.Work += bytesBefore.Values.Sum(bytes => (long)bytes);
         await bucket.RollBack(start);
-        return error is null ? BucketFull : ChangeRefusal.Of(error);
+        return refusal;
     }
 }

@@ -22,7 +22,7 @@ internal sealed record DocumentTag(Key Key, ulong Tag, int TextBytes, long Valid
     public static async Sliced<DocumentTag?> Of(Key key, ItemTree tree, ReplicaTable table, long now, Slicer slicer)
     {
         var (text, validUntil) = await Read(tree, table, now, slicer);
-        return text.IsEmpty ? null : new DocumentTag(key, TagOf(key.NameBytes, text.Span), text.Length, validUntil);
+        return text.IsEmpty ? null : new DocumentTag(key, await TagOf(key, text, slicer), text.Length, validUntil);
     }
 
     /// <summary>The text is empty if the items are no document at this time.</summary>
@@ -36,12 +36,19 @@ internal sealed record DocumentTag(Key Key, ulong Tag, int TextBytes, long Valid
         return ValueReader.ValueOf(walk.Value) is DataValue.Document document ? (document.Json, walk.ValidUntil) : default;
     }
 
-    private static ulong TagOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> text)
+    private static async Sliced<ulong> TagOf(Key key, ReadOnlyMemory<byte> text, Slicer slicer)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(name);
+        hash.AppendData(key.NameBytes);
         hash.AppendData([Separator]);
-        hash.AppendData(text);
+        while (text.Length > slicer.SliceBytes)
+        {
+            hash.AppendData(text.Span[..slicer.SliceBytes]);
+            text = text[slicer.SliceBytes..];
+            await slicer.Visit(slicer.SliceBytes);
+        }
+
+        hash.AppendData(text.Span);
         return BinaryPrimitives.ReadUInt64BigEndian(hash.GetHashAndReset());
     }
 }

@@ -21,7 +21,6 @@ internal sealed class TagIndex(Key bucket, int recentSumsMin)
     private readonly Dictionary<Key, DocumentTag> _byKey = [];
     private readonly SortedSet<DocumentTag> _expiring = new(ByEnd);
     private readonly List<(Key Key, ulong? TagBefore, ulong SumBefore)> _recent = [];
-    private ulong _walkedUpTo;
     private long _keyBytes;
 
     public TagTree Tree { get; } = new(NameRange.Root);
@@ -30,7 +29,10 @@ internal sealed class TagIndex(Key bucket, int recentSumsMin)
 
     public int Count => _byKey.Count;
 
-    public bool IsWalked => _walkedUpTo == KeyTable.WalkEnd;
+    /// <summary>The last key that the first walk through the bucket has passed; null after its end.</summary>
+    public Key? WalkedUpTo { get; set; } = bucket.AtomicSibling([]);
+
+    public bool IsWalked => WalkedUpTo is null;
 
     /// <summary>True once it has had the tags of all documents.</summary>
     public bool IsBuilt { get; set; }
@@ -56,14 +58,6 @@ internal sealed class TagIndex(Key bucket, int recentSumsMin)
             _expiring.Remove(first);
             Stale.Add(first.Key);
         }
-    }
-
-    /// <summary>Makes the bucket's keys in the next table of the replica stale. Returns how many keys that table has.</summary>
-    public int WalkOn(KeyTable keys)
-    {
-        var part = keys.Walk(_walkedUpTo, out _, out _walkedUpTo);
-        foreach (var key in part.Select(entry => entry.Key).Where(Stale.IsOfBucket)) Stale.Add(key);
-        return part.Count;
     }
 
     /// <summary>Sets the tag of a key; null if it has no document.</summary>

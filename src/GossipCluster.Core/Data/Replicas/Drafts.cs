@@ -48,6 +48,9 @@ internal sealed class Drafts
     /// <inheritdoc cref="Redis.CommandRunner.LastWork"/>
     public long LastWork => _writes.Commands.LastWork;
 
+    /// <inheritdoc cref="OperationStager.GuardBytes"/>
+    public long GuardBytes => _writes.GuardBytes;
+
     public Redis.IScriptEngine? Scripts => _replica.Options.Scripts;
 
     public ReplicaOptions Options => _replica.Options;

@@ -67,7 +67,7 @@ internal sealed class DurableState
             index.Update(key, before.Value, tree);
         }
 
-        Tags.NoteChange(key);
+        Tags.NoteChange(key, hasItems: !tree.IsEmpty);
         Keys.Put(key, tree);
     }
 

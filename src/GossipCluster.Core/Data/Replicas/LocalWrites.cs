@@ -29,6 +29,9 @@ internal sealed class LocalWrites
 
     public CommandRunner Commands { get; }
 
+    /// <inheritdoc cref="OperationStager.GuardBytes"/>
+    public long GuardBytes => _stager.GuardBytes;
+
     /// <summary>True if nothing was added to the delta since <see cref="Start"/>.</summary>
     public bool IsDeltaEmpty => _delta.IsEmpty;
 

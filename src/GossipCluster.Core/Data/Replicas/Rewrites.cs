@@ -70,7 +70,7 @@ internal sealed class Rewrites(
         var mayDropItems = rewrite.Names.Steps.Any(step => !step.SeenNew.IsEmpty);
         var hasOtherValues = rewrite.HasChanges && (rewrite.Transfer is not null || mayDropItems);
         foreach (var index in durable.Indexes.Where(index => hasOtherValues || index.HasSums)) index.Reset();
-        durable.Tags.Clear();
+        if (rewrite.HasChanges || rewrite.Names.Steps.Count > 0) durable.Tags.Clear();
     }
 
     /// <summary>Adds the whole clock of a transfer, after all keys were joined. It includes the events of id compactions.</summary>

@@ -8,15 +8,16 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>A <see cref="TagIndex"/> for each bucket of a replica that devices have recently asked for.</summary>
 internal sealed class TagIndexes(DurableState durable)
 {
-    // Several times the longest wait of a device.
-    private static readonly TimeSpan IdleTimeMax = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan IdleTimeMax = TimeSpan.FromHours(1);
+    private static readonly TimeSpan IdleTimeMaxIfShort = 2 * DeviceLimits.WaitMax;
 
     private readonly Dictionary<Key, TagIndex> _byBucket = [];
+    private readonly List<SortedKeys> _keysOfTypes = [];
 
-    public bool IsEmpty => _byBucket.Count == 0;
+    public bool IsEmpty => _byBucket.Count == 0 && _keysOfTypes.Count == 0;
 
     /// <summary>The approximate memory that the indexes take.</summary>
-    public long Bytes => IsEmpty ? 0 : _byBucket.Values.Sum(index => index.Bytes);
+    public long Bytes => IsEmpty ? 0 : _byBucket.Values.Sum(index => index.Bytes) + _keysOfTypes.Sum(keys => keys.Bytes);
 
     public bool IsBuilt(Key bucket) => _byBucket.GetValueOrDefault(bucket) is { IsBuilt: true };
 
@@ -33,10 +34,22 @@ internal sealed class TagIndexes(DurableState durable)
         return index;
     }
 
-    /// <summary>A commit computes no tag. It leaves that to the next request of a device.</summary>
-    public void NoteChange(Key key)
+    /// <summary>Returns the keys of a bucket's type. They are kept as long as any of its buckets has an index.</summary>
+    public SortedKeys KeysOfType(Key bucket)
     {
-        if (IsEmpty || key.SharedBucket is not { } bucket || !_byBucket.TryGetValue(bucket, out var index)) return;
+        if (FindKeysOfType(bucket) is { } known) return known;
+
+        _keysOfTypes.Add(new SortedKeys(bucket));
+        return _keysOfTypes[^1];
+    }
+
+    /// <summary>A commit computes no tag. It leaves that to the next request of a device.</summary>
+    public void NoteChange(Key key, bool hasItems)
+    {
+        if (IsEmpty || FindKeysOfType(key) is not { } keys || key.SharedBucket is not { } bucket) return;
+
+        keys.Update(key, hasItems);
+        if (!_byBucket.TryGetValue(bucket, out var index)) return;
 
         index.Stale.Add(key);
 
@@ -44,18 +57,35 @@ internal sealed class TagIndexes(DurableState durable)
         if (index.Stale.Count > index.Count + DeviceLimits.DocumentsMax) _byBucket.Remove(bucket);
     }
 
-    public void DropIdle(long now)
+    public void DropIdle(long now, bool isMemoryShort)
     {
+        var timeMax = isMemoryShort ? IdleTimeMaxIfShort : IdleTimeMax;
         foreach (var (bucket, index) in _byBucket)
         {
-            if (Math.Abs(now - index.UsedAt) > IdleTimeMax.TotalMilliseconds) _byBucket.Remove(bucket);
+            if (Math.Abs(now - index.UsedAt) > timeMax.TotalMilliseconds) _byBucket.Remove(bucket);
         }
+
+        _keysOfTypes.RemoveAll(keys => !_byBucket.Keys.Any(keys.IsFor));
     }
 
-    public void Clear() => _byBucket.Clear();
+    public void Clear()
+    {
+        _byBucket.Clear();
+        _keysOfTypes.Clear();
+    }
 
     /// <summary>For tests: compares the indexes with a scan of all keys. Returns null, or the first difference.</summary>
     public string? FindMismatch() => _byBucket.Values.Where(index => index.IsWalked).Select(FindMismatch).OfType<string>().FirstOrDefault();
+
+    private SortedKeys? FindKeysOfType(Key key)
+    {
+        foreach (var keys in _keysOfTypes)
+        {
+            if (keys.IsFor(key)) return keys;
+        }
+
+        return null;
+    }
 
     private string? FindMismatch(TagIndex index)
     {

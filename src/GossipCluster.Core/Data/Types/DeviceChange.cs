@@ -32,7 +32,7 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
             return BadStep;
 
         var error = OperationValidator.Check(DataType.Document, new Operation.AtomicBatch(DataType.Document, Steps), limits);
-        return error is null ? null : ChangeRefusal.Of(error);
+        return error is null ? null : ChangeRefusal.Of(error, Steps);
     }
 }
 
@@ -47,8 +47,16 @@ public sealed record ChangeRefusal(string Error, string Message)
 
     private const int ErrorBytesMax = 64;
     private const int MessageBytesMax = 256;
+    private const int NameBytesMax = 80;
 
-    internal static ChangeRefusal Of(OperationError error) => new ChangeRefusal(TitleOf(error.Problem), error.Sentence).Shortened();
+    /// <summary>The sentence names the document before the reason, so a long name is cut first.</summary>
+    internal static ChangeRefusal Of(OperationError error, IReadOnlyList<BatchStep> steps)
+    {
+        var sentence = error.Sentence;
+        foreach (var name in steps.Select(step => step.Name).Where(name => Encoding.UTF8.GetByteCount(name) > NameBytesMax))
+            sentence = sentence.Replace($"\"{name}\"", $"\"{Cut(name, NameBytesMax)}…\"", StringComparison.Ordinal);
+        return new ChangeRefusal(TitleOf(error.Problem), sentence).Shortened();
+    }
 
     /// <summary>Cuts both texts to what a mark stores.</summary>
     internal ChangeRefusal Shortened() => new(Cut(Error, ErrorBytesMax), Cut(Message, MessageBytesMax));

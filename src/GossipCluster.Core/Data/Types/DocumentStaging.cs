@@ -21,6 +21,7 @@ internal sealed class DocumentStaging(OperationStager stager)
         {
             var (found, readBytes) = await DocumentMember.JsonAt(_cursor, path, stager.Slicer);
             bytesLeft -= readBytes;
+            stager.GuardBytes += readBytes;
             if (bytesLeft < 0 || found.Length > stager.Ids.Limits.OperationBytesMax) return DocumentErrors.ReadsTooMuch;
             if (DocumentText.AreEqual(found, expected)) continue;
             if (edit.Root is Enter && !_cursor.HasValue) return DocumentErrors.NoObject(_cursor.Path);

@@ -27,7 +27,7 @@ public abstract partial record Operation
         {
         }
 
-        /// <summary>True if it changes no key.</summary>
+        /// <summary>True if it changes no key that clients can see, and may be repeated.</summary>
         public bool OnlyReads { get; init; }
 
         /// <summary>True if it can add data, so that a node without free memory must not run it.</summary>

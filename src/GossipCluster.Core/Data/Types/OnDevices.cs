@@ -50,7 +50,7 @@ public abstract partial record Operation
         /// <summary>The revision of the mark whose outcomes the device has stored.</summary>
         public long Revision { get; init; }
 
-        /// <summary>How many restores of the bucket the device knows; null if it accepts all.</summary>
+        /// <summary>The epoch of the bucket that the device knows; null if it accepts any.</summary>
         public long? Epoch { get; init; }
 
         /// <summary>A user with so many devices in the bucket cannot register another one.</summary>
@@ -117,6 +117,6 @@ public abstract partial record Operation
         public override string? Complaint => Device.Complaint;
     }
 
-    /// <summary>Announces that old values will be written to the bucket. Each device stops until its application accepts that.</summary>
+    /// <summary>Raises the epoch, before and after a restore. Each device stops until its application accepts that.</summary>
     public sealed record NoteRestore() : OnDevices(onlyReads: false);
 }

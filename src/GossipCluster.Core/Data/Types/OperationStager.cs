@@ -40,6 +40,9 @@ internal sealed class OperationStager
 
     public KeyCursor Cursor { get; }
 
+    /// <summary>The bytes that the expectations of all edits so far have read.</summary>
+    public long GuardBytes { get; set; }
+
     public ItemWriter Writer { get; }
 
     public IdStaging Ids { get; }

@@ -42,14 +42,16 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         routes.On<RegionAnswered>((_, answer) => RequestOf(answer.Request)?.RegionAnswered(answer.Clock));
     }
 
-    public override WriteReply? Refuse(WriteCommand command) => command switch
+    public override WriteReply? Refuse(WriteCommand command)
     {
-        { Deciding: not Deciding.Never, Type: DataType.Limit } =>
-            new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type)),
-        { Type: DataType.Document, Operation: Operation.OnDevices } when _shard.View.HasMemberWithout(Capability.OfflineCopies) =>
-            new WriteReply.Refused(new(OperationProblem.OlderNodes, "Offline copies need version 0.5 on all nodes.", command.Type)),
-        _ => null,
-    };
+        if (command.Deciding == Deciding.Never) return null;
+        if (command.Type == DataType.Limit)
+            return new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type));
+
+        return command.Operation is Operation.OnDevices && _shard.View.HasMemberWithout(Capability.OfflineCopies)
+            ? new WriteReply.Refused(new(OperationProblem.OlderNodes, "Offline copies need version 0.5 on all nodes.", command.Type))
+            : null;
+    }
 
     public override KeyRequest? Take(RequestParts requestParts, HostedReplica hosted, WriteCommand command)
     {
@@ -117,7 +119,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     {
         foreach (var proposer in _busy) proposer.ReportLongBatch();
         foreach (var replica in _seats.Keys.Select(hosted => hosted.Replica).Where(replica => !replica.Tags.IsEmpty))
-            replica.Tags.DropIdle(replica.Now());
+            replica.Tags.DropIdle(replica.Now(), _shard.Memory.IsShort);
         foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol is { IsPrimary: true, Commit.IsPaused: false }))
         {
             foreach (var ballot in hosted.Replica.Ballots.All) ClearSlot(hosted, ballot);
@@ -147,10 +149,11 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         if (RequestOf(chosen.Command.Request) is not { } request) return;
 
         var result = chosen.Command.Result;
+        var waits = result.Awaited is not null && request.TryWait(result);
         if (result.Refusal is { } refusal) request.Continue(refusal);
-        else if (result.Awaited is not { } keys || !request.TryWait(result)) request.Decided(result, chosen.Copies);
+        else if (!waits) request.Decided(result, chosen.Copies);
         else if (result.IsOutdated) request.Wake();
-        else _waits.Add(request, keys);
+        else _waits.Add(request, result.Awaited!);
     }
 
     private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;

@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
@@ -112,19 +113,29 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             RetryWindow = _shard.View.RetryWindow,
             Reaches = _shard.Reaches,
         };
+        if (write.Operation is Operation.OnDevices forDevices) return await RunForDevices(bucket, forDevices);
+
         var result = await RunIn(bucket, write);
-        if (write.Operation is not Operation.OnDevices) await WaitingMoves.Serve(bucket);
+        await WaitingMoves.Serve(bucket);
         return result;
+    }
+
+    /// <summary>If only this node lacks memory, the next one can propose the request.</summary>
+    private async Sliced<DraftResult> RunForDevices(BucketDraft bucket, Operation.OnDevices operation)
+    {
+        var needsFull = parts.Room.NeedsFull(hosted);
+        var room = new DeviceRoom(ForMark: !needsFull && !_shard.Memory.IsFull, ForIndex: !_shard.Memory.IsExhausted);
+        var staged = await DeviceRunner.Run(bucket, operation, room);
+        return bucket.LacksMemory && !needsFull
+            ? new DraftResult { Refusal = RefusalReason.NotSynced }
+            : new DraftResult(staged, _drafts.Clock, State: null) { Awaited = bucket.Awaited };
     }
 
     private async Sliced<DraftResult> RunIn(BucketDraft bucket, WriteCommand write)
     {
         if (write.Operation is Operation.OnBucket operation)
         {
-            var done = operation is Operation.OnDevices forDevices
-                ? await DeviceRunner.Run(bucket, forDevices, mayBuildIndex: !_shard.Memory.IsExhausted)
-                : await BucketRunner.Run(bucket, operation);
-            var result = new DraftResult(done, _drafts.Clock, State: null);
+            var result = new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null);
             return result with { Awaited = bucket.Awaited?.Select(_drafts.HomeOf).ToArray() };
         }
 

@@ -139,7 +139,8 @@ public sealed class DeviceSyncTests
     [Fact]
     public void A_bucket_has_a_limit_of_devices()
     {
-        for (var i = 1; i < DeviceLimits.DevicesMax; i++) _bucket.Register(new($"user-{i}", "phone"));
+        _bucket.Sizes = new() { DevicesMax = 200 };
+        for (var i = 1; i < 200; i++) _bucket.Register(new($"user-{i}", "phone"));
 
         Assert.Equal(DeviceStatus.TooManyDevices, _bucket.Register(new("bob", "phone")).Status);
         _bucket.Run(new Operation.ForgetDevice(Till));
@@ -147,9 +148,10 @@ public sealed class DeviceSyncTests
     }
 
     [Fact]
-    public void A_node_without_memory_uses_an_index_but_builds_none()
+    public void A_node_without_memory_serves_known_devices_but_adds_no_mark_or_index()
     {
-        _bucket.HasMemory = false;
+        _bucket.Room = new DeviceRoom(ForMark: false, ForIndex: false);
+        Assert.Equal(DeviceStatus.NoMemory, _bucket.Register(new("bob", "phone")).Status);
         Assert.Equal(DeviceStatus.Ok, _bucket.Upload().Status);
 
         _bucket.Replica.Tags.Clear();

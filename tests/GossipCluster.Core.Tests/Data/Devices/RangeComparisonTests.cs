@@ -118,16 +118,63 @@ public sealed class RangeComparisonTests
     }
 
     [Fact]
-    public void The_memory_of_an_index_is_counted_until_nobody_asks_for_it()
+    public void Only_the_first_bucket_of_a_type_walks_the_partition()
+    {
+        var keys = Enumerable.Range(0, 5000).Select(user => Core.Data.Items.Key.Of("shops", $"user-{user}", "tea").ToAtomic()).ToList();
+        foreach (var key in keys[1..]) _bucket.Replica.Write(DataType.Document, key, DocumentSteps.Put("{}"));
+        _bucket.Replica.Tags.Clear();
+        _bucket.Sizes = new() { IndexWorkMax = 2000 };
+        Assert.InRange(Repair().Requests, 5, 20);
+        _bucket.Replica.Write(DataType.Document, keys[0], DocumentSteps.Put("{}"));
+
+        foreach (var key in keys[..20])
+        {
+            _bucket.Target = key.SharedBucket!.Value;
+            var reply = _bucket.Sync(new Operation.SyncDevice(Till, [], [QuestionFor(NameRange.Root)]));
+            Assert.Single(Assert.Single(reply.Ranges).Documents);
+        }
+    }
+
+    [Fact]
+    public void Writers_cannot_keep_an_index_from_being_built()
+    {
+        _bucket.Replica.Tags.Clear();
+        _bucket.Sizes = new() { IndexWorkMax = 2000 };
+
+        for (var request = 0; request < 15; request++)
+        {
+            for (var i = 0; i < 4; i++) _bucket.Put($"d{i}", Text(2000 + request));
+            _bucket.Upload(Change(1, Step("tea", DocumentSteps.Put("{}"))));
+        }
+
+        Assert.Equal("{}", _bucket.TextOf("tea"));
+    }
+
+    [Theory]
+    [InlineData(30_000, false)]
+    [InlineData(40_000, true)]
+    public void A_waiting_device_gets_sums_instead_of_a_large_difference(int length, bool isSplit)
+    {
+        _bucket.Put("tea", Text(length));
+
+        var reply = _bucket.Sync(_bucket.Request([], QuestionFor(NameRange.Root)) with { Patience = TimeSpan.FromSeconds(5) });
+
+        Assert.Equal(isSplit, reply.Ranges[0].Sums is not null);
+    }
+
+    [Theory]
+    [InlineData(false, 60)]
+    [InlineData(true, 2)]
+    public void The_memory_of_an_index_is_counted_until_nobody_asks_for_it(bool isMemoryShort, int minutes)
     {
         for (var i = 0; i < 100; i++) _bucket.Put($"d{i}", "{}");
         Repair();
         var replica = _bucket.Replica;
 
-        replica.Tags.DropIdle(_bucket.Now.AddMinutes(9).ToUnixTimeMilliseconds());
+        replica.Tags.DropIdle(_bucket.Now.AddMinutes(minutes - 1).ToUnixTimeMilliseconds(), isMemoryShort);
         Assert.InRange(replica.KeyBytes - replica.Durable.Keys.Bytes, 10_000, 40_000);
 
-        replica.Tags.DropIdle(_bucket.Now.AddMinutes(11).ToUnixTimeMilliseconds());
+        replica.Tags.DropIdle(_bucket.Now.AddMinutes(minutes + 1).ToUnixTimeMilliseconds(), isMemoryShort);
         Assert.Equal(replica.Durable.Keys.Bytes, replica.KeyBytes);
     }
 

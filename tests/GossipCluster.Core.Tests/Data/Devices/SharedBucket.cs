@@ -34,7 +34,12 @@ internal sealed class SharedBucket
 
     public bool LosesProposals { get; set; }
 
-    public bool HasMemory { get; set; } = true;
+    public DeviceRoom Room { get; set; } = new(ForMark: true, ForIndex: true);
+
+    public DeviceSizes Sizes { get; set; } = new();
+
+    /// <summary>The bucket that requests go to.</summary>
+    public Key Target { get; set; } = Key;
 
     /// <summary>The keys in the last proposal.</summary>
     public List<Key> Changed { get; private set; } = [];
@@ -77,13 +82,13 @@ internal sealed class SharedBucket
         Assert.Null(operation.Complaint);
         _drafts.Start();
         var slicer = new Slicer(sliceBytes: 512);
-        var bucket = new BucketDraft(_drafts, Key, new WriteContext(Now), long.MaxValue, slicer)
+        var bucket = new BucketDraft(_drafts, Target, new WriteContext(Now), long.MaxValue, slicer)
         {
-            Rules = BucketRules.Standard,
+            Rules = new BucketRules { Devices = Sizes },
             RetryWindow = TimeSpan.FromMinutes(5),
             Reaches = _ => true,
         };
-        var work = DeviceRunner.Run(bucket, operation, HasMemory);
+        var work = DeviceRunner.Run(bucket, operation, Room);
         while (slicer.IsPaused) slicer.RunSlice();
 
         var result = work.GetResult();

@@ -135,9 +135,44 @@ public sealed class UploadTests
     }
 
     [Fact]
+    public void What_guards_and_refused_changes_read_counts_as_work()
+    {
+        _bucket.Put("log", $"{{'n':0,'l':[1,'{new string('x', 1 << 20)}']}}");
+        var guarded = Step("log", Edit("/n", Increment(1)) with { Expect = [Expecting("/l/0", "1")] });
+        var numbers = Enumerable.Range(1, 100).ToList();
+
+        var ofGuards = _bucket.Upload(numbers.Select(n => Change(n, guarded)));
+        var ofDeletes = _bucket.Upload(
+            numbers.Select(n => Change(n, Step("log", Operation.Delete.Instance), AddOne("milk")) with { Run = 2 }));
+        var ofOneChange = _bucket.Upload(Change(1, [.. numbers.Select(_ => guarded)]) with { Run = 3 });
+
+        Assert.InRange(ofGuards.AppliedCount, 1, 5);
+        Assert.InRange(ofDeletes.RefusedCount, 1, 5);
+        Assert.Contains("1-1 operation-too-large", RefusalsOf(ofOneChange));
+    }
+
+    [Fact]
+    public void A_device_cannot_grow_a_document_without_bound()
+    {
+        var text = Set($"'{new string('x', 1_000_000)}'");
+        for (var n = 1; n <= 9; n++) _bucket.Upload(Change(n, Step("tea", Edit($"/m{n}", text))));
+
+        Assert.Equal(["9-9 operation-too-large"], RefusalsOf(_bucket.Upload(Sale(10))));
+    }
+
+    [Fact]
+    public void A_long_name_leaves_room_for_the_reason()
+    {
+        var refusal = _bucket.Upload(Change(1, AddOne(new string('x', 1000)))).Outcomes!.Runs[0].Refused[0].Refusal;
+
+        Assert.EndsWith("The document does not exist.", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_full_bucket_is_indexed_in_several_requests_and_refuses_only_more_documents()
     {
-        for (var i = 2; i < DeviceLimits.DocumentsMax; i++) _bucket.Put($"d{i}", "{}");
+        _bucket.Sizes = new() { DocumentsMax = 1000, IndexWorkMax = 100_000 };
+        for (var i = 2; i < 1000; i++) _bucket.Put($"d{i}", "{}");
         _bucket.Replica.Tags.Clear();
         var extra = Step("extra", Put("{}"));
         DeviceChange[] changes =
