@@ -24,6 +24,7 @@
     - href: develop/queries.md
     - href: develop/dotnet.md
     - href: develop/dotnet-documents.md
+    - href: develop/offline.md
     - href: develop/change-feed.md
     - href: develop/offline-endpoint.md
     - href: develop/scripts.md

@@ -31,7 +31,7 @@ public sealed partial class OfflineBucket
     /// <summary>Raised after a write, a download, or the outcome of a change.</summary>
     public event EventHandler<DocumentsChangedEventArgs>? Changed;
 
-    /// <summary>Raised when a change joins <see cref="FailedChanges"/>. A crash can lose the event, so read that list at the start.</summary>
+    /// <summary>Raised when a change joins <see cref="FailedChanges"/>. A crash can lose the event, so also read that list.</summary>
     public event EventHandler<ChangeFailedEventArgs>? ChangeFailed;
 
     /// <summary>Raised when <see cref="Status"/> has changed.</summary>
@@ -51,6 +51,9 @@ public sealed partial class OfflineBucket
     /// <param name="cancel">Stops waiting. The sync goes on.</param>
     /// <exception cref="GossipClusterException">A request has failed. A refused change is no such failure.</exception>
     public Task SyncAsync(CancellationToken cancel = default) => Loop.SyncAsync().WaitAsync(cancel);
+
+    /// <summary>Starts a sync without waiting for it, for example when the network is back. Errors go to <see cref="Status"/>.</summary>
+    public void StartSync() => _ = Loop.SyncAsync();
 
     /// <summary>The refused and uncertain changes, oldest first.</summary>
     public IReadOnlyList<FailedChange> FailedChanges() =>
@@ -84,7 +87,7 @@ public sealed partial class OfflineBucket
     public async Task AcceptResetAsync(CancellationToken cancel = default)
     {
         await Task.Run(() => Report(Copy.Use(rules => rules.AcceptReset())), cancel).ConfigureAwait(false);
-        if (_options.SyncsInBackground) _ = Loop.SyncAsync();
+        if (_options.SyncsInBackground) StartSync();
     }
 
     /// <summary>Returns false if the callback has made no change. The disk is never awaited on the caller's thread.</summary>

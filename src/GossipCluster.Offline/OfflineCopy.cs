@@ -63,6 +63,9 @@ public sealed class OfflineCopy : IAsyncDisposable
     public OfflineBucket Bucket(string name)
     {
         ChangeLimits.RequireName(name);
+        if (name.Any(char.IsControl) || name.Split('/', '\\').Any(segment => segment is "." or ".."))
+            throw new ArgumentException("A bucket cannot sync if its name has control characters or the segments . and ..", nameof(name));
+
         return WhileOpen(() => _buckets.GetValueOrDefault(name) ?? Add(name));
     }
 

@@ -44,9 +44,11 @@ public sealed class OwnDisk(string node, int megabytes)
     /// <summary>Frees the space that <see cref="Leave"/> filled.</summary>
     public void Free(ClusterNode of) => File.Delete(FillerOf(of));
 
+    /// <summary>Command prefix that starts a program with this disk at a folder.</summary>
+    public IReadOnlyList<string> LauncherFor(string folder) => [.. Namespace, .. Platform.Shell(MountAndRun), folder];
+
     /// <summary>Command prefix that starts a node.</summary>
-    internal IReadOnlyList<string> LauncherOf(ClusterNode other) => other.Name != node ? []
-        : [.. Namespace, .. Platform.Shell(MountAndRun), other.DataFolder];
+    internal IReadOnlyList<string> LauncherOf(ClusterNode other) => other.Name != node ? [] : LauncherFor(other.DataFolder);
 
     private string MountAndRun =>
         string.Create(CultureInfo.InvariantCulture, $"mkdir -p \"$0\" && mount -t tmpfs -o size={megabytes}m tmpfs \"$0\" && exec \"$@\"");

@@ -16,7 +16,7 @@ internal static class ReplyJson
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or FormatException or OverflowException)
         {
-            throw new InvalidDataException($"The answer is no sync reply. It may come from a login page or a proxy. {wrong.Message}", wrong);
+            throw new InvalidDataException($"The answer is no sync reply. It may come from a login page or proxy. {wrong.Message}", wrong);
         }
     }
 

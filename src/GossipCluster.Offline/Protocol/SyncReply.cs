@@ -1,7 +1,17 @@
 namespace GossipCluster.Offline.Protocol;
 
 /// <summary>The mark and some ranges, all of one moment. It has no outcomes if the device knows them all.</summary>
-internal sealed record SyncReply(ulong Mark, long Revision, long Epoch, Outcomes? Outcomes, IReadOnlyList<RangeAnswer> Ranges);
+internal sealed record SyncReply(ulong Mark, long Revision, long Epoch, Outcomes? Outcomes, IReadOnlyList<RangeAnswer> Ranges)
+{
+    /// <summary>False for the reply to another request, such as one that a proxy has cached.</summary>
+    public bool Answers(SyncRequest request)
+    {
+        var asked = request.Ranges.Take(Ranges.Count).Select(question => question.Prefix);
+        if (!asked.SequenceEqual(Ranges.Select(answer => answer.Prefix), StringComparer.Ordinal)) return false;
+        if (request.Mark is null) return Outcomes is not null;
+        return Mark == request.Mark && (Outcomes is null ? Revision == request.Revision : Revision >= request.Revision);
+    }
+}
 
 /// <summary>The runs that a mark lists, and the greatest start of those that it has dropped.</summary>
 internal sealed record Outcomes(long Forgotten, IReadOnlyList<RunOutcome> Runs)

@@ -14,11 +14,10 @@ internal sealed partial class BucketCopy
     public ResetCause Reset { get; private set; }
 
     /// <summary>Stores outcomes and documents together, so that each change is shown exactly once.</summary>
-    /// <exception cref="InvalidDataException">The reply does not fit the request.</exception>
+    /// <exception cref="InvalidDataException">The reply contradicts itself.</exception>
     public Received Receive(SyncRequest request, SyncReply reply, DateTimeOffset now)
     {
         if (!ReferenceEquals(request, _newest)) return Received.Nothing;
-        if (!Fits(request, reply)) throw new InvalidDataException("The reply belongs to another request. A proxy may have cached it.");
 
         var comparison = new RangeComparison(_confirmed, reply.Ranges);
         List<string> open = [.. _openRanges.DefaultIfEmpty(string.Empty).Skip(reply.Ranges.Count), .. comparison.Differing];
@@ -63,13 +62,6 @@ internal sealed partial class BucketCopy
         Reset = ResetCause.None;
         RestartComparison();
         return received;
-    }
-
-    private static bool Fits(SyncRequest request, SyncReply reply)
-    {
-        var asked = request.Ranges.Take(reply.Ranges.Count).Select(question => question.Prefix);
-        return asked.SequenceEqual(reply.Ranges.Select(answer => answer.Prefix), StringComparer.Ordinal)
-            && (reply.Outcomes is not null || (reply.Mark == request.Mark && reply.Revision == request.Revision));
     }
 
     private BucketState StateAfter(SyncReply reply, DateTimeOffset? lastSync)

@@ -56,6 +56,9 @@ internal sealed partial class BucketCopy
     {
         Shrink(request);
         if (CanShrink(request)) return true;
+
+        // If even the refusal is too large, the size of the change was not the cause.
+        _unsendableId = null;
         if (!ReferenceEquals(request, _newest) || request.Changes is not [{ Refusal: null }]) return false;
 
         // This change would block all later ones. Its refusal goes through the mark, in case an earlier attempt has arrived.

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using System.Net.Http.Headers;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
@@ -12,7 +13,7 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
 
     private readonly Uri _address = options.AddressFor(http);
 
-    /// <exception cref="GossipClusterException">There is no reply. After a timeout, its cause is a <see cref="TimeoutException"/>.</exception>
+    /// <exception cref="GossipClusterException">There is no reply. The cause can be a <see cref="TimeoutException"/>.</exception>
     public async Task<SyncReply> SendAsync(string bucket, SyncRequest request, CancellationToken cancel)
     {
         var separator = _address.Query.Length == 0 ? '?' : '&';
@@ -21,13 +22,20 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
         using var message = new HttpRequestMessage(HttpMethod.Post, address) { Content = new ByteArrayContent(body) };
         message.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
 
+        // Each upload aborts a long poll. With HTTP/1.1 that closes the connection, and the next one costs a TLS handshake.
+        var prefersHttp2 = _address.Scheme == Uri.UriSchemeHttps && http.DefaultVersionPolicy == HttpVersionPolicy.RequestVersionOrLower;
+        message.Version = prefersHttp2 ? HttpVersion.Version20 : http.DefaultRequestVersion;
+        message.VersionPolicy = http.DefaultVersionPolicy;
+
         using var silence = new CancellationTokenSource(options.RequestTimeout + TimeSpan.FromSeconds(request.WaitSeconds), options.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, silence.Token);
         try
         {
             using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, either.Token);
             if (!response.IsSuccessStatusCode) throw await FailureOfAsync(response, either.Token);
-            return ReplyJson.Read(await ReadAsync(response.Content, silence, either.Token));
+
+            var reply = ReplyJson.Read(await ReadAsync(response.Content, silence, either.Token));
+            return reply.Answers(request) ? reply : throw new InvalidDataException("The reply belongs to another request.");
         }
         catch (Exception failed) when (failed is OperationCanceledException or HttpRequestException or IOException or InvalidDataException)
         {

@@ -1,0 +1,31 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Offline.Tests;
+
+/// <summary>The network between devices and their application.</summary>
+public sealed class Link() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
+{
+    public ConcurrentQueue<JsonObject> Requests { get; } = [];
+
+    /// <summary>Answers in place of the application, unless it returns null.</summary>
+    public Func<JsonObject, HttpResponseMessage?>? Proxy { get; set; }
+
+    public bool LosesReplies { get; set; }
+
+    public static HttpResponseMessage Answer(int status, string body = "") =>
+        new((HttpStatusCode)status) { Content = new StringContent(body) };
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var body = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!.AsObject();
+        var answer = Proxy?.Invoke(body);
+        Requests.Enqueue(body);
+        answer ??= await base.SendAsync(request, cancellationToken);
+        if (!LosesReplies) return answer;
+
+        answer.Dispose();
+        throw new HttpRequestException("The reply is lost.");
+    }
+}

@@ -1,0 +1,51 @@
+using System.Xml.Linq;
+using GossipCluster.MultiNode.TestKit;
+
+namespace GossipCluster.Offline.Tests;
+
+public sealed class PublishTests : DeviceTest
+{
+    /// <summary>The whole package is a root, so code that the device does not call must be free of warnings too.</summary>
+    [Theory]
+    [InlineData("PublishTrimmed")]
+    [InlineData("PublishAot")]
+    public async Task A_device_is_published_without_warnings_and_syncs(string mode)
+    {
+        LongTests.Require();
+        if (mode == "PublishAot")
+        {
+            Platform.RequireLinux("linking with gcc");
+            Platform.Require("gcc");
+        }
+
+        var sqlite = XDocument.Load($"{Repository}/Directory.Packages.props").Descendants("PackageVersion")
+            .Single(package => (string?)package.Attribute("Include") == "Microsoft.Data.Sqlite");
+        await File.WriteAllTextAsync($"{Folder}/Device.csproj", $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
+                <InvariantGlobalization>true</InvariantGlobalization>
+                <TrimmerSingleWarn>false</TrimmerSingleWarn>
+                <{mode}>true</{mode}>
+              </PropertyGroup>
+              <ItemGroup>
+                <Compile Include="{Repository}/tests/GossipCluster.TestDevice/*.cs" />
+                <Reference Include="{typeof(OfflineCopy).Assembly.Location};{typeof(Client.DocumentType).Assembly.Location}" />
+                <PackageReference Include="Microsoft.Data.Sqlite" {sqlite.Attribute("Version")} />
+                <TrimmerRootAssembly Include="GossipCluster.Offline" />
+              </ItemGroup>
+            </Project>
+            """, Cancel);
+        await StoreAsync("taken", "{}");
+
+        var log = await RunAsync("dotnet", "publish", Folder, "--disable-build-servers", "-o", $"{Folder}/out");
+        var output = await RunAsync($"{Folder}/out/Device", "tour", Folder, Url);
+
+        Assert.All(log.Where(line => line.Contains("warning IL", StringComparison.Ordinal)), line => Assert.Fail(line));
+        Assert.Equal("ring gift 3 condition-failed", output[^1]);
+        Assert.Equal("""{"count":2}""", await StoredAsync("totals"));
+    }
+}

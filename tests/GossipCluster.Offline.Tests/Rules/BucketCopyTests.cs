@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
+using GossipCluster.Tests;
+
+namespace GossipCluster.Offline.Tests.Rules;
+
+public sealed class BucketCopyTests
+{
+    private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch;
+    private static readonly Step Count = new("k", StepKind.Edit, """{"default":{"":{}},"increment":{"/n":1}}""");
+
+    private readonly MemoryBucketFile _file = new();
+    private readonly BucketCopy _copy;
+
+    public BucketCopyTests()
+    {
+        _copy = new BucketCopy(_file, "till", () => 7);
+        _copy.Receive(_copy.NextRequest(), Reply(last: 0), Now);
+    }
+
+    private long Shown => (long)JsonNode.Parse(_copy.Read("k")!)!["n"]!;
+
+    [Fact]
+    public void A_write_that_the_file_refuses_changes_nothing_and_uses_no_number()
+    {
+        for (var i = 0; i < 10; i++) _copy.Make([Count], Now);
+        _file.IsFull = true;
+
+        Assert.Throws<IOException>(() => _copy.Make([Count], Now));
+        Assert.Throws<IOException>(() => _copy.Receive(_copy.NextRequest(), Reply(last: 10, count: 99), Now));
+
+        Assert.Equal((10, 10), (Shown, _copy.WaitingCount));
+        _file.IsFull = false;
+        Assert.Equal(11, _copy.Make([Count], Now).Number);
+    }
+
+    [Fact]
+    public void An_applied_change_is_shown_until_its_document_arrives()
+    {
+        _copy.Make([Count], Now);
+
+        _copy.Receive(_copy.NextRequest(), Reply(last: 1) with { Ranges = [] }, Now);
+        Assert.Equal((1, 0, false), (Shown, _copy.WaitingCount, _copy.IsSettled));
+        _copy.Receive(_copy.NextRequest(), Reply(last: 1, count: 5) with { Outcomes = null }, Now);
+
+        Assert.Equal((5, true), (Shown, _copy.IsSettled));
+    }
+
+    [Fact]
+    public void An_idle_device_writes_six_times_an_hour()
+    {
+        var before = _file.CommitCount;
+
+        for (var second = 0; second <= 3_600; second += 25) _copy.Receive(_copy.NextRequest(25), Reply(last: 0), Now.AddSeconds(second));
+
+        Assert.Equal(6, _file.CommitCount - before);
+    }
+
+    /// <summary>Allocated bytes measure the work, because they do not depend on the machine's load.</summary>
+    [Fact]
+    public void The_work_for_each_increment_does_not_grow_with_the_outbox()
+    {
+        var few = BytesForEachOf(2_000);
+        var many = BytesForEachOf(LongTests.AreOn ? 100_000 : 20_000);
+
+        Assert.InRange(many, 0, few * 1.3);
+    }
+
+    private static SyncReply Reply(long last, long? count = null)
+    {
+        TaggedDocument[] documents = count is null ? [] : [new("k", (ulong)count, new JsonObject { ["n"] = count }.ToJsonString())];
+        var outcomes = new Outcomes(Forgotten: 0, last == 0 ? [] : [new RunOutcome(7, Start: 1, last, Uncertain: 0, Refused: [])]);
+        return new SyncReply(Mark: 1, Revision: last, Epoch: 0, outcomes, [new RangeAnswer("", Sums: null, documents, Gone: [])]);
+    }
+
+    private double BytesForEachOf(int changes)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < changes; i++) _copy.Make([Count], Now);
+        while (_copy.NextRequest() is { Changes: [.., var last] } request)
+        {
+            // Another device counts as fast as this one uploads.
+            _copy.Receive(request, Reply(last.Number, count: 2 * last.Number), Now);
+            Assert.Equal((2 * last.Number) + _copy.WaitingCount, Shown);
+        }
+
+        return (GC.GetAllocatedBytesForCurrentThread() - before) / (double)changes;
+    }
+}

@@ -1,0 +1,77 @@
+// A device for the tests that kill it, fill its disk, or compile it ahead of time. Arguments: the task, a folder, the server.
+using GossipCluster.Offline;
+using GossipCluster.TestDevice;
+
+var (task, folder) = (args[0], args[1]);
+using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(args[2]) };
+var options = new OfflineOptions { JsonContext = DeviceJson.Default, SyncsInBackground = task == "sell" };
+await (task switch { "sell" => SellOnAsync(), "fill" => FillAsync(), _ => TourAsync() });
+
+Task<OfflineCopy> OpenAsync() => OfflineCopy.OpenAsync(Path.Combine(folder, "till.db"), http, options);
+
+static async Task SellAsync(OfflineBucket shop, int count)
+{
+    for (var sold = 0; sold < count; sold++)
+    {
+        var key = $"order-{Guid.NewGuid()}";
+        await shop.Transaction()
+            .Create(key, new Order { Note = new string('x', 3_000) })
+            .UpdateOrCreate("totals", new Totals(0), change => change.Increment(totals => totals.Count))
+            .CommitAsync();
+        Console.WriteLine(key);
+    }
+}
+
+async Task SellOnAsync()
+{
+    await using var copy = await OpenAsync();
+    await copy.Bucket("shop").SyncAsync();
+    await SellAsync(copy.Bucket("shop"), count: 10_000);
+}
+
+async Task FillAsync()
+{
+    var filler = Path.Combine(folder, "filler");
+    await File.WriteAllBytesAsync(filler, new byte[1_800_000]);
+    await using (var full = await OpenAsync())
+    {
+        await PrintErrorAsync(SellAsync(full.Bucket("shop"), count: 1_000));
+    }
+
+    await using var copy = await OpenAsync();
+    await PrintErrorAsync(copy.SyncAsync());
+    File.Delete(filler);
+    await SellAsync(copy.Bucket("shop"), count: 1);
+    await copy.SyncAsync();
+}
+
+static async Task PrintErrorAsync(Task work)
+{
+    try
+    {
+        await work;
+    }
+    catch (IOException failed)
+    {
+        Console.WriteLine(failed.Message);
+    }
+}
+
+async Task TourAsync()
+{
+    await using (var first = await OpenAsync())
+    {
+        var offline = first.Bucket("shop");
+        await SellAsync(offline, count: 2);
+        await offline.EditOrCreateAsync("cart", new Order(), cart => cart.Note = "ring");
+        await offline.AppendAsync("cart", (Order cart) => cart.Tags, "gift");
+        await offline.IncrementAsync<Order>("cart", cart => cart.Items[task], 3);
+        await offline.CreateAsync("taken", new Order());
+    }
+
+    await using var copy = await OpenAsync();
+    await copy.SyncAsync();
+    var shop = copy.Bucket("shop");
+    var read = shop.All<Order>("cart").Single();
+    Console.WriteLine(string.Join(' ', read.Note, read.Tags[0], read.Items[task], shop.FailedChanges()[0].Error));
+}
