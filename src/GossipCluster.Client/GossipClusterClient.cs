@@ -240,12 +240,16 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         if (makesId) id ??= _clock.NewId();
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        if (_requestTimeout != Timeout.InfiniteTimeSpan) deadline.CancelAfter(_requestTimeout + wait);
+        var timeLimit = _requestTimeout == Timeout.InfiniteTimeSpan ? _requestTimeout : _requestTimeout + wait;
+        deadline.CancelAfter(timeLimit);
         var tried = new List<NodeRotation.Node>();
         var mayBeDone = false;
         var attempts = _nodes.Count == 1 && pathAndQuery != ReadyPath ? Options.SingleAddressAttempts : _nodes.Count;
         while (true)
         {
+            // On the next node, a wait starts from its beginning.
+            if (wait > TimeSpan.Zero) deadline.CancelAfter(timeLimit);
+
             var repeats = _nodes.Count == 1 ? tried.Count : 0;
             var node = _nodes.Next(repeats > 0 ? [] : tried);
             tried.Add(node);

@@ -10,7 +10,7 @@ internal sealed class RestoreKeysRun(
     GossipClusterClient node, BackupFolder folder, IReadOnlyList<BackupManifest> chain, KeyScope scope, Action<string> progress)
 {
     private KeyProgress? _changed;
-    private bool _canHaveDevices;
+    private bool _tellsDevices;
     private List<BackupKey> _largeInProgress = [];
 
     public RetryTimes Times { get; init; } = RetryTimes.Default;
@@ -31,6 +31,8 @@ internal sealed class RestoreKeysRun(
     private bool Decides => DatatypeInBackup() != "limit";
 
     private PresentKeys Present => field ??= new PresentKeys(node, scope, Decides, Times);
+
+    private RestoreNotices Notices => field ??= new RestoreNotices(node, Times, progress);
 
     /// <summary>Compares the cluster with the backup, and changes nothing.</summary>
     /// <exception cref="CommandException">The backup is damaged or has none of the keys, or the bucket type differs.</exception>
@@ -66,6 +68,7 @@ internal sealed class RestoreKeysRun(
         if (kept > 0) progress($"Different from the backup, and kept because of --only-missing: {KeyProgress.KeysOf(kept)}.");
         if (!KeepsNew && !CreatesOnly) changes.AddRange(await DeletesAsync(inBackup, cancel));
         changes.Sort((one, other) => string.CompareOrdinal(one.Key, other.Key));
+        if (_tellsDevices) await Notices.PreviewAsync(scope.Type, scope.Bucket, hasChanges: changes.Count > 0, cancel);
         return new RestorePlan(changes, unchanged, Expired: inBackup.Count - compared.Count);
     }
 
@@ -74,10 +77,9 @@ internal sealed class RestoreKeysRun(
     public async Task<long> ApplyAsync(RestorePlan plan, CancellationToken cancel)
     {
         await LoadNotice.SendAsync(node, cancel);
-        var notices = new RestoreNotices(node, Times);
-        if (_canHaveDevices) await notices.SendAsync(scope.Type, scope.Bucket, cancel);
+        if (_tellsDevices) await Notices.SendAsync(scope.Type, scope.Bucket, cancel);
 
-        await notices.RepeatAfterAsync(() => WriteAsync(plan, cancel), cancel);
+        await Notices.RepeatAfterAsync(() => WriteAsync(plan, cancel), cancel);
         return _changed!.Count;
     }
 
@@ -163,7 +165,7 @@ internal sealed class RestoreKeysRun(
         var datatype = DatatypeInBackup();
         var path = $"/types/{Uri.EscapeDataString(scope.Type)}/buckets/{Uri.EscapeDataString(scope.Bucket)}/props";
         var props = (await node.GetAsync(path, cancel)).GetProperty("props");
-        _canHaveDevices = RestoreNotices.AreNeededFor(props);
+        _tellsDevices = !CreatesOnly && RestoreNotices.AreNeededFor(props);
         var now = props.TextOf("datatype");
         if (now != datatype)
             throw new CommandException($"'{scope.Type}' has the data type {now} in this cluster, but {datatype} in the backup.");

@@ -87,7 +87,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         using var writer = new KeyWriter(cluster, Times, progress);
 
         // A cluster whose keys were all deleted still knows its devices.
-        var notices = new RestoreNotices(cluster, Times);
+        var notices = new RestoreNotices(cluster, Times, progress);
         var typesWithDevices = backup.Types.EnumerateArray()
             .Where(type => RestoreNotices.AreNeededFor(type.GetProperty("props")))
             .Select(type => type.TextOf("name"))

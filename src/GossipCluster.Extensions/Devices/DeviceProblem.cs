@@ -16,7 +16,7 @@ internal sealed record DeviceProblem(int Status, string Title, string Detail, in
     public static readonly DeviceProblem NotAllowed = new(403, "not-allowed", "This user may not sync this bucket.");
 
     public static readonly DeviceProblem BadBucket = new(
-        400, "bad-bucket", "The query must name one bucket of 1 to 1,024 bytes, without control characters or the segments . and ..");
+        400, "bad-bucket", "The query must name one bucket of 1 to 1,024 bytes, without control characters or the segments '.' and '..'.");
 
     public static readonly DeviceProblem NotJson =
         new(415, "content-type-not-supported", "The body must be application/json, and not compressed.");

@@ -18,8 +18,9 @@ internal sealed partial class OfflineEndpoint
     private const int BucketBytesMax = 1024;
     private const int StepBytes = 64 << 10;
 
-    // A request exists as received, parsed for the rules, as text, and as sent on. The buffers grow by doubling.
-    private const int CopiesOfRequest = 8;
+    // The buffer of a request grows by doubling. A complete request is also parsed for the rules, written as text, and sent on.
+    private const int CopiesWhileArriving = 2;
+    private const int CopiesWhenComplete = 6;
 
     private static readonly TimeSpan ReplyTimeMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
@@ -55,7 +56,7 @@ internal sealed partial class OfflineEndpoint
         {
             if (await AdmitAsync(http) is { } problem) await problem.SendAsync(http.Response);
         }
-        catch (Exception cut) when (cut is OperationCanceledException or IOException && http.RequestAborted.IsCancellationRequested)
+        catch (Exception cut) when ((cut is OperationCanceledException or IOException) && http.RequestAborted.IsCancellationRequested)
         {
             // Devices lose their connections all the time.
         }
@@ -71,8 +72,8 @@ internal sealed partial class OfflineEndpoint
         is { Status: HttpStatusCode.BadRequest, Title: "bad-sync" or SyncError.UnsupportedVersion }
         or { Status: HttpStatusCode.Conflict, Title: "mark-lost" or "bucket-restored" or "too-many-devices" };
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Devices cannot sync the bucket type {BucketType}, and get 503: {Cause}")]
-    private static partial void SayUnavailable(ILogger log, string bucketType, string cause);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Devices cannot sync {BucketType}/{Bucket}, and get 503: {Cause}")]
+    private static partial void SayUnavailable(ILogger log, string bucketType, string bucket, string cause);
 
     private async Task<DeviceProblem?> AdmitAsync(HttpContext http)
     {
@@ -81,6 +82,7 @@ internal sealed partial class OfflineEndpoint
         if (_limits.Enter(user, out var place) is { } tooMany) return tooMany;
         try
         {
+            place.Disconnect = http.Abort;
             return await SyncAsync(http, user, place);
         }
         finally
@@ -101,9 +103,12 @@ internal sealed partial class OfflineEndpoint
         if (access is not { CanRead: true }) return DeviceProblem.NotAllowed;
 
         var body = new ArrayBufferWriter<byte>();
-        if (await ReadRequestAsync(http, place, body) is { } unread) return unread;
+        if (await ReadRequestAsync(http, bucket, place, body) is { } unread) return unread;
+        if (Reserve(bucket, place, CopiesWhenComplete * body.WrittenCount) is { } noRoom) return noRoom;
         if (!SyncRequest.TryParse(body.WrittenMemory, out var request, out var bad)) return new DeviceProblem(400, bad.Error, bad.Message);
-        if (request.Wait > 0 && _limits.BeginWait(place) is { } tooMany) return tooMany;
+
+        // A device that cannot wait here waits by itself, instead of asking every second.
+        if (request.Wait > 0 && _limits.BeginWait(place) is { } tooMany) return tooMany with { RetrySeconds = request.Wait };
 
         var allowed = await access.ApplyToAsync(request, http.RequestAborted);
         var sync = new DeviceSync
@@ -125,7 +130,8 @@ internal sealed partial class OfflineEndpoint
     }
 
     /// <summary>Takes memory only for the bytes that arrive, whatever length is announced.</summary>
-    private async Task<DeviceProblem?> ReadRequestAsync(HttpContext http, UserLimits.Place place, ArrayBufferWriter<byte> body)
+    private async Task<DeviceProblem?> ReadRequestAsync(
+        HttpContext http, string bucket, UserLimits.Place place, ArrayBufferWriter<byte> body)
     {
         try
         {
@@ -139,7 +145,9 @@ internal sealed partial class OfflineEndpoint
         DeviceProblem? Add(ReadOnlySequence<byte> arrived)
         {
             if (body.WrittenCount + arrived.Length > SyncRequest.BytesMax) return DeviceProblem.TooLarge;
-            if (_limits.Take(place, arrived.Length, CopiesOfRequest) is { } noRoom) return noRoom;
+
+            _limits.Charge(place, arrived.Length);
+            if (Reserve(bucket, place, CopiesWhileArriving * arrived.Length) is { } noRoom) return noRoom;
 
             foreach (var segment in arrived) body.Write(segment.Span);
             return null;
@@ -151,14 +159,9 @@ internal sealed partial class OfflineEndpoint
     {
         try
         {
-            // The node goes on if the device hangs up. So this does too, and the request still counts against its user.
+            // A node cannot cancel a request. So the request counts against its user even after the device has hung up.
             using var response = await _store.SyncDeviceAsync(sync, sync.Wait > TimeSpan.Zero ? _stopping : CancellationToken.None);
-            using var deadline = new CancellationTokenSource(ReplyTimeMax);
-            var stream = await response.Content.ReadAsStreamAsync(deadline.Token);
-            var reader = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: StepBytes));
-            var problem = await ReadAllAsync(reader, Add, deadline.Token);
-            await reader.CompleteAsync();
-            return problem;
+            return await ReadReplyAsync(response.Content, sync.Bucket, place, reply);
         }
         catch (GossipClusterException failed) when (IsForDevice(failed))
         {
@@ -167,17 +170,38 @@ internal sealed partial class OfflineEndpoint
         catch (Exception failed) when (failed is GossipClusterException or IOException or HttpRequestException or InvalidDataException
             or OperationCanceledException)
         {
-            if (!_stopping.IsCancellationRequested && IsWarningDue()) SayUnavailable(_log, _bucketType, failed.Message);
-            return DeviceProblem.Unavailable;
+            if (!_stopping.IsCancellationRequested) Warn(sync.Bucket, failed.Message);
+
+            var cannotWait = sync.Wait > TimeSpan.Zero && failed is GossipClusterException { Status: HttpStatusCode.TooManyRequests };
+            return cannotWait ? DeviceProblem.Unavailable with { RetrySeconds = (int)sync.Wait.TotalSeconds } : DeviceProblem.Unavailable;
         }
+    }
+
+    /// <summary>A reply without room is still read to its end and charged, because the node has done all the work.</summary>
+    private async Task<DeviceProblem?> ReadReplyAsync(HttpContent content, string bucket, UserLimits.Place place, List<byte[]> reply)
+    {
+        using var deadline = new CancellationTokenSource(ReplyTimeMax);
+        var stream = await content.ReadAsStreamAsync(deadline.Token);
+        var reader = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: StepBytes));
+        DeviceProblem? noRoom = null;
+        await ReadAllAsync(reader, Add, deadline.Token);
+        await reader.CompleteAsync();
+        return noRoom;
 
         DeviceProblem? Add(ReadOnlySequence<byte> arrived)
         {
-            if (_limits.Take(place, arrived.Length, copies: 1) is { } noRoom) return noRoom;
-
-            reply.Add(arrived.ToArray());
+            _limits.Charge(place, arrived.Length);
+            noRoom ??= Reserve(bucket, place, arrived.Length);
+            if (noRoom is null) reply.Add(arrived.ToArray());
             return null;
         }
+    }
+
+    private DeviceProblem? Reserve(string bucket, UserLimits.Place place, long bytes)
+    {
+        var problem = _limits.Reserve(place, bytes);
+        if (problem == DeviceProblem.Unavailable) Warn(bucket, $"Large requests and replies use all of {nameof(_options.MemoryBytesMax)}.");
+        return problem;
     }
 
     private static async Task<DeviceProblem?> ReadAllAsync(
@@ -193,10 +217,12 @@ internal sealed partial class OfflineEndpoint
     }
 
     /// <summary>While the cluster is away, all devices fail again and again.</summary>
-    private bool IsWarningDue()
+    private void Warn(string bucket, string cause)
     {
         var last = Volatile.Read(ref _warnedAt);
-        if (last != 0 && _clock.GetElapsedTime(last) < WarningInterval) return false;
-        return Interlocked.CompareExchange(ref _warnedAt, _clock.GetTimestamp(), last) == last;
+        if (last != 0 && _clock.GetElapsedTime(last) < WarningInterval) return;
+
+        var isFirst = Interlocked.CompareExchange(ref _warnedAt, _clock.GetTimestamp(), last) == last;
+        if (isFirst) SayUnavailable(_log, _bucketType, bucket, cause);
     }
 }

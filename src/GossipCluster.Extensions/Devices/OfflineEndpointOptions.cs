@@ -22,7 +22,7 @@ public sealed class OfflineEndpointOptions
     /// <value>At least 1. Default: 100, enough for a busy shop whose tills share a user.</value>
     public int RequestsPerSecond { get; init; } = 100;
 
-    /// <summary>How many requests one user can have open. As many again can wait for changes.</summary>
+    /// <summary>How many requests one user can have open. The same number can wait for changes.</summary>
     /// <value>At least 1. Default: 256. A device needs one for each of its buckets.</value>
     public int OpenRequestsMax { get; init; } = 256;
 

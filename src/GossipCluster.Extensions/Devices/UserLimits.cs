@@ -12,6 +12,11 @@ internal sealed class UserLimits(OfflineEndpointOptions options, TimeProvider cl
     // Requests up to this size go on while large ones use all the memory. Their number is limited.
     private const int SmallBytes = 64 << 10;
 
+    // A few slow devices would otherwise keep all others from large requests.
+    private static readonly TimeSpan HeldTimeMax = TimeSpan.FromSeconds(30);
+
+    // The requests with more than SmallBytes, and since when.
+    private readonly Dictionary<Place, long> _large = [];
     private readonly Dictionary<string, User> _users = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private long _bytes;
@@ -53,19 +58,30 @@ internal sealed class UserLimits(OfflineEndpointOptions options, TimeProvider cl
         }
     }
 
-    /// <summary>Counts bytes against the rate, and reserves memory for so many copies of them until the request leaves.</summary>
-    public DeviceProblem? Take(Place place, long bytes, int copies)
+    /// <summary>Counts bytes against the rate.</summary>
+    public void Charge(Place place, long bytes)
     {
         lock (_gate)
         {
             Refill(place.User);
             place.User.Credit -= bytes / BytesPerRequest;
+        }
+    }
 
-            var more = bytes * copies;
+    /// <summary>Reserves memory until the request leaves. If there is none, slow devices give way for the next attempt.</summary>
+    public DeviceProblem? Reserve(Place place, long more)
+    {
+        lock (_gate)
+        {
             var isLarge = place.Bytes + more > SmallBytes;
             if (isLarge && place.User.Bytes + more > options.MemoryBytesMax / UsersPerMemory) return DeviceProblem.TooManyBytes;
-            if (isLarge && _bytes + more > options.MemoryBytesMax) return DeviceProblem.Unavailable;
+            if (isLarge && _bytes + more > options.MemoryBytesMax)
+            {
+                DisconnectSlow();
+                return DeviceProblem.Unavailable;
+            }
 
+            if (isLarge) _large.TryAdd(place, clock.GetTimestamp());
             AddBytes(place, more);
             return null;
         }
@@ -75,9 +91,19 @@ internal sealed class UserLimits(OfflineEndpointOptions options, TimeProvider cl
     {
         lock (_gate)
         {
+            _large.Remove(place);
             AddBytes(place, -place.Bytes);
             if (place.IsWaiting) place.User.Waiting--;
             else place.User.Open--;
+        }
+    }
+
+    /// <summary>It runs under the lock, because a request that has left may share its connection with the next one.</summary>
+    private void DisconnectSlow()
+    {
+        foreach (var (place, since) in _large.ToList())
+        {
+            if (clock.GetElapsedTime(since) >= HeldTimeMax && _large.Remove(place)) place.Disconnect?.Invoke();
         }
     }
 
@@ -125,6 +151,8 @@ internal sealed class UserLimits(OfflineEndpointOptions options, TimeProvider cl
         public long Bytes { get; set; }
 
         public bool IsWaiting { get; set; }
+
+        public Action? Disconnect { get; set; }
     }
 
     /// <summary>What all requests of a user hold.</summary>

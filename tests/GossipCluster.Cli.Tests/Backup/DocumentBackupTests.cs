@@ -59,10 +59,13 @@ public sealed class DocumentBackupTests : ClusterTest
         Assert.Equal(0, await EpochAfterAsync("backup", "create", BackupPath));
         await EditAsync(node, "k", """{"put":{"n":2}}""");
         await RunAsync(node, "export", "shop", "--file", ExportPath);
+        string[] restore = ["backup", "restore-keys", BackupPath, "shop", "b", "k", "--yes"];
 
-        Assert.Equal(2, await EpochAfterAsync("backup", "restore-keys", BackupPath, "shop", "b", "k", "--yes"));
-        Assert.Equal(2, await EpochAfterAsync("backup", "restore-keys", BackupPath, "shop", "b", "k", "--yes"));
+        Assert.Contains("devices of this bucket (1) will stop", (await RunAsync(node, restore)).Error, StringComparison.Ordinal);
+        Assert.Contains("POST /types/shop/buckets/b/restores", (await RunAsync(node, restore)).Error, StringComparison.Ordinal);
         Assert.Equal(2, await EpochAfterAsync("import", ExportPath));
+        await node.Client.DeleteAsync(new DataKey("shop", "b", "k"), cancel: Cancel);
+        Assert.Equal(2, await EpochAfterAsync([.. restore, "--only-missing"]));
         await node.Client.DeleteAsync(new DataKey("shop", "b", "k"), cancel: Cancel);
         Assert.Equal(4, await EpochAfterAsync("backup", "restore", BackupPath));
 

@@ -13,7 +13,8 @@ public sealed class RestoreNoticesTests
         using var node = new AcceptsOnce();
         using var client = new GossipClusterClient(
             new GossipClusterClientOptions { Nodes = [new Uri("http://127.0.0.1:1")], Handler = () => node });
-        var notices = new RestoreNotices(client, RetryTimes.Default);
+        List<string> said = [];
+        var notices = new RestoreNotices(client, RetryTimes.Default, said.Add);
         var interrupted = new CancellationToken(canceled: true);
         await notices.SendAsync("shops", "north", cancel);
         await notices.SendAsync("shops", "north", cancel);
@@ -21,6 +22,7 @@ public sealed class RestoreNoticesTests
         await Assert.ThrowsAsync<TaskCanceledException>(() => notices.RepeatAfterAsync(() => Task.FromCanceled(interrupted), interrupted));
 
         Assert.Equal(2, node.Count);
+        Assert.EndsWith("POST /types/shops/buckets/north/restores", Assert.Single(said), StringComparison.Ordinal);
     }
 
     private sealed class AcceptsOnce : HttpMessageHandler

@@ -164,6 +164,27 @@ public sealed class OfflineEndpointTests : EndpointTest
     }
 
     [Fact]
+    public async Task If_a_node_has_no_room_for_a_wait_the_device_waits_by_itself()
+    {
+        using var store = ClientThrough(_ => Task.FromResult<HttpResponseMessage?>(new(HttpStatusCode.TooManyRequests)));
+        await MapAsync(new OfflineEndpointOptions { Store = store });
+
+        Assert.Equal(TimeSpan.FromMinutes(1), (await SyncAsync(Wait("00000000000000aa"))).RetryAfter);
+        Assert.Equal(TimeSpan.FromSeconds(1), (await SyncAsync(Register)).RetryAfter);
+    }
+
+    [Fact]
+    public async Task A_reply_without_room_counts_against_the_rate_as_a_whole()
+    {
+        using var huge = new HttpResponseMessage(HttpStatusCode.OK) { Content = new ByteArrayContent(new byte[20 << 20]) };
+        using var store = ClientThrough(_ => Task.FromResult<HttpResponseMessage?>(huge));
+        await MapAsync(new OfflineEndpointOptions { Store = store, MemoryBytesMax = 128 << 20 });
+
+        Assert.Equal("429 too-many-requests", (await SyncAsync(Register)).Summary);
+        Assert.Equal(TimeSpan.FromSeconds(3), (await SyncAsync(Register)).RetryAfter);
+    }
+
+    [Fact]
     public async Task One_user_cannot_use_up_the_devices_of_a_bucket()
     {
         await MapAsync(new OfflineEndpointOptions { DevicesMax = 1 });
@@ -211,11 +232,7 @@ public sealed class OfflineEndpointTests : EndpointTest
     public async Task An_aborted_wait_counts_until_the_node_answers_and_takes_no_room_from_uploads()
     {
         using var arrived = new SemaphoreSlim(0);
-        using var store = ClientThrough(async request =>
-        {
-            if ((await request.Content!.ReadAsStringAsync(Cancel)).Contains("\"wait\":60", StringComparison.Ordinal)) arrived.Release();
-            return null;
-        });
+        using var store = ReportingWaitsTo(arrived);
         await MapAsync(new OfflineEndpointOptions { Store = store, OpenRequestsMax = 1 });
         var mark = await RegisterAsync();
         using var abort = new CancellationTokenSource();
@@ -223,7 +240,8 @@ public sealed class OfflineEndpointTests : EndpointTest
         await arrived.WaitAsync(Cancel);
         await abort.CancelAsync();
 
-        Assert.Equal("429 too-many-requests", (await SyncAsync(Wait(mark))).Summary);
+        var refused = await SyncAsync(Wait(mark));
+        Assert.Equal(("429 too-many-requests", TimeSpan.FromMinutes(1)), (refused.Summary, refused.RetryAfter));
         Assert.Equal("200", (await SyncAsync(Wait(mark).PadRight(5000))).Summary);
         Assert.Equal(["applied"], (await SyncAsync(Upload(mark, Sale))).Outcomes);
 
@@ -234,8 +252,11 @@ public sealed class OfflineEndpointTests : EndpointTest
     [Fact]
     public async Task A_wait_ends_when_the_application_stops()
     {
-        await MapAsync();
+        using var arrived = new SemaphoreSlim(0);
+        using var store = ReportingWaitsTo(arrived);
+        await MapAsync(new OfflineEndpointOptions { Store = store });
         var waiting = SyncAsync(Wait(await RegisterAsync()));
+        await arrived.WaitAsync(Cancel);
 
         App.Lifetime.StopApplication();
 
@@ -264,7 +285,7 @@ public sealed class OfflineEndpointTests : EndpointTest
     }
 
     [Fact]
-    public async Task With_an_embedded_node_an_upload_reaches_a_waiting_device()
+    public async Task With_an_embedded_node_an_upload_reaches_another_device()
     {
         LongTests.Require();
         var builder = WebApplication.CreateSlimBuilder(["--urls=http://127.0.0.1:0", "--GossipCluster:Partitions=4"]);
@@ -284,4 +305,10 @@ public sealed class OfflineEndpointTests : EndpointTest
 
         Assert.Equal("""{"sold":1}""", (await waiting).Json["ranges"]![0]!["documents"]![0]!["value"]!.ToJsonString());
     }
+
+    private GossipClusterClient ReportingWaitsTo(SemaphoreSlim arrived) => ClientThrough(async request =>
+    {
+        if ((await request.Content!.ReadAsStringAsync(Cancel)).Contains("\"wait\":60", StringComparison.Ordinal)) arrived.Release();
+        return null;
+    });
 }

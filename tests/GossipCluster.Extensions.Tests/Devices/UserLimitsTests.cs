@@ -37,16 +37,41 @@ public sealed class UserLimitsTests
         for (var i = 0; i < large.Length; i++)
         {
             limits.Enter($"user-{i}", out large[i]);
-            Assert.Null(limits.Take(large[i], 4 << 20, copies: 8));
+            Assert.Null(limits.Reserve(large[i], 32 << 20));
         }
 
         limits.Enter("ann", out var place);
 
-        Assert.Equal(DeviceProblem.TooManyBytes, limits.Take(large[0], 1, copies: 1));
-        Assert.Null(limits.Take(place, 64 << 10, copies: 1));
-        Assert.Equal(DeviceProblem.Unavailable, limits.Take(place, 1, copies: 1));
+        Assert.Equal(DeviceProblem.TooManyBytes, limits.Reserve(large[0], 1));
+        Assert.Null(limits.Reserve(place, 64 << 10));
+        Assert.Equal(DeviceProblem.Unavailable, limits.Reserve(place, 1));
         limits.Leave(large[0]);
-        Assert.Null(limits.Take(place, 1 << 20, copies: 1));
+        Assert.Null(limits.Reserve(place, 1 << 20));
+    }
+
+    [Fact]
+    public void Only_slow_large_requests_are_disconnected_and_only_when_memory_is_short()
+    {
+        var limits = new UserLimits(new OfflineEndpointOptions(), _clock);
+        List<string> disconnected = [];
+        Hold("small", 1);
+        Hold("slow", 32 << 20);
+        limits.Leave(Hold("gone", 32 << 20));
+        _clock.Advance(TimeSpan.FromSeconds(30));
+        for (var i = 0; i < 6; i++) Hold($"user-{i}", 32 << 20);
+        Assert.Empty(disconnected);
+
+        Hold("last", 32 << 20);
+
+        Assert.Equal(["slow"], disconnected);
+
+        UserLimits.Place Hold(string user, long bytes)
+        {
+            limits.Enter(user, out var place);
+            place.Disconnect = () => disconnected.Add(user);
+            limits.Reserve(place, bytes);
+            return place;
+        }
     }
 
     [Fact]
@@ -55,7 +80,7 @@ public sealed class UserLimitsTests
         var limits = new UserLimits(new OfflineEndpointOptions { OpenRequestsMax = 1, RequestsPerSecond = 1 }, _clock);
         limits.Enter("open", out _);
         limits.Enter("in debt", out var costly);
-        limits.Take(costly, 1 << 30, copies: 1);
+        limits.Charge(costly, 1 << 30);
         limits.Leave(costly);
 
         for (var i = 0; i < 5000; i++)

@@ -18,6 +18,9 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
 {
     private static readonly Refusal UnknownDevice = new(404, "unknown-device", "This user has no such device in the bucket.");
 
+    private static readonly Refusal BadDevice =
+        Refusal.BadParameter("user and device query parameters must name one device, as the list of devices shows it");
+
     public void Map(IEndpointRouteBuilder data)
     {
         data.MapRead($"{SharedBucket.Route}/devices", ListAsync).WithQuery("limit", "after");
@@ -30,8 +33,7 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
     internal async Task<IResult> ListAsync(HttpContext http)
     {
         var query = http.Request.Query;
-        var count = DeviceLimits.PageMax;
-        if (query.First("limit") is { } limit && !int.TryParse(limit, CultureInfo.InvariantCulture, out count)) count = 0;
+        var count = PageSizeOf(query.First("limit"));
         if (count is < 1 or > DeviceLimits.PageMax)
             return Refusal.BadParameter($"limit query parameter must be 1 to {DeviceLimits.PageMax}");
 
@@ -50,19 +52,27 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
     internal async Task<IResult> ForgetAsync(HttpContext http)
     {
         var query = http.Request.Query;
-        if (query["user"] is not [{ } user] || query["device"] is not [{ } device] || !new DeviceName(user, device).IsValid)
-            return Refusal.BadParameter("user and device query parameters must name one device, as the list of devices shows it");
+        if (query["user"] is not [{ } user] || query["device"] is not [{ } device]) return BadDevice;
 
-        return await DecideAsync(http, new Operation.ForgetDevice(new DeviceName(user, device)), replies =>
+        var name = new DeviceName(user, device);
+        if (!name.IsValid) return BadDevice;
+
+        return await DecideAsync(http, new Operation.ForgetDevice(name), replies =>
             DeviceReplies.OfForget(replies) ? Done(http, $"to forget the device '{device}' of '{user}'") : UnknownDevice);
     }
 
     /// <summary>Tell the devices of a bucket that it is being restored</summary>
     /// <remarks>
-    /// Each device then keeps its copy until its application accepts the restored bucket. `gossip backup` sends this before it writes.
+    /// Each device then keeps its copy until its application accepts the restored bucket. Send this before and after you write.
     /// </remarks>
     internal Task<IResult> NoteRestoreAsync(HttpContext http) =>
         DecideAsync(http, new Operation.NoteRestore(), _ => Done(http, "to tell devices of a restore"));
+
+    private static int PageSizeOf(string? limit)
+    {
+        if (limit is null) return DeviceLimits.PageMax;
+        return int.TryParse(limit, CultureInfo.InvariantCulture, out var count) ? count : 0;
+    }
 
     private static Answer Show(DevicePage page) => Answer.Json(new
     {
@@ -88,7 +98,10 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         if (Base64Url.DecodeFromChars(cursor, bytes, out _, out var length) != OperationStatus.Done) return null;
 
         var names = Encoding.UTF8.GetString(bytes, 0, length).Split('\n');
-        return names is [var user, var device] && new DeviceName(user, device) is { IsValid: true } name ? name : null;
+        if (names is not [var user, var device]) return null;
+
+        var name = new DeviceName(user, device);
+        return name.IsValid ? name : null;
     }
 
     private IResult Done(HttpContext http, string change)

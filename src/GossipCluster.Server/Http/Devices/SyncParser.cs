@@ -23,8 +23,11 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
 
     private static Refusal BadSync(string sentence) => new(400, "bad-sync", sentence);
 
-    private static int DevicesMaxOf(string? text) =>
-        text is null ? DeviceLimits.UserDevicesMax : int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count : 0;
+    private static int DevicesMaxOf(string? text)
+    {
+        if (text is null) return DeviceLimits.UserDevicesMax;
+        return int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count : 0;
+    }
 
     private Refusal? Parse(IQueryCollection query, out Operation.SyncDevice? sync)
     {
@@ -36,7 +39,8 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             return Refusal.BadParameter($"devices_max query parameter must be 1 to {DeviceLimits.DevicesMax}");
 
         if (!SyncRequest.TryParse(body.Bytes, out var request, out var error)) return new Refusal(400, error.Error, error.Message);
-        if ((AddRanges(request.Ranges ?? []) ?? AddChanges(request.Changes ?? [])) is { } bad) return bad;
+        if (AddRanges(request.Ranges ?? []) is { } badRange) return badRange;
+        if (AddChanges(request.Changes ?? []) is { } noMemory) return noMemory;
 
         sync = new Operation.SyncDevice(new DeviceName(user, request.Device), _changes, _ranges)
         {
@@ -68,8 +72,8 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             var refusal = sent.Refuse is { } given ? new ChangeRefusal(given.Error, given.Message) : null;
             if (sent.Operations is { } operations && _operations.ParseChange(operations.Bytes.Span, steps) is { } bad)
             {
-                // A lack of memory is no fault of the change.
-                if (bad.RetryAfter is not null) return bad;
+                // A lack of memory is no fault of the change. Those before it go on, and the device sends the rest again.
+                if (bad.RetryAfter is not null) return _changes.Count > 0 ? null : bad;
 
                 refusal = new ChangeRefusal(bad.Title, bad.Sentence);
                 steps.Clear();

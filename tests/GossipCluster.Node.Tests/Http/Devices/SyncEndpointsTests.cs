@@ -19,6 +19,7 @@ public sealed class SyncEndpointsTests : IDisposable
     private readonly TaskCompletionSource _release = new();
     private readonly SemaphoreSlim _arrived = new(0);
     private DocumentRequests _shop = null!;
+    private Operation.SyncDevice? _last;
 
     public void Dispose() => _arrived.Dispose();
 
@@ -48,7 +49,7 @@ public sealed class SyncEndpointsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_stops_sends_waiting_devices_to_another()
+    public async Task A_node_that_stops_ends_the_waits()
     {
         await using var node = new MemoryNode();
         await StartAsync(node);
@@ -78,6 +79,22 @@ public sealed class SyncEndpointsTests : IDisposable
             $$"""{{Head}}"changes":[{"run":"00000000000000aa","start":1,"number":1,"operations":[{{operation}}]}]}""";
     }
 
+    [Fact]
+    public async Task A_node_with_little_room_takes_the_first_changes_of_an_upload()
+    {
+        await using var node = new MemoryNode { Room = new MemoryRoom(() => ((1 << 28) + (1 << 20), 1 << 30)) };
+        await StartAsync(node);
+        _release.SetResult();
+        const string Put = """[{"key":"k","op":{"put":{"a":1,"b":1,"c":1}}}]""";
+        var changes = Enumerable.Range(1, 1000)
+            .Select(n => $$"""{"run":"00000000000000aa","start":1,"number":{{n}},"operations":{{Put}}}""");
+
+        Assert.Equal(FromStore, await SyncAsync($$"""{{Head}}"changes":[{{string.Join(',', changes)}}]}"""));
+
+        Assert.InRange(_last!.Changes.Count, 1, 999);
+        Assert.All(_last.Changes, change => Assert.Null(change.Refusal));
+    }
+
     private async Task StartAsync(MemoryNode node)
     {
         await node.InitializeAsync();
@@ -86,8 +103,9 @@ public sealed class SyncEndpointsTests : IDisposable
         _shop = new DocumentRequests(node.Address, "tills");
         node.Store.OnWriteAsync = async command =>
         {
-            if (command.Operation is not Operation.SyncDevice) return null;
+            if (command.Operation is not Operation.SyncDevice sync) return null;
 
+            _last = sync;
             _arrived.Release();
             await _release.Task;
             return new WriteReply.Unsatisfied("No majority.");
