@@ -63,7 +63,7 @@ public sealed partial class OfflineBucket
         UpdateAsync<T>(key, change => change.Append(member, element), cancel);
 
     private string? TextOf(string key) => Copy.Use(rules => rules.IsTooLarge(key)
-        ? throw new Refusal("document-too-large", $"The document {Name}/{key} is too large for devices.").ToException()
+        ? throw Refusal.DocumentTooLarge(key).ToException()
         : rules.Read(key));
 
     private T Parse<T>(string key, string text) => _json.Read<T>(JsonElement.Parse(text), $"{Name}/{key}");

@@ -25,7 +25,7 @@ public sealed partial class OfflineBucket
         _reported = copy.Status;
         Name = name;
         Copy = copy;
-        Loop = new SyncLoop(copy, new SyncRound(name, copy, endpoint, options.Clock, Report), options, ReportStatus);
+        Loop = new SyncLoop(copy, new SyncExchange(name, copy, endpoint, options.Clock, Report), options, ReportStatus);
     }
 
     /// <summary>Raised after a write, a download, or the outcome of a change.</summary>
@@ -54,6 +54,18 @@ public sealed partial class OfflineBucket
 
     /// <summary>Starts a sync without waiting for it, for example when the network is back. Errors go to <see cref="Status"/>.</summary>
     public void StartSync() => _ = Loop.SyncAsync();
+
+    /// <summary>The changes that have no outcome yet, oldest first.</summary>
+    public IReadOnlyList<StoredChange> WaitingChanges() =>
+        Copy.Use(rules => rules.Waiting.Select(change => new StoredChange(this, change)).ToList());
+
+    /// <summary>Gives up a waiting change. The next sync refuses it, unless an earlier attempt has reached the cluster.</summary>
+    /// <returns>False if the change has an outcome, or is already going to be refused.</returns>
+    public Task<bool> WithdrawAsync(StoredChange change, CancellationToken cancel = default)
+    {
+        var id = IdOf(change);
+        return WriteAsync((rules, _) => rules.Withdraw(id), cancel);
+    }
 
     /// <summary>The refused and uncertain changes, oldest first.</summary>
     public IReadOnlyList<FailedChange> FailedChanges() =>
@@ -106,7 +118,7 @@ public sealed partial class OfflineBucket
         return true;
     }
 
-    private long IdOf(FailedChange change)
+    private long IdOf(StoredChange change)
     {
         ArgumentNullException.ThrowIfNull(change);
         return change.Bucket == this ? change.Id : throw new ArgumentException("The change is of another bucket or copy.", nameof(change));

@@ -22,7 +22,7 @@ public sealed class OfflineOptions
     /// <summary>Your own options of the serializer, in place of <see cref="JsonContext"/>.</summary>
     public JsonSerializerOptions? JsonOptions { get; init; }
 
-    /// <summary>If false, the copy uses the network only during <see cref="OfflineBucket.SyncAsync"/>.</summary>
+    /// <summary>If false, the copy uses the network only when the application asks for a sync.</summary>
     /// <value>Default: true.</value>
     public bool SyncsInBackground { get; init; } = true;
 
@@ -34,7 +34,7 @@ public sealed class OfflineOptions
     /// <value>1 millisecond to 1 day. Default: 30 seconds.</value>
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a request waits for the first or next bytes of its reply, in addition to a long poll.</summary>
+    /// <summary>How long a request waits for the first or next bytes of its reply, on top of the time for a poll or an upload.</summary>
     /// <value>1 millisecond to 1 day. Default: 30 seconds.</value>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -16,7 +16,7 @@ public enum ResetCause
 /// <summary>The state of one bucket on a device.</summary>
 public sealed record OfflineStatus
 {
-    /// <summary>True if the last request has succeeded.</summary>
+    /// <summary>True if the last request has succeeded, or has only met the rate limit.</summary>
     public bool IsOnline { get; init; }
 
     /// <summary>The number of changes whose outcome the device does not know yet.</summary>

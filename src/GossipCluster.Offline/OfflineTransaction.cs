@@ -28,7 +28,10 @@ public sealed class OfflineTransaction
         Add(Step.Edit(key, DocumentChange<T>.StepsOf(change, _json).Json));
 
     /// <summary>Changes members of a document that starts as <paramref name="initial"/> if it is missing.</summary>
-    /// <remarks>If several devices create it, all their changes count. A document that the device has downloaded is not created.</remarks>
+    /// <remarks>
+    /// If several devices create it, all their changes count. If the device has downloaded it and somebody else has deleted it
+    /// since, the change is refused.
+    /// </remarks>
     public OfflineTransaction UpdateOrCreate<T>(string key, T initial, Action<DocumentChange<T>> change)
     {
         var steps = DocumentChange<T>.StepsOf(change, _json);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Reflection;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
@@ -7,6 +8,7 @@ using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace GossipCluster.Offline.Tests;
@@ -17,10 +19,10 @@ public abstract class DeviceTest : IAsyncLifetime
     private readonly Dictionary<string, OfflineCopy> _copies = [];
     private readonly WebApplication _app;
 
-    protected DeviceTest()
+    protected DeviceTest(Action<ListenOptions>? listen = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, port => listen?.Invoke(port)));
         builder.Services.AddRoutingCore().AddSingleton(Node.Client);
         _app = builder.Build();
         var options = new OfflineEndpointOptions { UserName = _ => User, RequestsPerSecond = 10_000 };

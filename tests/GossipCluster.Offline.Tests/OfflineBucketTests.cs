@@ -211,6 +211,8 @@ public sealed class OfflineBucketTests : DeviceTest
         Assert.Equal(["large", "small"], shop.Keys());
         var failed = await Assert.ThrowsAsync<GossipClusterException>(() => shop.ReadAsync<Order>("large", Cancel));
         Assert.Equal("document-too-large", failed.Title);
+        var guarded = shop.Transaction().Update<Totals>("large", change => change.Increment(totals => totals.Count, -1, atLeast: 0));
+        await Assert.ThrowsAsync<GossipClusterException>(() => guarded.TryCommitAsync(Cancel));
     }
 
     private sealed record OldOrder(string Note, int Fax);

@@ -32,6 +32,12 @@ public sealed class OfflineCopyTests : DeviceTest
         var shop = await StartAsync();
         await CountAsync(shop);
         await Assert.ThrowsAsync<InvalidOperationException>(() => CopyOf().RemoveBucketAsync("shop", cancel: Cancel));
+        for (var run = 0; run < 34; run++)
+        {
+            shop = await StartAsync();
+            await CountAsync(shop, 0);
+        }
+
         await shop.SyncAsync(Cancel);
 
         await CopyOf().RemoveBucketAsync("shop", cancel: Cancel);

@@ -10,6 +10,10 @@ internal sealed record Refusal(string Error, string Message)
 
     public static readonly Refusal FollowsRefused = new("follows-refused", "The change builds on a document whose creation has failed.");
 
+    public static readonly Refusal Withdrawn = new("withdrawn", "The application has withdrawn the change.");
+
+    public static Refusal DocumentTooLarge(string key) => new("document-too-large", $"The document '{key}' is too large for devices.");
+
     /// <summary>The exception that the client throws if a node refuses a write for this reason.</summary>
     public GossipClusterException ToException() => new(Failure.Refused, Message)
     {

@@ -20,7 +20,8 @@ internal sealed partial class BucketCopy
         if (!ReferenceEquals(request, _newest)) return Received.Nothing;
 
         var comparison = new RangeComparison(_confirmed, reply.Ranges);
-        List<string> open = [.. _openRanges.DefaultIfEmpty(string.Empty).Skip(reply.Ranges.Count), .. comparison.Differing];
+        var unanswered = _openRanges.DefaultIfEmpty(string.Empty).Skip(reply.Ranges.Count);
+        List<string> open = [.. unanswered, .. comparison.Differing];
         var lastSync = open.Count == 0 ? now : LastSync;
 
         var write = new BucketWrite(StateAfter(reply, lastSync));
@@ -28,12 +29,14 @@ internal sealed partial class BucketCopy
         if (reply.Outcomes is { } outcomes && (request.Changes.Count > 0 || _rules.ReadsMarkOfEveryReply)) Decide(outcomes, write);
         RefuseFollowers(write);
         StrikeDownloaded(comparison, write);
-        var received = CommitNews(write);
+        var received = CommitAndDescribe(write);
 
         if (_lastOfRun is { } last && reply.Outcomes?.MayHaveDropped(last.Run, last.Start) == true) _lastOfRun = null;
         _newest = null;
         _openRanges = open;
-        _requestBytesMax = Math.Min(2 * _requestBytesMax, SyncRequest.BytesMax);
+        _isNodeIndexing = reply.Ranges.Count == 0;
+        _changeBudget.Passed(request.Changes);
+        _rangeBudget.Passed(request.Ranges);
         LastSync = lastSync;
         Reset = ResetCause.None;
         return received;
@@ -57,7 +60,7 @@ internal sealed partial class BucketCopy
             foreach (var (id, change) in _outbox.Waiting) write.Changes[id] = change.AsUncertain();
         }
 
-        var received = CommitNews(write);
+        var received = CommitAndDescribe(write);
         if (isLost) _lastOfRun = null;
         Reset = ResetCause.None;
         RestartComparison();
@@ -108,7 +111,7 @@ internal sealed partial class BucketCopy
         }
     }
 
-    private Received CommitNews(BucketWrite write)
+    private Received CommitAndDescribe(BucketWrite write)
     {
         var touched = write.Changes.Keys
             .Select(id => _outbox.Waiting.GetValueOrDefault(id) ?? _outbox.Applied[id])

@@ -7,11 +7,16 @@ internal sealed partial class BucketCopy
 {
     private static readonly Refusal TooLargeToSend = new(Refusal.TooLarge, "The server or a proxy accepts no request of this size.");
 
+    private readonly RequestBudget<SentChange> _changeBudget = new(RequestJson.Write);
+    private readonly RequestBudget<RangeQuestion> _rangeBudget = new(RequestJson.Write);
+
     // The prefixes that the current comparison has yet to ask for. Without any, the next request starts at the root.
     private List<string> _openRanges = [];
     private SyncRequest? _newest;
-    private int _requestBytesMax = SyncRequest.BytesMax;
     private long? _unsendableId;
+
+    // A node that has answered no range is building its index, and takes no changes until it is done.
+    private bool _isNodeIndexing;
 
     public bool IsComparing => _openRanges.Count > 0;
 
@@ -34,54 +39,34 @@ internal sealed partial class BucketCopy
     /// <summary>The next request. Replies to earlier ones are ignored from now on.</summary>
     public SyncRequest NextRequest(int waitSeconds = 0, bool uploads = true)
     {
-        var changes = uploads && KnowsBucket ? OldestChanges() : [];
+        var changes = uploads && KnowsBucket && !_isNodeIndexing ? OldestChanges() : [];
         var questions = _openRanges.DefaultIfEmpty(string.Empty).Take(_rules.RangesMax)
             .Select(prefix => _confirmed.QuestionFor(prefix, _rules.ListedTagsMax));
 
-        var room = _requestBytesMax;
-        var sent = TakeWhatFits(changes, RequestJson.Write, ref room);
-        var asked = TakeWhatFits(questions, RequestJson.Write, ref room);
+        var sent = _changeBudget.Take(changes);
+        var asked = _rangeBudget.Take(questions);
+        _unsendableId = null;
         _newest = new SyncRequest(_device, _state.Mark, _state.Revision, _state.Epoch, sent, asked, IsSettled ? waitSeconds : 0);
         return _newest;
     }
 
-    /// <summary>Halves the next request after one has taken too long. Each reply doubles the size again.</summary>
+    /// <summary>Halves the next request after one has failed. Each success doubles the size again.</summary>
     public void Shrink(SyncRequest request)
     {
-        if (CanShrink(request)) _requestBytesMax = Math.Max(1, Math.Min(_requestBytesMax, RequestJson.Write(request).Length) / 2);
+        _changeBudget.Failed(request.Changes);
+        _rangeBudget.Failed(request.Ranges);
     }
 
     /// <summary>Takes the answer that a request is too large. Returns false if no smaller one exists.</summary>
     public bool ReceiveTooLarge(SyncRequest request)
     {
         Shrink(request);
-        if (CanShrink(request)) return true;
-
-        // If even the refusal is too large, the size of the change was not the cause.
-        _unsendableId = null;
+        if (request.Changes.Count > 1 || request.Ranges.Count > 1) return true;
         if (!ReferenceEquals(request, _newest) || request.Changes is not [{ Refusal: null }]) return false;
 
         // This change would block all later ones. Its refusal goes through the mark, in case an earlier attempt has arrived.
         _unsendableId = _outbox.Waiting.Keys.First();
         return true;
-    }
-
-    private static bool CanShrink(SyncRequest request) => request.Changes.Count > 1 || request.Ranges.Count > 1;
-
-    /// <summary>Always takes the first item.</summary>
-    private static List<T> TakeWhatFits<T>(IEnumerable<T> items, Func<T, byte[]> write, ref int room)
-    {
-        List<T> taken = [];
-        foreach (var item in items)
-        {
-            var bytes = write(item).Length;
-            if (bytes > room && taken.Count > 0) break;
-
-            room -= bytes;
-            taken.Add(item);
-        }
-
-        return taken;
     }
 
     private IEnumerable<SentChange> OldestChanges()

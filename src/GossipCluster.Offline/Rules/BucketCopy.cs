@@ -35,6 +35,8 @@ internal sealed partial class BucketCopy
 
     public int FailedCount => _outbox.Failed.Count;
 
+    public IEnumerable<Change> Waiting => _outbox.Waiting.Values;
+
     public IEnumerable<Change> Failed => _outbox.Failed.Values;
 
     public long LastId => _outbox.LastId;
@@ -61,6 +63,15 @@ internal sealed partial class BucketCopy
     /// <summary>Replaces a failed change with a new one that has its steps. Returns null if it is gone.</summary>
     public Change? Repeat(long id, DateTimeOffset now) =>
         _outbox.Failed.TryGetValue(id, out var failed) ? Enqueue(Prepare(failed.Steps, putsCreate: false), now, failed) : null;
+
+    /// <summary>Uploads a refusal in place of a waiting change. Returns null if it is too late for that.</summary>
+    public Change? Withdraw(long id)
+    {
+        if (_outbox.Waiting.GetValueOrDefault(id) is not { Refusal: null } change) return null;
+
+        Commit(new BucketWrite(_state) { Changes = { [id] = change with { Refusal = Refusal.Withdrawn } } });
+        return change;
+    }
 
     public bool Dismiss(long id)
     {
@@ -89,12 +100,18 @@ internal sealed partial class BucketCopy
 
     private Step Prepare(Step step, DocumentDraft draft, bool putsCreate)
     {
-        var wasSeen = draft.Document is not null && _confirmed.Find(step.Key) is not null;
+        var wasSeen = draft.Document is not null && IsCreated(step.Key);
         if (step.Kind == StepKind.Put && draft.Document is null && putsCreate) step = step with { Kind = StepKind.Create };
         if (step.Kind == StepKind.Edit && wasSeen && _rules.EditsNeverCreate) step = WithoutCreation(step);
-        if (draft.Apply(step, checksGuards: true) is { } refusal) throw refusal.ToException();
-        return step;
+        if (draft.Apply(step, checksGuards: true) is not { } refusal) return step;
+
+        var lacksMembers = step.Kind == StepKind.Edit && IsTooLarge(step.Key);
+        throw (lacksMembers ? Refusal.DocumentTooLarge(step.Key) : refusal).ToException();
     }
+
+    /// <summary>True if the bucket has had the document, or gets it from a creation in the outbox.</summary>
+    private bool IsCreated(string key) => _confirmed.Find(key) is not null
+        || (_outbox.Views.TryGetValue(key, out var view) && (view.Creations.Count > 0 || _outbox.Applied.ContainsKey(view.OldestId)));
 
     private static Step WithoutCreation(Step step)
     {

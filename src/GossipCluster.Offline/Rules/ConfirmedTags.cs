@@ -41,7 +41,7 @@ internal sealed class ConfirmedTags
 
     public ulong SumOf(string prefix) => In(prefix).Aggregate(0UL, (sum, entry) => sum + entry.Tag);
 
-    /// <summary>The root goes as a sum, so that a sync without news is small. A small range goes as tags, which saves a request.</summary>
+    /// <summary>The root goes as a sum, so that an idle sync is small. A small range goes as tags, which saves a request.</summary>
     public RangeQuestion QuestionFor(string prefix, int tagsMax)
     {
         if (prefix.Length == 0) return new RangeQuestion(prefix, _rootSum, Tags: null);

@@ -23,6 +23,8 @@ internal sealed class DocumentView
 
     public bool IsEmpty => _stepCount == 0;
 
+    public long OldestId => _blocks.GetValueAtIndex(0).OldestId;
+
     /// <summary>The ids of the changes that create the document, in order.</summary>
     public List<long> Creations { get; } = [];
 
@@ -74,6 +76,8 @@ internal sealed class DocumentView
         private Lazy<Step?>? _summary;
 
         public bool IsEmpty => _steps.Count == 0;
+
+        public long OldestId => _steps[0].Id;
 
         public void Add(long id, Step step)
         {

@@ -14,8 +14,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 {
     public BucketWrite Load()
     {
-        var states = LoadRows("buckets", StoredJson.Rows.BucketState);
-        var all = new BucketWrite(states.FirstOrDefault(BucketState.New));
+        var all = new BucketWrite(LoadState());
         foreach (var change in LoadRows("changes", StoredJson.Rows.Change)) all.Changes[change.Id] = change;
 
         var documents = file.Query("SELECT key, tag, json, checksum FROM documents WHERE bucket = ?1", IntactDocumentOf, bucket);
@@ -38,6 +37,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 
     public void Delete() => file.InTransaction(() =>
     {
+        file.Execute("UPDATE device SET removed_start = max(removed_start, ?1)", LoadState().Start);
         foreach (var table in (string[])["buckets", "changes", "documents"]) file.Execute($"DELETE FROM {table} WHERE bucket = ?1", bucket);
     });
 
@@ -52,6 +52,10 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
         if (ChecksumOf(document) != row.GetInt64(3)) return null;
         return document.Json is null ? document : document with { Json = string.Empty };
     }
+
+    /// <summary>The mark of a removed bucket stays. If the bucket is added again, its runs must start above the old ones.</summary>
+    private BucketState LoadState() => LoadRows("buckets", StoredJson.Rows.BucketState).FirstOrDefault()
+        ?? BucketState.New with { Start = file.NumberOf("SELECT removed_start FROM device") };
 
     private List<T> LoadRows<T>(string table, JsonTypeInfo<T> contract)
     {

@@ -14,7 +14,7 @@ internal sealed class CopyFile : IDisposable
     private const long Format = 1;
 
     private const string Tables = """
-        CREATE TABLE device (name TEXT NOT NULL);
+        CREATE TABLE device (name TEXT NOT NULL, removed_start INTEGER NOT NULL);
         CREATE TABLE buckets (bucket TEXT NOT NULL PRIMARY KEY, json TEXT NOT NULL, checksum INTEGER NOT NULL);
         CREATE TABLE changes (
           bucket TEXT NOT NULL, id INTEGER NOT NULL, json TEXT NOT NULL, checksum INTEGER NOT NULL, PRIMARY KEY (bucket, id));
@@ -66,6 +66,8 @@ internal sealed class CopyFile : IDisposable
         return rows;
     }
 
+    public long NumberOf(string sql) => Query(sql, row => row.GetInt64(0))[0];
+
     public void InTransaction(Action write)
     {
         Execute("BEGIN EXCLUSIVE");
@@ -83,21 +85,23 @@ internal sealed class CopyFile : IDisposable
 
     public void CopyTo(string path)
     {
-        // This throws the usual exceptions for a bad path, and never opens an existing file.
-        File.Open(path, FileMode.CreateNew).Dispose();
+        // A crash must not leave a part of a backup under the final name.
+        var partial = $"{Path.GetFullPath(path)}.{Guid.NewGuid():N}.partial";
+        File.Create(partial).Dispose();
         try
         {
-            Execute("VACUUM INTO ?1", Path.GetFullPath(path));
+            Execute("VACUUM INTO ?1", partial);
+            using (var written = File.OpenWrite(partial)) written.Flush(flushToDisk: true);
+            File.Move(partial, path);
         }
-        catch
+        finally
         {
-            File.Delete(path);
-            throw;
+            File.Delete(partial);
         }
     }
 
     public InvalidDataException Damaged(string cause, Exception? inner = null) =>
-        new($"{_path} is damaged: {cause}. Move it aside, because it may have unsent changes. Then use a backup or a new file.", inner);
+        new($"{_path} is damaged: {cause}. It may have unsent changes. Move it and its journal aside, and use another file.", inner);
 
     public void Dispose()
     {
@@ -111,7 +115,7 @@ internal sealed class CopyFile : IDisposable
         if (application == 0 && NumberOf("SELECT count(*) FROM sqlite_schema") == 0)
         {
             Execute($"PRAGMA application_id = {ApplicationId}; PRAGMA user_version = {Format}; {Tables}");
-            Execute("INSERT INTO device VALUES (?1)", newDevice);
+            Execute("INSERT INTO device VALUES (?1, 0)", newDevice);
             return;
         }
 
@@ -120,8 +124,6 @@ internal sealed class CopyFile : IDisposable
             throw new InvalidDataException($"{_path} was written by a newer version of GossipCluster.Offline. Upgrade the application.");
         if (Query("PRAGMA integrity_check(1)", row => row.GetString(0)) is [not "ok" and var fault, ..]) throw Damaged(fault);
     }
-
-    private long NumberOf(string sql) => Query(sql, row => row.GetInt64(0))[0];
 
     private SqliteCommand CommandFor(string sql, object?[] values)
     {

@@ -11,6 +11,9 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
 {
     private const int ReplyBytesMax = 8 << 20;
 
+    // The progress of an upload cannot be seen, so it gets the time that a link of 16 kbit/s needs.
+    private const int UploadBytesPerSecondMin = 2_000;
+
     private readonly Uri _address = options.AddressFor(http);
 
     /// <exception cref="GossipClusterException">There is no reply. The cause can be a <see cref="TimeoutException"/>.</exception>
@@ -27,7 +30,8 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
         message.Version = prefersHttp2 ? HttpVersion.Version20 : http.DefaultRequestVersion;
         message.VersionPolicy = http.DefaultVersionPolicy;
 
-        using var silence = new CancellationTokenSource(options.RequestTimeout + TimeSpan.FromSeconds(request.WaitSeconds), options.Clock);
+        var extraTime = TimeSpan.FromSeconds(request.WaitSeconds + (body.Length / UploadBytesPerSecondMin));
+        using var silence = new CancellationTokenSource(options.RequestTimeout + extraTime, options.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, silence.Token);
         try
         {

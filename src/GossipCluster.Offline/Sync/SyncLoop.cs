@@ -5,7 +5,7 @@ using GossipCluster.Offline.Rules;
 namespace GossipCluster.Offline.Sync;
 
 /// <summary>Starts the rounds and long polls of one bucket, one at a time.</summary>
-internal sealed class SyncLoop(GuardedCopy copy, SyncRound round, OfflineOptions options, Action reportStatus) : IAsyncDisposable
+internal sealed class SyncLoop(GuardedCopy copy, SyncExchange exchange, OfflineOptions options, Action reportStatus) : IAsyncDisposable
 {
     private static readonly TimeSpan PollIntervalMin = TimeSpan.FromSeconds(1);
 
@@ -69,12 +69,12 @@ internal sealed class SyncLoop(GuardedCopy copy, SyncRound round, OfflineOptions
     {
         _work.Reader.TryRead(out _);
         var callers = TakeCallers();
+        var round = new SyncRound(copy, exchange, options.Clock);
         Exception? error = null;
         try
         {
             if (callers.Count > 0) copy.Use(rules => rules.RestartComparison());
             await round.RunAsync(_closing.Token);
-            _pace.Succeeded();
         }
         catch (Exception failed)
         {
@@ -83,6 +83,7 @@ internal sealed class SyncLoop(GuardedCopy copy, SyncRound round, OfflineOptions
             copy.NoteConnection(copy.Status.IsOnline, error);
         }
 
+        if (error is null || round.HasProgressed) _pace.Succeeded();
         if (!_closing.IsCancellationRequested) reportStatus();
         Answer(callers, error);
         return error;
@@ -98,7 +99,7 @@ internal sealed class SyncLoop(GuardedCopy copy, SyncRound round, OfflineOptions
             {
                 var request = copy.Use(rules => rules.NextRequest(_pace.WaitSeconds, uploads: false));
                 if (request.WaitSeconds == 0) return;
-                if (await round.ExchangeAsync(request, cancel)) continue;
+                if (await exchange.RunAsync(request, cancel)) continue;
                 if (copy.Use(rules => rules.IsComparing)) return;
                 _pace.PollEnded();
             }

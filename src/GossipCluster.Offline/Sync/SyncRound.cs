@@ -1,80 +1,86 @@
 using System.Net;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
-using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Offline.Sync;
 
-/// <summary>Carries the requests of one bucket to the endpoint, and the replies back to its rules.</summary>
-internal sealed class SyncRound(string bucket, GuardedCopy copy, SyncEndpoint endpoint, TimeProvider clock, Action<Received> report)
+/// <summary>One attempt to upload the changes that wait now, and to compare the whole bucket.</summary>
+internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimeProvider clock)
 {
+    private const int RateWaitsMax = 3;
+
     // A node answers no range while it builds its index, and each request advances that. Only a long series of them is slowed down.
-    private const int PromptRetriesMax = 100;
+    private const int PromptStallsMax = 100;
+    private const int StallsMax = 1_000;
     private static readonly TimeSpan StallPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Uploads the changes that wait now, and compares the whole bucket.</summary>
+    private GossipClusterException? _uploadError;
+    private int _rateWaitsLeft = RateWaitsMax;
+    private int _stalls;
+
+    /// <summary>True if the round has stored something, and not only because it has given up its upload.</summary>
+    public bool HasProgressed { get; private set; }
+
     public async Task RunAsync(CancellationToken cancel)
     {
         var lastId = copy.Use(rules => rules.LastId);
-        GossipClusterException? uploadError = null;
-        var stalls = 0;
-        while (true)
+        var isDone = false;
+        while (!isDone)
         {
-            var request = copy.Use(rules => rules.NextRequest(uploads: uploadError is null));
-            try
-            {
-                var hasNews = await ExchangeAsync(request, cancel);
-                if (copy.Use(rules => !rules.IsComparing && (uploadError is not null || !rules.HasOutboxUpTo(lastId)))) break;
-                stalls = hasNews ? 0 : stalls + 1;
-                if (stalls > PromptRetriesMax) await Task.Delay(StallPause, clock, cancel);
-            }
-            catch (GossipClusterException failed) when (failed.Status == HttpStatusCode.RequestEntityTooLarge)
-            {
-                if (!copy.Use(rules => rules.ReceiveTooLarge(request))) throw;
-            }
-            catch (GossipClusterException failed) when (request.Changes.Count > 0 && MayStillDownload(failed))
-            {
-                uploadError = failed;
-            }
+            var request = copy.Use(rules => rules.NextRequest(uploads: _uploadError is null));
+            if (!await TrySendAsync(request, cancel)) continue;
+
+            var isUploading = _uploadError is null && copy.Use(rules => rules.HasOutboxUpTo(lastId));
+            isDone = !isUploading && !copy.Use(rules => rules.IsComparing);
         }
 
-        if (uploadError is not null) throw uploadError;
+        if (_uploadError is not null) throw _uploadError;
         copy.NoteConnection(isOnline: true, error: null);
     }
 
-    /// <summary>Sends one request, and stores its reply. Returns false if that has brought nothing new.</summary>
-    public async Task<bool> ExchangeAsync(SyncRequest request, CancellationToken cancel)
-    {
-        var reply = await SendAsync(request, cancel);
-        var received = copy.Use(rules => rules.Receive(request, reply, clock.GetUtcNow()));
-        copy.NoteConnection(isOnline: true, copy.Status.LastError);
-        report(received);
-        return received.ChangedKeys.Count > 0 || reply.Ranges.Any(range => range.Sums is not null);
-    }
+    /// <summary>A slow link times out, a proxy can end the connection of a large request, and a server can lack room for it.</summary>
+    private static bool MayPassIfSmaller(GossipClusterException failed) =>
+        failed.InnerException is TimeoutException or HttpRequestException { InnerException: IOException }
+        || failed.Status is not (null or HttpStatusCode.Unauthorized or HttpStatusCode.Conflict);
 
-    private static bool MayStillDownload(GossipClusterException failed) =>
-        failed.Status is not (null or HttpStatusCode.Unauthorized or HttpStatusCode.Conflict or HttpStatusCode.TooManyRequests);
-
-    private async Task<SyncReply> SendAsync(SyncRequest request, CancellationToken cancel)
+    /// <summary>Returns false after a failure that the round can go on from.</summary>
+    private async Task<bool> TrySendAsync(SyncRequest request, CancellationToken cancel)
     {
         try
         {
-            return await endpoint.SendAsync(bucket, request, cancel);
+            var hasAdvanced = await exchange.RunAsync(request, cancel);
+            await NoteReplyAsync(hasAdvanced, cancel);
+            return true;
         }
-        catch (Exception failed) when (request.WaitSeconds == 0)
+        catch (GossipClusterException failed) when (failed.Status == HttpStatusCode.RequestEntityTooLarge)
         {
-            // A long poll that fails says little. The request after it decides.
-            copy.NoteConnection(isOnline: false, copy.Status.LastError);
-            var title = (failed as GossipClusterException)?.Title;
-            if (title == "mark-lost") copy.Use(rules => rules.ReceiveReset(request, ResetCause.MarkLost));
-            if (title == "bucket-restored") copy.Use(rules => rules.ReceiveReset(request, ResetCause.BucketRestored));
-            if (MayBeTooLarge(failed)) copy.Use(rules => rules.Shrink(request));
-            throw;
+            if (!copy.Use(rules => rules.ReceiveTooLarge(request))) throw;
         }
+        catch (GossipClusterException failed) when (failed.Status == HttpStatusCode.TooManyRequests)
+        {
+            // A large sync reaches the rate limit of a healthy server.
+            copy.Use(rules => rules.Shrink(request));
+            if (_rateWaitsLeft == 0 || failed.RetryAfter is not { TotalMinutes: <= 1 } pause) throw;
+            _rateWaitsLeft--;
+            await Task.Delay(pause, clock, cancel);
+        }
+        catch (GossipClusterException failed) when (MayPassIfSmaller(failed))
+        {
+            copy.Use(rules => rules.Shrink(request));
+            if (request.Changes.Count == 0) throw;
+            _uploadError = failed;
+        }
+
+        return false;
     }
 
-    /// <summary>A slow link times out, and some proxies end the connection of a large request without an answer.</summary>
-    private static bool MayBeTooLarge(Exception failed) =>
-        failed.InnerException is TimeoutException or HttpRequestException { InnerException: IOException }
-        || failed is GossipClusterException { Status: HttpStatusCode.RequestTimeout or HttpStatusCode.GatewayTimeout };
+    private async Task NoteReplyAsync(bool hasAdvanced, CancellationToken cancel)
+    {
+        HasProgressed |= hasAdvanced && _uploadError is null;
+        _rateWaitsLeft = RateWaitsMax;
+        _stalls = hasAdvanced ? 0 : _stalls + 1;
+        if (_stalls > StallsMax)
+            throw new GossipClusterException(Failure.Unavailable, "The server answers, but the sync does not advance.");
+        if (_stalls > PromptStallsMax) await Task.Delay(StallPause, clock, cancel);
+    }
 }

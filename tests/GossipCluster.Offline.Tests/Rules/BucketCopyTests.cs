@@ -49,6 +49,18 @@ public sealed class BucketCopyTests
     }
 
     [Fact]
+    public void No_change_is_sent_while_the_node_builds_its_index()
+    {
+        _copy.Make([Count], Now);
+
+        _copy.Receive(_copy.NextRequest(), Reply(last: 0) with { Ranges = [] }, Now);
+        Assert.Empty(_copy.NextRequest().Changes);
+        _copy.Receive(_copy.NextRequest(), Reply(last: 0), Now);
+
+        Assert.Single(_copy.NextRequest().Changes);
+    }
+
+    [Fact]
     public void An_idle_device_writes_six_times_an_hour()
     {
         var before = _file.CommitCount;

@@ -2,14 +2,14 @@
 -- A checksum is the first 8 bytes of the SHA-256 of the JSON. For a document, its key and its tag in hexadecimal come first.
 PRAGMA application_id = 1195593542;
 PRAGMA user_version = 1;
-CREATE TABLE device (name TEXT NOT NULL);
+CREATE TABLE device (name TEXT NOT NULL, removed_start INTEGER NOT NULL);
 CREATE TABLE buckets (bucket TEXT NOT NULL PRIMARY KEY, json TEXT NOT NULL, checksum INTEGER NOT NULL);
 CREATE TABLE changes (
   bucket TEXT NOT NULL, id INTEGER NOT NULL, json TEXT NOT NULL, checksum INTEGER NOT NULL, PRIMARY KEY (bucket, id));
 CREATE TABLE documents (
   bucket TEXT NOT NULL, key TEXT NOT NULL, tag INTEGER NOT NULL, json TEXT, checksum INTEGER NOT NULL, PRIMARY KEY (bucket, key));
 
-INSERT INTO device VALUES ('till-0123456789ab');
+INSERT INTO device VALUES ('till-0123456789ab', 0);
 INSERT INTO buckets VALUES ('shop',
   '{"mark":18446744073709551615,"revision":3,"epoch":2,"start":3,"last_sync":"2027-01-01T00:00:00+00:00"}',
   5646340514577189964);

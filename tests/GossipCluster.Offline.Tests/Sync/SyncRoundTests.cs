@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Net;
 using GossipCluster.Client;
 using Microsoft.Extensions.Time.Testing;
 
@@ -11,9 +12,7 @@ public sealed class SyncRoundTests : DeviceTest
     {
         var shop = await StartSyncedAsync();
         await CountAsync(shop, 1);
-        Link.LosesReplies = true;
-        await FailingSyncAsync(shop);
-        Link.LosesReplies = false;
+        await LoseReplyAsync(shop);
         await CountAsync(shop, 10);
         await Cluster.IncrementAsync<Totals>("shop", "totals", totals => totals.Count, 100, cancel: Cancel);
         Link.Proxy = request => request.ContainsKey("changes") ? Link.Answer(503) : null;
@@ -83,6 +82,88 @@ public sealed class SyncRoundTests : DeviceTest
     }
 
     [Fact]
+    public async Task A_change_that_a_firewall_cuts_off_comes_first_stops_no_download_and_can_be_withdrawn()
+    {
+        var shop = await StartSyncedAsync();
+        await CountAsync(shop);
+        await shop.PutAsync("suspect", new Order(), Cancel);
+        await CountAsync(shop);
+        await StoreAsync("other", "{}");
+        var cut = new HttpRequestException("The connection was reset.", new IOException());
+        Link.Proxy = request => request.ToJsonString().Contains("suspect", StringComparison.Ordinal) ? throw cut : null;
+
+        await FailingSyncAsync(shop);
+        await FailingSyncAsync(shop);
+        Assert.Contains("other", shop.Keys());
+        Assert.True(await shop.WithdrawAsync(shop.WaitingChanges()[0], Cancel));
+        shop = await StartSyncedAsync();
+
+        Assert.True(shop.FailedChanges() is [{ Error: "withdrawn", Keys: ["suspect"] }]);
+        Assert.Equal(2, CountIn(shop));
+    }
+
+    [Fact]
+    public async Task A_withdrawn_change_that_had_arrived_stays_applied()
+    {
+        var shop = await StartSyncedAsync();
+        await CountAsync(shop);
+        await LoseReplyAsync(shop);
+
+        await shop.WithdrawAsync(shop.WaitingChanges()[0], Cancel);
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal((1, 0), (CountIn(shop), shop.Status.FailedCount));
+    }
+
+    [Fact]
+    public async Task A_document_that_the_device_has_created_but_never_downloaded_stays_deleted()
+    {
+        var shop = await StartSyncedAsync();
+        await shop.CreateAsync("totals", new Totals(0), Cancel);
+        await LoseReplyAsync(shop);
+        await CountAsync(shop);
+        await Cluster.DeleteAsync("shop", "totals", cancel: Cancel);
+
+        await shop.SyncAsync(Cancel);
+
+        Assert.Null(await StoredAsync("totals"));
+        Assert.Equal("not-found", Assert.Single(shop.FailedChanges()).Error);
+    }
+
+    [Fact]
+    public async Task A_large_change_gets_time_for_a_slow_link()
+    {
+        var clock = new FakeTimeProvider();
+        var shop = await StartSyncedAsync(options: new() { Clock = clock, SyncsInBackground = false });
+        await shop.PutAsync("report", new Order { Note = new string('x', 600_000) }, Cancel);
+        Link.Proxy = request =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(request.ToJsonString().Length / 8_000));
+            return null;
+        };
+
+        await shop.SyncAsync(Cancel);
+
+        Assert.NotNull(await StoredAsync("report"));
+    }
+
+    [Fact]
+    public async Task A_sync_waits_for_the_rate_limit_but_not_for_ever()
+    {
+        var shop = await StartAsync();
+        await CountAsync(shop);
+        Link.Proxy = _ => Limited();
+        await FailingSyncAsync(shop);
+
+        Link.Proxy = _ => Link.Requests.Count % 3 == 0 ? null : Limited();
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal("""{"count":1}""", await StoredAsync("totals"));
+
+        static HttpResponseMessage Limited() => new(HttpStatusCode.TooManyRequests) { Headers = { RetryAfter = new(TimeSpan.Zero) } };
+    }
+
+    [Fact]
     public async Task A_download_of_many_replies_goes_on_after_each_failure()
     {
         var order = new Order { Note = new string('x', 10_000) };
@@ -145,6 +226,13 @@ public sealed class SyncRoundTests : DeviceTest
         await shop.SyncAsync(Cancel);
 
         Assert.Equal(21, CountIn(shop));
+    }
+
+    private async Task LoseReplyAsync(OfflineBucket shop)
+    {
+        Link.LosesReplies = true;
+        await FailingSyncAsync(shop);
+        Link.LosesReplies = false;
     }
 
     private Task OperateAsync(HttpMethod method, string route) =>
