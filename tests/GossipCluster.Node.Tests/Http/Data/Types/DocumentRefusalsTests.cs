@@ -18,7 +18,6 @@ public sealed class DocumentRefusalsTests(RedisNode node)
 
     [Theory]
     [InlineData("[]", "400 bad-document", "must be a JSON object")]
-    [InlineData("""{"a":1,}""", "400 bad-json", "trailing comma at the end which is not supported.")]
     [InlineData("null", "400 bad-document", "must be a JSON object")]
     [InlineData("""{"a":1,"b":2,"a":null}""", "400 bad-document", "twice")]
     [InlineData("""{"o":{"ü":1,"\u00FC":2}}""", "400 bad-document", "twice")]
@@ -79,6 +78,15 @@ public sealed class DocumentRefusalsTests(RedisNode node)
         await AssertBadDocumentAsync($$"""{"{{new string('n', 1025)}}":1}""", "400 bad-document", "1024 bytes");
         await AssertBadDocumentAsync($$"""{"a":"{{new string('v', 4 << 20)}}"}""", "413 operation-too-large", "4194304");
         await AssertBadDocumentAsync(ObjectOf(members: 100_001), "413 operation-too-large", "100000");
+    }
+
+    [Fact]
+    public async Task A_trailing_comma_is_named_without_advice_about_the_parser()
+    {
+        var reply = await _plain.PutAsync("""{"a":1,}""");
+
+        Assert.Contains("trailing comma", reply.Body, StringComparison.Ordinal);
+        Assert.DoesNotContain("reader options", reply.Body, StringComparison.Ordinal);
     }
 
     [Fact]
