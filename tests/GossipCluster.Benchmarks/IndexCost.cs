@@ -22,7 +22,7 @@ internal static class IndexCost
     {
         MeasureMemory(output, "keys such as order-123456", number => $"order-{number}");
         MeasureMemory(output, "UUIDs as keys", _ => $"{Guid.NewGuid()}");
-        MeasureWrites(output, "a put that changes both members", () => NewOrder(otherMembers: 17));
+        MeasureWrites(output, "a put that changes both members", () => NewOrder(otherMembers: 16));
         MeasureWrites(output, "an edit of an indexed member", () => new DocumentStep.Enter([Member("total", Dice.Next(100_000) / 100m)]));
         MeasureWrites(output, "an edit of another member", () => new DocumentStep.Enter([Member("member0", Dice.Next())]));
     }
@@ -31,7 +31,7 @@ internal static class IndexCost
     {
         var replicas = Enumerable.Range(0, ReplicaCount).Select(_ => new BusyReplica()).ToList();
         for (var i = 0; i < OrderCount; i++) Write(replicas[i % ReplicaCount], nameOf(i), NewOrder(otherMembers: 0));
-        foreach (var index in (string[])["/customer", "/total", "/placed", IndexList.Keys])
+        foreach (var index in (string[])["/customer", "/total", "/placed", "/payment", IndexList.Keys])
         {
             var before = GC.GetTotalMemory(forceFullCollection: true);
             foreach (var replica in replicas) Build(replica, index);
@@ -47,8 +47,8 @@ internal static class IndexCost
         BusyReplica plain = new(), indexed = new();
         Build(indexed, "/customer");
         Build(indexed, "/total");
-        TimeOfWrite(plain, () => NewOrder(otherMembers: 17));
-        TimeOfWrite(indexed, () => NewOrder(otherMembers: 17));
+        TimeOfWrite(plain, () => NewOrder(otherMembers: 16));
+        TimeOfWrite(indexed, () => NewOrder(otherMembers: 16));
 
         var rounds = Enumerable.Range(0, Rounds)
             .Select(_ => (Plain: TimeOfWrite(plain, step), Indexed: TimeOfWrite(indexed, step))).ToList();
@@ -81,6 +81,7 @@ internal static class IndexCost
         Member("customer", $"customer-{Dice.Next(OrderCount / 20)}"),
         Member("total", Dice.Next(100_000) / 100m),
         Member("placed", DateTimeOffset.UnixEpoch.AddTicks(Dice.NextInt64(365 * TimeSpan.TicksPerDay))),
+        Member("payment", Guid.NewGuid()),
         .. Enumerable.Range(0, otherMembers).Select(number => Member($"member{number}", "eleven byte")),
     ]);
 
