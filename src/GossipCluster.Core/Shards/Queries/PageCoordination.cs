@@ -21,6 +21,9 @@ internal sealed class PageCoordination
 {
     private const int ParallelReadsMax = 128;
 
+    // The clock of a deciding read can include a plain write that only its proposer has. If that node dies, no replica reaches the clock.
+    private static readonly TimeSpan DecideAgainAfter = TimeSpan.FromSeconds(1);
+
     private readonly Query _query;
     private readonly IndexRules _rules;
     private readonly PositionRange _range;
@@ -31,6 +34,7 @@ internal sealed class PageCoordination
     private readonly HashSet<Key> _seen = [];
     private QueryReply? _failure;
     private DotSet? _decided;
+    private bool _mayDecideAgain;
     private bool _isPartial;
     private bool _hasAllEntries;
     private int _takenCount;
@@ -66,8 +70,7 @@ internal sealed class PageCoordination
 
         if (left <= TimeSpan.Zero) return new QueryStep.Answer(QueryFailures.TimedOut);
         if (NeedsDecisions) return ReadOf([_query.Bucket.HiddenSibling([])], left);
-        if (_unplaced.Count + _entries.Count == 0)
-            return new QueryStep.Scan(Selection, _query.Quorum, _query.NeedsMajority, left) { Decided = _decided };
+        if (_unplaced.Count + _entries.Count == 0) return BeginScan(left);
 
         TakeCandidates();
         return ReadOf(_reading.Select(candidate => candidate.Key), left);
@@ -78,6 +81,13 @@ internal sealed class PageCoordination
         var selection = Selection;
         var all = new ScanResult(selection, _rules);
         foreach (var result in ofShards) all.Add(result);
+
+        if (_mayDecideAgain && (all.Failure == QueryFailures.TimedOut || all.Failure is QueryReply.Building))
+        {
+            _decided = null;
+            _reading.Clear();
+            return;
+        }
 
         _failure = all.Failure;
         _isPartial |= all.IsPartial;
@@ -94,6 +104,13 @@ internal sealed class PageCoordination
             if (reply is ReadReply.Found found) Place(key, entry, found);
             else if (reply is not ReadReply.NotFound) _failure = new QueryReply.ReadFailed(reply);
         }
+    }
+
+    private QueryStep.Scan BeginScan(TimeSpan left)
+    {
+        _mayDecideAgain = _decided is not null && left > 2 * DecideAgainAfter;
+        var timeout = _mayDecideAgain ? DecideAgainAfter : left;
+        return new QueryStep.Scan(Selection, _query.Quorum, _query.NeedsMajority, timeout) { Decided = _decided };
     }
 
     private QueryStep.Read ReadOf(IEnumerable<Key> keys, TimeSpan timeout) =>

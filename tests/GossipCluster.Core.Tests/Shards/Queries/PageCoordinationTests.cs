@@ -41,6 +41,20 @@ public sealed class PageCoordinationTests
     }
 
     [Fact]
+    public void An_atomic_bucket_is_decided_again_if_no_replica_reaches_the_clock()
+    {
+        var page = new PageCoordination(Two with { Bucket = Two.Bucket.ToAtomic() }, IndexRules.Default);
+        Assert.IsType<QueryStep.Read>(page.Next(TimeSpan.Zero));
+        page.Read([new ReadReply.NotFound(DotSet.Empty)]);
+        var scan = Assert.IsType<QueryStep.Scan>(page.Next(TimeSpan.Zero));
+
+        page.Scanned([new ScanResult(scan.Selection, IndexRules.Default) { Failure = QueryFailures.TimedOut }]);
+
+        Assert.NotNull(scan.Decided);
+        Assert.IsType<QueryStep.Read>(page.Next(scan.Timeout));
+    }
+
+    [Fact]
     public void Large_values_are_not_read_together() =>
         Assert.Single(Scan(Entry(1, "a") with { Bytes = Two.BytesMax }, Entry(2, "b")).Commands);
 
