@@ -24,7 +24,8 @@ internal sealed partial class SimNode
             world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world, this) };
         var deciding = world.Plan.Deciding.GetValueOrDefault();
         Journal.MayStopVoting |= deciding != Decisions.DecidingMutant.None;
-        Shard = new Shard(_context, Journal, new Decisions.SimDecidingRules(deciding), new Decisions.SimVoterRules(deciding, Name, Disk));
+        var decidingRules = new Decisions.SimDecidingRules(deciding, world.Plan.Buckets);
+        Shard = new Shard(_context, Journal, decidingRules, new Decisions.SimVoterRules(deciding, Name, Disk));
         RestartAntiEntropy();
         IsAlive = true;
         world.Trace($"{Name} starts, was {Disk.Id}");

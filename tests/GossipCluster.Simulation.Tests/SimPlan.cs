@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
@@ -144,6 +145,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
 
     /// <summary>True if the bucket type of Redis keys is atomic.</summary>
     public bool HasAtomicBucket { get; init; }
+
+    /// <summary>The rules of atomic buckets; null for those that <see cref="Deciding"/> selects.</summary>
+    public BucketRules? Buckets { get; init; }
 
     /// <summary>True if a bucket type holds limits.</summary>
     public bool HasLimits { get; init; }

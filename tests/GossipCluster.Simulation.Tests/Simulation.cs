@@ -173,6 +173,9 @@ internal sealed partial class Simulation : ISeededRun
 
     private DateTimeOffset ClientClock => DateTimeOffset.UnixEpoch + TimeSpan.FromDays(1) + Now + _skipped;
 
+    /// <summary>Moves the time of day forward on all nodes. Timeouts do not notice.</summary>
+    public void SkipTime(TimeSpan time) => _skipped += time;
+
     public void After(TimeSpan delay, Action action) => At(Now + delay, action);
 
     public void At(TimeSpan time, Action action) => _events.Enqueue(action, (time < Now ? Now : time, _order++));

@@ -142,9 +142,9 @@ public enum DecidingMutant
     VacantPlace,
 }
 
-internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
+internal sealed class SimDecidingRules(DecidingMutant mutant, BucketRules? buckets) : DecidingRules
 {
-    public override BucketRules Buckets { get; } = new()
+    public override BucketRules Buckets { get; } = buckets ?? new()
     {
         RollsBack = mutant != DecidingMutant.NoRollBack,
         FindsReceipts = mutant != DecidingMutant.NoReceipts,

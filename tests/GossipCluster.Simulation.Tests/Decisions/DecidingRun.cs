@@ -10,6 +10,12 @@ internal interface IDecidingClients
     /// <summary>The most by which two clocks may differ.</summary>
     TimeSpan SkewMax { get; }
 
+    /// <summary>True if the faults may end early, because the clients have got enough answers.</summary>
+    bool AreDone => false;
+
+    /// <summary>Adds the settings that only these clients need.</summary>
+    SimPlan Adapt(SimPlan plan) => plan;
+
     /// <summary>Sends a request. No other one has the same value.</summary>
     void Send(Simulation world, string value);
 
@@ -46,7 +52,7 @@ internal sealed class DecidingRun : ISeededRun
         };
         if (seed % 3 == 0) plan = plan with { Replica = plan.Replica with { AliasBytesMin = 1 } };
         if (_random.Next(8) == 0) plan = plan.InRegions() with { FirstMembers = 6 };
-        World = new Simulation(plan, trace);
+        World = new Simulation(_clients.Adapt(plan), trace);
         _faults = new DecidingFaults(World, _random, _clients.SkewMax);
     }
 
@@ -58,7 +64,7 @@ internal sealed class DecidingRun : ISeededRun
         if (World.Plan.HasFounders) CreateTypesSoon();
         World.Advance(TimeSpan.FromMilliseconds(World.Plan.IsScheduleFast ? 300 : 2000));
         var copies = World.Plan.Seed % 3 == 0 ? World.Net.HoldCopies() : null;
-        for (var step = 0; step < Steps; step++)
+        for (var step = 0; step < Steps && !_clients.AreDone; step++)
         {
             _faults.Step();
             _clients.Send(World, $"{100 + step}");

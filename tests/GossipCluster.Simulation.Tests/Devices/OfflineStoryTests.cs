@@ -1,0 +1,133 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Offline;
+using GossipCluster.Offline.Rules;
+
+namespace GossipCluster.Simulation.Tests.Devices;
+
+/// <summary>What the random runs of devices do not reach: the real limits, lost decisions, and the exceptions of the promise.</summary>
+public sealed class OfflineStoryTests
+{
+    [Fact]
+    public void Two_tills_that_create_the_same_totals_offline_both_count()
+    {
+        var shop = new Shop();
+        SimDevice[] tills = [shop.NewTill("one"), shop.NewTill("two")];
+        foreach (var till in tills) shop.Sell(till);
+
+        shop.Sync(tills);
+
+        Assert.Equal(2, shop.Total);
+    }
+
+    [Fact]
+    public void More_runs_than_a_mark_keeps_all_count_and_only_a_restored_file_has_doubts()
+    {
+        var shop = new Shop();
+        var till = shop.SyncedTill();
+        for (var day = 0; day < 40; day++)
+        {
+            shop.Sell(till);
+            till.Restart();
+        }
+
+        var backup = till.Backup();
+        shop.LoseReply(till);
+        shop.Headquarters.PassWeeks();
+        shop.Sync(till);
+        backup.StartFromBackup();
+        shop.Sync(backup);
+
+        Assert.Equal(40, shop.Total);
+        Assert.Empty(till.Copy.Failed);
+        Assert.Equal(Enumerable.Repeat(ChangeState.Uncertain, 40 - 32), backup.Copy.Failed.Select(change => change.State));
+    }
+
+    [Theory]
+    [InlineData(OfflineMutant.None, ResetCause.MarkLost)]
+    [InlineData(OfflineMutant.AnyRevision, ResetCause.None)]
+    public void A_till_is_told_if_lost_decisions_take_its_mark_back(OfflineMutant mutant, ResetCause expected)
+    {
+        var shop = new Shop(mutant);
+        var till = shop.SyncedTill();
+        var key = shop.Endpoint.History.Bucket.HiddenSibling("device:user\0till"u8);
+        var before = Assert.IsType<DataValue.Register>(shop.Cluster.A.ReplicaOf(0).Read(key));
+        shop.Sell(till);
+        shop.Sync(till);
+
+        shop.Headquarters.AllowLostMarks();
+        shop.Write(shop.Endpoint.CommandOf(new Operation.Assign(before.Value.ToArray()), key, DataType.Register));
+        shop.Write(shop.Headquarters.SingleWriteOf(Verb.Delete, "totals"));
+        shop.Exchange(till);
+
+        Assert.Equal(expected, till.Copy.Reset);
+        Assert.Equal(expected == ResetCause.MarkLost, till.Copy.Exists("totals"));
+    }
+
+    [Fact]
+    public void A_restored_file_of_a_forgotten_till_doubts_a_change_that_it_has_never_sent()
+    {
+        var shop = new Shop();
+        var backup = SellAndForget(shop, shop.SyncedTill());
+
+        shop.Sync(backup);
+
+        Assert.Equal(1, shop.Total);
+        Assert.Equal(ChangeState.Uncertain, Assert.Single(backup.Copy.Failed).State);
+    }
+
+    /// <summary>The exception in docs/start/guarantees.md. File and bucket are the same as if the till had never synced.</summary>
+    [Fact]
+    public void A_file_from_before_the_first_sync_counts_again_if_its_till_was_forgotten()
+    {
+        var shop = new Shop();
+        var backup = SellAndForget(shop, shop.NewTill());
+
+        var shown = Assert.Throws<InvariantException>(() => shop.Exchange(backup));
+        var applied = Assert.Throws<InvariantException>(() => shop.Exchange(backup));
+
+        Assert.Contains(OfflinePromises.ShownOnce.Name, shown.Message, StringComparison.Ordinal);
+        Assert.Contains(OfflinePromises.AppliedOnce.Name, applied.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_document_that_expires_while_a_till_is_away_leaves_its_copy()
+    {
+        var shop = new Shop();
+        shop.Headquarters.OfferForOneDay();
+        shop.Cluster.Wait(.2);
+        var till = shop.SyncedTill();
+        Assert.Equal([BucketHistory.Offer], till.Copy.Keys());
+
+        shop.Headquarters.PassWeeks();
+        shop.Sync(till);
+
+        Assert.Empty(till.Copy.Keys());
+    }
+
+    [Fact]
+    public void The_comparison_with_a_scan_notices_a_missing_tag()
+    {
+        var shop = new Shop();
+        shop.Write(shop.Headquarters.SingleWriteOf(Verb.Overwrite, "tea"));
+        shop.SyncedTill();
+        var bucket = shop.Endpoint.History.Bucket;
+        BucketChecks.CheckTags(shop.Cluster.World);
+
+        var index = shop.Cluster.A.ReplicaOf(0).Tags.Use(bucket, now: 0, recentSumsMin: 0);
+        index.Set(bucket.AtomicSibling("tea"u8), document: null);
+
+        Assert.Throws<InvariantException>(() => BucketChecks.CheckTags(shop.Cluster.World));
+    }
+
+    /// <summary>Returns a file in which the sale still waits.</summary>
+    private static SimDevice SellAndForget(Shop shop, SimDevice till)
+    {
+        shop.Sell(till);
+        var backup = till.Backup();
+        shop.Sync(till);
+        shop.Forget(till);
+        backup.StartFromBackup();
+        return backup;
+    }
+}

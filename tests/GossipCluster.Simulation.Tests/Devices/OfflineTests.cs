@@ -1,0 +1,64 @@
+using GossipCluster.Simulation.Tests.Checks;
+using GossipCluster.Simulation.Tests.Decisions;
+using static GossipCluster.Simulation.Tests.Devices.OfflinePromises;
+
+namespace GossipCluster.Simulation.Tests.Devices;
+
+/// <summary>The real rules of devices against the real shards, in random runs (docs/design.md#0081).</summary>
+public sealed class OfflineTests
+{
+    private static readonly Dictionary<OfflineMutant, (Promise Broken, int Seed)> Known = new()
+    {
+        [OfflineMutant.OneNumber] = (AppliedOrReported, 0),
+        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 0),
+        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 0),
+        [OfflineMutant.RefusalsNotStored] = (AppliedOrReported, 0),
+        [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 0),
+        [OfflineMutant.DownloadsWithoutMark] = (ShownOnce, 0),
+        [OfflineMutant.AnyMark] = (AppliedOnce, 0),
+        [OfflineMutant.AnyEpoch] = (ResetsAreTold, 0),
+        [OfflineMutant.OutboxSurvivesMark] = (AppliedOnce, 0),
+        [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 0),
+        [OfflineMutant.EditsCreate] = (StaysDeleted, 0),
+        [OfflineMutant.TagsIgnoreDrafts] = (ShownOnce, 0),
+        [OfflineMutant.NoRollBack] = (OnlyOperations, 0),
+        [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 0),
+        [OfflineMutant.FailuresInMemory] = (AppliedOrReported, 0),
+    };
+
+    /// <summary>Random runs lose no decisions, so <see cref="OfflineStoryTests"/> has the mutant that needs such a loss.</summary>
+    public static TheoryData<OfflineMutant> Mutants =>
+        [.. Enum.GetValues<OfflineMutant>().Except([OfflineMutant.None, OfflineMutant.AnyRevision])];
+
+    [Fact]
+    public void Changes_of_devices_count_once_through_all_faults() =>
+        Seeds.Run(Seeds.AreLong ? 500 : 60, All, (seed, trace) => RunOf(seed, trace: trace));
+
+    [Theory]
+    [MemberData(nameof(Mutants))]
+    public void A_wrong_design_breaks_its_promise(OfflineMutant mutant) =>
+        Seeds.AssertAny(Known[mutant].Seed, seed => Seeds.Shows(RunOf(seed, mutant), Known[mutant].Broken.Name));
+
+    /// <summary>The runs are short. This shows that their faults still reach the rules of consensus.</summary>
+    [Theory]
+    [InlineData(DecidingMutant.NoRecovery, 0)]
+    [InlineData(DecidingMutant.NoCatchUp, 0)]
+    public void Devices_notice_a_broken_rule_of_decisions(DecidingMutant mutant, int known) =>
+        Seeds.AssertAny(known, seed => Seeds.Shows(RunOf(seed, deciding: mutant), DecidingRun.Noticed));
+
+    [Fact]
+    public void A_seed_gives_the_same_run_again()
+    {
+        var first = RunOf(seed: 1, trace: true);
+        var second = RunOf(seed: 1, trace: true);
+
+        first.Run();
+        second.Run();
+
+        Assert.Equal(first.World.TraceText, second.World.TraceText);
+    }
+
+    private static DecidingRun RunOf(
+        int seed, OfflineMutant mutant = OfflineMutant.None, DecidingMutant deciding = DecidingMutant.None, bool trace = false) =>
+        new(seed, random => new DeviceClients(random, mutant), deciding, trace);
+}
