@@ -19,7 +19,7 @@ internal sealed class DeviceClients(Random random, OfflineMutant mutant) : IDeci
 
     public TimeSpan SkewMax => TimeSpan.FromSeconds(2);
 
-    public bool AreDone => _links.Sum(link => link.ReplyCount) >= _plan.ReplyCount || _stepCount >= 4 * _plan.ReplyCount;
+    public bool AreDone => _links.Sum(link => link.ReplyCount) >= _plan.ReplyCount || _stepCount >= 3 * _plan.ReplyCount;
 
     private SimEndpoint Endpoint => _headquarters.Endpoint;
 

@@ -52,4 +52,7 @@ public enum OfflineMutant
 
     /// <summary>The file does not keep failed changes, so only an event reports them.</summary>
     FailuresInMemory,
+
+    /// <summary>A reply does not name the documents that are gone.</summary>
+    DeletesNotSent,
 }

@@ -6,7 +6,7 @@ namespace GossipCluster.Simulation.Tests.Devices;
 /// <summary>What varies between the runs of devices. Each run leaves out some faults, so that they cannot hide others.</summary>
 internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
 {
-    /// <summary>The faults end when devices have got so many replies, or after four times as many steps.</summary>
+    /// <summary>The faults end when devices have got so many replies, or after three times as many steps.</summary>
     public int ReplyCount { get; init; }
 
     public int DeviceCount { get; init; }

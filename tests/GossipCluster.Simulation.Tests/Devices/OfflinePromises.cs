@@ -28,6 +28,7 @@ internal static class OfflinePromises
     public static readonly Promise ForbiddenTooLate = IfItOccurs("reached: an applied change is forbidden");
     public static readonly Promise OutboxRestored = IfItOccurs("reached: an old file has an applied change");
     public static readonly Promise RunDropped = IfItOccurs("reached: a mark has dropped a run");
+    public static readonly Promise RefusalDropped = IfItOccurs("reached: a mark has dropped a refusal");
     public static readonly Promise RangeSplit = IfItOccurs("reached: a range is split");
     public static readonly Promise AppliedInFaults = IfItOccurs("reached: an upload amid the cluster's faults");
 
@@ -35,7 +36,7 @@ internal static class OfflinePromises
     [
         AppliedOnce, AppliedOrReported, MarksAreComplete, ShownOnce, OnlyOperations, StaysDeleted, CopiesAreEqual, EventsAreComplete,
         ResetsAreTold, TagsMatchScan, WaitsEnd, NoTombstones, CreationsComeFirst, RefusalsAreTrue, DoubtsHaveCause, ResetsHaveCause,
-        Promise.Converges, SentAgain, ForbiddenTooLate, OutboxRestored, RunDropped, RangeSplit, AppliedInFaults,
+        Promise.Converges, SentAgain, ForbiddenTooLate, OutboxRestored, RunDropped, RefusalDropped, RangeSplit, AppliedInFaults,
     ];
 
     /// <summary>The error names the promise, so that the test of a mutant can say which one must break.</summary>

@@ -44,6 +44,24 @@ public sealed class OfflineStoryTests
     }
 
     [Theory]
+    [InlineData(OfflineMutant.None, 2)]
+    [InlineData(OfflineMutant.OneNumber, 1)]
+    public void The_new_change_of_a_restored_file_counts_although_its_number_was_used(OfflineMutant mutant, int expected)
+    {
+        var shop = new Shop(mutant);
+        var till = shop.SyncedTill();
+        var backup = till.Backup();
+        shop.Sell(till);
+        shop.Sync(till);
+
+        backup.StartFromBackup();
+        shop.Sell(backup);
+        shop.LoseReply(backup);
+
+        Assert.Equal(expected, shop.Total);
+    }
+
+    [Theory]
     [InlineData(OfflineMutant.None, ResetCause.MarkLost)]
     [InlineData(OfflineMutant.AnyRevision, ResetCause.None)]
     public void A_till_is_told_if_lost_decisions_take_its_mark_back(OfflineMutant mutant, ResetCause expected)

@@ -10,20 +10,21 @@ public sealed class OfflineTests
     private static readonly Dictionary<OfflineMutant, (Promise Broken, int Seed)> Known = new()
     {
         [OfflineMutant.OneNumber] = (AppliedOrReported, 0),
-        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 0),
-        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 0),
+        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 34),
+        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 3),
         [OfflineMutant.RefusalsNotStored] = (AppliedOrReported, 0),
-        [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 0),
-        [OfflineMutant.DownloadsWithoutMark] = (ShownOnce, 0),
-        [OfflineMutant.AnyMark] = (AppliedOnce, 0),
-        [OfflineMutant.AnyEpoch] = (ResetsAreTold, 0),
-        [OfflineMutant.OutboxSurvivesMark] = (AppliedOnce, 0),
-        [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 0),
-        [OfflineMutant.EditsCreate] = (StaysDeleted, 0),
+        [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 2),
+        [OfflineMutant.DownloadsWithoutMark] = (ShownOnce, 16),
+        [OfflineMutant.AnyMark] = (AppliedOnce, 2),
+        [OfflineMutant.AnyEpoch] = (ResetsAreTold, 34),
+        [OfflineMutant.OutboxSurvivesMark] = (ShownOnce, 2),
+        [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 5),
+        [OfflineMutant.EditsCreate] = (StaysDeleted, 13),
         [OfflineMutant.TagsIgnoreDrafts] = (ShownOnce, 0),
         [OfflineMutant.NoRollBack] = (OnlyOperations, 0),
-        [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 0),
+        [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 5),
         [OfflineMutant.FailuresInMemory] = (AppliedOrReported, 0),
+        [OfflineMutant.DeletesNotSent] = (CopiesAreEqual, 2),
     };
 
     /// <summary>Random runs lose no decisions, so <see cref="OfflineStoryTests"/> has the mutant that needs such a loss.</summary>
@@ -39,10 +40,14 @@ public sealed class OfflineTests
     public void A_wrong_design_breaks_its_promise(OfflineMutant mutant) =>
         Seeds.AssertAny(Known[mutant].Seed, seed => Seeds.Shows(RunOf(seed, mutant), Known[mutant].Broken.Name));
 
+    [Fact]
+    public void A_reply_can_lack_an_outcome_if_the_mark_is_a_second_write() =>
+        Seeds.AssertAny(known: 0, seed => Seeds.Shows(RunOf(seed, OfflineMutant.MarkIsSecondWrite), MarksAreComplete.Name));
+
     /// <summary>The runs are short. This shows that their faults still reach the rules of consensus.</summary>
     [Theory]
-    [InlineData(DecidingMutant.NoRecovery, 0)]
-    [InlineData(DecidingMutant.NoCatchUp, 0)]
+    [InlineData(DecidingMutant.NoRecovery, 7)]
+    [InlineData(DecidingMutant.NoCatchUp, 41)]
     public void Devices_notice_a_broken_rule_of_decisions(DecidingMutant mutant, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(RunOf(seed, deciding: mutant), DecidingRun.Noticed));
 

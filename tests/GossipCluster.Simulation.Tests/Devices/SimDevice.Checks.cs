@@ -34,6 +34,7 @@ internal sealed partial class SimDevice
     private void CheckReply(SentRequest sent, SyncReply reply, Received received)
     {
         _world.Reach(RunDropped, reply.Outcomes?.Forgotten > 0);
+        _world.Reach(RefusalDropped, reply.Outcomes?.Runs.Any(run => run.Uncertain > 0) == true);
         _world.Reach(RangeSplit, reply.Ranges.Any(answer => answer.Sums is not null));
         MarkSince ??= _world.Now;
         EpochSince ??= _world.Now;

@@ -78,6 +78,8 @@ internal sealed class SimEndpoint(Simulation world, Random random, OfflinePlan p
     private DeviceReply ReplyTo(Operation.SyncDevice sync, WriteReply.Written written)
     {
         var reply = DeviceReplies.OfSync(written.Replies!);
+        if (plan.Mutant == OfflineMutant.DeletesNotSent)
+            return reply with { Ranges = [.. reply.Ranges.Select(answer => answer with { Gone = [] })] };
         if (plan.Mutant != OfflineMutant.RefusalBypassesMark || reply.Outcomes is not { } outcomes) return reply;
 
         return reply with { Outcomes = outcomes with { Runs = [.. outcomes.Runs.Select(run => WithForbidden(run, sync))] } };
