@@ -98,6 +98,8 @@ internal sealed class DeviceClients(Random random, OfflineMutant mutant) : IDeci
     private void Work(SimDevice device)
     {
         if (OneIn(device.Copy.WaitingCount < 4 ? 2 : 8)) device.Make(_changes.Next(Endpoint.NextLabel(), key => device.View[key]));
+        if (device.Copy.WaitingCount > 0 && OneIn(50))
+            device.Withdraw(device.Copy.Waiting.ElementAt(random.Next(device.Copy.WaitingCount)).Id);
         if (device.Copy.Reset != ResetCause.None && OneIn(2)) device.AcceptReset();
         if (device.Copy.Failed.FirstOrDefault() is not { } failed || !OneIn(4)) return;
 

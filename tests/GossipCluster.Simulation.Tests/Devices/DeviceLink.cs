@@ -31,6 +31,7 @@ internal sealed class DeviceLink(SimEndpoint endpoint, Random random, SimDevice 
     {
         if (IsOffline) return;
 
+        if (_open is { } abandoned) Device.Copy.Shrink(abandoned.Request);
         var sent = Device.NextRequest(waitSeconds, uploads);
         _open = sent;
         HasSucceeded = false;

@@ -19,6 +19,8 @@ internal sealed class ModelChange(IReadOnlyList<Intent> intents)
     /// <summary>True if the application's callback has refused an attempt.</summary>
     public bool WasForbidden { get; set; }
 
+    public bool WasWithdrawn { get; set; }
+
     public bool IsReportedAsRefused { get; set; }
 
     public bool Creates(string key) => intents.Any(intent => intent.Verb == Verb.Create && intent.Key == key);

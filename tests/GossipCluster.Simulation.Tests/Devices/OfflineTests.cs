@@ -9,21 +9,21 @@ public sealed class OfflineTests
 {
     private static readonly Dictionary<OfflineMutant, (Promise Broken, int Seed)> Known = new()
     {
-        [OfflineMutant.OneNumber] = (AppliedOrReported, 0),
-        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 34),
-        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 3),
+        [OfflineMutant.OneNumber] = (AppliedOrReported, 3),
+        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 58),
+        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 5),
         [OfflineMutant.RefusalsNotStored] = (AppliedOrReported, 0),
-        [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 2),
-        [OfflineMutant.DownloadsWithoutMark] = (ShownOnce, 16),
-        [OfflineMutant.AnyMark] = (AppliedOnce, 2),
+        [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 3),
+        [OfflineMutant.DownloadsWithoutMark] = (ShownOnce, 130),
+        [OfflineMutant.AnyMark] = (AppliedOnce, 26),
         [OfflineMutant.AnyEpoch] = (ResetsAreTold, 34),
-        [OfflineMutant.OutboxSurvivesMark] = (ShownOnce, 2),
-        [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 5),
-        [OfflineMutant.EditsCreate] = (StaysDeleted, 13),
+        [OfflineMutant.OutboxSurvivesMark] = (ShownOnce, 218),
+        [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 3),
+        [OfflineMutant.EditsCreate] = (StaysDeleted, 5),
         [OfflineMutant.TagsIgnoreDrafts] = (ShownOnce, 0),
-        [OfflineMutant.NoRollBack] = (OnlyOperations, 0),
-        [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 5),
-        [OfflineMutant.FailuresInMemory] = (AppliedOrReported, 0),
+        [OfflineMutant.NoRollBack] = (OnlyOperations, 3),
+        [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 0),
+        [OfflineMutant.FailuresInMemory] = (AppliedOrReported, 6),
         [OfflineMutant.DeletesNotSent] = (CopiesAreEqual, 2),
     };
 
@@ -42,12 +42,12 @@ public sealed class OfflineTests
 
     [Fact]
     public void A_reply_can_lack_an_outcome_if_the_mark_is_a_second_write() =>
-        Seeds.AssertAny(known: 0, seed => Seeds.Shows(RunOf(seed, OfflineMutant.MarkIsSecondWrite), MarksAreComplete.Name));
+        Seeds.AssertAny(known: 14, seed => Seeds.Shows(RunOf(seed, OfflineMutant.MarkIsSecondWrite), MarksAreComplete.Name));
 
     /// <summary>The runs are short. This shows that their faults still reach the rules of consensus.</summary>
     [Theory]
-    [InlineData(DecidingMutant.NoRecovery, 7)]
-    [InlineData(DecidingMutant.NoCatchUp, 41)]
+    [InlineData(DecidingMutant.NoRecovery, 143)]
+    [InlineData(DecidingMutant.NoCatchUp, 17)]
     public void Devices_notice_a_broken_rule_of_decisions(DecidingMutant mutant, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(RunOf(seed, deciding: mutant), DecidingRun.Noticed));
 

@@ -82,7 +82,7 @@ internal sealed partial class SimDevice
             return;
         }
 
-        View.Withdraw(change);
+        View.Remove(change);
         if (stored.Refusal is { } refusal)
             _world.Require(RefusalsAreTrue, HasReason(change, refusal), $"{this} has {refusal.Error} for {change}");
         if (stored.State == ChangeState.Waiting) return;
@@ -104,6 +104,7 @@ internal sealed partial class SimDevice
     private bool HasReason(ModelChange change, Refusal refusal)
     {
         if (refusal.Error == "forbidden") return change.WasForbidden;
+        if (refusal.Error == Refusal.Withdrawn.Error) return change.WasWithdrawn;
         if (refusal.Error != Refusal.FollowsRefused.Error)
             return Enumerable.Range(change.MadeAt, _history.Moment - change.MadeAt + 1).Any(moment => !_history.Fits(change, moment));
 

@@ -94,6 +94,15 @@ internal sealed partial class SimDevice
         Failed.Remove(id);
     });
 
+    public void Withdraw(long id) => UnlessDiskIsFull(() =>
+    {
+        if (Copy.Withdraw(id) is not { } withdrawn) return;
+
+        _world.Trace($"{this} withdraws {Waiting[id]}");
+        Waiting[id].WasWithdrawn = true;
+        CheckFile(new Received([.. withdrawn.Steps.Select(step => step.Key)], Failed: []));
+    });
+
     public void AcceptReset() => UnlessDiskIsFull(() =>
     {
         var isMarkLost = Copy.Reset == ResetCause.MarkLost;
@@ -146,13 +155,21 @@ internal sealed partial class SimDevice
 
     private ModelChange ModelOf(IReadOnlyList<Intent> intents)
     {
-        // An edit of a document that came from the bucket must never create it.
-        var wasSeen = (string key) => View[key] is not null && File.TextOf(key) is not null;
         var meant = intents
-            .Select(intent => intent.Verb == Verb.AddOrCreate && wasSeen(intent.Key) ? intent with { Verb = Verb.Add } : intent)
+            .Select(intent => intent.Verb == Verb.AddOrCreate && IsKnown(intent.Key) ? intent with { Verb = Verb.Add } : intent)
             .ToList();
         var creations = meant.Where(intent => !intent.MayCreate).Select(intent => View.CreationOf(intent.Key));
         return new ModelChange(meant) { IsOfDevice = true, MadeAt = _history.Moment, BuildsOn = [.. creations.OfType<ModelChange>()] };
+    }
+
+    /// <summary>An edit must not create a document that the device has downloaded, has created, or knows to have changed.</summary>
+    private bool IsKnown(string key)
+    {
+        var proofs = from change in File.Load().Changes.Values.OfType<Change>()
+                     from step in change.ShownSteps
+                     where step.Key == key && (step.Kind == StepKind.Create || change.State == ChangeState.Applied)
+                     select step;
+        return View[key] is not null && (File.TextOf(key) is not null || proofs.Any());
     }
 
     private void Store(SentRequest sent, SyncReply reply)

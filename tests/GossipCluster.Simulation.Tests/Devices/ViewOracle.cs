@@ -22,7 +22,7 @@ internal sealed class ViewOracle(Simulation world, BucketHistory history)
     public void Add(ModelChange change) => Own.AddRange(change.Intents.Select(intent => (change, intent)));
 
     /// <summary>From now on, the file shows this change only where the bucket contains it.</summary>
-    public void Withdraw(ModelChange change) => Own.RemoveAll(own => own.Change == change);
+    public void Remove(ModelChange change) => Own.RemoveAll(own => own.Change == change);
 
     /// <summary>The file's own change that has created the document which it shows; null if there is none.</summary>
     public ModelChange? CreationOf(string key)
