@@ -33,6 +33,7 @@
     - href: develop/moving-from-riak.md
     - href: develop/moving-from-akka-distributeddata.md
     - href: samples/Shop/README.md
+    - href: samples/Tills/README.md
     - href: samples/RedisApp/README.md
 - name: Operate
   items:

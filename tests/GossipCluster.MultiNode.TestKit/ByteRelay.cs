@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 
 namespace GossipCluster.MultiNode.TestKit;
 
@@ -15,15 +16,19 @@ public sealed class ByteRelay : IAsyncDisposable
 
     private readonly string _host;
     private readonly int _port;
+    private readonly bool _isProxy;
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _end = new();
-    private readonly ConcurrentDictionary<Task, bool> _connections = new();
+    private readonly ConcurrentDictionary<Task, Socket> _connections = new();
     private readonly Task _accepting;
     private volatile TaskCompletionSource _open = Opened();
+    private volatile bool _isCut;
+    private long _byteCount;
 
-    private ByteRelay(string host, int port)
+    private ByteRelay(string host, int port, bool isProxy)
     {
         (_host, _port) = (host, port);
+        _isProxy = isProxy;
         _listener.Start();
         _accepting = AcceptAsync();
     }
@@ -34,8 +39,24 @@ public sealed class ByteRelay : IAsyncDisposable
     /// <summary>How long each read waits before it is forwarded. Delays add up, so this suits one request at a time.</summary>
     public TimeSpan Delay { get; set; }
 
+    /// <summary>The forwarded bytes of both directions.</summary>
+    public long ByteCount => Interlocked.Read(ref _byteCount);
+
     /// <summary>Starts a relay.</summary>
-    public static ByteRelay To(string host, int port) => new(host, port);
+    public static ByteRelay To(string host, int port) => new(host, port, isProxy: false);
+
+    /// <summary>Starts an HTTP proxy that accepts only <c>CONNECT</c>, and only for this server.</summary>
+    public static ByteRelay ProxyTo(string host, int port) => new(host, port, isProxy: true);
+
+    /// <summary>Closes all connections, and each new one until <see cref="Reconnect"/>.</summary>
+    public void Cut()
+    {
+        _isCut = true;
+        foreach (var client in _connections.Values) client.Dispose();
+    }
+
+    /// <summary>Serves new connections again.</summary>
+    public void Reconnect() => _isCut = false;
 
     /// <summary>Stops the traffic in both directions.</summary>
     public void Hold()
@@ -77,8 +98,10 @@ public sealed class ByteRelay : IAsyncDisposable
                 return;
             }
 
+            var socket = client.Client;
             var connection = RelayAsync(client);
-            _connections.TryAdd(connection, true);
+            _connections.TryAdd(connection, socket);
+            if (_isCut) socket.Dispose();
             _ = connection.ContinueWith(done => _connections.TryRemove(done, out _), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         }
     }
@@ -92,6 +115,7 @@ public sealed class ByteRelay : IAsyncDisposable
             try
             {
                 await _open.Task.WaitAsync(_end.Token);
+                if (_isProxy && !await AcceptTunnelAsync(client.Client)) return;
                 await server.ConnectAsync(_host, _port, _end.Token);
                 await Task.WhenAll(PumpAsync(client.Client, server.Client), PumpAsync(server.Client, client.Client));
             }
@@ -100,6 +124,23 @@ public sealed class ByteRelay : IAsyncDisposable
                 // One end is gone, so the connection ends.
             }
         }
+    }
+
+    private async Task<bool> AcceptTunnelAsync(Socket client)
+    {
+        var request = new byte[4096];
+        var length = 0;
+        while (!request.AsSpan(0, length).EndsWith("\r\n\r\n"u8))
+        {
+            var read = await client.ReceiveAsync(request.AsMemory(length), _end.Token);
+            if (read == 0) return false;
+            length += read;
+        }
+
+        var expected = FormattableString.Invariant($"CONNECT {_host}:{_port} ");
+        if (!Encoding.ASCII.GetString(request, 0, length).StartsWith(expected, StringComparison.Ordinal)) return false;
+        await client.SendAsync("HTTP/1.1 200 OK\r\n\r\n"u8.ToArray(), _end.Token);
+        return true;
     }
 
     private async Task PumpAsync(Socket from, Socket to)
@@ -113,6 +154,7 @@ public sealed class ByteRelay : IAsyncDisposable
                 await _open.Task.WaitAsync(_end.Token);
                 if (read == 0) break;
                 await Task.Delay(Delay, _end.Token);
+                Interlocked.Add(ref _byteCount, read);
                 for (var sent = 0; sent < read;) sent += await to.SendAsync(buffer.AsMemory(sent, read - sent), _end.Token);
             }
         }
