@@ -1,6 +1,7 @@
 using System.Globalization;
 using BenchmarkDotNet.Running;
 using GossipCluster.Benchmarks;
+using GossipCluster.Benchmarks.Offline;
 
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- --filter '*Increment*'    benchmarks
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- memory                    bytes per key
@@ -20,6 +21,26 @@ using GossipCluster.Benchmarks;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- redis-load 6379 16 'WAIT 1 0'    SET: port, pipeline, its last command
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- restart --help            start, backup and restore beside Redis
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-couchdb --help     documents and queries beside CouchDB
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-pouchdb --help     syncs of offline copies beside PouchDB
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- devices --help            time until waiting devices see a change
+if (args is ["beside-pouchdb", .. var pouch])
+{
+    Environment.ExitCode = await PouchBenchmark.RunAsync(pouch);
+    return;
+}
+
+if (args is ["devices", .. var fleet])
+{
+    Environment.ExitCode = await FleetBenchmark.RunAsync(fleet);
+    return;
+}
+
+if (args is [SyncApplication.Command, .. var nodes])
+{
+    await SyncApplication.ServeAsync(nodes);
+    return;
+}
+
 if (args is ["beside-couchdb", .. var beside])
 {
     Environment.ExitCode = await GossipCluster.Benchmarks.BesideCouch.DocumentBenchmark.RunAsync(beside);

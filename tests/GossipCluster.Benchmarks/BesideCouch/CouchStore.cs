@@ -83,7 +83,7 @@ internal sealed class CouchStore(string home) : DocumentStore
         await base.DisposeAsync();
     }
 
-    protected override Uri UrlOf(int node) => new(Invariant($"http://127.0.0.1:{_ports.First + node}"));
+    public override Uri UrlOf(int node) => new(Invariant($"http://127.0.0.1:{_ports.First + node}"));
 
     protected override async Task CreateAsync(string collection, string[] indexed)
     {

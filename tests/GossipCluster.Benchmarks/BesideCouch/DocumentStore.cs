@@ -47,7 +47,7 @@ internal abstract class DocumentStore : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    protected abstract Uri UrlOf(int node);
+    public abstract Uri UrlOf(int node);
 
     protected abstract Task CreateAsync(string collection, string[] indexed);
 

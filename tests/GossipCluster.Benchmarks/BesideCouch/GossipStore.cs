@@ -59,7 +59,7 @@ internal sealed class GossipStore(string programs) : DocumentStore
         await base.DisposeAsync();
     }
 
-    protected override Uri UrlOf(int node) => _cluster[node].Url;
+    public override Uri UrlOf(int node) => _cluster[node].Url;
 
     protected override Task CreateAsync(string collection, string[] indexed)
     {

@@ -1,0 +1,61 @@
+using System.CommandLine;
+using System.Diagnostics;
+using GossipCluster.Benchmarks.BesideCouch;
+using static System.FormattableString;
+
+namespace GossipCluster.Benchmarks.Offline;
+
+/// <summary>Measures how soon waiting devices see the change of another device.</summary>
+internal static class FleetBenchmark
+{
+    private const int RoundSeconds = 10;
+
+    private static readonly Argument<string> Programs = new("folder") { Description = "Has the published node." };
+    private static readonly Option<int> Devices = new("--devices") { Description = "Ten in a bucket.", DefaultValueFactory = _ => 1_000 };
+
+    private static readonly Option<string> Files = new("--files")
+    {
+        Description = "The folder for the files of the devices.",
+        DefaultValueFactory = _ => Path.GetTempPath(),
+    };
+
+    private static readonly Option<int[]> Rates = new("--rates")
+    {
+        Description = "The uploads per second in each round of 10 s. The first rounds warm the processes up.",
+        DefaultValueFactory = _ => [20, 50, 100, 100, 200, 200, 200, 200, 200],
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    public static Task<int> RunAsync(string[] args)
+    {
+        var command = new RootCommand("The time until waiting devices see a change.") { Programs, Devices, Files, Rates };
+        command.SetAction(async (parsed, _) =>
+        {
+            await using var store = new GossipStore(Path.GetFullPath(parsed.GetValue(Programs)!));
+            await store.FormAsync();
+            using var application = await SyncApplication.StartAsync(store);
+            await using var fleet = new Fleet(parsed.GetValue(Files)!);
+            await fleet.OpenAsync(parsed.GetValue(Devices), application.Port);
+
+            Console.WriteLine("| uploads a second | arrivals | p50 / p99 / longest, ms | cores of nodes / application / devices |");
+            foreach (var rate in parsed.GetValue(Rates)!)
+            {
+                await MeasureAsync(fleet, rate, () => [store.Cpu, application.Cpu, Environment.CpuUsage.TotalTime]);
+            }
+        });
+        return command.Parse(args).InvokeAsync();
+    }
+
+    private static async Task MeasureAsync(Fleet fleet, int rate, Func<TimeSpan[]> cpuTimes)
+    {
+        var before = cpuTimes();
+        var watch = Stopwatch.StartNew();
+        var delays = await fleet.SellAsync(rate, RoundSeconds);
+        var cores = cpuTimes().Zip(before, (now, then) => Invariant($"{(now - then) / watch.Elapsed:0.00}"));
+
+        var times = Invariant($"{Percentile(50):0} / {Percentile(99):0} / {Percentile(100):0}");
+        Console.WriteLine(Invariant($"| {rate} | {delays.Length} | {times} | {string.Join(" / ", cores)} |"));
+
+        double Percentile(int percent) => delays[(delays.Length - 1) * percent / 100].TotalMilliseconds;
+    }
+}
