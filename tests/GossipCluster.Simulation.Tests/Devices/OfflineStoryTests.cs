@@ -2,6 +2,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Offline;
 using GossipCluster.Offline.Rules;
+using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Devices;
 
@@ -101,11 +102,33 @@ public sealed class OfflineStoryTests
         var shop = new Shop();
         var backup = SellAndForget(shop, shop.NewTill());
 
-        var shown = Assert.Throws<InvariantException>(() => shop.Exchange(backup));
-        var applied = Assert.Throws<InvariantException>(() => shop.Exchange(backup));
+        AssertBreaks(OfflinePromises.ShownOnce, () => shop.Exchange(backup));
+        AssertBreaks(OfflinePromises.AppliedOnce, () => shop.Exchange(backup));
+    }
 
-        Assert.Contains(OfflinePromises.ShownOnce.Name, shown.Message, StringComparison.Ordinal);
-        Assert.Contains(OfflinePromises.AppliedOnce.Name, applied.Message, StringComparison.Ordinal);
+    [Fact]
+    public void An_outbox_that_survives_its_mark_counts_again()
+    {
+        var shop = new Shop(OfflineMutant.OutboxSurvivesMark);
+        var backup = SellAndForget(shop, shop.SyncedTill());
+        shop.Exchange(backup);
+
+        backup.AcceptReset();
+
+        AssertBreaks(OfflinePromises.ShownOnce, () => shop.Exchange(backup));
+        AssertBreaks(OfflinePromises.AppliedOnce, () => shop.Exchange(backup));
+    }
+
+    [Fact]
+    public void A_download_without_the_mark_shows_a_sale_twice_after_a_lost_reply()
+    {
+        var shop = new Shop(OfflineMutant.DownloadsWithoutMark);
+        var till = shop.SyncedTill();
+        shop.Sell(till);
+
+        shop.LoseReply(till);
+
+        AssertBreaks(OfflinePromises.ShownOnce, () => shop.Exchange(till, uploads: false));
     }
 
     [Fact]
@@ -135,8 +158,11 @@ public sealed class OfflineStoryTests
         var index = shop.Cluster.A.ReplicaOf(0).Tags.Use(bucket, now: 0, recentSumsMin: 0);
         index.Set(bucket.AtomicSibling("tea"u8), document: null);
 
-        Assert.Throws<InvariantException>(() => BucketChecks.CheckTags(shop.Cluster.World));
+        AssertBreaks(OfflinePromises.TagsMatchScan, () => BucketChecks.CheckTags(shop.Cluster.World));
     }
+
+    private static void AssertBreaks(Promise promise, Action step) =>
+        Assert.Contains(promise.Name, Assert.Throws<InvariantException>(step).Message, StringComparison.Ordinal);
 
     /// <summary>Returns a file in which the sale still waits.</summary>
     private static SimDevice SellAndForget(Shop shop, SimDevice till)

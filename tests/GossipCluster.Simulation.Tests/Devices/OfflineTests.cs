@@ -14,10 +14,9 @@ public sealed class OfflineTests
         [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 5),
         [OfflineMutant.RefusalsNotStored] = (AppliedOrReported, 0),
         [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 3),
-        [OfflineMutant.DownloadsWithoutMark] = (ShownOnce, 130),
+        [OfflineMutant.DownloadsWithoutMark] = (MarksAreComplete, 19),
         [OfflineMutant.AnyMark] = (AppliedOnce, 26),
         [OfflineMutant.AnyEpoch] = (ResetsAreTold, 34),
-        [OfflineMutant.OutboxSurvivesMark] = (ShownOnce, 218),
         [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 3),
         [OfflineMutant.EditsCreate] = (StaysDeleted, 5),
         [OfflineMutant.TagsIgnoreDrafts] = (ShownOnce, 0),
@@ -27,9 +26,9 @@ public sealed class OfflineTests
         [OfflineMutant.DeletesNotSent] = (CopiesAreEqual, 2),
     };
 
-    /// <summary>Random runs lose no decisions, so <see cref="OfflineStoryTests"/> has the mutant that needs such a loss.</summary>
+    /// <summary><see cref="OfflineStoryTests"/> has the others.</summary>
     public static TheoryData<OfflineMutant> Mutants =>
-        [.. Enum.GetValues<OfflineMutant>().Except([OfflineMutant.None, OfflineMutant.AnyRevision])];
+        [.. Enum.GetValues<OfflineMutant>().Except([OfflineMutant.None, OfflineMutant.AnyRevision, OfflineMutant.OutboxSurvivesMark])];
 
     [Fact]
     public void Changes_of_devices_count_once_through_all_faults() =>

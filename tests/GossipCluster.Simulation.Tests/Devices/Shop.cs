@@ -43,9 +43,9 @@ internal sealed class Shop
     public void Sync(params SimDevice[] tills) => DeviceLink.SyncAll(Cluster.World, [.. tills.Select(LinkOf)]);
 
     /// <summary>One request and its reply.</summary>
-    public void Exchange(SimDevice till)
+    public void Exchange(SimDevice till, bool uploads = true)
     {
-        LinkOf(till).Send();
+        LinkOf(till).Send(uploads: uploads);
         Cluster.Wait(.2);
     }
 
