@@ -69,6 +69,9 @@ internal sealed class BucketChecks(Headquarters headquarters, IReadOnlyList<Devi
 
         var haveEnded = _world.AdvanceUntil(() => links.All(link => link.IsIdle), TimeSpan.FromSeconds(2));
         _world.Require(WaitsEnd, haveEnded, $"{links.First(link => !link.IsIdle).Device} still waits");
+
+        // An error or an early reply also ends a request, but shows no difference.
+        foreach (var copy in links.Select(link => link.Device.Copy)) _world.Reach(Woken, copy.Exists("news") || copy.IsComparing);
     }
 
     private void CheckReplica()

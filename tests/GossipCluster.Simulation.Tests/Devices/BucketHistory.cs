@@ -21,10 +21,13 @@ internal sealed class BucketHistory(Simulation world)
     private readonly List<Dictionary<string, ModelDocument>> _states = [[]];
     private readonly Dictionary<string, ModelChange> _byTracer = [];
     private readonly List<Intent> _singleWrites = [];
+    private readonly SimDisk[] _firstDisks = [.. world.Nodes.Select(node => node.Disk)];
     private ModelChange? _running;
     private int _readCount;
 
     public Key Bucket { get; private set; } = Key.OfAtomicBucket("shops", "0");
+
+    public int Week { get; set; }
 
     /// <summary>The number of the newest state. Reading it checks the writes that have become durable meanwhile.</summary>
     public int Moment
@@ -118,7 +121,10 @@ internal sealed class BucketHistory(Simulation world)
 
     private void CheckUpload(ModelChange change)
     {
-        world.Reach(AppliedInFaults, world.Net.IsFaulty);
+        world.Reach(AppliedInFaults, world.Nodes.Any(node => !node.IsAlive || node.SuspectsAny));
+        world.Reach(AppliedAfterCrash, world.Nodes.Any(node => node.Incarnation > 1));
+        world.Reach(AppliedAfterLostDisk, !world.Nodes.Select(node => node.Disk).SequenceEqual(_firstDisks));
+        world.Reach(AppliedAfterWeeks, change.MadeInWeek < Week);
         world.Require(AppliedOnce, change.AppliedAt is null, $"{change} has run before, at moment {change.AppliedAt}");
         if (change.IsReportedAsRefused) world.Require(RefusalsAreTrue, holds: false, $"{change} has run after its refusal");
 

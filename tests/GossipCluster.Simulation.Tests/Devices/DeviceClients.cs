@@ -74,6 +74,9 @@ internal sealed class DeviceClients(Random random, OfflineMutant mutant) : IDeci
             _links[0].Send();
             world.AdvanceUntil(() => _links[0].ReplyCount > 0, OutageMin);
         }
+
+        // A short run would seldom both copy a disk and put the copy back.
+        foreach (var node in world.Nodes) node.Backup ??= node.Disk.Copy();
     }
 
     private void Connect(SimDevice device) => _links.Add(new DeviceLink(Endpoint, random, device) { Loss = _plan.Loss });

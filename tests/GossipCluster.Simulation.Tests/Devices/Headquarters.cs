@@ -54,6 +54,7 @@ internal sealed class Headquarters(SimEndpoint endpoint)
     {
         _world.Trace("three weeks pass");
         _history.Allow(new Intent(Verb.Delete, BucketHistory.Offer, Label: 0));
+        _history.Week += 3;
         _world.SkipTime(TimeSpan.FromDays(21));
     }
 

@@ -10,6 +10,8 @@ internal sealed class ModelChange(IReadOnlyList<Intent> intents)
     /// <summary>A <see cref="BucketHistory.Moment"/>.</summary>
     public int MadeAt { get; init; }
 
+    public int MadeInWeek { get; init; }
+
     /// <summary>The device's own creations of the documents that it showed when it made this change.</summary>
     public IReadOnlyList<ModelChange> BuildsOn { get; init; } = [];
 

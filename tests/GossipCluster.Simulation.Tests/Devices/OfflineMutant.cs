@@ -55,4 +55,10 @@ public enum OfflineMutant
 
     /// <summary>A reply does not name the documents that are gone.</summary>
     DeletesNotSent,
+
+    /// <summary>A mark keeps fewer refusals than its limit says.</summary>
+    MarkTooSmall,
+
+    /// <summary>A request that waits is never answered.</summary>
+    NeverWakes,
 }

@@ -68,7 +68,11 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
         ChecksEpoch = Mutant != OfflineMutant.AnyEpoch,
         TagsFollowDrafts = Mutant != OfflineMutant.TagsIgnoreDrafts,
         RollsBack = Mutant != OfflineMutant.NoRollBack,
+        Devices = Mutant == OfflineMutant.MarkTooSmall ? OfNodes.Devices with { SpansMax = 1 } : OfNodes.Devices,
     };
+
+    public bool OverfillsMark(int runCount, int refusalCount) =>
+        runCount > OfNodes.Devices.RunsMax || refusalCount > OfNodes.Devices.SpansMax;
 
     private static T Pick<T>(Random random, params T[] from) => from[random.Next(from.Length)];
 

@@ -30,13 +30,18 @@ internal static class OfflinePromises
     public static readonly Promise RunDropped = IfItOccurs("reached: a mark has dropped a run");
     public static readonly Promise RefusalDropped = IfItOccurs("reached: a mark has dropped a refusal");
     public static readonly Promise RangeSplit = IfItOccurs("reached: a range is split");
-    public static readonly Promise AppliedInFaults = IfItOccurs("reached: an upload amid the cluster's faults");
+    public static readonly Promise AppliedInFaults = IfItOccurs("reached: an upload while a node is away");
+    public static readonly Promise AppliedAfterCrash = IfItOccurs("reached: an upload after a node's crash");
+    public static readonly Promise AppliedAfterLostDisk = IfItOccurs("reached: an upload after a lost or old disk");
+    public static readonly Promise AppliedAfterWeeks = IfItOccurs("reached: a change has waited for weeks");
+    public static readonly Promise Woken = Always("reached: a wait ends with the new document");
 
     public static Promise[] All =>
     [
         AppliedOnce, AppliedOrReported, MarksAreComplete, ShownOnce, OnlyOperations, StaysDeleted, CopiesAreEqual, EventsAreComplete,
         ResetsAreTold, TagsMatchScan, WaitsEnd, NoTombstones, CreationsComeFirst, RefusalsAreTrue, DoubtsHaveCause, ResetsHaveCause,
         Promise.Converges, SentAgain, ForbiddenTooLate, OutboxRestored, RunDropped, RefusalDropped, RangeSplit, AppliedInFaults,
+        AppliedAfterCrash, AppliedAfterLostDisk, AppliedAfterWeeks, Woken,
     ];
 
     /// <summary>The error names the promise, so that the test of a mutant can say which one must break.</summary>

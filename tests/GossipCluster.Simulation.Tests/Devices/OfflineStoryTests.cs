@@ -106,6 +106,59 @@ public sealed class OfflineStoryTests
         AssertBreaks(OfflinePromises.AppliedOnce, () => shop.Exchange(backup));
     }
 
+    /// <summary>Another exception: a repeat is a new change, and nothing links it to the failed one.</summary>
+    [Fact]
+    public void A_restored_file_lists_a_failed_change_again_and_a_second_repeat_counts_too()
+    {
+        var shop = new Shop();
+        var till = shop.SyncedTill();
+        shop.Sell(till);
+        till.Withdraw(till.Copy.LastId);
+        shop.Sync(till);
+        var backup = till.Backup();
+        backup.StartFromBackup();
+
+        foreach (var file in (SimDevice[])[till, backup])
+        {
+            file.Repeat(Assert.Single(file.Copy.Failed).Id);
+            shop.Sync(file);
+        }
+
+        Assert.Equal(2, shop.Total);
+    }
+
+    [Fact]
+    public void A_mark_that_drops_refusals_too_early_makes_a_restored_file_doubt()
+    {
+        var shop = new Shop(OfflineMutant.MarkTooSmall);
+        var till = shop.SyncedTill();
+        for (var run = 0; run < 2; run++)
+        {
+            shop.Sell(till);
+            till.Withdraw(till.Copy.LastId);
+            till.Restart();
+        }
+
+        var backup = till.Backup();
+        shop.Sync(till);
+        backup.StartFromBackup();
+
+        AssertBreaks(OfflinePromises.DoubtsHaveCause, () => shop.Exchange(backup));
+    }
+
+    [Fact]
+    public void An_earlier_reset_does_not_explain_a_mark_that_vanishes()
+    {
+        var shop = new Shop();
+        var till = shop.SyncedTill();
+        shop.Forget(till);
+        shop.Sync(till);
+
+        shop.Write(shop.Endpoint.CommandOf(new Operation.ForgetDevice(new DeviceName("user", till.Name))));
+
+        AssertBreaks(OfflinePromises.ResetsHaveCause, () => shop.Exchange(till));
+    }
+
     [Fact]
     public void An_outbox_that_survives_its_mark_counts_again()
     {

@@ -11,7 +11,7 @@ public sealed class OfflineTests
     {
         [OfflineMutant.OneNumber] = (AppliedOrReported, 3),
         [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 58),
-        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 5),
+        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 10),
         [OfflineMutant.RefusalsNotStored] = (AppliedOrReported, 0),
         [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 3),
         [OfflineMutant.DownloadsWithoutMark] = (MarksAreComplete, 19),
@@ -24,11 +24,13 @@ public sealed class OfflineTests
         [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 0),
         [OfflineMutant.FailuresInMemory] = (AppliedOrReported, 6),
         [OfflineMutant.DeletesNotSent] = (CopiesAreEqual, 2),
+        [OfflineMutant.NeverWakes] = (WaitsEnd, 0),
     };
 
-    /// <summary><see cref="OfflineStoryTests"/> has the others.</summary>
-    public static TheoryData<OfflineMutant> Mutants =>
-        [.. Enum.GetValues<OfflineMutant>().Except([OfflineMutant.None, OfflineMutant.AnyRevision, OfflineMutant.OutboxSurvivesMark])];
+    private static readonly OfflineMutant[] InStories =
+        [OfflineMutant.None, OfflineMutant.AnyRevision, OfflineMutant.OutboxSurvivesMark, OfflineMutant.MarkTooSmall];
+
+    public static TheoryData<OfflineMutant> Mutants => [.. Enum.GetValues<OfflineMutant>().Except(InStories)];
 
     [Fact]
     public void Changes_of_devices_count_once_through_all_faults() =>

@@ -18,10 +18,14 @@ internal sealed partial class SimDevice
 
     private FileFamily Family { get; init; } = new();
 
-    /// <summary>When the file has got its mark; null while it has none.</summary>
-    private TimeSpan? MarkSince { get; set; }
+    /// <summary>The times of the request that has brought the mark; null while the file has none.</summary>
+    private (TimeSpan Sent, TimeSpan Answered)? MarkSince { get; set; }
 
-    private TimeSpan? EpochSince { get; set; }
+    private (TimeSpan Sent, TimeSpan Answered)? EpochSince { get; set; }
+
+    /// <summary>Only another copy of the file can make a mark drop outcomes that this one lacks, and only by filling that mark.</summary>
+    private bool MayLackOutcomes =>
+        Family.HasCopies && _plan.OverfillsMark(Family.Runs.Count, Family.Changes.Count(change => change.AppliedAt is null));
 
     private void CheckRequest(SentRequest sent)
     {
@@ -36,10 +40,10 @@ internal sealed partial class SimDevice
         _world.Reach(RunDropped, reply.Outcomes?.Forgotten > 0);
         _world.Reach(RefusalDropped, reply.Outcomes?.Runs.Any(run => run.Uncertain > 0) == true);
         _world.Reach(RangeSplit, reply.Ranges.Any(answer => answer.Sums is not null));
-        MarkSince ??= _world.Now;
-        EpochSince ??= _world.Now;
+        MarkSince ??= (sent.Time, _world.Now);
+        EpochSince ??= (sent.Time, _world.Now);
         var missed = _headquarters.InterventionsOn(Name)
-            .FirstOrDefault(each => each.End < sent.Time && each.Start > (each.LosesMark ? MarkSince : EpochSince));
+            .FirstOrDefault(each => each.End < sent.Time && each.Start > (each.LosesMark ? MarkSince : EpochSince)?.Answered);
         _world.Require(ResetsAreTold, missed is null, $"{this} is not told of {missed}");
 
         CheckFile(received, Copy.IsComparing ? null : _comparisonBegan);
@@ -49,9 +53,10 @@ internal sealed partial class SimDevice
 
     private void CheckReset(ResetCause cause)
     {
-        var hasCause = _headquarters.InterventionsOn(Name).Any(each => each.LosesMark == (cause == ResetCause.MarkLost));
+        var isMarkLost = cause == ResetCause.MarkLost;
+        var since = (isMarkLost ? MarkSince : EpochSince)?.Sent;
+        var hasCause = _headquarters.InterventionsOn(Name).Any(each => each.LosesMark == isMarkLost && (each.End ?? _world.Now) >= since);
         _world.Require(ResetsHaveCause, hasCause, $"{this} gets {cause}");
-        CheckFile(Received.Nothing);
     }
 
     /// <summary>Checks the outbox and all documents. Nothing may have changed that the events do not name.</summary>
@@ -93,7 +98,7 @@ internal sealed partial class SimDevice
         Failed.Add(id, change);
         if (stored.State == ChangeState.Uncertain)
         {
-            _world.Require(DoubtsHaveCause, MarkSince is null || Family.HasCopies, $"{this} doubts {change}");
+            _world.Require(DoubtsHaveCause, MarkSince is null || MayLackOutcomes, $"{this} doubts {change}");
             return;
         }
 
@@ -109,7 +114,7 @@ internal sealed partial class SimDevice
             return Enumerable.Range(change.MadeAt, _history.Moment - change.MadeAt + 1).Any(moment => !_history.Fits(change, moment));
 
         // A copy of a file can doubt a creation that has taken effect.
-        var failed = Family.Changes.TakeWhile(earlier => earlier != change).Where(earlier => earlier.AppliedAt is null || Family.HasCopies);
+        var failed = Family.Changes.TakeWhile(earlier => earlier != change).Where(earlier => earlier.AppliedAt is null || MayLackOutcomes);
         return failed.Any(earlier => change.Intents.Any(intent => !intent.MayCreate && earlier.Creates(intent.Key)));
     }
 
@@ -117,6 +122,8 @@ internal sealed partial class SimDevice
     private sealed class FileFamily
     {
         public List<ModelChange> Changes { get; } = [];
+
+        public HashSet<ulong> Runs { get; } = [];
 
         public bool HasCopies { get; set; }
     }

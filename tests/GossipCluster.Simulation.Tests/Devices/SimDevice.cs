@@ -148,6 +148,7 @@ internal sealed partial class SimDevice
         _world.Trace($"{this} makes {change} as {made.Start}.{made.Number}");
         _headquarters.Endpoint.Changes.Add((made.Run, made.Number), change);
         Family.Changes.Add(change);
+        Family.Runs.Add(made.Run);
         Waiting.Add(made.Id, change);
         View.Add(change);
         foreach (var intent in intents) CheckDocument(intent.Key, comparedAt: null);
@@ -159,7 +160,10 @@ internal sealed partial class SimDevice
             .Select(intent => intent.Verb == Verb.AddOrCreate && IsKnown(intent.Key) ? intent with { Verb = Verb.Add } : intent)
             .ToList();
         var creations = meant.Where(intent => !intent.MayCreate).Select(intent => View.CreationOf(intent.Key));
-        return new ModelChange(meant) { IsOfDevice = true, MadeAt = _history.Moment, BuildsOn = [.. creations.OfType<ModelChange>()] };
+        return new ModelChange(meant)
+        {
+            IsOfDevice = true, MadeAt = _history.Moment, MadeInWeek = _history.Week, BuildsOn = [.. creations.OfType<ModelChange>()],
+        };
     }
 
     /// <summary>An edit must not create a document that the device has downloaded, has created, or knows to have changed.</summary>
@@ -189,7 +193,8 @@ internal sealed partial class SimDevice
     private void ReceiveReset(SentRequest sent, ResetCause cause)
     {
         Copy.ReceiveReset(sent.Request, cause);
-        CheckReset(cause);
+        if (ReferenceEquals(sent, _newest)) CheckReset(cause);
+        CheckFile(Received.Nothing);
     }
 
     private void UnlessDiskIsFull(Action input)

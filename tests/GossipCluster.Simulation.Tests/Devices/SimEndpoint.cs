@@ -36,6 +36,7 @@ internal sealed class SimEndpoint(Simulation world, Random random, OfflinePlan p
             Mark = request.Mark, Revision = request.Revision, Epoch = request.Epoch, Patience = TimeSpan.FromSeconds(request.WaitSeconds),
         };
         Check.That(sync.Complaint is null, $"{request.Device} has sent a bad request: {sync.Complaint}");
+        if (plan.Mutant == OfflineMutant.NeverWakes && request.WaitSeconds > 0) return;
 
         var command = CommandOf(sync) with { Timeout = Timeout + sync.Patience };
         Send(command, reply => answered(reply is WriteReply.Written written ? ReplyTo(sync, written) : null));
