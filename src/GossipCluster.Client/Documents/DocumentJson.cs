@@ -64,6 +64,9 @@ internal sealed class DocumentJson
     /// <param name="place">Its bucket and key, for the error.</param>
     public T Read<T>(JsonElement document, string place)
     {
+        // The serializer's nodes ignore the case of names, so they cannot hold every document.
+        if (typeof(T) == typeof(JsonObject) || typeof(T) == typeof(JsonNode)) return (T)(object)JsonObject.Create(document.Clone())!;
+
         var contract = (JsonTypeInfo<T>)ContractOf(typeof(T));
         try
         {

@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -157,6 +158,10 @@ public sealed partial class DocumentTypeTests
     [Fact]
     public void A_member_in_two_spellings_is_an_error() => Assert.Throws<JsonException>(() =>
         DocumentJson.Of(Generated.Default).Read<Order>(JsonElement.Parse("""{"NetPrice":100,"netPrice":-1}"""), "b/k"));
+
+    [Fact]
+    public void A_JSON_object_keeps_names_that_differ_only_in_case() =>
+        Assert.Equal(2, DocumentJson.Default.Read<JsonObject>(JsonElement.Parse("""{"a":1,"A":2}"""), "b/k").Count);
 
     private static string Ok(string json) => ScriptedServer.Answer("200 OK", json);
 
