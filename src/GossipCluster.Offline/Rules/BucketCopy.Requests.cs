@@ -15,7 +15,8 @@ internal sealed partial class BucketCopy
     private SyncRequest? _newest;
     private long? _unsendableId;
 
-    // A node that has answered no range is building its index, and takes no changes until it is done.
+    // A node that has answered no range is building its index, and takes no changes until it is done. Each request still has one,
+    // because writers can leave the index behind again before the next request.
     private bool _isNodeIndexing;
 
     public bool IsComparing => _openRanges.Count > 0;
@@ -39,7 +40,7 @@ internal sealed partial class BucketCopy
     /// <summary>The next request. Replies to earlier ones are ignored from now on.</summary>
     public SyncRequest NextRequest(int waitSeconds = 0, bool uploads = true)
     {
-        var changes = uploads && KnowsBucket && !_isNodeIndexing ? OldestChanges() : [];
+        var changes = uploads && KnowsBucket ? OldestChanges() : [];
         var questions = _openRanges.DefaultIfEmpty(string.Empty).Take(_rules.RangesMax)
             .Select(prefix => _confirmed.QuestionFor(prefix, _rules.ListedTagsMax));
 
@@ -73,7 +74,7 @@ internal sealed partial class BucketCopy
     {
         HashSet<ulong> runs = [];
         Dictionary<long, int> positions = [];
-        foreach (var change in _outbox.Waiting.Values.Take(_rules.ChangesMax))
+        foreach (var change in _outbox.Waiting.Values.Take(_isNodeIndexing ? 1 : _rules.ChangesMax))
         {
             runs.Add(change.Run);
             if (runs.Count > _rules.UploadRunsMax) yield break;

@@ -58,11 +58,11 @@ internal sealed partial class BucketCopy
 
     /// <summary>Stores a change in the outbox.</summary>
     /// <exception cref="Client.GossipClusterException">The change does not fit the documents that the device shows.</exception>
-    public Change Make(IReadOnlyList<Step> steps, DateTimeOffset now) => Enqueue(Prepare(steps, putsCreate: true), now, replaced: null);
+    public Change Make(IReadOnlyList<Step> steps, DateTimeOffset now) => Enqueue(steps, now, replaced: null);
 
     /// <summary>Replaces a failed change with a new one that has its steps. Returns null if it is gone.</summary>
     public Change? Repeat(long id, DateTimeOffset now) =>
-        _outbox.Failed.TryGetValue(id, out var failed) ? Enqueue(Prepare(failed.Steps, putsCreate: false), now, failed) : null;
+        _outbox.Failed.TryGetValue(id, out var failed) ? Enqueue(failed.Steps, now, failed) : null;
 
     /// <summary>Uploads a refusal in place of a waiting change. Returns null if it is too late for that.</summary>
     public Change? Withdraw(long id)
@@ -123,9 +123,13 @@ internal sealed partial class BucketCopy
         return Step.Edit(step.Key, edit);
     }
 
-    private Change Enqueue(Step[] steps, DateTimeOffset now, Change? replaced)
+    private Change Enqueue(IReadOnlyList<Step> asked, DateTimeOffset now, Change? replaced)
     {
-        long[] follows = _rules.FollowsCreations ? [.. steps.Select(CreationBefore).OfType<long>().Distinct()] : [];
+        var steps = Prepare(asked, putsCreate: replaced is null);
+
+        // An edit that was allowed to create its document also accepts the one of another device.
+        var dependent = steps.Where((step, i) => step.Kind != StepKind.Edit || !asked[i].Parse().MayCreate());
+        long[] follows = _rules.FollowsCreations ? [.. dependent.Select(CreationBefore).OfType<long>().Distinct()] : [];
         var change = _lastOfRun is { } last
             ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows)
             : new Change(LastId + 1, _newRunId(), _state.Start + 1, Number: 1, now, steps, follows);
@@ -137,13 +141,12 @@ internal sealed partial class BucketCopy
         return change;
     }
 
-    /// <summary>The waiting change that creates the document of a step. A step that can create it too needs none.</summary>
+    /// <summary>The waiting change that creates the document of a step. Another creation needs none.</summary>
     private long? CreationBefore(Step step)
     {
         if (_outbox.Views.GetValueOrDefault(step.Key)?.Creations is not [.., var id] || !_outbox.Waiting.ContainsKey(id)) return null;
 
-        var creates = step.Kind == StepKind.Create || (step.Kind == StepKind.Edit && step.Parse().MayCreate());
-        return creates ? null : id;
+        return step.Kind == StepKind.Create ? null : id;
     }
 
     private JsonObject? ViewOf(string key) =>

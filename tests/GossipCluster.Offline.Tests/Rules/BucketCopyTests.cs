@@ -49,15 +49,26 @@ public sealed class BucketCopyTests
     }
 
     [Fact]
-    public void No_change_is_sent_while_the_node_builds_its_index()
+    public void An_edit_that_may_create_its_document_does_not_fail_with_an_earlier_creation()
     {
+        _copy.Make([Step.Create("k", [])], Now);
+        _copy.Make([Count], Now);
+        _copy.Make([Step.Delete("k")], Now);
+
+        Assert.Equal([0, 0, 1], _copy.NextRequest().Changes.Select(change => change.Needs.Count));
+    }
+
+    [Fact]
+    public void Only_one_change_is_sent_while_the_node_builds_its_index()
+    {
+        _copy.Make([Count], Now);
         _copy.Make([Count], Now);
 
         _copy.Receive(_copy.NextRequest(), Reply(last: 0) with { Ranges = [] }, Now);
-        Assert.Empty(_copy.NextRequest().Changes);
+        Assert.Single(_copy.NextRequest().Changes);
         _copy.Receive(_copy.NextRequest(), Reply(last: 0), Now);
 
-        Assert.Single(_copy.NextRequest().Changes);
+        Assert.Equal(2, _copy.NextRequest().Changes.Count);
     }
 
     [Fact]
