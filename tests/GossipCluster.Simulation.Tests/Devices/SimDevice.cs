@@ -159,7 +159,7 @@ internal sealed partial class SimDevice
         var meant = intents
             .Select(intent => intent.Verb == Verb.AddOrCreate && IsKnown(intent.Key) ? intent with { Verb = Verb.Add } : intent)
             .ToList();
-        var creations = meant.Where(intent => !intent.MayCreate).Select(intent => View.CreationOf(intent.Key));
+        var creations = intents.Where(intent => !intent.MayCreate).Select(intent => View.CreationOf(intent.Key));
         return new ModelChange(meant)
         {
             IsOfDevice = true, MadeAt = _history.Moment, MadeInWeek = _history.Week, BuildsOn = [.. creations.OfType<ModelChange>()],
