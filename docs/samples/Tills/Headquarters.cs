@@ -10,10 +10,11 @@ internal static class Headquarters
 
     private static readonly Product[] FirstProducts = [new("tea", 450), new("cake", 300)];
 
-    public static async Task RunAsync(WebApplicationBuilder builder)
+    public static async Task RunAsync(WebApplicationBuilder builder, int nodePort)
     {
         builder.AddGossipCluster(options =>
         {
+            options.Remote = $"127.0.0.1:{nodePort}";
             options.Data = Path.Combine("gossip-data", "headquarters");
             options.BucketTypes.Add(new(BucketType, "document") { IsAtomic = true });
         });

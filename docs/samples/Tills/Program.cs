@@ -1,13 +1,13 @@
 using Tills;
 
-// Headquarters listens on this port, and the tills on the next two.
+// Headquarters listens on this port, the tills on the next two, and the node on the fourth.
 var settings = new ConfigurationBuilder().AddCommandLine(args).Build();
 var port = settings.GetValue("port", 5001);
 
 await (settings["only"] switch
 {
     null => ThreeProcesses.RunAsync(args, port),
-    "headquarters" => Headquarters.RunAsync(BuilderFor(port)),
+    "headquarters" => Headquarters.RunAsync(BuilderFor(port), nodePort: port + 3),
     "till-1" => Till.RunAsync(BuilderFor(port + 1), "till-1", headquartersPort: port),
     "till-2" => Till.RunAsync(BuilderFor(port + 2), "till-2", headquartersPort: port),
     var other => throw new InvalidOperationException($"--only must be headquarters, till-1 or till-2, not '{other}'."),

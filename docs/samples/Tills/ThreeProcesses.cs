@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Tills;
 
@@ -14,8 +15,12 @@ internal static class ThreeProcesses
         return Task.WhenAll(Names.Select(async (name, index) =>
         {
             using var process = Process.Start("dotnet", [typeof(ThreeProcesses).Assembly.Location, $"--only={name}", .. args]);
+            using var ending = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => process.Kill());
             Console.WriteLine($"{name} http://127.0.0.1:{port + index} pid {process.Id}");
             await process.WaitForExitAsync();
+
+            Console.WriteLine($"{name} has ended with exit code {process.ExitCode}.");
+            if (process.ExitCode != 0) Environment.ExitCode = 1;
         }));
     }
 }
