@@ -11,6 +11,7 @@ public sealed class FortyTillsSpec : ClusterTest
     private const int TillCount = 40;
     private const int ShopCount = 8;
     private const int SalesInBurst = 3;
+    private const int LostRepliesMin = 40;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -34,7 +35,7 @@ public sealed class FortyTillsSpec : ClusterTest
             await SellThroughAsync(fault, victims, headquarters);
         }
 
-        foreach (var till in _tills) await till.WaitSyncedAsync();
+        await WaitSyncedAsync(_tills);
         foreach (var ledger in _ledgers) await CheckAsync(ledger, headquarters);
         await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
         Note($"{_ledgers.Sum(one => one.ConfirmedCount)} sales were confirmed, and {_ledgers.Sum(one => one.UnconfirmedCount)} were not");
@@ -43,7 +44,8 @@ public sealed class FortyTillsSpec : ClusterTest
     protected override ValueTask CleanUpAsync()
     {
         foreach (var till in _tills) till.Dispose();
-        _folder.Delete(recursive: true);
+        if (TestContext.Current.TestState?.Result == TestResult.Failed) Note($"the files of the tills stay in {_folder.FullName}");
+        else _folder.Delete(recursive: true);
         return ValueTask.CompletedTask;
     }
 
@@ -55,7 +57,7 @@ public sealed class FortyTillsSpec : ClusterTest
         Killed(cluster[1]),
         new("the proxy delivers everything late", AsAsync(headquarters.Proxy.Hold), AsAsync(headquarters.Proxy.Release)),
         Killed(cluster[2]),
-        new("the nodes are split", () => cluster.Links.PartitionAsync([cluster[0]], [cluster[1], cluster[2]]), cluster.Links.HealAllAsync),
+        Split(cluster),
         Killed([.. cluster]),
     ];
 
@@ -64,9 +66,15 @@ public sealed class FortyTillsSpec : ClusterTest
         AsAsync(() => headquarters.LosesReplies = true),
         async () =>
         {
-            await Eventually.EqualAsync(true, _ => Task.FromResult(headquarters.LostReplyCount >= TillCount), Patience, Cancel);
+            await Eventually.EqualAsync(true, _ => Task.FromResult(headquarters.LostReplyCount >= LostRepliesMin), Patience, Cancel);
             headquarters.LosesReplies = false;
         });
+
+    private static Fault Split(ProcessCluster cluster) => new(
+        "the nodes are split",
+        () => Retry.RunAsync(() => cluster.Links.PartitionAsync([cluster[0]], [cluster[1], cluster[2]]), Cancel),
+        () => Retry.RunAsync(cluster.Links.HealAllAsync, Cancel),
+        LetsTillsSync: true);
 
     private static Fault Killed(params ClusterNode[] nodes) => new(
         $"kill -9 of {string.Join(", ", nodes.Select(node => node.Name))}",
@@ -75,7 +83,8 @@ public sealed class FortyTillsSpec : ClusterTest
         {
             foreach (var node in nodes) await node.RestartAsync();
             foreach (var node in nodes) await node.WaitReadyAsync(Patience, Cancel);
-        });
+        },
+        LetsTillsSync: nodes.Length == 1);
 
     private static Func<Task> AsAsync(Action action) => () =>
     {
@@ -86,6 +95,11 @@ public sealed class FortyTillsSpec : ClusterTest
     private static async Task SellAsync(TillProcess till)
     {
         for (var sale = 0; sale < SalesInBurst; sale++) await till.SellAsync();
+    }
+
+    private static async Task WaitSyncedAsync(IEnumerable<TillProcess> tills)
+    {
+        foreach (var till in tills) await till.WaitSyncedAsync();
     }
 
     private static async Task KillAndRestartAsync(TillProcess till, int position)
@@ -122,10 +136,13 @@ public sealed class FortyTillsSpec : ClusterTest
 
         await Task.WhenAll(victims.Select(KillAndRestartAsync));
         await Task.WhenAll(_tills.Select(SellAsync));
+
+        // While two nodes are connected, one of them must take over the buckets of the third.
+        if (fault.LetsTillsSync) await WaitSyncedAsync(_tills);
         await fault.End();
 
         // The next fault must find a system that works again. The other tills can still be catching up.
-        foreach (var till in victims) await till.WaitSyncedAsync();
+        await WaitSyncedAsync(victims);
     }
 
     private async Task CheckAsync(Ledger ledger, Headquarters headquarters)
@@ -142,12 +159,12 @@ public sealed class FortyTillsSpec : ClusterTest
 
         foreach (var till in _tills.Where(till => till.Ledger == ledger))
         {
-            await Eventually.EqualAsync(Tally.Describe(bucket), _ => till.AskAsync("show"), Patience, Cancel);
+            await till.WaitAnswerAsync("show", Tally.Describe(bucket));
             Assert.Equal("", await till.AskAsync("failed"));
         }
     }
 
     private void Note(string step) => TestContext.Current.TestOutputHelper?.WriteLine($"{(int)_watch.Elapsed.TotalSeconds} s: {step}");
 
-    private sealed record Fault(string Name, Func<Task> Begin, Func<Task> End);
+    private sealed record Fault(string Name, Func<Task> Begin, Func<Task> End, bool LetsTillsSync = false);
 }

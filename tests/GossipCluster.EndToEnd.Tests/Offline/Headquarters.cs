@@ -34,7 +34,7 @@ internal sealed class Headquarters : IAsyncDisposable
         Proxy = ByteRelay.ProxyTo("127.0.0.1", _ports.First);
 
         var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, _ports.First, port => port.UseHttps(_certificate)));
         _app = builder.Build();
         _app.Use(LoseReplyAsync);
@@ -62,8 +62,8 @@ internal sealed class Headquarters : IAsyncDisposable
 
     public static async Task<Headquarters> StartAsync(ProcessCluster cluster, CancellationToken cancel)
     {
-        await RetryAsync(() => cluster.Client.CreateAtomicTypeAsync(BucketType, "document", cancel), cancel);
-        await RetryAsync(() => cluster.Client.AddIndexesAsync(BucketType, [IndexQuery.KeyIndex], cancel), cancel);
+        await Retry.RunAsync(() => cluster.Client.CreateAtomicTypeAsync(BucketType, "document", cancel), cancel);
+        await Retry.RunAsync(() => cluster.Client.AddIndexesAsync(BucketType, [IndexQuery.KeyIndex], cancel), cancel);
         var headquarters = new Headquarters(cluster.Client);
         await headquarters._app.StartAsync(cancel);
         return headquarters;
@@ -85,19 +85,11 @@ internal sealed class Headquarters : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Proxy.DisposeAsync();
+        await _app.StopAsync(CancellationToken.None);
         await _app.DisposeAsync();
         _certificate.Dispose();
         _ports.Dispose();
     }
-
-    private static Task RetryAsync(Func<Task> request, CancellationToken cancel) => Eventually.TrueAsync(
-        async _ =>
-        {
-            await request();
-            return null;
-        },
-        Patience,
-        cancel);
 
     private static X509Certificate2 NewCertificate()
     {

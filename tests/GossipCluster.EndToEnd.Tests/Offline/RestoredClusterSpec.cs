@@ -1,3 +1,4 @@
+using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Offline;
 using GossipCluster.Till;
@@ -75,6 +76,7 @@ public sealed class RestoredClusterSpec : ClusterTest
 
         await WaitResetAsync(ResetCause.BucketRestored, shop);
         await Tally.SellAsync(shop, "c", 100);
+        await Assert.ThrowsAsync<GossipClusterException>(() => shop.SyncAsync(Cancel));
         await WaitStoredAsync("a=1/1 totals=1/1", headquarters);
         Assert.Equal("a=1/1 b=1/10 c=1/100 totals=3/111", Shown(shop));
 

@@ -61,7 +61,10 @@ internal sealed class TillProcess(string file, Ledger ledger, Uplink uplink) : I
         Dispose();
     }
 
-    public Task WaitSyncedAsync() => Eventually.EqualAsync("synced", _ => AskAsync("status"), Patience, Cancel);
+    public Task WaitSyncedAsync() => WaitAnswerAsync("status", "synced");
+
+    public Task WaitAnswerAsync(string command, string expected) =>
+        Eventually.EqualAsync((Name, expected), async _ => (Name, await AskAsync(command)), Patience, Cancel);
 
     public async Task<string> AskAsync(string command)
     {

@@ -22,6 +22,7 @@ public sealed class TillsSampleSpec : ClusterTest
     public async Task The_commands_print_what_the_README_says_and_a_killed_till_loses_no_sale()
     {
         TakesLong();
+        using var turn = ClusterTurn.Take();
         var readme = await File.ReadAllLinesAsync(Path.Combine(AppContext.BaseDirectory, "Offline", "Tills.md"), Cancel);
         using var secondTill = await FindAsync("till-2", StartSample());
 
@@ -36,7 +37,7 @@ public sealed class TillsSampleSpec : ClusterTest
 
         await FollowAsync("curl http://127.0.0.1:5001/ # <!doctype html>...");
         await FollowAsync("curl http://127.0.0.1:5002/ # <!doctype html>...");
-        Assert.Equal(HttpStatusCode.OK, await SyncAsync("key-of-south", "catalogue"));
+        await Eventually.EqualAsync(HttpStatusCode.OK, _ => SyncAsync("key-of-south", "catalogue"), Patience, Cancel);
         Assert.Equal(HttpStatusCode.Forbidden, await SyncAsync("key-of-south", "north"));
         Assert.Equal(HttpStatusCode.Unauthorized, await SyncAsync("unknown", "catalogue"));
     }
@@ -48,8 +49,12 @@ public sealed class TillsSampleSpec : ClusterTest
             process.Kill(entireProcessTree: true);
 
             // The output ends when the children have ended too.
-            var output = await process.StandardOutput.ReadToEndAsync(CancellationToken.None);
-            TestContext.Current.TestOutputHelper?.WriteLine(output);
+            foreach (var output in (StreamReader[])[process.StandardOutput, process.StandardError])
+            {
+                var text = await output.ReadToEndAsync(CancellationToken.None).WaitAsync(Patience, CancellationToken.None);
+                TestContext.Current.TestOutputHelper?.WriteLine(text);
+            }
+
             process.Dispose();
         }
 
@@ -60,7 +65,7 @@ public sealed class TillsSampleSpec : ClusterTest
 
     private static async Task<Process> FindAsync(string name, Process sample)
     {
-        while (await sample.StandardOutput.ReadLineAsync(Cancel) is { } line)
+        while (await sample.StandardOutput.ReadLineAsync(Cancel).AsTask().WaitAsync(Patience, Cancel) is { } line)
         {
             if (line.Split(' ') is not [var started, _, "pid", var id] || started != name) continue;
             return Process.GetProcessById(int.Parse(id, CultureInfo.InvariantCulture));
@@ -71,18 +76,20 @@ public sealed class TillsSampleSpec : ClusterTest
 
     private Process StartSample(params string[] more)
     {
-        string[] arguments = [BuiltProgram.PathOf("Tills"), $"--port={_ports.First}", .. more];
+        const string patient = "--GossipCluster:HttpServer:TimeoutDefault=60s";
+        string[] arguments = [BuiltProgram.PathOf("Tills"), $"--port={_ports.First}", patient, .. more];
         var start = new ProcessStartInfo("dotnet", arguments)
         {
             UseShellExecute = false,
             WorkingDirectory = _folder.FullName,
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         _processes.Add(Platform.Start(start));
         return _processes[^1];
     }
 
-    /// <summary>Sends a write once. Repeats a read until it prints the comment of its line, in which "..." stands for the rest.</summary>
+    /// <summary>Sends a write, or repeats a read until it prints the comment of its line, in which "..." stands for the rest.</summary>
     private async Task FollowAsync(string line)
     {
         var parts = line.Split(" # ", StringSplitOptions.TrimEntries);
@@ -91,9 +98,8 @@ public sealed class TillsSampleSpec : ClusterTest
         url.Port += _ports.First - FirstPortInReadme;
         if (words is [_, "-X", var method, _])
         {
-            using var request = new HttpRequestMessage(HttpMethod.Parse(method), url.Uri);
-            using var response = await _http.SendAsync(request, Cancel);
-            Assert.True(response.IsSuccessStatusCode, $"{line}: {response.StatusCode}");
+            // A till writes only to its file. The one write to headquarters sets a price, and is safe to repeat on a busy machine.
+            await (url.Port == _ports.First ? Retry.RunAsync(() => WriteAsync(method, url.Uri), Cancel) : WriteAsync(method, url.Uri));
             return;
         }
 
@@ -105,6 +111,13 @@ public sealed class TillsSampleSpec : ClusterTest
             },
             Patience,
             Cancel);
+    }
+
+    private async Task WriteAsync(string method, Uri url)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Parse(method), url);
+        using var response = await _http.SendAsync(request, Cancel);
+        if (!response.IsSuccessStatusCode) throw new HttpRequestException($"{method} {url}: {response.StatusCode}");
     }
 
     private async Task<HttpStatusCode> SyncAsync(string key, string bucket)
