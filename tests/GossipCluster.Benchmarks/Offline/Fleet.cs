@@ -35,7 +35,7 @@ internal sealed class Fleet(string parentFolder) : IAsyncDisposable
         await Eventually.EqualAsync(0, _ => Task.FromResult(_devices.Count(device => device.Bucket.Status.LastSync is null)), Patience);
     }
 
-    /// <summary>Random devices sell at a fixed rate. Returns how long each sale took to each other device of its bucket, sorted.</summary>
+    /// <summary>Random devices sell at a fixed rate. Returns how long each sale took to the last device of its bucket, sorted.</summary>
     /// <remarks>A delay begins when the sale was due, so a generator that falls behind hides nothing. Every sale must arrive.</remarks>
     public async Task<TimeSpan[]> SellAsync(int perSecond, int seconds)
     {
@@ -52,7 +52,7 @@ internal sealed class Fleet(string parentFolder) : IAsyncDisposable
 
         await Task.WhenAll(sales);
         await Eventually.EqualAsync(sales.Length * (DevicesInBucket - 1), _ => Task.FromResult(_delays.Count), Patience);
-        return [.. _delays.Values.Order()];
+        return [.. _delays.GroupBy(arrival => arrival.Key.Key, arrival => arrival.Value).Select(ofSale => ofSale.Max()).Order()];
     }
 
     public async ValueTask DisposeAsync()

@@ -8,8 +8,9 @@ namespace GossipCluster.Benchmarks.Offline;
 /// <summary>Measures how soon waiting devices see the change of another device.</summary>
 internal static class FleetBenchmark
 {
-    private const int RoundSeconds = 10;
+    private const int WarmUpSeconds = 10;
 
+    private static readonly int[] WarmUpRates = [20, 50, 100, 100, 100, 100];
     private static readonly Argument<string> Programs = new("folder") { Description = "Has the published node." };
     private static readonly Option<int> Devices = new("--devices") { Description = "Ten in a bucket.", DefaultValueFactory = _ => 1_000 };
 
@@ -19,16 +20,12 @@ internal static class FleetBenchmark
         DefaultValueFactory = _ => Path.GetTempPath(),
     };
 
-    private static readonly Option<int[]> Rates = new("--rates")
-    {
-        Description = "The uploads per second in each round of 10 s. The first rounds warm the processes up.",
-        DefaultValueFactory = _ => [20, 50, 100, 100, 200, 200, 200, 200, 200],
-        AllowMultipleArgumentsPerToken = true,
-    };
+    private static readonly Option<int> Rate = new("--rate") { Description = "Uploads a second.", DefaultValueFactory = _ => 200 };
+    private static readonly Option<int> Seconds = new("--seconds") { Description = "After the warm-up.", DefaultValueFactory = _ => 60 };
 
     public static Task<int> RunAsync(string[] args)
     {
-        var command = new RootCommand("The time until waiting devices see a change.") { Programs, Devices, Files, Rates };
+        var command = new RootCommand("The time until waiting devices see a change.") { Programs, Devices, Files, Rate, Seconds };
         command.SetAction(async (parsed, _) =>
         {
             await using var store = new GossipStore(Path.GetFullPath(parsed.GetValue(Programs)!));
@@ -37,20 +34,20 @@ internal static class FleetBenchmark
             await using var fleet = new Fleet(parsed.GetValue(Files)!);
             await fleet.OpenAsync(parsed.GetValue(Devices), application.Port);
 
-            Console.WriteLine("| uploads a second | arrivals | p50 / p99 / longest, ms | cores of nodes / application / devices |");
-            foreach (var rate in parsed.GetValue(Rates)!)
-            {
-                await MeasureAsync(fleet, rate, () => [store.Cpu, application.Cpu, Environment.CpuUsage.TotalTime]);
-            }
+            Console.WriteLine("| uploads a second | uploads | p50 / p99 / longest, ms | cores of nodes / application / devices |");
+            foreach (var rate in WarmUpRates) await MeasureAsync(fleet, rate, WarmUpSeconds, CpuTimes);
+            await MeasureAsync(fleet, parsed.GetValue(Rate), parsed.GetValue(Seconds), CpuTimes);
+
+            TimeSpan[] CpuTimes() => [store.Cpu, application.Cpu, Environment.CpuUsage.TotalTime];
         });
         return command.Parse(args).InvokeAsync();
     }
 
-    private static async Task MeasureAsync(Fleet fleet, int rate, Func<TimeSpan[]> cpuTimes)
+    private static async Task MeasureAsync(Fleet fleet, int rate, int seconds, Func<TimeSpan[]> cpuTimes)
     {
         var before = cpuTimes();
         var watch = Stopwatch.StartNew();
-        var delays = await fleet.SellAsync(rate, RoundSeconds);
+        var delays = await fleet.SellAsync(rate, seconds);
         var cores = cpuTimes().Zip(before, (now, then) => Invariant($"{(now - then) / watch.Elapsed:0.00}"));
 
         var times = Invariant($"{Percentile(50):0} / {Percentile(99):0} / {Percentile(100):0}");

@@ -41,7 +41,13 @@ internal static class PouchBenchmark
         await using var measured = await GossipDevice.OpenAsync(Path.Combine(files, "measured"), relay.Port);
 
         Console.WriteLine("| case | GossipCluster |");
-        await new SyncCases(store, other, measured, relay).RunAsync();
+        await new SyncCases(other, measured, relay, RestartAsync).RunAsync();
+
+        async Task RestartAsync()
+        {
+            await store.RunOnlyAsync();
+            await store.RunOnlyAsync(0, 1, 2);
+        }
     }
 
     private static async Task RunPouchAsync(string couch, string packages, string files)
@@ -54,6 +60,8 @@ internal static class PouchBenchmark
         await using var measured = new PouchDevice(packages, Path.Combine(files, "measured"), relay.Port);
 
         Console.WriteLine("\n| case | PouchDB |");
-        await new SyncCases(store, other, measured, relay).RunAsync();
+
+        // The checkpoints of PouchDB do not expire.
+        await new SyncCases(other, measured, relay, forget: () => Task.CompletedTask).RunAsync();
     }
 }

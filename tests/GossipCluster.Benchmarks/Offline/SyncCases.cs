@@ -6,10 +6,10 @@ using static System.FormattableString;
 namespace GossipCluster.Benchmarks.Offline;
 
 /// <summary>What a sync costs, and what concurrent changes give. All traffic of the measured device passes the relay.</summary>
-internal sealed class SyncCases(DocumentStore store, IDevice other, IDevice measured, ByteRelay relay)
+/// <param name="forget">Makes the servers forget what they remember of a device only for a while.</param>
+internal sealed class SyncCases(IDevice other, IDevice measured, ByteRelay relay, Func<Task> forget)
 {
     private const int DocumentCount = 2_000;
-    private const int ChangedCount = 20;
 
     public async Task RunAsync()
     {
@@ -21,13 +21,18 @@ internal sealed class SyncCases(DocumentStore store, IDevice other, IDevice meas
         await MeasureAsync("the sync after that");
         await MeasureAsync("nothing changed");
 
-        await ChangeAsync(first: 0);
+        await ChangeAsync(other, first: 0, count: 20);
         await MeasureAsync("20 documents changed");
 
-        await ChangeAsync(first: ChangedCount);
-        await store.RunOnlyAsync();
-        await store.RunOnlyAsync(0, 1, 2);
-        await MeasureAsync("20 documents changed, and all nodes restarted");
+        foreach (var count in (int[])[20, 200])
+        {
+            await ChangeAsync(other, first: count, count);
+            await forget();
+            await MeasureAsync(Invariant($"{count} documents changed during a long absence"));
+        }
+
+        await ChangeAsync(measured, first: 1_000, count: 20);
+        await MeasureAsync("20 edits uploaded");
 
         await measured.SyncAsync();
         await CreateAsync(first: DocumentCount);
@@ -54,10 +59,10 @@ internal sealed class SyncCases(DocumentStore store, IDevice other, IDevice meas
         await SyncOtherAsync();
     }
 
-    private async Task ChangeAsync(int first)
+    private async Task ChangeAsync(IDevice device, int first, int count)
     {
         await measured.SyncAsync();
-        foreach (var order in Enumerable.Range(first, ChangedCount)) await other.SetAsync(Orders.KeyOf(order), "city", Orders.NewText());
+        foreach (var order in Enumerable.Range(first, count)) await device.SetAsync(Orders.KeyOf(order), "city", Orders.NewText());
         await SyncOtherAsync();
     }
 
@@ -76,6 +81,7 @@ internal sealed class SyncCases(DocumentStore store, IDevice other, IDevice meas
         var before = relay.ByteCount;
         await measured.SyncAsync();
         var bytes = relay.ByteCount - before;
+        await SyncOtherAsync();
         await ReadEqualCopiesAsync();
         Console.WriteLine(Invariant($"| {name} | {bytes / 1000.0:N1} kB |"));
     }
