@@ -69,8 +69,8 @@ public sealed partial class OfflineBucket
             // The document may exist only through a waiting change, which can still be refused.
             if (text is not null && initial is not null) difference.Steps.Default(string.Empty, _json.Write(initial));
             AddGuards(difference, text, mode);
-            var step = Step.Edit(key, difference.Steps.Json);
-            var isStored = await WriteAsync((rules, now) => rules.Read(key) == text ? rules.Make([step], now) : null, cancel);
+            var step = (Step.Edit(key, difference.Steps.Json), new DocumentClass(typeof(T), _json.Options));
+            var isStored = await WriteAsync((rules, now) => rules.Read(key) == text ? rules.MakeTyped([step], now) : null, cancel);
             if (isStored) return edited;
         }
     }

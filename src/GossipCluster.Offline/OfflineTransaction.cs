@@ -9,7 +9,7 @@ public sealed class OfflineTransaction
 {
     private readonly OfflineBucket _bucket;
     private readonly DocumentJson _json;
-    private readonly List<Step> _steps = [];
+    private readonly List<(Step, DocumentClass?)> _steps = [];
 
     internal OfflineTransaction(OfflineBucket bucket, DocumentJson json)
     {
@@ -25,7 +25,7 @@ public sealed class OfflineTransaction
 
     /// <summary>Changes members of a document, which must exist.</summary>
     public OfflineTransaction Update<T>(string key, Action<DocumentChange<T>> change) =>
-        Add(Step.Edit(key, DocumentChange<T>.StepsOf(change, _json).Json));
+        Add(Step.Edit(key, DocumentChange<T>.StepsOf(change, _json).Json), new DocumentClass(typeof(T), _json.Options));
 
     /// <summary>Changes members of a document that starts as <paramref name="initial"/> if it is missing.</summary>
     /// <remarks>
@@ -36,7 +36,7 @@ public sealed class OfflineTransaction
     {
         var steps = DocumentChange<T>.StepsOf(change, _json);
         steps.Default(string.Empty, _json.Write(initial));
-        return Add(Step.Edit(key, steps.Json));
+        return Add(Step.Edit(key, steps.Json), new DocumentClass(typeof(T), _json.Options));
     }
 
     /// <summary>Deletes a document. It is no error if there is none.</summary>
@@ -44,11 +44,11 @@ public sealed class OfflineTransaction
 
     /// <summary>Stores the transaction in the file as one change.</summary>
     /// <param name="cancel">If the call is cancelled, nothing was stored.</param>
-    /// <exception cref="GossipClusterException">A step does not fit the local documents, or exceeds a limit.</exception>
+    /// <exception cref="GossipClusterException">A step does not fit the local documents or its class, or exceeds a limit.</exception>
     public Task CommitAsync(CancellationToken cancel = default)
     {
-        Step[] steps = [.. _steps];
-        return steps.Length == 0 ? Task.CompletedTask : _bucket.WriteAsync((rules, now) => rules.Make(steps, now), cancel);
+        var steps = _steps.ToArray();
+        return steps.Length == 0 ? Task.CompletedTask : _bucket.WriteAsync((rules, now) => rules.MakeTyped(steps, now), cancel);
     }
 
     /// <summary>Like <see cref="CommitAsync"/>, but returns false if a condition or guard has failed, or a document is missing.</summary>
@@ -65,9 +65,9 @@ public sealed class OfflineTransaction
         }
     }
 
-    private OfflineTransaction Add(Step step)
+    private OfflineTransaction Add(Step step, DocumentClass? documentClass = null)
     {
-        _steps.Add(step);
+        _steps.Add((step, documentClass));
         return this;
     }
 }

@@ -149,7 +149,8 @@ internal sealed partial class BucketCopy
         return step.Kind == StepKind.Create ? null : id;
     }
 
-    private JsonObject? ViewOf(string key) =>
+    /// <summary>The document that the device shows. A caller that changes it must undo that.</summary>
+    public JsonObject? ViewOf(string key) =>
         _outbox.Views.TryGetValue(key, out var view) ? view.Over(() => ConfirmedDocument(key)) : ConfirmedDocument(key);
 
     private JsonObject? ConfirmedDocument(string key) => ConfirmedText(key) is { } text ? JsonNode.Parse(text)!.AsObject() : null;

@@ -1,0 +1,81 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GossipCluster.Client;
+using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
+using GossipCluster.Tests;
+
+namespace GossipCluster.Offline.Tests;
+
+public sealed class TypedChangesTests : DeviceTest
+{
+    [Theory]
+    [InlineData("""{"Count":5}""", 5)]
+    [InlineData("""{"count":2147483647}""", int.MaxValue)]
+    public async Task An_increment_that_its_class_could_not_read_throws_and_writes_nothing(string stored, int count)
+    {
+        await StoreAsync("totals", stored);
+        var shop = await StartSyncedAsync();
+
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(
+            () => shop.IncrementAsync<Totals>("totals", totals => totals.Count, 1, Cancel));
+        await Assert.ThrowsAsync<GossipClusterException>(() => CountAsync(shop));
+
+        Assert.Equal("document-mismatch", refused.Title);
+        Assert.Matches("'totals'.*class Totals could not read.*count", refused.Message);
+        Assert.Equal((count, 0), (CountIn(shop), shop.Status.WaitingCount));
+    }
+
+    [Fact]
+    public async Task Waiting_changes_and_earlier_steps_count_and_the_whole_transaction_is_undone()
+    {
+        var shop = await StartAsync();
+        await shop.PutAsync("cart", new Order(), Cancel);
+        for (var i = 0; i < 10; i++) await shop.IncrementAsync<Order>("cart", cart => cart.Items["tea"], 1, Cancel);
+        var transaction = shop.Transaction()
+            .Put("totals", new Totals(1))
+            .Update<Order>("cart", change => change.Increment(cart => cart.Items["tea"], int.MaxValue - 10))
+            .Update<Order>("cart", change => change.Increment(cart => cart.Items["tea"]));
+
+        await Assert.ThrowsAsync<GossipClusterException>(() => transaction.TryCommitAsync(Cancel));
+
+        Assert.Equal(10, Assert.Single(shop.All<Order>()).Items["tea"]);
+    }
+
+    [Fact]
+    public async Task A_document_that_is_already_unreadable_can_be_repaired_in_steps()
+    {
+        await StoreAsync("totals", """{"count":2147483649}""");
+        var shop = await StartSyncedAsync();
+
+        await CountAsync(shop, -1);
+        await CountAsync(shop, -1);
+
+        Assert.Equal(int.MaxValue, CountIn(shop));
+    }
+
+    [Fact]
+    public void A_change_allocates_no_more_when_the_collections_of_its_document_have_grown()
+    {
+        var copy = new BucketCopy(new MemoryBucketFile(), "till", () => 7);
+        var order = new DocumentClass(typeof(Order), JsonSerializerOptions.Web);
+        copy.Make([Step.Create("cart", new JsonObject { ["items"] = new JsonObject() })], DateTimeOffset.UnixEpoch);
+
+        var few = BytesForEachOf(500);
+        var many = BytesForEachOf(5_000);
+
+        Assert.InRange(many, 0, few * 1.3);
+
+        long BytesForEachOf(int changes)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            for (var i = 0; i < changes; i++)
+            {
+                var edit = JsonNode.Parse($$$"""{"append":{"/tags":["x"]},"increment":{"/items/{{{copy.LastId}}}":1}}""")!;
+                copy.MakeTyped([(Step.Edit("cart", edit.AsObject()), order)], DateTimeOffset.UnixEpoch);
+            }
+
+            return (GC.GetAllocatedBytesForCurrentThread() - before) / changes;
+        }
+    }
+}
