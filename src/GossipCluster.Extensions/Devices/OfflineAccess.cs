@@ -35,7 +35,7 @@ public sealed class OfflineAccess
     /// <summary>Returns this access with one more rule for single changes.</summary>
     /// <param name="rule">
     /// Returns null to accept a change, or a reason, which the device gets with the error <c>forbidden</c>. It can see a change several
-    /// times. If it throws, the request fails and the device sends its changes again.
+    /// times. If it throws, this change and the later ones wait, and the device sends them again.
     /// </param>
     public OfflineAccess Refusing(Func<OfflineChange, string?> rule)
     {
@@ -60,8 +60,16 @@ public sealed class OfflineAccess
         foreach (var change in request.Changes)
         {
             cancel.ThrowIfCancellationRequested();
-            var refusal = change.Operations is { } operations ? await RefusalOfAsync(request.Device, operations) : null;
-            changes.Add(refusal is null ? change : change with { Operations = null, Refuse = refusal });
+            try
+            {
+                var refusal = change.Operations is { } operations ? await RefusalOfAsync(request.Device, operations) : null;
+                changes.Add(refusal is null ? change : change with { Operations = null, Refuse = refusal });
+            }
+            catch (Exception) when (changes.Count > 0 && !cancel.IsCancellationRequested)
+            {
+                // The earlier changes go on. This one is the first of the next request, which fails if the rule throws again.
+                break;
+            }
         }
 
         return request with { Changes = changes };

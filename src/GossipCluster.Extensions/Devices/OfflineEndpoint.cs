@@ -72,7 +72,7 @@ internal sealed partial class OfflineEndpoint
         is { Status: HttpStatusCode.BadRequest, Title: "bad-sync" or SyncError.UnsupportedVersion }
         or { Status: HttpStatusCode.Conflict, Title: "mark-lost" or "bucket-restored" or "too-many-devices" };
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Devices cannot sync {BucketType}/{Bucket}, and get 503: {Cause}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Devices cannot sync {BucketType}/{Bucket}, and get 503. Cause: {Cause}")]
     private static partial void SayUnavailable(ILogger log, string bucketType, string bucket, string cause);
 
     private async Task<DeviceProblem?> AdmitAsync(HttpContext http)
@@ -170,7 +170,7 @@ internal sealed partial class OfflineEndpoint
         catch (Exception failed) when (failed is GossipClusterException or IOException or HttpRequestException or InvalidDataException
             or OperationCanceledException)
         {
-            if (!_stopping.IsCancellationRequested) Warn(sync.Bucket, failed.Message);
+            if (!_stopping.IsCancellationRequested) Warn(sync.Bucket, (failed as GossipClusterException)?.Sentence ?? failed.Message);
 
             var cannotWait = sync.Wait > TimeSpan.Zero && failed is GossipClusterException { Status: HttpStatusCode.TooManyRequests };
             return cannotWait ? DeviceProblem.Unavailable with { RetrySeconds = (int)sync.Wait.TotalSeconds } : DeviceProblem.Unavailable;

@@ -63,6 +63,49 @@ public sealed class OfflineAccessTests : EndpointTest
     }
 
     [Fact]
+    public async Task The_changes_before_one_whose_rule_throws_are_applied()
+    {
+        await MapAsync();
+        Access = OfflineAccess.Write.Refusing(string? (change) => change.Steps[0].Key == "tea" ? null : throw new TimeoutException());
+
+        var upload = await SyncAsync(Upload(await RegisterAsync(), Sale, Sale, """[{"key":"rice","delete":true}]""", Sale));
+
+        Assert.Equal(["applied", "applied"], upload.Outcomes);
+        Assert.Equal("""{"sold":2}""", await AskNodeAsync("GET", "documents/tea"));
+    }
+
+    [Theory]
+    [InlineData("""{"increment":{"/N":1.5}}""", "64-bit integer")]
+    [InlineData("""{"incr":{}}""", @"\bincr\b")]
+    [InlineData("""{"set":{"N":1}}""", @"\bN\b.*JSON pointer")]
+    [InlineData("""{"append":{"/L":"x"}}""", "an array of .* elements")]
+    [InlineData("""{},"ttl":5""", "'ttl' is not allowed")]
+    public async Task A_refusal_names_the_fault_with_and_without_a_rule(string op, string pattern)
+    {
+        await MapAsync();
+        foreach (var (user, access) in new[] { ("ann", OfflineAccess.Write.Refusing(Record)), ("bob", OfflineAccess.Write) })
+        {
+            Access = access;
+
+            var upload = await SyncAsync(Upload(await RegisterAsync(user), $$"""[{"key":"k","op":{{op}}}]"""), user);
+
+            Assert.Matches(pattern, (string?)upload.Run["refused"]![0]!["message"]);
+        }
+    }
+
+    [Fact]
+    public async Task A_key_that_no_path_can_name_can_only_be_deleted()
+    {
+        await MapAsync();
+
+        var upload = await SyncAsync(Upload(
+            await RegisterAsync(), """[{"key":"x\u0000y","op":{"put":{}}}]""", """[{"key":"x\u0000y","op":{"default":{"":{}}}}]""",
+            """[{"key":"x\u0000y","delete":true}]"""));
+
+        Assert.Equal(["bad-key", "bad-key", "applied"], upload.Outcomes);
+    }
+
+    [Fact]
     public async Task Long_reasons_for_a_full_upload_do_not_block_it()
     {
         await MapAsync();

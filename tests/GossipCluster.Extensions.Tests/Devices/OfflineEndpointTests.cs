@@ -149,6 +149,7 @@ public sealed class OfflineEndpointTests : EndpointTest
         Assert.Equal("503 unavailable", failed.Summary);
         Assert.Equal("The server cannot sync now. Try again later.", (string?)failed.Json["detail"]);
         Assert.Equal(1, Log.CountOf("The test "));
+        if (failure is Failure.Refused or Failure.Unavailable) Assert.Equal(1, Log.CountOf("get 503. Cause: The test "));
         Assert.Equal(["applied"], (await SyncAsync(upload)).Outcomes);
         Assert.Equal("""{"sold":1}""", await AskNodeAsync("GET", "documents/tea"));
     }
@@ -247,6 +248,18 @@ public sealed class OfflineEndpointTests : EndpointTest
 
         await aborted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await SoonAsync("200", async () => (await SyncAsync(Wait(mark))).Summary);
+    }
+
+    [Fact]
+    public async Task A_skipped_change_number_is_named_as_a_cause_of_a_lost_mark()
+    {
+        await MapAsync();
+        var upload = Upload(await RegisterAsync(), Sale).Replace("\"number\":1", "\"number\":2", StringComparison.Ordinal);
+
+        var lost = await SyncAsync(upload);
+
+        Assert.Equal("409 mark-lost", lost.Summary);
+        Assert.Contains("skipped a change number", (string?)lost.Json["detail"], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -34,6 +34,11 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         400, "bad-operation",
         "A change is an array of objects with a key, and either op or \"delete\":true. They can have if_match and if_none_match.");
 
+    private static readonly Refusal TtlInChange = new(400, "bad-operation", "'ttl' is not allowed in the change of a device.");
+
+    private static readonly Refusal UnreachableKey =
+        Refusal.BadKey("A device cannot write a key with the character U+0000, because no HTTP path can name it.");
+
     /// <summary>Returns null, or the error.</summary>
     public Refusal? Parse(List<BatchStep> steps)
     {
@@ -104,8 +109,10 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
     private Refusal? Add(ReadOnlySpan<byte> json, List<BatchStep> steps, bool isOfDevice)
     {
         var entry = EntryOf(json);
-        if (isOfDevice && entry is not { IsValid: true, Read: false, Replace: false, Ttl: null }) return BadChange;
+        if (isOfDevice && entry is { Ttl: not null }) return TtlInChange;
+        if (isOfDevice && entry is not { IsValid: true, Read: false, Replace: false }) return BadChange;
         if (entry is not { IsValid: true }) return BadEntry;
+        if (isOfDevice && !entry.Delete && entry.Key!.Contains('\0', StringComparison.Ordinal)) return UnreachableKey;
         if (!type.TryKey(bucket, entry.Key!, out _, out var badKey)) return Refusal.BadKey(badKey);
         if (Conditions.Parse(HeaderOf(entry.IfMatch), HeaderOf(entry.IfNoneMatch), out var conditions) is { } badTag) return badTag;
 

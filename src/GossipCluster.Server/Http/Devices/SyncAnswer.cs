@@ -13,7 +13,9 @@ internal static class SyncAnswer
     {
         DeviceStatus.Ok => null,
         DeviceStatus.MarkLost => new(
-            409, "mark-lost", "The bucket does not know this device. It was forgotten, it has another user, or the server was restored."),
+            409, "mark-lost",
+            "The bucket does not know this device. It was forgotten, it has another user, it has skipped a change number, "
+            + "or the server was restored."),
         DeviceStatus.BucketRestored => new(409, "bucket-restored", "The bucket was restored from a backup, and may lack applied changes."),
         DeviceStatus.TooManyDevices => new(409, "too-many-devices", "The bucket has too many devices. An operator can forget old ones."),
         DeviceStatus.TooManyDevicesOfUser => new(
