@@ -16,7 +16,11 @@ public sealed class DevicesPageSpec : ClusterTest
         await page.OpenAsync(node.Url, "/dashboard");
         await page.FollowAsync("Data");
 
+        await page.Page.RouteAsync("**/devices?*", route => route.FulfillAsync(new() { Status = 503 }));
         await page.Page.Locator("#devices summary").ClickAsync();
+        await page.ShowsAsync("#devices-result .error", ".");
+        await page.Page.UnrouteAllAsync();
+        await page.PressAsync("Reload devices");
         await page.ShowsAsync("#device-list", "<img src=x>.*a&b.* ago");
         await page.PressAsync("Forget <img src=x> of a&b");
         await page.ShowsAsync("#devices-result", @"^2 devices\.");
@@ -28,6 +32,8 @@ public sealed class DevicesPageSpec : ClusterTest
         await page.ShowsAsync("#devices-result", @"^101 devices\.");
         await page.PressAsync("More devices");
         await page.ShowsAsync("#device-list", "ann.*till-99");
+        await page.PressAsync("Reload devices");
+        Assert.Empty(await page.Page.Locator("#forget-result").InnerTextAsync());
 
         Task RegisterAsync(string user, string device) => node.Client.JsonAsync(
             HttpMethod.Post, $"/types/shops/buckets/north/sync?user={user}", $$"""{"version":1,"device":"{{device}}"}""", Cancel);

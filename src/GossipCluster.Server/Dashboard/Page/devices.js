@@ -85,5 +85,11 @@ async function forget(current, entry) {
   return `${entry.device} is forgotten. It can register again, unless the application locks its user out.`;
 }
 
-panel.ontoggle = () => panel.open && readPage(list);
+function reload() {
+  render('forget-result');
+  readPage(list);
+}
+
+panel.ontoggle = () => panel.open && reload();
+byId('reload-devices').onclick = reload;
 more.onclick = () => readPage(list, list.next);
