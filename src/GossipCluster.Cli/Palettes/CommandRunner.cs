@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 
 namespace GossipCluster.Cli.Palettes;
 
@@ -25,6 +26,7 @@ internal static class CommandRunner
             await parsed.InvokeAsync(new() { ProcessTerminationTimeout = null, Output = errors, Error = errors }, cancel);
             foreach (var line in errors.ToString().TrimEnd().Split(Environment.NewLine))
                 await Console.Error.WriteLineAsync(Printable.Line(line));
+            if (MissingArgumentsOf(parsed) is [_, ..] missing) await Console.Error.WriteLineAsync($"Missing: {string.Join(' ', missing)}");
             await Console.Error.WriteLineAsync("To see what is possible, add --help.");
             return ExitCode.Usage;
         }
@@ -38,4 +40,11 @@ internal static class CommandRunner
             return ExitCode.Interrupted;
         }
     }
+
+    /// <summary>The parser's own message names only the command.</summary>
+    private static List<string> MissingArgumentsOf(ParseResult parsed) => [.. parsed.Errors
+        .Select(error => error.SymbolResult)
+        .OfType<ArgumentResult>()
+        .Where(result => result is { Parent: CommandResult, Tokens.Count: 0, Argument.Arity.MinimumNumberOfValues: > 0 })
+        .Select(result => result.Argument.Name)];
 }

@@ -91,7 +91,8 @@ public static class TypesPalette
         else
         {
             var subject = bucket is null ? $"'{name}'" : $"Bucket '{bucket}' of '{name}'";
-            run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"{subject} {done}. Active on {nodes} of {members} nodes."));
+            var result = answer.StatusCode == HttpStatusCode.Created ? "is created" : done;
+            run.Output.Line(string.Create(CultureInfo.InvariantCulture, $"{subject} {result}. Active on {nodes} of {members} nodes."));
             if (nodes < members) run.Output.Line("The other nodes get the change when they are reachable again.");
         }
 

@@ -44,7 +44,7 @@ public sealed partial class VerbTests : ClusterTest
         ("add sets carts ann milk tea rice salt", "Acknowledged by ", null),
         ("remove sets carts ann tea", "Acknowledged by ", "remove sets carts ann rice"),
         ("get sets carts ann", "milk\nsalt\n", null),
-        ("types create sessions set ttl=1800", "Active on 3 of 3 nodes", "types create drafts set ttl=0"),
+        ("types create sessions set ttl=1800", "'sessions' is created. Active on 3 of 3 nodes", "types create drafts set ttl=0"),
         ("add sessions b ann milk --ttl 1m", "Acknowledged by ", null),
         ("touch sessions b ann 30m", "The key expires in 30m.", null),
         ("append lists log ann paid sent", "Acknowledged by ", null),
@@ -63,7 +63,7 @@ public sealed partial class VerbTests : ClusterTest
         ("lease show jobs report", "with fencing number 1.", null),
         ("lease release jobs mail 1", "Released.", "lease release jobs report 1"),
         ("devices list shops north", "till-2", null),
-        ("devices forget shops north ann till-2", "The device is forgotten.", "devices forget shops north ann till-1"),
+        ("devices forget shops north ann till-2", "The device is forgotten.", "devices forget shops north ann till-1-9f3c07b2e41a"),
         ("enable flags features dark", "Acknowledged by ", null),
         ("disable flags features dark", "Acknowledged by ", null),
         ("get flags features dark", "disabled", null),
@@ -175,7 +175,7 @@ public sealed partial class VerbTests : ClusterTest
     private static async Task RegisterDevicesAsync(ClusterNode node)
     {
         await node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);
-        foreach (var device in (string[])["till-1", "till-2"])
+        foreach (var device in (string[])["till-1-9f3c07b2e41a", "till-2"])
         {
             var request = $$"""{"version":1,"device":"{{device}}"}""";
             await node.Client.JsonAsync(HttpMethod.Post, "/types/shops/buckets/north/sync?user=ann", request, Cancel);
@@ -194,6 +194,7 @@ public sealed partial class VerbTests : ClusterTest
             ("lease renew jobs mail 1", ExitCode.ConditionFailed, "not held with this fencing number"),
             ("lease show jobs mail", ExitCode.NotFound, "The lease is free."),
             ("inc flags pages home", ExitCode.Usage, "Commands for flags: enable, disable"),
+            ("devices list shops", ExitCode.Usage, "Missing: BUCKET"),
             ("inc nothing pages home", ExitCode.Failed, "There is no bucket type 'nothing'."),
             ("types create seven set n_val=many", ExitCode.Failed, "n_val not_integer"),
         })
