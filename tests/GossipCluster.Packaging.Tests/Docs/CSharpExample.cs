@@ -35,12 +35,12 @@ internal static class CSharpExample
         return CSharpCompilation.Create("Example", files, References, Options);
     }
 
-    /// <summary>Writes the program of a block over the previous one. Returns the arguments of <c>dotnet</c> that run it.</summary>
-    public static string[] Build(Page page, string block)
+    /// <summary>Writes the program of a block over the last of that name. Returns the arguments of <c>dotnet</c> that run it.</summary>
+    public static string[] Build(Page page, string block, string name = "Example")
     {
         // The program must be beside the tests to use their libraries.
         var tests = typeof(CSharpExample).Assembly.Location;
-        var program = Path.Combine(AppContext.BaseDirectory, "Example.dll");
+        var program = Path.Combine(AppContext.BaseDirectory, $"{name}.dll");
         using var file = File.Create(program);
         Assert.True(Compile(page, block).Emit(file, cancellationToken: TestContext.Current.CancellationToken).Success);
         return
