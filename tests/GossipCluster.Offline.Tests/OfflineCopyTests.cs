@@ -11,6 +11,9 @@ public sealed class OfflineCopyTests : DeviceTest
         foreach (var name in buckets)
         {
             foreach (var key in keys) await CopyOf().Bucket(name).PutAsync(key, new Order { Note = name + key }, Cancel);
+
+            // A device can download this key, but not write it.
+            await Cluster.Transaction(name).Put("a\0b", new Order { Note = name + "a\0b" }).CommitAsync(cancel: Cancel);
         }
 
         await StartAsync();
@@ -21,6 +24,7 @@ public sealed class OfflineCopyTests : DeviceTest
         {
             Assert.Equal(keys.Select(key => name + key), CopyOf().Bucket(name).All<Order>().Select(order => order.Note));
             Assert.True((await Cluster.ReadAsync<Order>(name, "a", cancel: Cancel)).Exists);
+            Assert.True(CopyOf().Bucket(name).FailedChanges() is [{ Error: "bad-key", Keys: ["a\0b"] }]);
         }
 
         Assert.All(["", "a/../b", "a\n"], name => Assert.Throws<ArgumentException>(() => CopyOf().Bucket(name)));
