@@ -41,6 +41,7 @@ var releases = new Dictionary<string, string>
     ["0.2"] = "3072a2a",
     ["0.3"] = "cab719bd",
     ["0.4"] = "09c25cd7",
+    ["0.5"] = "aed5f6f7",
 };
 
 // Accepts a release, as 0.3 or 0.3.0, or any name that git has for a commit.
@@ -157,7 +158,7 @@ Task("Healing")
     .Does(() => Run("dotnet", "run -c Release --project tests/GossipCluster.EndToEnd.Tests -- -explicit only -diagnostics -class *.HealingFigures"));
 
 Task("Upgrade")
-    .Description("Upgrades a cluster of the real program of a release to this tree, or checks its refusal if it is too old: --from=0.4, or a commit.")
+    .Description("Upgrades a cluster of the real program of a release to this tree, or checks its refusal if it is too old: --from=0.5, or a commit.")
     .Does(() => WithSourceOf(Argument<string>("from"), source =>
     {
         Run("dotnet", $"publish \"{source}/src/GossipCluster.Node\" -c Release -p:RunAnalyzers=false -o \"{source}/node\"");

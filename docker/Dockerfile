@@ -1,9 +1,9 @@
 # A node of GossipCluster, and the command `gossip` beside it. From the top of the source tree:
 #
-#   docker build -f docker/Dockerfile -t gossip-cluster:0.5.0 . &&
-#       docker run --rm -v n1:/data --entrypoint gossip gossip-cluster:0.5.0 secret --file /data/cluster-secret &&
+#   docker build -f docker/Dockerfile -t gossip-cluster:0.6.0 . &&
+#       docker run --rm -v n1:/data --entrypoint gossip gossip-cluster:0.6.0 secret --file /data/cluster-secret &&
 #       docker run -e GOSSIPCLUSTER__NAME=n1 -e GOSSIPCLUSTER__CLUSTER_SECRET_FILE=/data/cluster-secret -e GOSSIPCLUSTER__HTTP_PLAIN=on \
-#       -v n1:/data -p 127.0.0.1:8098:8098 gossip-cluster:0.5.0
+#       -v n1:/data -p 127.0.0.1:8098:8098 gossip-cluster:0.6.0
 #
 # The build needs BuildKit, which is the default from Docker 23 on. With Docker 20.10, set DOCKER_BUILDKIT=1.
 #
@@ -51,7 +51,7 @@ RUN install -d -m 1777 -o 1654 -g 1654 /system/data
 # It has no ICU and no time zones. The node needs neither: cultures are invariant, times are UTC.
 FROM mcr.microsoft.com/dotnet/aspnet:10.0.15-noble-chiseled@sha256:7c625e44e5d588b4d7b2a913e94ca4bd5098ce47442da404829e4c7936a764e1
 LABEL org.opencontainers.image.title="GossipCluster" \
-      org.opencontainers.image.version="0.5.0" \
+      org.opencontainers.image.version="0.6.0" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.description="A leaderless, always-writable, self-healing store of conflict-free replicated data types"
 WORKDIR /app

@@ -109,7 +109,7 @@ spec:
           labelSelector: {matchLabels: {app: gossip}}
       containers:
         - name: node
-          image: gossip-cluster:0.5.0
+          image: gossip-cluster:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
