@@ -21,6 +21,12 @@ public enum Capability : byte
 
     /// <summary>Decides the requests of devices that keep offline copies.</summary>
     OfflineCopies = 33,
+
+    /// <summary>Indexes all usual spellings of a time by their moment.</summary>
+    TimeSpellings = 34,
+
+    /// <summary>Rewrites its files on request, so that they hold no deleted data.</summary>
+    Purging = 35,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -36,7 +42,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
-        "offline-copies",
+        "offline-copies", "time-spellings", "purging",
     ];
 
     /// <summary>All capabilities of this version.</summary>
