@@ -51,6 +51,9 @@ public interface ICommandOutput
     /// <summary>Reports the progress of a long command. It is not part of the result.</summary>
     void Progress(string text);
 
+    /// <summary>Asks the person at the terminal, and returns the answer; null if there is no terminal.</summary>
+    Task<string?> AskAsync(string question, CancellationToken cancel) => Task.FromResult<string?>(null);
+
     /// <summary>Clears the output so that the next lines replace it. Returns false if that is impossible, as in a log; the command then writes only what has changed.</summary>
     bool TryRedraw() => false;
 }

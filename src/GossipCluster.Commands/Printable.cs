@@ -48,5 +48,7 @@ internal sealed class PrintableOutput(ICommandOutput output) : ICommandOutput
 
     public void Progress(string text) => output.Progress(Printable.Line(text));
 
+    public Task<string?> AskAsync(string question, CancellationToken cancel) => output.AskAsync(Printable.Line(question), cancel);
+
     public bool TryRedraw() => output.TryRedraw();
 }

@@ -28,6 +28,12 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
 
     public bool IsWatched { get; init; }
 
+    /// <summary>What the person at the terminal answers; null if there is no terminal.</summary>
+    public string? Typed { get; init; }
+
+    /// <summary>The risks in every plan; null as from an older node.</summary>
+    public string[]? Risks { get; init; }
+
     /// <summary>The paths of the requests that were not reads.</summary>
     public List<string> Changes { get; } = [];
 
@@ -53,6 +59,8 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
             return (failed.ExitCode, string.Join('\n', _lines.Append(failed.Message)));
         }
     }
+
+    public Task<string?> AskAsync(string question, CancellationToken cancel) => Task.FromResult(Typed);
 
     public void Line(string text) => _lines.Add(text);
 
@@ -90,9 +98,17 @@ internal sealed class ScriptedCluster(params ScriptedNode[] nodes) : ICommandOut
             MovedShare = 0.25,
             Moves = new[] { new { From = "n3", To = "n1", Places = 48 } },
             Memory,
+            Risks,
         },
         "leave" or "join" or "weight" => new { Standing = resource == "leave" ? "left" : "member", Nodes = new[] { "n3" } },
-        "self" => new { Node = node.Name, Now = DateTimeOffset.UtcNow, Disk = new { Folder = "/data", Trouble = node.DiskTrouble } },
+        "self" => new
+        {
+            Node = node.Name,
+            Now = DateTimeOffset.UtcNow,
+            Disk = new { Folder = "/data", Trouble = node.DiskTrouble },
+            node.FormsAlone,
+            SeedCount = nodes.Length,
+        },
         "handoff" => new
         {
             Standing = node.KnowsChange ? node.Standing : "member",
@@ -137,6 +153,8 @@ internal sealed class ScriptedNode(int number, string standing = "member")
 
     /// <summary>What the other nodes plan for it.</summary>
     public RemovalAnswer? Removal { get; init; }
+
+    public bool FormsAlone { get; init; }
 
     public bool KnowsChange { get; init; } = true;
 

@@ -39,6 +39,8 @@ internal sealed class ConsoleOutput : ICommandOutput
 
     public void Progress(string text) => Console.Error.WriteLine(text);
 
+    public Task<string?> AskAsync(string question, CancellationToken cancel) => Confirmation.AskAsync(question, cancel);
+
     public bool TryRedraw()
     {
         if (!IsInteractive) return false;

@@ -17,7 +17,7 @@ public static class ClusterPalette
         StatusCommand.Definition,
         new(
             "leave", "Removes a member from the ring and moves its data to the other members. Use it before you stop a node for good, or for a dead node.",
-            LeaveAsync, [Leaver, LeavingRegion, .. RingChange.Arguments]),
+            LeaveAsync, [Leaver, LeavingRegion, .. RingChange.Arguments, LossPreview.Yes]),
         new(
             "join", "Adds a node that has left back to the ring, with its former weight and zone. A new node needs no command: it joins when it starts.",
             (run, cancel) => RingChange.ApplyAsync(run, run.TextOf(Returner), "join", weight: null, "is in the ring", cancel),

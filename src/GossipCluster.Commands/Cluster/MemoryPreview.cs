@@ -37,13 +37,13 @@ internal static class MemoryPreview
 
     /// <summary>Warns if a change would fill a member. It never asks a question, because a script could not answer it.</summary>
     /// <param name="run">The command.</param>
-    /// <param name="query">The change, as the query of a plan.</param>
+    /// <param name="planned">The result of <see cref="PlanAsync"/>.</param>
     /// <param name="cancel">Stops the command before the change.</param>
     /// <returns>The warning; null if there is none.</returns>
     /// <exception cref="CommandException">The command has <see cref="IfFits"/>, and the data may not fit.</exception>
-    public static async Task<string?> WarnAsync(CommandRun run, string query, CancellationToken cancel)
+    public static async Task<string?> WarnAsync(CommandRun run, JsonElement? planned, CancellationToken cancel)
     {
-        if (await PlanAsync(run, query, cancel) is not { } plan) return null;
+        if (planned is not { } plan) return null;
 
         // A command that is repeated to wait again changes nothing.
         var isRefusable = run.Has(IfFits) && plan.GetProperty("moved").GetInt32() > 0;
@@ -61,7 +61,7 @@ internal static class MemoryPreview
     }
 
     /// <summary>Null if there is nothing to plan. The change itself then has no effect, or is refused with a better message.</summary>
-    private static async Task<JsonElement?> PlanAsync(CommandRun run, string query, CancellationToken cancel)
+    public static async Task<JsonElement?> PlanAsync(CommandRun run, string query, CancellationToken cancel)
     {
         try
         {

@@ -34,7 +34,10 @@ internal static class RingChange
     {
         name ??= await ReceiverAsync(run, cancel);
         var planned = weight is null ? name : $"{name}:{weight}";
-        var warning = await MemoryPreview.WarnAsync(run, $"{change}={Uri.EscapeDataString(planned)}", cancel);
+        var plan = await MemoryPreview.PlanAsync(run, $"{change}={Uri.EscapeDataString(planned)}", cancel);
+        var warning = await MemoryPreview.WarnAsync(run, plan, cancel);
+        if (change == "leave") await LossPreview.ConfirmAsync(run, plan, member => member.Name == name, cancel);
+
         var method = weight is null ? HttpMethod.Post : HttpMethod.Put;
         var json = weight is null ? null : $$"""{"weight":{{weight}}}""";
         var accepted = await run.Node.JsonAsync(method, $"/cluster/members/{Uri.EscapeDataString(name)}/{change}", json, cancel);
@@ -45,7 +48,10 @@ internal static class RingChange
     /// <summary>Removes all members of a region.</summary>
     public static async Task<int> RemoveRegionAsync(CommandRun run, string region, CancellationToken cancel)
     {
-        var warning = await MemoryPreview.WarnAsync(run, $"leave_region={Uri.EscapeDataString(region)}", cancel);
+        var plan = await MemoryPreview.PlanAsync(run, $"leave_region={Uri.EscapeDataString(region)}", cancel);
+        var warning = await MemoryPreview.WarnAsync(run, plan, cancel);
+        await LossPreview.ConfirmAsync(run, plan, member => member.Region == region, cancel);
+
         var accepted = await run.Node.JsonAsync(HttpMethod.Post, $"/cluster/regions/{Uri.EscapeDataString(region)}/leave", null, cancel);
         string[] names = [.. accepted.GetProperty("nodes").EnumerateArray().Select(node => node.ToString())];
         var sentence = $"The region {region} ({string.Join(", ", names)}) has left the ring";

@@ -114,6 +114,7 @@ public static class RingPalette
 
         run.Output.Line($"{plan.GetProperty("moved").GetRawText()} of {plan.GetProperty("places").GetRawText()} replicas would move, {Percent(plan.GetProperty("moved_share"))} of the data.");
         MemoryPreview.Show(run.Output, plan);
+        foreach (var risk in LossPreview.RisksOf(plan) ?? []) run.Output.Line($"Warning: {risk}");
     }
 
     private static Task<int> SetWeightAsync(CommandRun run, CancellationToken cancel) =>

@@ -79,9 +79,8 @@ internal sealed class RemovalGuards
         return holds.FirstOrDefault(hold => _rules.Applies(hold.Guard));
     }
 
-    private static NodeName? FirstOf(IEnumerable<NodeName> nodes) => nodes.Select(node => (NodeName?)node).FirstOrDefault();
-
-    private IEnumerable<RemovalHold> LastingHolds(NodeName dead)
+    /// <summary>All guards that hold back the removal of a member until something is repaired.</summary>
+    public IEnumerable<RemovalHold> LastingHolds(NodeName dead)
     {
         if (!ReachesMajority) yield return new(RemovalGuard.Minority, $"{_self} does not reach a majority of the members");
 
@@ -98,6 +97,8 @@ internal sealed class RemovalGuards
 
         if (ShortageWithout(dead) is { } shortage) yield return new(RemovalGuard.Memory, shortage);
     }
+
+    private static NodeName? FirstOf(IEnumerable<NodeName> nodes) => nodes.Select(node => (NodeName?)node).FirstOrDefault();
 
     private IEnumerable<RemovalHold> PassingHolds(NodeName dead)
     {

@@ -129,13 +129,16 @@ function movement() {
   return h('label', {}, `Copies still to receive: ${count(incoming)}. To hand off: ${count(outgoing)}.`, h('progress', { max: movingMax, value: movingMax - incoming - outgoing }));
 }
 
-function describe({ kind, node, weight, moved, places, moved_share: part, members, primaries, memory }) {
+function describe({ kind, node, weight, moved, places, moved_share: part, members, primaries, memory, risks = [] }) {
   const copies = primaries[0].length;
   const isFewer = copies < ring.primaries[0].length;
   const action = { leave: `Remove ${node}`, weight: `Set the weight of ${node} to ${weight}`, join: nodeOf(node) && `Add ${node} again` }[kind];
   return [
     h('p', {}, `${count(moved)} of ${count(places)} copies (${percent(part)}) would ${isFewer ? 'be dropped' : 'move'}. `, isFewer && h('b', {}, `Copies of each key afterwards: ${copies}.`)),
     ...describeMemory(memory),
+    kind === 'leave' && conditions.get(node)?.isAway
+      && h('p', { class: 'error' }, `Writes that only ${node} has are lost, unless it returns with its disk.`),
+    ...risks.map(risk => h('p', { class: 'error' }, risk)),
     ring.primaries.some(names => names.slice(0, ring.n_vals[0]).every(isAway))
       && h('p', { class: 'error' }, 'Some data is only on nodes that do not answer. It cannot move until they are back.'),
     !action && h('p', {}, 'A new node joins by itself. Start it with ', h('code', {}, `--name ${node} --weight ${members.find(({ name }) => name === node).weight} --seeds HOST:PORT`),

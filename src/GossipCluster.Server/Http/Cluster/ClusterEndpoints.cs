@@ -93,7 +93,7 @@ internal static class ClusterEndpoints
     /// Shows how much data a change would move, without making it. Set one of the parameters: `leave=NAME`, `leave_region=REGION`,
     /// `weight=NAME:W` or `join=NAME[:W[:ZONE]]`. `join` takes several nodes with commas between them. In a cluster with regions it also
     /// needs `region=REGION`, which may be a new one. `places` counts replicas: one for each partition, n_val and copy. `memory`
-    /// estimates how full each member is afterwards.
+    /// estimates how full each member is afterwards. `risks` says why the removal of an unreachable node is unsafe.
     /// </remarks>
     internal static IResult Plan(
         string? leave, [FromQuery(Name = "leave_region")] string? leaveRegion, string? weight, string? join, string? region,
@@ -123,6 +123,7 @@ internal static class ClusterEndpoints
             MovedShare = Math.Round(plan.MovedShare, 4),
             Moves = plan.Moves.Select(move => new { From = Answer.OrNull(move.From?.Text), To = Answer.OrNull(move.To?.Text), Places = move.Count }),
             Memory = PlannedMemory.Of(state.NewEstimator().After(after)),
+            Risks = planned.FindRisks(),
         });
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Membership;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Node.Http.Messages;
@@ -14,6 +15,13 @@ internal sealed class PlannedRing(ClusterState state)
         "A plan needs exactly one of the parameters leave=NAME, leave_region=REGION, weight=NAME:W and join=NAME[:W[:ZONE]].");
 
     public Ring Ring { get; private set; } = state.Ring;
+
+    /// <inheritdoc cref="RemovalRisks.Of"/>
+    public IReadOnlyList<string> FindRisks()
+    {
+        var reachable = state.Nodes.Where(node => node.IsReachable).Select(node => node.Member.Name).ToHashSet();
+        return RemovalRisks.Of(state.Self, new RemovalView(MetadataTable.Empty, state.Ring, state.NVals, reachable), Ring);
+    }
 
     public Refusal? Leave(string node)
     {

@@ -49,6 +49,10 @@ public sealed class PromiseSpec : ClusterTest
         await SaysAsync(DoctorAsync, n1, "Plain requests work as long as one node has the data", "(pr, pw) fail", "n1 refuses every sale");
         await ServesAsync(n1, Request.Read, Request.Add, Request.Remove, Request.Pop);
         await RefusesAsync(n1, Request.Strict, Request.Decision, Request.EndOfLimit, Request.Sale);
+
+        var left = await GossipCli.RunAsync(n1, ["cluster", "leave", "n3"], Cancel);
+        Assert.Equal(0, left.ExitCode);
+        Assert.Matches("(?s)n1 cannot reach n3.*A lock can get two owners", left.Error);
     }
 
     [Fact]
