@@ -14,6 +14,9 @@ public sealed class RequestProfile(TimeProvider clock)
     /// <summary>The latest slow requests.</summary>
     public SlowLog Slow { get; } = new(clock);
 
+    /// <summary>The features that clients use.</summary>
+    public FeatureUse Features { get; } = new();
+
     /// <summary>The keys that the clients of this node have used most in the last minute.</summary>
     public RecentTraffic ReadTraffic()
     {

@@ -12,7 +12,15 @@ namespace GossipCluster.Actors.Profiling;
 /// <summary>What the profile needs to know of a request. A read over HTTP has no operation.</summary>
 internal readonly record struct ProfiledRequest(Key Key, Operation? Operation, IRequestSource? Source, NodeName? Origin = null)
 {
-    public static ProfiledRequest Of(WriteCommand command) => new(command.Key, command.Operation, command.Source);
+    public bool NeedsMajority { get; init; }
+
+    public bool IsOfLimit { get; init; }
+
+    public static ProfiledRequest Of(WriteCommand command) => new(command.Key, command.Operation, command.Source)
+    {
+        NeedsMajority = command.Deciding == Deciding.Always,
+        IsOfLimit = command.Type == DataType.Limit,
+    };
 }
 
 /// <summary>Passes the requests of one shard to the profile of its node. Only that shard calls it.</summary>
@@ -38,6 +46,7 @@ internal sealed class RequestRecorder(RequestProfile profile, InputClock clock)
     /// <param name="now">The exact time, which is later than the beginning of the current input.</param>
     public void End(in ProfiledRequest request, RequestTimer timer, TimeSpan sentAt, TimeSpan now)
     {
+        profile.Features.Note(request);
         if (now - sentAt >= profile.Slow.Threshold) Record(request, timer, sentAt, now);
         _answeredAt = now;
     }

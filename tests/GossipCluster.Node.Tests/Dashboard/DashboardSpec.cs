@@ -36,7 +36,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
 
         // The page has used n2 since n1 was paused.
         await page.PressAsync("Kill n2");
-        await page.ShowsAsync(".at-risk h1", @"^All reads and writes are served\. n2 does not answer");
+        await page.ShowsAsync(".at-risk h1", @"^n2 does not answer\. All reads and writes are served");
         await page.FollowAsync("n2 does not answer.");
         await page.ShowsAsync("#node-table", @"n2\s+No answer");
         await page.ShowsAsync("#findings", "n2 is down.*gossip cluster leave n2");
@@ -68,7 +68,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         await page.PressAsync("Cut region eu:west");
         await page.PressAsync("Start writes");
         await page.ShowsAsync("#region-table", @"eu:west\s+us\s+down\s+[1-9].*us\s+eu:west\s+down\s+[1-9]");
-        await page.ShowsAsync(".at-risk h1", @"^Region us refuses locks and other decisions\..*eu:west is cut off from region us\.");
+        await page.ShowsAsync(".at-risk h1", @"^Region eu:west is cut off from region us\. Reads and writes are served, unless");
         await page.ShowsAsync("#findings article:first-of-type h3", @"^Region us refuses locks.*cut off from region us\.$");
         await page.InspectAsync("regions");
 
@@ -355,10 +355,8 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         await page.PressAsync("Start writes");
         await page.PressAsync("Cut n3");
 
-        // Usually n3 lacks the most. On a busy machine, it can write more than the two nodes that wait for each other.
-        await page.ShowsAsync(".at-risk h1",
-            @"^n3 refuses locks and other decisions\. Limits can refuse sales and deletes\. Other requests are served\. "
-            + @"n3 is cut off from n1 and n2\. n\d is up to [\d,]{3,} changes behind");
+        await page.ShowsAsync(".at-risk h1", @"^n3 is cut off from n1 and n2\. Reads and writes are served\.\s*$");
+        await page.ShowsAsync("#curve .legend", @"n\d [\d,]{3,}");
 
         // Otherwise both sides could count to the same number.
         using var first = new Client.GossipClusterClient($"http://127.0.0.1:{port}");
@@ -378,7 +376,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         await page.InspectAsync("key");
         await page.FollowAsync("Overview");
         await page.ShowsAsync("#findings", "n3 does not reach n1");
-        await page.ShowsAsync("#state", "^Partly served.*Writes to n3 get 1 of 3 copies. Writes to n1 and n2 get 2 of 3 copies");
+        await page.ShowsAsync("#state", "^At risk.*Writes to n3 get 1 of 3 copies. Writes to n1 and n2 get 2 of 3 copies");
         await page.ShowsAsync("#node-table", @"n1\s+Up.*n3\s+Cut off");
         await page.InspectAsync("cut");
         await page.FollowAsync("Ring");

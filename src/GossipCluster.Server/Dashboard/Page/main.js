@@ -61,7 +61,11 @@ async function refresh() {
 }
 
 function showState(overview) {
-  const { statements, risk } = overview;
+  const { risk } = overview;
+
+  // That a node falls behind while it is out of reach goes without saying, and the page has the figures.
+  const isAway = overview.statements.some(({ id }) => id === 'cut' || id === 'down');
+  const statements = overview.statements.filter(({ id }) => !isAway || id !== 'behind');
   const commands = [...new Set(statements.flatMap(statement => statement.command ?? []))];
   const members = overview.nodes.filter(node => !node.has_left).length;
   const { health, label } = healthOf(overview);

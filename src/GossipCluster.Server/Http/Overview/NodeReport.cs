@@ -62,6 +62,12 @@ internal sealed record NodeReport(string Node)
 
     /// <summary>Its plans for the unreachable members of its region; null if it has none.</summary>
     public IReadOnlyList<PlannedRemoval>? Removals { get; init; }
+
+    /// <summary>True if a client has sent it a request that needs a majority since its start. Null from an older node.</summary>
+    public bool? UsesDecisions { get; init; }
+
+    /// <summary>The same for writes to limits.</summary>
+    public bool? UsesLimits { get; init; }
 }
 
 /// <summary>A replica that cannot vote.</summary>

@@ -1,4 +1,5 @@
 using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Store;
 using GossipCluster.Commands.Doctor;
 using GossipCluster.Core.Cluster.Metadata;
@@ -15,7 +16,7 @@ namespace GossipCluster.Node.Http.Overview;
 /// <summary>Collects a report from every node and says what they mean together.</summary>
 internal sealed class OverviewEndpoints(
     ICluster cluster, IStore store, IRepairs repairs, TrafficHistory traffic, MemoryRoom memory, NodeUsage usage, MemberReader members,
-    TimeProvider clock, DevFileWatcher? dev = null)
+    RequestProfile profile, TimeProvider clock, DevFileWatcher? dev = null)
 {
     // Under load, some changes are always on their way.
     private static readonly TimeSpan InTransit = TimeSpan.FromSeconds(1.5);
@@ -128,6 +129,8 @@ internal sealed class OverviewEndpoints(
             ],
             SlowWriteMs = traffic.Disk.SlowWriteMs,
             RecentErrors = traffic.RecentErrors,
+            UsesDecisions = profile.Features.HasDecisions,
+            UsesLimits = profile.Features.HasLimits,
         };
     }
 

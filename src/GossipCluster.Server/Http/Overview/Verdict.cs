@@ -7,7 +7,7 @@ namespace GossipCluster.Node.Http.Overview;
 /// <summary>Sums up the problems that the checks of <c>gossip doctor</c> find in the reports of the nodes.</summary>
 /// <remarks>It adds only what is no problem, because it ends by itself: single failures, a handoff, and changes on their way.</remarks>
 /// <param name="State"><c>served</c>, <c>upgrading</c> (also served), <c>degraded</c> or <c>failing</c>.</param>
-/// <param name="Statements">First what clients notice, then the causes, the most serious first.</param>
+/// <param name="Statements">First the cause, then what clients notice, and then other findings.</param>
 internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements)
 {
     /// <summary>
@@ -25,47 +25,72 @@ internal sealed record Verdict(string State, IReadOnlyList<Statement> Statements
     public static Verdict Of(IReadOnlyList<NodeOverview> nodes, Ring ring, IReadOnlyList<TypeAnswer> types)
     {
         var snapshot = ReportedCluster.SnapshotOf(nodes, ring, types);
-        var findings = Check.CheckInvariants(snapshot).Where(finding => finding.Headline is not null).ToArray();
+        var problems = Problem.AllOf(snapshot);
+        var findings = problems.SelectMany(problem => problem.Findings).Where(finding => finding.Headline is not null).ToArray();
         var impact = findings.Select(finding => finding.Impact).Append(Impact.None).Min();
-        var noticed = findings.Where(finding => finding.Impact != Impact.None).OrderBy(finding => finding.Impact);
-        var causes = findings.Where(finding => finding.Impact == Impact.None);
+        var noticed = HeadlinesOf(findings.Where(finding => finding.Impact != Impact.None).OrderBy(finding => finding.Impact))
+            .Where(statement => statement.Id != "no-decisions" || MayUse(nodes, report => report.UsesDecisions)).ToArray();
+        Statement[] service = impact switch
+        {
+            Impact.None => [Service(snapshot)],
+            Impact.Refusals => [ServiceBesideRefusals(snapshot, RefusesSales(nodes, types, findings), namesRefusals: noticed.Length > 0)],
+            _ => [],
+        };
         Statement[] statements =
         [
-            .. noticed.Select(finding => finding.Headline!).Distinct(),
-            .. Service(snapshot, impact, findings),
-            .. causes.Select(finding => finding.Headline!).Distinct(),
+            .. HeadlinesOf(problems.Where(Leads).Select(problem => problem.Cause)),
+            .. noticed,
+            .. service,
+            .. HeadlinesOf(findings.Where(finding => finding.Impact == Impact.None)),
             .. Progress(nodes),
         ];
         var state = impact == Impact.Outage ? "failing"
-            : statements[0].Id != "served" ? "degraded"
+            : impact != Impact.None || service[0].Id != "served" ? "degraded"
             : statements.Any(statement => statement.Id == "upgrade") ? "upgrading" : "served";
 
         // A node that only fails to report over HTTP still stores its copies, and so does a node that is leaving.
         var isAtRisk = state == "degraded" || statements.Any(statement => statement.Id == "behind")
             || findings.Any(finding => finding.Id is not ("version-differs" or "node-silent"));
-        return new Verdict(state, statements)
+        return new Verdict(state, [.. statements.Distinct()])
         {
             Health = impact <= Impact.Failures ? "failing" : isAtRisk ? "at-risk" : "healthy",
             Risk = FewerCopies(snapshot),
         };
     }
 
-    /// <summary>What is served, unless the findings have said that plain requests suffer.</summary>
-    private static IEnumerable<Statement> Service(ClusterSnapshot snapshot, Impact impact, Finding[] findings)
+    /// <summary>True if clients notice the effects of a problem, or if nodes are out of reach.</summary>
+    private static bool Leads(Problem problem) =>
+        problem.Cause.Impact == Impact.None && (problem.Impact != Impact.None || problem.Cause.Headline?.Id is "cut" or "down");
+
+    private static IEnumerable<Statement> HeadlinesOf(IEnumerable<Finding> findings) =>
+        findings.Select(finding => finding.Headline).OfType<Statement>();
+
+    /// <summary>An older node does not report what its clients use.</summary>
+    private static bool MayUse(IReadOnlyList<NodeOverview> nodes, Func<NodeReport, bool?> uses) =>
+        nodes.Any(node => node.Report is { } report && uses(report) != false);
+
+    private static bool RefusesSales(IReadOnlyList<NodeOverview> nodes, IReadOnlyList<TypeAnswer> types, Finding[] findings) =>
+        findings.Any(finding => finding.Id is "no-majority" or "too-few-voters")
+        && types.Any(type => type.Datatype == "limit")
+        && MayUse(nodes, report => report.UsesLimits);
+
+    private static Statement ServiceBesideRefusals(ClusterSnapshot snapshot, bool refusesSales, bool namesRefusals)
     {
         var spansRegions = snapshot.Members.DistinctBy(node => node.Region, StringComparer.Ordinal).Skip(1).Any();
-        var rest = spansRegions ? "Other requests are served, unless they need another region." : "Other requests are served.";
-        var lacksMajority = findings.Any(finding => finding.Id is "no-majority" or "too-few-voters");
-        var limits = lacksMajority && snapshot.Types.Any(type => type.Datatype == "limit") ? "Limits can refuse sales and deletes. " : null;
-        if (impact == Impact.Refusals) return [new("served", limits + rest, Command: null)];
-        if (impact != Impact.None) return [];
+        var limits = refusesSales ? "Limits can refuse sales and deletes. " : null;
+        var requests = refusesSales || namesRefusals ? "Other requests" : "Reads and writes";
+        var exception = spansRegions ? ", unless they need another region" : null;
+        return new("served", $"{limits}{requests} are served{exception}.", Command: null);
+    }
 
+    private static Statement Service(ClusterSnapshot snapshot)
+    {
         var failures = ServiceChecks.FailuresOf(snapshot);
-        if (failures is { IsRare: false }) return [failures.Statement];
+        if (failures is { IsRare: false }) return failures.Statement;
 
         var share = failures is null ? "All" : "More than 99% of";
         var scope = snapshot.Serving.Any(node => node.Self is null) ? " on the nodes that report" : null;
-        return [new("served", $"{share} reads and writes are served{scope}.", Command: null)];
+        return new("served", $"{share} reads and writes are served{scope}.", Command: null);
     }
 
     private static IEnumerable<Statement> Progress(IReadOnlyList<NodeOverview> nodes)

@@ -12,7 +12,9 @@ public sealed class VerdictTests
 
     [Fact]
     public void A_node_that_is_down_does_not_change_the_state() =>
-        Assert.Equal($"{Served} n5 does not answer.", Judge(Nodes(report => report.Node == "n5" ? null : report with { Reaches = Names[..4] })));
+        Assert.Equal(
+            "served: n5 does not answer. All reads and writes are served.",
+            Judge(Nodes(report => report.Node == "n5" ? null : report with { Reaches = Names[..4] })));
 
     [Fact]
     public void The_removal_that_the_majority_plans_is_announced_and_the_plans_of_a_minority_are_not()
@@ -32,14 +34,15 @@ public sealed class VerdictTests
 
     [Fact]
     public void A_side_without_any_copy_of_some_keys_is_degraded() => Assert.Equal(
-        "degraded: Some keys may seem to be missing: n4 and n5 cannot reach any node that stores them. "
-            + "n1, n2, n3 and 2 more refuse locks and other decisions for some keys. n4 and n5 are cut off from n1, n2 and n3.",
+        "degraded: n4 and n5 are cut off from n1, n2 and n3. "
+            + "Some keys may seem to be missing: n4 and n5 cannot reach any node that stores them. "
+            + "n1, n2, n3 and 2 more refuse locks and other decisions for some keys.",
         Judge(Nodes(report => report with { Reaches = report.Node is "n4" or "n5" ? Names[3..] : Names[..3] })));
 
     [Fact]
-    public void A_region_that_refuses_locks_comes_first_and_its_cut_has_the_names_of_regions() => Assert.Equal(
-        "degraded: Region us refuses locks and other decisions. Other requests are served, unless they need another region. "
-            + "Region us is cut off from region eu.",
+    public void A_cut_comes_first_and_has_the_names_of_regions() => Assert.Equal(
+        "degraded: Region us is cut off from region eu. Region us refuses locks and other decisions. "
+            + "Other requests are served, unless they need another region.",
         Judge(CutRegions(failures: 0)));
 
     [Fact]
@@ -56,8 +59,8 @@ public sealed class VerdictTests
         var nodes = CutRegions(failures: 0).Select(node => node.Region == "eu" ? node with { Report = null, Running = false } : node);
 
         Assert.Equal(
-            "degraded: Region us refuses locks and other decisions. Other requests are served, unless they need another region. "
-                + "Region eu does not answer.",
+            "degraded: Region eu does not answer. Region us refuses locks and other decisions. "
+                + "Other requests are served, unless they need another region.",
             Judge([.. nodes]));
     }
 
@@ -111,8 +114,8 @@ public sealed class VerdictTests
     {
         Assert.Equal($"{Served} n1 cannot write to disk.", Judge(Nodes(report => report with { DiskRefusesWrites = report.Node == "n1" })));
         Assert.Equal(
-            "failing: Reads are served, but no node can write. n1, n2, n3 and 2 more refuse locks and other decisions. "
-                + "n1, n2, n3 and 2 more cannot write to disk.",
+            "failing: n1, n2, n3 and 2 more cannot write to disk. Reads are served, but no node can write. "
+                + "n1, n2, n3 and 2 more refuse locks and other decisions.",
             Judge(Nodes(report => report with { DiskRefusesWrites = true })));
     }
 
@@ -126,7 +129,10 @@ public sealed class VerdictTests
 
     [Fact]
     public void Nodes_that_are_starting_do_not_count_as_copies() =>
-        Assert.StartsWith("degraded: Some keys", Judge(Nodes(report => report.Node is "n1" or "n2" ? report : report with { NotReady = "Starting." })), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "degraded: n3, n4 and n5 are not ready. Some keys",
+            Judge(Nodes(report => report.Node is "n1" or "n2" ? report : report with { NotReady = "Starting." })),
+            StringComparison.Ordinal);
 
     [Theory]
     [InlineData("nothing", "healthy")]
@@ -172,8 +178,25 @@ public sealed class VerdictTests
         var verdict = VerdictOf([.. Nodes(report => report with { Reaches = report.Node == "n3" ? [] : Names[..2] }).Take(3)]);
 
         Assert.Equal(("degraded", "at-risk"), (verdict.State, verdict.Health));
-        Assert.Equal("n3 refuses locks and other decisions.", verdict.Statements[0].Text);
+        Assert.Equal("n3 refuses locks and other decisions.", verdict.Statements[1].Text);
         Assert.Equal("Writes to n3 get 1 of 3 copies. Writes to n1 and n2 get 2 of 3 copies.", verdict.Risk);
+    }
+
+    [Theory]
+    [InlineData(false, false, "Reads and writes are served.")]
+    [InlineData(true, false, "n3 refuses locks and other decisions. Other requests are served.")]
+    [InlineData(false, true, "Limits can refuse sales and deletes. Other requests are served.")]
+    [InlineData(null, null, "n3 refuses locks and other decisions. Limits can refuse sales and deletes. Other requests are served.")]
+    public void A_cut_mentions_only_the_features_that_clients_use(bool? decisions, bool? limits, string effects)
+    {
+        var nodes = Nodes(report => report.Node == "n1"
+            ? report with { Reaches = Names[..2], UsesDecisions = decisions, UsesLimits = limits }
+            : report with { Reaches = report.Node == "n3" ? [] : Names[..2], UsesDecisions = false, UsesLimits = false })[..3];
+
+        var verdict = Verdict.Of(nodes, RingOf(nodes), [new("sets") { Home = "" }, new("limits", "limit") { Home = "" }]);
+
+        Assert.Equal($"n3 is cut off from n1 and n2. {effects}", string.Join(' ', verdict.Statements.Select(one => one.Text)));
+        Assert.Equal("degraded", verdict.State);
     }
 
     [Fact]
