@@ -68,6 +68,7 @@ public static class GossipClusterBuilderExtensions
         .WithEnvironment("GOSSIPCLUSTER__NAME", node.Resource.Name)
         .WithEnvironment("GOSSIPCLUSTER__REMOTE", RemoteOf(node.Resource))
         .WithEnvironment("GOSSIPCLUSTER__SEEDS", () => string.Join(',', cluster.Nodes.Select(RemoteOf)))
+        .WithEnvironment("GOSSIPCLUSTER__SEEDS_TO_FORM", () => cluster.Nodes.Count.ToString(CultureInfo.InvariantCulture))
         .WithEnvironment("GOSSIPCLUSTER__REDIS", string.Create(CultureInfo.InvariantCulture, $"0.0.0.0:{RedisPort}"))
         .WithEnvironment("GOSSIPCLUSTER__HTTP_PLAIN", "on")
         .WithEnvironment(context => context.EnvironmentVariables["GOSSIPCLUSTER__CLUSTER_SECRET"] = cluster.SecretParameter);

@@ -27,6 +27,7 @@ public sealed class HostingTests : ClusterTest
             foreach (var variables in node.Annotations.OfType<EnvironmentCallbackAnnotation>()) await variables.Callback(environment);
             Assert.Equal(node.Name, environment.EnvironmentVariables["GOSSIPCLUSTER__NAME"]);
             Assert.Equal("store:4053,store-2:4053,store-3:4053", environment.EnvironmentVariables["GOSSIPCLUSTER__SEEDS"]);
+            Assert.Equal("3", environment.EnvironmentVariables["GOSSIPCLUSTER__SEEDS_TO_FORM"]);
             Assert.Equal("0.0.0.0:6379", environment.EnvironmentVariables["GOSSIPCLUSTER__REDIS"]);
             Assert.True(node.TryGetContainerImageName(out var image) && image == "gossip-cluster:7");
         }

@@ -46,13 +46,14 @@ internal sealed class DevCluster : IAsyncDisposable
             // The file of the last run may describe a split network.
             File.Delete(settings.DevFilePath);
             var environment = new Dictionary<string, string>(StringComparer.Ordinal) { [DevFile.Variable] = settings.DevFilePath };
+            string[] forming = ["--seeds-to-form", settings.NodeCount.ToString(CultureInfo.InvariantCulture)];
             var plan = settings.NodeNames.Select((name, index) => new NodeSettings(
                 name, settings.HttpPort + index, settings.RemotePort + index, Seeds(settings), folder.Of(name))
             {
                 IsOnLocalhost = true,
                 Environment = environment,
                 RedisPort = settings.RedisPort + index,
-                Extra = settings.RegionOf(index) is { } region ? [$"--region={region}"] : [],
+                Extra = settings.RegionOf(index) is { } region ? [.. forming, $"--region={region}"] : forming,
             }).ToList();
             if (settings.DashboardPort is > 0 and var dashboardPort) RequireFree(dashboardPort, "--dashboard-port");
             foreach (var node in plan)
