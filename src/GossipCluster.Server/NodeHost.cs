@@ -72,6 +72,7 @@ internal static partial class NodeHost
         var cluster = new Actors.Hosting.NodeCluster(directory, store);
         builder.Services.AddSingleton(cluster).AddSingleton<Actors.Hosting.ICluster>(cluster);
         builder.Services.AddSingleton<Http.Admin.ISelfSource, SelfSource>();
+        builder.Services.AddSingleton<Http.Overview.INodeCapacities, NodeCapacities>();
         var runtime = new Actors.Runtime.NodeRuntimeView(TimeProvider.System);
         builder.Services.AddSingleton(runtime).AddSingleton<Actors.Runtime.IRuntime>(runtime);
         builder.Services.AddSingleton(services => new Http.Server.MemberAddresses(services.GetRequiredService<Actors.Store.IStore>(), options.Data, TimeProvider.System));

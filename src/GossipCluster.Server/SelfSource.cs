@@ -27,6 +27,8 @@ internal sealed class SelfSource : ISelfSource
         {
             DataFolder = data,
             IsOpen = options.Open,
+            FormsAlone = options.SeedsToForm == 1 && IsFirstSeed(options),
+            SeedCount = options.Seeds.Distinct(StringComparer.OrdinalIgnoreCase).Count(),
             HintBytesMax = settings.Repair.HintBytesMax,
         };
     }
@@ -43,6 +45,12 @@ internal sealed class SelfSource : ISelfSource
         MemoryPercent = HeapUse.OfProcess.Percent,
         LogShortenedAt = DataDirectory.LogShortenedAt(_facts.DataFolder),
     };
+
+    /// <inheritdoc cref="Actors.Membership.LocalNode.IsFirstSeed"/>
+    private static bool IsFirstSeed(NodeOptions options) =>
+        options.Seeds is not [var first, ..] || AddressOf(first).Equals(AddressOf(options.Remote), StringComparison.OrdinalIgnoreCase);
+
+    private static string AddressOf(string text) => HostPort.TryParse(text, out var address) ? address.ToString() : text;
 
     private (long Free, long Total)? Disk()
     {

@@ -43,6 +43,9 @@ public sealed class NodeStore : IStore
     /// <summary>The change feed.</summary>
     public IFeeds Feeds => _feeds;
 
+    /// <summary>How many change feeds are open, and may be.</summary>
+    public (int Count, int Max) Watchers => _feeds.Watchers;
+
     /// <summary>What the links have sent to other regions.</summary>
     internal Links.RegionTraffic Traffic { get; } = new();
 

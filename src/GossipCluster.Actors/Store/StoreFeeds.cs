@@ -12,6 +12,8 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
     private readonly Dictionary<(FeedScope Scope, int N), FeedHub> _hubs = [];
     private readonly FeedPace _pace = new(options);
 
+    public (int Count, int Max) Watchers => (_pace.Count, options.WatchersMax);
+
     /// <inheritdoc/>
     public FeedReply Watch(FeedRequest request)
     {

@@ -95,7 +95,7 @@ internal sealed record NodeSnapshot(string Name, bool IsMember = true)
     /// <summary>How it serves its clients. An older node reports only a part of this.</summary>
     public ServiceAnswer Service { get; init; } = new();
 
-    /// <summary>Its slow requests and hot keys; null from an older node.</summary>
+    /// <summary>Its slow requests, hot keys and near limits; null from an older node.</summary>
     public Top.TopReport? Top { get; init; }
 
     /// <summary>True if it has reported that its disk accepts no writes.</summary>
@@ -200,6 +200,11 @@ internal sealed record SelfAnswer
 
     /// <summary>True if an operator had removed it from the ring before it was started.</summary>
     public bool StartedOutsideRing { get; init; }
+
+    /// <summary>True if it would form a new cluster on an empty disk, without an answer from any other node.</summary>
+    public bool FormsAlone { get; init; }
+
+    public int SeedCount { get; init; }
 
     /// <summary>The times of its last starts, which it keeps on disk.</summary>
     public DateTimeOffset[] Starts { get; init; } = [];

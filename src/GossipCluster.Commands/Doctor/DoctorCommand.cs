@@ -37,10 +37,12 @@ internal static class DoctorCommand
     {
         if (Array.Find(audits, node => node.Error is not null) is { } refused) return $"{refused.Node} made no audit: {refused.Error}";
         if (AuditCommand.WhyUnfinished(audits) is { } running) return running;
-        var skipped = snapshot.Members.Where(node => node.Rules is null).Select(node => node.Name).ToList();
+        var skipped = snapshot.Members.Where(node => node.Rules is null || IsMeasuring(node)).Select(node => node.Name).ToList();
         return isQuick || skipped.Count == 0 ? null
             : $"The data of {Phrases.List(skipped)} was not checked. To check only the rest: gossip doctor --quick";
     }
+
+    private static bool IsMeasuring(NodeSnapshot node) => node.Top is { Measuring.Count: > 0 };
 
     private static void Say(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Problem> problems, bool isQuick)
     {
@@ -57,10 +59,13 @@ internal static class DoctorCommand
 
         foreach (var kind in folded)
             output.Line($"The same problem ({kind[0].Cause.Id}) is on {Phrases.List(kind.SelectMany(problem => problem.Cause.Nodes))}.");
+        foreach (var advice in Advice.For(snapshot)) SayAdvice(output, advice);
         if (isLarge) SumUp(output, snapshot, problems);
         if (!isQuick) SayUnchecked(output, [.. snapshot.Answering.Where(node => node.Rules is null).Select(node => node.Name)]);
         if (snapshot.Nodes.Any(node => node.Rules is { IsForbidden: true }))
             output.Line("The data itself was not checked, because that needs a token with the permission admin.");
+        if (snapshot.Answering.Where(IsMeasuring).Select(node => node.Name).ToArray() is [_, ..] measuring)
+            output.Line($"The sizes of keys and buckets on {Phrases.List(measuring)} are not measured yet. Try again later.");
 
         var asked = snapshot.Members.Count();
         var answering = snapshot.Answering.Count(node => node.IsMember);
@@ -74,6 +79,13 @@ internal static class DoctorCommand
         output.Line(string.Create(
             CultureInfo.InvariantCulture,
             $"{answering} of {asked} nodes answered, {items:N0} items checked, {Check.All.Length} checks: {result}"));
+    }
+
+    private static void SayAdvice(ICommandOutput output, Finding advice)
+    {
+        output.Line($"Advice: {advice.What}");
+        output.Line($"   {advice.Means}");
+        foreach (var remedy in advice.Remedy) output.Line($"   -> {remedy}");
     }
 
     private static void SumUp(ICommandOutput output, ClusterSnapshot snapshot, ImmutableArray<Problem> problems)
@@ -122,5 +134,7 @@ internal static class DoctorCommand
             means = problem.Means,
             remedy = problem.Remedy,
         }),
+        advice = Advice.For(snapshot)
+            .Select(one => new { id = one.Id, nodes = one.Nodes, what = one.What, means = one.Means, remedy = one.Remedy }),
     };
 }

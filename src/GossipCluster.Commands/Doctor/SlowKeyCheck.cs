@@ -7,9 +7,6 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Names the keys that slow their partitions: by requests that are much work, or by very many requests.</summary>
 internal static class SlowKeyCheck
 {
-    /// <summary>What the doctor asks each node.</summary>
-    public const string Path = "/cluster/top?local=true&sizes=false&limit=200";
-
     private const string Id = "slow-key";
     private const int FindingsMax = 3;
     private const int RecentSeconds = 120;

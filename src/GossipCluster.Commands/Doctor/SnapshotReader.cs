@@ -9,6 +9,8 @@ namespace GossipCluster.Commands.Doctor;
 /// <summary>Collects the snapshot of the cluster from all nodes.</summary>
 internal static class SnapshotReader
 {
+    private const string TopPath = "/cluster/top?local=true&limit=200";
+
     // The memory of one log entry, without its delta.
     private const int LogEntryBytes = 120;
 
@@ -16,6 +18,9 @@ internal static class SnapshotReader
 
     // The invariant check reads all items, about 150,000 a second.
     private static readonly TimeSpan InvariantCheckPatience = TimeSpan.FromMinutes(2);
+
+    private static readonly TimeSpan SizesPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SizesPause = TimeSpan.FromMilliseconds(250);
 
     // Differences that are normal under load are gone in a second sample after this time.
     private static readonly TimeSpan RecheckAfter = TimeSpan.FromSeconds(2);
@@ -38,6 +43,7 @@ internal static class SnapshotReader
         var rules = skipsData
             ? new InvariantsAnswer?[nodes.Members.Length]
             : await Task.WhenAll(nodes.Members.Select(member => RulesAsync(nodes.Find(member), cancel)));
+        if (!skipsData) await Task.WhenAll(nodes.Members.Where((_, index) => rules[index] is not null).Select(WaitForSizesOfAsync));
         var snapshots = await CheckAsync();
         if (snapshots.Any(node => node.Self is null && snapshots.Any(other => other.Reaches(node.Name))))
         {
@@ -58,6 +64,8 @@ internal static class SnapshotReader
             Memory = await RingMemory.AskAsync(run.Node, cancel),
             At = DateTimeOffset.UtcNow,
         };
+
+        Task WaitForSizesOfAsync(Member member) => WaitForSizesAsync(nodes.Find(member), cancel);
 
         Task<NodeSnapshot[]> CheckAsync() => Task.WhenAll(nodes.Members.Select(member => NodeAsync(member, nodes.Find(member), cancel)));
     }
@@ -87,7 +95,7 @@ internal static class SnapshotReader
                 Replicas = await ReplicasAsync(node, cancel),
                 RefusedCommands = [.. (await IfServedAsync<RedisAnswer>(client, "/cluster/redis", cancel))?.Refused ?? []],
                 Service = await ServiceAsync(client, cancel),
-                Top = await IfServedAsync<Top.TopReport>(client, SlowKeyCheck.Path, cancel),
+                Top = await IfServedAsync<Top.TopReport>(client, TopPath, cancel),
                 Audits = await AuditsAsync(node, cancel),
                 Types = [.. (await client.GetAsync<TypesAnswer>("/types", cancel)).Types.Select(type => $"{type.Name} ({type.Datatype}, n_val {type.NVal})")],
             };
@@ -188,6 +196,17 @@ internal static class SnapshotReader
         catch (GossipClusterException failed)
         {
             return failed.Status == HttpStatusCode.Forbidden ? new InvariantsAnswer(Items: 0, []) { IsForbidden = true } : null;
+        }
+    }
+
+    /// <summary>A node with many keys measures them for longer than one request waits.</summary>
+    private static async Task WaitForSizesAsync(NodeInSet? node, CancellationToken cancel)
+    {
+        for (var watch = Stopwatch.StartNew(); node is not null && watch.Elapsed < SizesPatience;)
+        {
+            var reply = await node.AskAsync(client => client.GetAsync(TopPath, cancel));
+            if (reply.Error is not null || reply.Answer.As<Top.TopReport>().Measuring.Count == 0) return;
+            await Task.Delay(SizesPause, cancel);
         }
     }
 

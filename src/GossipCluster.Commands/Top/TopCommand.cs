@@ -135,6 +135,7 @@ internal static class TopCommand
         var age = TimeSpan.FromSeconds(report.SizesAgeSeconds);
         if (age > WatchInterval) yield return $"The sizes were measured {Units.Duration(age)} ago.";
         if (report.BucketsEstimated) yield return "There are too many buckets to count all of them, so their figures can be too low.";
+        if (report.NearLimits.Count > 0) yield return "Something is near its limit. To see what to do: gossip doctor";
         if (report.Filtered) yield return "This token sees only the names in buckets that it may read.";
         if (report.Measuring.Count > 0) yield return $"The sizes of {string.Join(", ", report.Measuring)} are not ready yet. Try again.";
         if (report.Silent.Count > 0)

@@ -16,6 +16,7 @@ internal static class TopMerge
         HotKeys = [.. Hottest(reports.SelectMany(report => report.HotKeys)).Take(limit)],
         BigKeys = [.. Biggest(reports.SelectMany(report => report.BigKeys)).Take(limit)],
         Buckets = [.. Biggest(reports.SelectMany(report => report.Buckets)).Take(limit)],
+        NearLimits = [.. Fullest(reports.SelectMany(report => report.NearLimits)).Take(limit)],
         Requests = reports.Any(report => report.Requests is not null) ? reports.Sum(report => report.Requests) : null,
         SizesAgeSeconds = reports.Select(report => report.SizesAgeSeconds).DefaultIfEmpty().Max(),
         BucketsEstimated = reports.Any(report => report.BucketsEstimated),
@@ -63,6 +64,11 @@ internal static class TopMerge
         .OrderByDescending(key => key.Reads + key.Writes)
         .ThenBy(key => key.Key, StringComparer.Ordinal);
 
+    private static IEnumerable<NearLimit> Fullest(IEnumerable<NearLimit> limits) => limits
+        .OrderByDescending(near => (double)near.Used / near.Max)
+        .GroupBy(near => (near.Limit, near.Type, near.Bucket, near.Key, near.Part))
+        .Select(same => same.First() with { Nodes = [.. same.SelectMany(near => near.Nodes).Distinct(StringComparer.Ordinal)] });
+
     private static IEnumerable<BigKey> Biggest(IEnumerable<BigKey> keys) => keys
         .OrderByDescending(key => key.Bytes)
         .ThenBy(key => key.Key, StringComparer.Ordinal)
@@ -70,7 +76,12 @@ internal static class TopMerge
 
     private static IEnumerable<BigBucket> Biggest(IEnumerable<BigBucket> buckets) => buckets
         .GroupBy(bucket => (bucket.Type, bucket.Bucket))
-        .Select(same => same.First() with { Keys = same.Sum(bucket => bucket.Keys), Bytes = same.Sum(bucket => bucket.Bytes) })
+        .Select(same => same.First() with
+        {
+            Keys = same.Sum(bucket => bucket.Keys),
+            Bytes = same.Sum(bucket => bucket.Bytes),
+            IndexBytes = same.Sum(bucket => bucket.IndexBytes),
+        })
         .OrderByDescending(bucket => bucket.Bytes)
         .ThenBy(bucket => bucket.Bucket, StringComparer.Ordinal);
 }

@@ -32,6 +32,9 @@ internal sealed record TopReport
 
     public IReadOnlyList<BigBucket> Buckets { get; init; } = [];
 
+    /// <summary>What has reached 80 % of a limit, the fullest first.</summary>
+    public IReadOnlyList<NearLimit> NearLimits { get; init; } = [];
+
     /// <summary>The requests for all keys in the last minute; null unless the token may observe.</summary>
     public long? Requests { get; init; }
 
@@ -52,4 +55,21 @@ internal sealed record HotKey(string Type, string Bucket, string Key, int Partit
 internal sealed record BigKey(string Type, string Bucket, string Key, int Partition, long Bytes);
 
 /// <summary>A bucket, its keys, and the memory of all their copies.</summary>
-internal sealed record BigBucket(string Type, string Bucket, long Keys, long Bytes);
+internal sealed record BigBucket(string Type, string Bucket, long Keys, long Bytes)
+{
+    /// <summary>The part of <see cref="Bytes"/> that indexes and the tags for devices take.</summary>
+    public long IndexBytes { get; init; }
+}
+
+/// <summary>Something that is near its limit on these nodes. The names are null if it has none, or the token may not read them.</summary>
+internal sealed record NearLimit(string Limit, long Used, long Max, IReadOnlyList<string> Nodes)
+{
+    public string? Type { get; init; }
+
+    public string? Bucket { get; init; }
+
+    public string? Key { get; init; }
+
+    /// <summary>A member of a document, an index, a user or a client.</summary>
+    public string? Part { get; init; }
+}

@@ -23,6 +23,11 @@ internal sealed class PopWaiters(NodeStore store, TimeProvider clock)
 
     public int Count { get; private set; }
 
+    public int CountKeys()
+    {
+        lock (_gate) return _queues.Count;
+    }
+
     /// <summary>Puts a client at the end of the queue of each key. It must <see cref="Leave"/> them.</summary>
     public Waiter Enter(string bucket, IEnumerable<ReadOnlyMemory<byte>> names, string type, bool isAtomic = false)
     {

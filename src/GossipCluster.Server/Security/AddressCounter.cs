@@ -13,6 +13,9 @@ internal sealed class AddressCounter
     /// <summary>The connections of all addresses.</summary>
     public int Total => Volatile.Read(ref _total);
 
+    /// <summary>The connections of each address.</summary>
+    public IReadOnlyDictionary<IPAddress, int> ByAddress => _counts;
+
     /// <summary>Adds a connection. Returns how many the address has now.</summary>
     public int Enter(IPAddress address)
     {

@@ -33,7 +33,7 @@ internal sealed class ClientLimits(HttpOptions options)
         429, "too-many-requests", "This client has too many requests open on this node. Wait for some to end. The limits are in gossip-cluster.http-server (requests-per-client-max, commands-max).")
         { RetryAfter = TimeSpan.FromSeconds(1) };
 
-    private readonly Dictionary<(RequestKind, object?), int> _open = [];
+    private readonly Dictionary<(RequestKind Kind, object? Client), int> _open = [];
     private readonly Lock _gate = new();
 
     /// <summary>Runs for each request. An endpoint has its <see cref="RequestKind"/> among its metadata, unless it is short.</summary>
@@ -60,6 +60,16 @@ internal sealed class ClientLimits(HttpOptions options)
             if (count >= LimitOf(kind)) return null;
             count++;
             return new Place(this, client);
+        }
+    }
+
+    /// <summary>The most open requests of one kind, for each token's id or address.</summary>
+    public List<(string? Client, int Count)> CountOpen()
+    {
+        lock (_gate)
+        {
+            var clients = _open.Where(open => open.Key.Kind != RequestKind.Health).GroupBy(open => open.Key.Client, open => open.Value);
+            return [.. clients.Select(counts => (counts.Key?.ToString(), counts.Max()))];
         }
     }
 
@@ -103,6 +113,9 @@ internal sealed partial class AddressConnections(HttpOptions options, ILoggerFac
 
     /// <summary>How many connections the node accepts, over HTTP and Redis together.</summary>
     public long CountMax => _countMax;
+
+    /// <inheritdoc cref="AddressCounter.ByAddress"/>
+    public IReadOnlyDictionary<IPAddress, int> ByAddress => _open.ByAddress;
 
     /// <summary>How many connections were closed because there were too many.</summary>
     public long Refused => Volatile.Read(ref _refused);

@@ -97,6 +97,7 @@ public sealed class CheckTests
         ("too-few-voters", _ => CannotVote(CannotVote(Voting, "n1"), "n2")),
         ("node-slow", snapshot => Serves(snapshot, "n2", new() { SlowWriteMs = 1500 })),
         ("requests-fail", snapshot => Serves(snapshot, "n2", new() { RecentErrors = 10, Traffic = [new(WritesPerSecond: 100)] })),
+        ("near-limit", snapshot => Change(snapshot, "n2", node => node with { Top = new() { NearLimits = [new("tokens", 9, 10, [])] } })),
         ("commands-refused", snapshot => Refuses(Refuses(snapshot, "n1", 5, secondsAgo: 3), "n2", 5, secondsAgo: 3)),
     ];
 

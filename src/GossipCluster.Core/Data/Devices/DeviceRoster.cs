@@ -27,6 +27,18 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     public long Epoch => Read(EpochKey, EpochForm);
 
+    /// <summary>The key that exists while the bucket of a key has devices.</summary>
+    public static Key NamesKeyOf(Key inBucket) => inBucket.HiddenSibling("devices"u8);
+
+    /// <summary>The user whose mark is in a hidden key; null if it has no mark.</summary>
+    public static string? UserOf(Key hidden)
+    {
+        var prefix = "device:"u8;
+        var name = hidden.NameBytes;
+        var end = name.IndexOf((byte)0);
+        return name.StartsWith(prefix) && end >= 0 ? Encoding.UTF8.GetString(name[prefix.Length..end]) : null;
+    }
+
     public Key KeyOf(DeviceName device) => bucket.Key.HiddenSibling(Encoding.UTF8.GetBytes($"device:{MemberOf(device)}"));
 
     public DeviceMark? Find(DeviceName device) => Read(KeyOf(device), DeviceMark.Form);
@@ -113,7 +125,7 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     {
         ReadOnlyMemory<byte>[] words = [.. command.Select(Encoding.UTF8.GetBytes)];
         var operation = new Operation.RunCommands([words], OnlyReads: false, R: 1, Seed: 0, IsAtomic: true);
-        return Run(DataType.Map, bucket.Key.HiddenSibling("devices"u8), operation);
+        return Run(DataType.Map, NamesKeyOf(bucket.Key), operation);
     }
 
     private async Sliced<RedisReply?> Run(DataType type, Key key, Operation operation)

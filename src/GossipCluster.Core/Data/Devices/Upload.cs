@@ -13,7 +13,7 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
     private const long WorkMax = 4 << 20;
 
     // Each change of a document hashes all of it. Items take more bytes than their text.
-    private const int ItemBytesMax = 2 * DeviceLimits.DocumentBytesMax;
+    public const int ItemBytesMax = 2 * DeviceLimits.DocumentBytesMax;
 
     private static readonly ChangeRefusal TooLarge =
         new("operation-too-large", $"A device cannot make a document take more than {ItemBytesMax} bytes in the cluster.");

@@ -1,3 +1,5 @@
+using GossipCluster.Core.Slicing;
+
 namespace GossipCluster.Core.Data.Indexes;
 
 /// <summary>A set of byte strings in their order. It needs no object for an entry, and stores common prefixes once.</summary>
@@ -53,6 +55,16 @@ internal sealed class SortedEntries
         if (_leaves.Count == 0) return null;
         var place = PlaceOf(bound);
         return _leaves[place].Below(bound) ?? (place > 0 ? _leaves[place - 1].Below(bound) : null);
+    }
+
+    /// <summary>Reports each entry. A leaf that splits or merges between two slices can repeat or skip some.</summary>
+    public async Sliced Measure(EntrySize report, Slicer slicer)
+    {
+        for (var place = 0; place < _leaves.Count; place++)
+        {
+            _leaves[place].Measure(report);
+            await slicer.Visit(LeafBytesMax);
+        }
     }
 
     /// <summary>The last leaf that does not begin after an entry, or else the first leaf.</summary>

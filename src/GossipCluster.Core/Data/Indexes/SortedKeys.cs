@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Indexes;
@@ -30,6 +31,9 @@ internal sealed class SortedKeys(Key anyOfType) : IKeySizes
         if (hasItems) _entries.Add(key.Flat);
         else _entries.Remove(key.Flat);
     }
+
+    /// <summary>Reports the flat form of each key, with its share of <see cref="Bytes"/>.</summary>
+    public Sliced Measure(EntrySize report, Slicer slicer) => _entries.Measure(report, slicer);
 
     /// <summary>The next key of the same bucket; null if there is none.</summary>
     public Key? After(Key key) =>

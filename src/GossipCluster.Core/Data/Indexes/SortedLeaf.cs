@@ -65,6 +65,20 @@ internal sealed class SortedLeaf
         return offset == 0 ? null : EntryBefore(offset);
     }
 
+    /// <summary>Reports each entry. Their shares add up to <see cref="HeapBytes"/>.</summary>
+    public void Measure(EntrySize report)
+    {
+        Span<byte> whole = stackalloc byte[SortedEntries.EntryBytesMax];
+        for (var offset = 0; offset < Length;)
+        {
+            var entry = At(offset);
+            RestOf(entry).CopyTo(whole[entry.Shared..]);
+            var share = (HeapBytes * entry.End / Length) - (HeapBytes * offset / Length);
+            report(whole[..entry.WholeLength], share);
+            offset = entry.End;
+        }
+    }
+
     /// <summary>Moves the second half to a new leaf. Returns null if there is only one entry.</summary>
     public SortedLeaf? Split()
     {

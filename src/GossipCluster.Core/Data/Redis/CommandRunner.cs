@@ -49,6 +49,9 @@ internal sealed class CommandRunner(
         _steps.Release();
     }
 
+    /// <inheritdoc cref="MemberIndexes.Sizes"/>
+    public IEnumerable<(Key Key, long Bytes)> MeasureIndexes() => _indexes.Sizes;
+
     /// <summary>Frees the index of a key that was deleted.</summary>
     public void Forget(Key key) => _indexes.Drop(key);
 

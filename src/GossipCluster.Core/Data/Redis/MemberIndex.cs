@@ -111,7 +111,14 @@ internal sealed class MemberIndexes
     private const int CountMax = 256;
     private const long IdleMillisecondsMax = 600_000;
 
+    // A node of the tree and a ScoredMember.
+    private const int MemberHeapBytes = 88;
+
     private readonly Dictionary<(Key Key, bool IsStaged), MemberIndex> _kept = [];
+
+    /// <summary>The approximate memory for each key. Its two indexes share most of theirs.</summary>
+    public IEnumerable<(Key Key, long Bytes)> Sizes =>
+        _kept.DistinctBy(entry => entry.Key.Key).Select(entry => (entry.Key.Key, (long)entry.Value.Members.Count * MemberHeapBytes));
 
     public MemberIndex? Find(Key key, bool isStaged) =>
         _kept.GetValueOrDefault((key, isStaged)) ?? _kept.GetValueOrDefault((key, !isStaged));

@@ -138,6 +138,9 @@ public sealed class Replica
 
     internal TagIndexes Tags => Durable.Tags;
 
+    /// <summary>The memory of the indexes that commands keep for large collections.</summary>
+    internal IEnumerable<(Key Key, long Bytes)> MemberIndexSizes => _writes.Commands.MeasureIndexes();
+
     internal ReplicaTable Table => Durable.Table;
 
     internal ReplicaOptions Options => Durable.Options;

@@ -68,6 +68,13 @@ internal sealed class TagIndexes(DurableState durable)
         _keysOfTypes.RemoveAll(keys => !_byBucket.Keys.Any(keys.IsFor));
     }
 
+    /// <summary>Reports all <see cref="Bytes"/>, each part with the flat form of a key of its bucket.</summary>
+    public async Sliced Measure(EntrySize report, Slicer slicer)
+    {
+        foreach (var (bucket, index) in _byBucket) report(bucket.Flat, index.Bytes);
+        foreach (var keys in _keysOfTypes.ToArray()) await keys.Measure(report, slicer);
+    }
+
     public void Clear()
     {
         _byBucket.Clear();

@@ -46,7 +46,7 @@ internal static class DocumentErrors
 
     private static OperationError Of(OperationProblem problem, string sentence) => new(problem, sentence, DataType.Document);
 
-    private static string PointerOf(ReadOnlySpan<byte> place)
+    public static string PointerOf(ReadOnlySpan<byte> place)
     {
         var pointer = new StringBuilder();
         for (var start = 1; DocumentPath.EndOfMember(place, start) is > 0 and var end; start = end)

@@ -9,16 +9,24 @@ namespace GossipCluster.Core.Shards.Profiling;
 public sealed record KeySize(Key Key, long Bytes);
 
 /// <summary>The memory of a bucket. Only one node counts each key, so the figures of all nodes add up.</summary>
-public sealed record BucketSize(string Type, string Bucket, long Keys, long Bytes);
+public sealed record BucketSize(string Type, string Bucket, long Keys, long Bytes)
+{
+    /// <summary>The part of <see cref="Bytes"/> that is derived from the keys.</summary>
+    public long IndexBytes { get; init; }
+}
 
 /// <summary>The result of a survey of some replicas.</summary>
 /// <param name="Keys">The biggest keys.</param>
 /// <param name="Buckets">The biggest buckets.</param>
-/// <param name="KeysVisited">The keys in all replicas.</param>
+/// <param name="KeysVisited">The work, in keys. Entries of indexes and the items of large keys count too.</param>
 /// <param name="IsExact">False if there were too many buckets, so that their figures can be too low.</param>
-public sealed record Sizes(IReadOnlyList<KeySize> Keys, IReadOnlyList<BucketSize> Buckets, long KeysVisited, bool IsExact);
+public sealed record Sizes(IReadOnlyList<KeySize> Keys, IReadOnlyList<BucketSize> Buckets, long KeysVisited, bool IsExact)
+{
+    /// <summary>What is near a limit, and the users with the most devices.</summary>
+    public IReadOnlyList<CapacityUse> Capacities { get; init; } = [];
+}
 
-/// <summary>Finds big keys and big buckets in one walk over the names and sizes of keys (docs/design.md#0073).</summary>
+/// <summary>Finds big keys, big buckets and near limits in a walk over the names and sizes of keys (docs/design.md#0073).</summary>
 internal sealed class SizeSurvey : IKeySizes
 {
     public const int KeysMax = 256;
@@ -27,22 +35,36 @@ internal sealed class SizeSurvey : IKeySizes
     // The work for one key, in the unit of a slicer.
     private const int VisitBytes = 16;
 
+    // So many bytes of a large key take about as long as one key.
+    private const int ItemBytesPerVisit = 512;
+    private const int UsesOfKindMax = 64;
+
     private readonly PriorityQueue<KeySize, int> _biggest = new();
     private readonly HeavyHitters<Totals> _buckets = new(BucketsMax);
+    private readonly List<CapacityUse> _uses = [];
+    private readonly Queue<Key> _large = [];
+    private readonly IndexSurvey _indexes;
+    private DeviceSurvey _devices = new();
     private KeyTable _table = new();
     private bool _countsKeys;
     private long _visited;
 
+    public SizeSurvey() => _indexes = new IndexSurvey(AddIndex);
+
     public Sizes Result => new(
         [.. _biggest.UnorderedItems.Select(entry => entry.Element)],
-        [.. _buckets.Entries.Select(entry => new BucketSize(entry.Key.Type, entry.Key.Bucket, entry.Value.Keys, entry.Value.Bytes))],
+        [.. _buckets.Entries.Select(entry => entry.Value.SizeOf(entry.Key))],
         _visited,
-        _buckets.IsExact);
+        _buckets.IsExact)
+    {
+        Capacities = [.. _uses.Concat(_indexes.NearLimits).GroupBy(use => use.Kind).SelectMany(Fullest)],
+    };
 
     /// <summary>Adds a replica. Its keys may change between slices, and it may get another table.</summary>
     public async Sliced Visit(Replica replica, bool countsKeys, Slicer slicer)
     {
         _countsKeys = countsKeys;
+        _devices = new DeviceSurvey();
         var position = 0UL;
         while (position < KeyTable.WalkEnd)
         {
@@ -51,23 +73,61 @@ internal sealed class SizeSurvey : IKeySizes
             position = _table.Measure(position, this);
             await slicer.Visit(VisitBytes * (_visited - before));
         }
+
+        _uses.AddRange(_devices.NearLimits(replica.Durable.Keys));
+
+        // The first primary serves the devices, so its node knows how many the application allows.
+        if (countsKeys) _uses.AddRange(Fullest(_devices.Users));
+        while (_large.TryDequeue(out var key)) _uses.AddRange(await new LargeKeySurvey(replica, key).Run(slicer));
+        await _indexes.Visit(replica, slicer);
     }
 
     void IKeySizes.Add(ReadOnlySpan<byte> flat, long heldBytes, int itemBytes)
     {
-        var reader = new WireReader(flat);
-        reader.ReadPrefixed();
-        reader.ReadPrefixed();
+        var prefix = BucketPrefixOf(flat);
+        var bucket = AddTo(prefix, heldBytes);
+        if (Key.IsHiddenName(flat[prefix.Length..]))
+        {
+            _devices.AddHidden(Key.OfFlat(flat));
+            return;
+        }
 
-        var bucket = _buckets.EntryOf(flat[..reader.Position]);
-        bucket.Weight += heldBytes;
-        bucket.Bytes += heldBytes;
-        _visited++;
-        if (Key.IsHiddenName(flat[reader.Position..])) return;
+        _devices.AddKey(prefix);
+        if (itemBytes >= LargeKeySurvey.KeyBytesMin)
+        {
+            _large.Enqueue(Key.OfFlat(flat));
+            _visited += itemBytes / ItemBytesPerVisit;
+        }
 
         if (_countsKeys) bucket.Keys++;
         var rank = itemBytes + flat.Length;
         if (_biggest.Count < KeysMax || (_biggest.TryPeek(out _, out var lowest) && rank > lowest)) Keep(Key.OfFlat(flat), rank);
+    }
+
+    private static IEnumerable<CapacityUse> Fullest(IEnumerable<CapacityUse> uses) =>
+        uses.OrderByDescending(use => (double)use.Used / use.Max).Take(UsesOfKindMax);
+
+    private static ReadOnlySpan<byte> BucketPrefixOf(ReadOnlySpan<byte> flat)
+    {
+        var reader = new WireReader(flat);
+        reader.ReadPrefixed();
+        reader.ReadPrefixed();
+        return flat[..reader.Position];
+    }
+
+    private void AddIndex(ReadOnlySpan<byte> flat, long bytes)
+    {
+        var bucket = AddTo(BucketPrefixOf(flat), bytes);
+        bucket.IndexBytes += bytes;
+    }
+
+    private Totals AddTo(ReadOnlySpan<byte> bucketPrefix, long bytes)
+    {
+        var bucket = _buckets.EntryOf(bucketPrefix);
+        bucket.Weight += bytes;
+        bucket.Bytes += bytes;
+        _visited++;
+        return bucket;
     }
 
     private void Keep(Key key, int rank)
@@ -84,5 +144,9 @@ internal sealed class SizeSurvey : IKeySizes
         public long Keys { get; set; }
 
         public long Bytes { get; set; }
+
+        public long IndexBytes { get; set; }
+
+        public BucketSize SizeOf(Key bucket) => new(bucket.Type, bucket.Bucket, Keys, Bytes) { IndexBytes = IndexBytes };
     }
 }

@@ -17,9 +17,9 @@ export async function show({ statements }) {
   if (reason === 'changed') render('findings', h('p', { class: 'muted' }, 'Checking…'));
   checked = { situation };
   try {
-    const { problems } = await run({ '--quick': true });
+    const { problems, advice = [] } = await run({ '--quick': true });
     checked.isClean = problems.length === 0;
-    render('findings', report(problems, 'Checked'));
+    render('findings', report(problems, 'Checked'), advice.map(one => article({ ...one, what: `Advice: ${one.what}` })));
   } catch (error) {
     render('findings', h('p', {}, errorText(error)));
   }

@@ -21,6 +21,12 @@ internal sealed record SelfFacts(string ClusterName, ulong? ClusterId, string Se
     /// <inheritdoc cref="Actors.Metadata.ClusterDirectory.StartedOutsideRing"/>
     public bool StartedOutsideRing { get; init; }
 
+    /// <summary>True if it would form a new cluster on an empty disk, without an answer from any other node.</summary>
+    public bool FormsAlone { get; init; }
+
+    /// <summary>The number of its seeds.</summary>
+    public int SeedCount { get; init; }
+
     /// <summary>Free and total bytes of the file system with the data; null if unknown.</summary>
     public (long Free, long Total)? Disk { get; init; }
 

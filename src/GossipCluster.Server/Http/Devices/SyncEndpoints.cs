@@ -24,6 +24,9 @@ internal sealed class SyncEndpoints(
     private readonly long _waitingMax = Math.Min(connections.CountMax, gateway.Options.ConnectionsPerAddressMax) / 2;
     private int _waiting;
 
+    /// <summary>How many requests wait for changes, and may.</summary>
+    public (int Count, long Max) Waiting => (Volatile.Read(ref _waiting), _waitingMax);
+
     public void Map(IEndpointRouteBuilder data) => data.MapPost($"{SharedBucket.Route}/sync", (Delegate)SyncAsync)
         .WithQuery("user", "devices_max")
         .WithMetadata(RequestKind.Device)

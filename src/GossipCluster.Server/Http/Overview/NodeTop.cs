@@ -1,3 +1,4 @@
+using System.Text.Json;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Store;
@@ -5,6 +6,7 @@ using GossipCluster.Commands.Top;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Security;
@@ -13,7 +15,8 @@ using GossipCluster.Node.Telemetry;
 namespace GossipCluster.Node.Http.Overview;
 
 /// <summary>This node's part of <c>/cluster/top</c>. Names that the caller may not read never leave this class.</summary>
-internal sealed class NodeTop(ICluster cluster, RequestProfile profile, DiskPace disk, TimeProvider clock, StoreSizes? sizes = null)
+internal sealed class NodeTop(
+    ICluster cluster, RequestProfile profile, DiskPace disk, TimeProvider clock, StoreSizes? sizes = null, INodeCapacities? own = null)
 {
     /// <summary>The lists are neither sorted nor cut: see <see cref="TopMerge"/>.</summary>
     public async Task<TopReport> ReadAsync(Caller caller, bool withSizes, CancellationToken cancel)
@@ -35,6 +38,7 @@ internal sealed class NodeTop(ICluster cluster, RequestProfile profile, DiskPace
             HotKeys = [.. HotKeys(caller, traffic, state.Ring)],
             BigKeys = [.. BigKeys(caller, shards, state.Ring)],
             Buckets = [.. Buckets(caller, shards)],
+            NearLimits = withSizes ? [.. NearLimits(caller, self, shards)] : [],
             Requests = caller.May(Access.Observe) ? traffic.Requests : null,
             SizesAgeSeconds = Math.Round(measured?.Age.TotalSeconds ?? 0, 1),
             BucketsEstimated = shards.Any(shard => !shard.IsExact),
@@ -74,7 +78,30 @@ internal sealed class NodeTop(ICluster cluster, RequestProfile profile, DiskPace
     private static IEnumerable<BigBucket> Buckets(Caller caller, IReadOnlyList<Sizes> shards) =>
         from size in shards.SelectMany(shard => shard.Buckets)
         where caller.MaySee(size.Type, size.Bucket)
-        select new BigBucket(size.Type, size.Bucket, size.Keys, size.Bytes);
+        select new BigBucket(size.Type, size.Bucket, size.Keys, size.Bytes) { IndexBytes = size.IndexBytes };
+
+    /// <summary>A token that observes learns of every limit that is near, so that its doctor misses none.</summary>
+    private IEnumerable<NearLimit> NearLimits(Caller caller, string self, IReadOnlyList<Sizes> shards)
+    {
+        var uses = shards.SelectMany(shard => shard.Capacities).Select(WithLimitOfApplication).Concat(own?.Measure() ?? []);
+        foreach (var use in uses.Where(use => use.IsNearLimit))
+        {
+            var limit = new NearLimit(JsonNamingPolicy.KebabCaseLower.ConvertName(use.Kind.ToString()), use.Used, use.Max, [self]);
+            if (use.Place is { } key && MayRead(caller, key))
+                yield return limit with { Type = key.Type, Bucket = key.Bucket, Key = key.Name is "" ? null : key.Name, Part = use.Part };
+            else if (caller.May(Access.Observe))
+                yield return limit with { Part = use.Place is null ? use.Part : null };
+        }
+    }
+
+    /// <summary>Until a device has synced, the default applies, unless the user has more devices than that allows.</summary>
+    private CapacityUse WithLimitOfApplication(CapacityUse use)
+    {
+        if (use is not { Kind: Capacity.UserDevices, Place: { } bucket }) return use;
+
+        var assumed = use.Used <= use.Max ? use.Max : DeviceLimits.DevicesMax;
+        return use with { Max = profile.Features.UserDevicesMaxOf(bucket.Type) ?? assumed };
+    }
 
     private static bool MayRead(Caller caller, Key key) => caller.MaySee(key.Type, key.Bucket);
 }

@@ -21,8 +21,9 @@ internal sealed class TopEndpoints(ICluster cluster, NodeTop own, MemberReader m
 
     /// <summary>Show slow requests, hot keys, big keys and memory by bucket</summary>
     /// <remarks>
-    /// Each list has up to `limit` entries for the whole cluster; with `local`, only for this node. `sizes=false` leaves out big keys and
-    /// buckets. A token sees only the names in buckets that it may read. `silent` names the nodes whose figures are missing.
+    /// Each list has up to `limit` entries for the whole cluster; with `local`, only for this node. `sizes=false` leaves out big keys,
+    /// buckets, and `near_limits`, which lists what has reached 80 % of a limit. A token sees only the names in buckets that it may read.
+    /// `silent` names the nodes whose figures are missing.
     /// </remarks>
     internal async Task<IResult> TopAsync(HttpContext http, int limit = TopReport.LimitDefault, bool local = false, bool sizes = true)
     {
