@@ -4,7 +4,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>Runs with the real program of an earlier release or commit: <c>dotnet cake --target=Upgrade --from=0.4</c>.</summary>
+/// <summary>Runs with the real program of an earlier release or commit: <c>dotnet cake --target=Upgrade --from=0.5</c>.</summary>
 public sealed class OldProgramSpec : ClusterTest
 {
     private const string Variable = "GOSSIPCLUSTER_OLD_NODE";
@@ -40,6 +40,14 @@ public sealed class OldProgramSpec : ClusterTest
         await data.DeleteAsync();
         var recording = new Recording(Directory.CreateDirectory(cluster[0].DataFolder + "-answers").FullName);
         await recording.SaveAnswersAsync(data, cluster[0]);
+        if (AssemblyName.GetAssemblyName(program).Version >= new Version(0, 5))
+        {
+            await DocumentSample.CreateTypesAsync(cluster[0]);
+            await DocumentSample.WriteAsync(cluster, "early");
+            await DocumentSample.WriteAsync(cluster, "late");
+            await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
+            await recording.SaveDocumentsAsync(cluster[0], ["early", "late"]);
+        }
 
         var summary = await RollingUpgrade.RunAsync(cluster, recording, upgrade: node => node.Install(null), Cancel);
 

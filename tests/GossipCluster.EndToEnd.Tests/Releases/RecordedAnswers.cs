@@ -43,6 +43,7 @@ internal static class RecordedAnswers
     public static async Task AssertAnswersAsync(this Recording recording, ClusterNode node, bool withContexts = true)
     {
         Assert.NotEmpty(recording.Lines("answers.txt"));
+        await recording.AssertDocumentsAsync(node);
         foreach (var row in recording.Rows("answers.txt", 2))
         {
             // A context could fetch missing data from other nodes, so the read without it comes first.

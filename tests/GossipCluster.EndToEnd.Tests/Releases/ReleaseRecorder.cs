@@ -30,6 +30,7 @@ public sealed class ReleaseRecorder : ClusterTest
         var secret = ClusterSecret.Create();
         recording.Save("secret.txt", [secret]);
         recording.Save("region.txt", ["eu"]);
+        recording.Save(BackupDump.KeyFile, [ClusterSecret.Create()]);
         var environment = recording.EnvironmentOf(isOpen: true);
         environment[TailBytesMax] = "16KiB";
         var ofN3 = PostgresDatabase.EnvironmentOf(database.Connection).ToDictionary();
@@ -47,11 +48,14 @@ public sealed class ReleaseRecorder : ClusterTest
         var (data, backups) = (new SampleData(cluster, hasRedis: true, hasDecisions: true), cluster[0].DataFolder + "-backups");
         await data.CreateTypesAsync();
         await AtomicSample.CreateTypeAsync(cluster[0]);
+        await DocumentSample.CreateTypesAsync(cluster[0]);
         await cluster[0].ChangeAsync(HttpMethod.Put, "/cluster/homes/strict", """{"region":"eu"}""");
 
         // The early writes end in snapshots and in a full backup.
         await data.WriteAsync("early");
         await AtomicSample.WriteAsync(cluster, "early");
+        await DocumentSample.WriteAsync(cluster, "early");
+        await recording.SaveDeviceAsync(cluster);
         await recording.SaveTokensAsync(cluster[0]);
         await CauseMessagesAsync(cluster);
         await BackUpAsync(cluster, backups);
@@ -62,13 +66,17 @@ public sealed class ReleaseRecorder : ClusterTest
         await StartAgainAsync(cluster);
         await data.WriteAsync("late");
         await AtomicSample.WriteAsync(cluster, "late");
+        await DocumentSample.WriteAsync(cluster, "late");
         await data.DeleteAsync();
         await BackUpAsync(cluster, backups);
+        await BackUpAsync(cluster, [$"{backups}-encrypted", .. recording.EncryptionArguments()]);
+        await recording.SaveDocumentsAsync(cluster[0], ["early", "late"]);
         await recording.SaveAnswersAsync(data, cluster[0]);
         await recording.SaveAtomicAnswersAsync(cluster[0], ["early", "late"]);
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
         await recording.SaveTablesAsync(database.Connection, Cancel);
         recording.SaveBackups(backups);
+        recording.SaveBackups($"{backups}-encrypted", BackupDump.Encrypted);
 
         // n3 changes from PostgreSQL to an empty data directory, and gets full transfers from the others.
         ofN3.Clear();
@@ -116,10 +124,10 @@ public sealed class ReleaseRecorder : ClusterTest
         await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
     }
 
-    private static async Task BackUpAsync(ProcessCluster cluster, string folder)
+    private static async Task BackUpAsync(ProcessCluster cluster, params string[] arguments)
     {
         await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
-        var result = await GossipCli.RunAsync(cluster[0], ["backup", "create", folder], Cancel);
+        var result = await GossipCli.RunAsync(cluster[0], ["backup", "create", .. arguments], Cancel);
         Assert.True(result.ExitCode == 0, result.Error);
     }
 

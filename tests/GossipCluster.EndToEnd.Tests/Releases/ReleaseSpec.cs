@@ -19,7 +19,7 @@ public sealed class ReleaseSpec : ClusterTest
     /// <summary>Release 0.3, cab719bd, has the same formats and capabilities as this recording.</summary>
     private const string WithRegions = "2d8c811";
 
-    private const string Latest = "0.4";
+    private const string Latest = "0.5";
 
     private const string DecidingRead = "/types/sets/buckets/b/datatypes/early?r=decide";
 
@@ -27,11 +27,11 @@ public sealed class ReleaseSpec : ClusterTest
 
     private PostgresDatabase? _database;
 
-    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, Latest];
+    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, "0.4", Latest];
 
-    public static TheoryData<string> ReleasesBeforeLatest => [First, "0.1", "3072a2a", WithRegions];
+    public static TheoryData<string> ReleasesBeforeLatest => [First, "0.1", "3072a2a", WithRegions, "0.4"];
 
-    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, Latest];
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, "0.4", Latest];
 
     [Fact]
     public void The_messages_of_the_latest_release_can_be_read() => Assert.All(
@@ -75,6 +75,7 @@ public sealed class ReleaseSpec : ClusterTest
     /// <summary>Two nodes run, because each read of an atomic bucket needs a majority.</summary>
     [Theory]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public async Task Its_atomic_buckets_open_whole(string release)
     {
         var recording = Recording.Of(release);
@@ -87,6 +88,20 @@ public sealed class ReleaseSpec : ClusterTest
         await recording.AssertAtomicAnswersAsync(cluster[0]);
         await AtomicSample.AssertWritesBuildOnTheDataAsync(cluster[1], "early");
         await AtomicSample.AssertWritesBuildOnTheDataAsync(cluster[1], "late");
+    }
+
+    [Theory]
+    [InlineData("0.5")]
+    public async Task The_file_of_its_device_opens_whole_and_each_change_counts_once(string release)
+    {
+        TakesLong(inEveryFifth: true);
+        var recording = Recording.Of(release);
+        var cluster = Start(3, PlanOf(recording, isOpen: true));
+
+        foreach (var node in cluster) await RestoreAsync(recording, node);
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+
+        await recording.AssertDeviceSyncsAsync(cluster);
     }
 
     [Fact]
@@ -133,7 +148,7 @@ public sealed class ReleaseSpec : ClusterTest
 
         Assert.Equal(3, await node.Exited.WaitAsync(Patience, Cancel));
         var log = await node.LogAsync(Cancel);
-        Assert.Contains("These members have version 0.3 or older: n2. Version 0.5 runs only beside 0.4", log, StringComparison.Ordinal);
+        Assert.Contains("members have version 0.3 or older: n2. This version runs only beside 0.4", log, StringComparison.Ordinal);
 
         // The node closes connections on which it has accepted nothing. Returns false once it has closed its port.
         async Task<bool> SendHeartbeatAsync()
@@ -177,16 +192,16 @@ public sealed class ReleaseSpec : ClusterTest
     public async Task Its_backup_is_restored_whole(string release)
     {
         TakesLong();
+        await AssertRestoredAsync(Recording.Of(release), BackupDump.Plain, options: []);
+    }
+
+    [Theory]
+    [InlineData("0.5")]
+    public async Task Its_encrypted_backup_is_restored_whole(string release)
+    {
+        TakesLong();
         var recording = Recording.Of(release);
-        var node = (await StartCompleteAsync(1, new ClusterPlan { Redis = true }))[0];
-        var backups = node.DataFolder + "-backups";
-        recording.RestoreBackups(backups);
-
-        var result = await GossipCli.RunAsync(node, ["backup", "restore", backups], Cancel);
-
-        Assert.True(result.ExitCode == 0, result.Error);
-        await recording.AssertAnswersAsync(node, withContexts: false);
-        await recording.AssertAtomicAnswersAsync(node);
+        await AssertRestoredAsync(recording, BackupDump.Encrypted, recording.EncryptionArguments());
     }
 
     /// <summary>This version plays the release: it uses only the capabilities that the release had.</summary>
@@ -222,6 +237,19 @@ public sealed class ReleaseSpec : ClusterTest
         await RestoreAsync(recording, node);
         await node.WaitReadyAsync(Patience, Cancel);
         return node;
+    }
+
+    private async Task AssertRestoredAsync(Recording recording, string dump, string[] options)
+    {
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Redis = true }))[0];
+        var backups = node.DataFolder + "-backups";
+        recording.RestoreBackups(backups, dump);
+
+        var result = await GossipCli.RunAsync(node, ["backup", "restore", backups, .. options], Cancel);
+
+        Assert.True(result.ExitCode == 0, result.Error);
+        await recording.AssertAnswersAsync(node, withContexts: false);
+        await recording.AssertAtomicAnswersAsync(node);
     }
 
     private static Task RestoreAsync(Recording recording, ClusterNode node)

@@ -56,6 +56,7 @@ internal static class RollingUpgrade
                 await node.RestartAsync();
                 await cluster.WaitRingCompleteAsync(Patience, cancel);
                 await WaitForRequestsAsync();
+                foreach (var through in cluster) await recording.AssertDocumentsAsync(through);
             }
         }
 

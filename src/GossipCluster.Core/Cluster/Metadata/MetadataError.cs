@@ -63,8 +63,8 @@ public abstract record MetadataError
     public sealed record TooOld(ImmutableArray<NodeName> Nodes) : MetadataError
     {
         /// <summary>What an operator must do.</summary>
-        public const string Advice = "Version 0.5 runs only beside 0.4 or later. "
-            + "Either upgrade all nodes to 0.4 first, one at a time, or stop all nodes and then start them with 0.5.";
+        public const string Advice = "This version runs only beside 0.4 or later. "
+            + "Either upgrade all nodes to 0.4 first, one at a time, or stop all nodes and then start them with this version.";
 
         /// <inheritdoc/>
         public override string Sentence => $"These members have version 0.3 or older: {string.Join(", ", Nodes)}. {Advice}";
