@@ -26,9 +26,22 @@ internal sealed record PositionRange(byte[] Low, byte[] High, bool IsDescending)
 {
     public static PositionRange LongArrays { get; } = new(IndexValue.LongArray, [IndexValue.Null], IsDescending: false);
 
+    public TimeOrder Times { get; init; } = TimeOrder.ByText;
+
     public IComparer<byte[]> Order => IsDescending ? IndexPosition.Descending : IndexPosition.Ascending;
 
     public bool Contains(ReadOnlySpan<byte> position) => position.SequenceCompareTo(Low) >= 0 && position.SequenceCompareTo(High) < 0;
+
+    /// <summary>Where an index keeps the times among the strings of this range; null if the range has no strings.</summary>
+    public PositionRange? OfTimes()
+    {
+        if (Low is [> IndexValue.Text, ..] || High is [] or [< IndexValue.Text, ..]) return null;
+
+        var kind = (byte)Times;
+        byte[] low = Low is [IndexValue.Text, .. var from] ? [kind, .. from] : [kind];
+        byte[] high = High is [IndexValue.Text, .. var to] ? [kind, .. to] : [(byte)(kind + 1)];
+        return this with { Low = low, High = high };
+    }
 
     /// <summary>The part of this range that follows a position.</summary>
     public PositionRange After(byte[] position)

@@ -12,6 +12,7 @@ namespace GossipCluster.Core.Data.Indexes;
 ///        | 04 02                             zero
 ///        | 04 03 exponent digits             0.digits times 10 to the exponent
 ///        | 05 text                           UTF-8, with 1 added to each byte
+///        | 07 text | 08 text                 only inside an index: see TimeOrder
 /// </code>
 /// </remarks>
 internal static class IndexValue
@@ -38,34 +39,43 @@ internal static class IndexValue
     /// <summary>Adds the scalar at which a reader stands, or the scalars of an array. Stops when the list is full.</summary>
     public static void AddAll(ref Utf8JsonReader json, List<byte[]> values, int countMax)
     {
-        if (Of(ref json) is { } scalar) values.Add(scalar);
+        TryAdd(ref json, values);
         if (json.TokenType != JsonTokenType.StartArray) return;
 
         while (values.Count < countMax && json.Read() && json.TokenType != JsonTokenType.EndArray)
         {
-            if (Of(ref json) is { } element) values.Add(element);
-            else json.Skip();
+            if (!TryAdd(ref json, values)) json.Skip();
         }
     }
 
+    /// <summary>What a query sees of a value from <see cref="AddAll"/>; null if that belongs to the other order.</summary>
+    public static byte[]? In(TimeOrder order, byte[] value)
+    {
+        if (value[0] == (byte)order) return [Text, .. value.AsSpan(1)];
+        return value[0] <= Text ? value : null;
+    }
+
     /// <summary>Encodes the token at which a reader stands; null if it is no scalar.</summary>
-    public static byte[]? Of(ref Utf8JsonReader json) => json.TokenType switch
+    public static byte[]? Of(ref Utf8JsonReader json, TimeOrder order = TimeOrder.ByMoment) => json.TokenType switch
     {
         JsonTokenType.Null => [Null],
         JsonTokenType.False => [Boolean, 1],
         JsonTokenType.True => [Boolean, 2],
         JsonTokenType.Number => OfNumber(json.ValueSpan),
-        JsonTokenType.String => OfString(json.ValueIsEscaped ? Unescaped(json) : json.ValueSpan),
+        JsonTokenType.String => OfString(json.ValueIsEscaped ? Unescaped(json) : json.ValueSpan, order),
         _ => null,
     };
 
-    public static byte[] OfString(ReadOnlySpan<byte> utf8) => OfPrefix(Timestamps.Normalized(utf8));
+    public static byte[] OfString(ReadOnlySpan<byte> utf8, TimeOrder order) =>
+        order == TimeOrder.ByMoment && TimeSpellings.MomentOf(utf8) is { } moment
+            ? OfPrefix(moment)
+            : OfPrefix(Timestamps.Normalized(utf8));
 
     /// <summary>The bytes with which the values of all strings with a prefix begin.</summary>
-    public static byte[] OfPrefix(ReadOnlySpan<byte> utf8)
+    public static byte[] OfPrefix(ReadOnlySpan<byte> utf8, byte kind = Text)
     {
         var value = new byte[1 + utf8.Length];
-        value[0] = Text;
+        value[0] = kind;
         for (var i = 0; i < utf8.Length; i++) value[i + 1] = (byte)(utf8[i] + 1);
         return value;
     }
@@ -83,6 +93,27 @@ internal static class IndexValue
         long exponent = (point < 0 ? digits.Length : point) - zeros;
         if (mark >= 0) exponent += int.CreateSaturating(double.Parse(text[(mark + 1)..], CultureInfo.InvariantCulture));
         return OfDigits(digits.Trim((byte)'0'), exponent, isNegative: text[0] == '-');
+    }
+
+    /// <summary>Returns false if the token is no scalar.</summary>
+    private static bool TryAdd(ref Utf8JsonReader json, List<byte[]> values)
+    {
+        if (json.TokenType == JsonTokenType.String) AddString(json.ValueIsEscaped ? Unescaped(json) : json.ValueSpan, values);
+        else if (Of(ref json) is { } scalar) values.Add(scalar);
+        else return false;
+        return true;
+    }
+
+    private static void AddString(ReadOnlySpan<byte> utf8, List<byte[]> values)
+    {
+        if (TimeSpellings.MomentOf(utf8) is not { } moment)
+        {
+            values.Add(OfString(utf8, TimeOrder.ByText));
+            return;
+        }
+
+        values.Add(OfPrefix(utf8, (byte)TimeOrder.ByText));
+        values.Add(OfPrefix(moment, (byte)TimeOrder.ByMoment));
     }
 
     private static byte[] OfDigits(ReadOnlySpan<byte> digits, long exponent, bool isNegative)

@@ -20,6 +20,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
     private ulong _builtUpTo;
     private int _sumCount;
     private int _longArrayCount;
+    private bool _mayHaveTimes;
 
     public IndexDefinition Definition => definition;
 
@@ -75,6 +76,15 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
     /// <summary>The first position of a range in the bucket of a key; null if there is none.</summary>
     public byte[]? FirstIn(PositionRange range, Key bucket)
     {
+        var first = FirstEntryIn(range, bucket);
+        if (!_mayHaveTimes || range.OfTimes() is not { } times || FirstEntryIn(times, bucket) is not { } time) return first;
+
+        time[0] = IndexValue.Text;
+        return first is null || range.Order.Compare(time, first) < 0 ? time : first;
+    }
+
+    private byte[]? FirstEntryIn(PositionRange range, Key bucket)
+    {
         var prefix = PrefixOf(bucket);
         var entry = range.IsDescending ? Entries.Below([.. prefix, .. range.High]) : Entries.From([.. prefix, .. range.Low]);
         if (entry is null || !entry.AsSpan().StartsWith(prefix)) return null;
@@ -114,6 +124,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         byte[] entry = [.. PrefixOf(key), .. IndexPosition.Of(value, key.NameBytes)];
         if (isAdded) Entries.Add(entry);
         else Entries.Remove(entry);
+        _mayHaveTimes |= value[0] == (byte)TimeOrder.ByMoment;
         if (value.AsSpan().SequenceEqual(IndexValue.LongArray)) _longArrayCount += isAdded ? 1 : -1;
     }
 

@@ -35,7 +35,17 @@ internal static class Timestamps
         return utc;
     }
 
-    private static bool StartsLike(ReadOnlySpan<byte> text, ReadOnlySpan<byte> shape)
+    /// <summary>True if <see cref="Normalized"/> reads the text, or it has that form already.</summary>
+    public static bool IsTimestamp(ReadOnlySpan<byte> text)
+    {
+        if (!StartsLike(text, Shape)) return false;
+
+        var hasNoZone = text[Shape.Length..].TrimEnd("0123456789"u8) is [] or [(byte)'.'];
+        return hasNoZone || Normalized(text).Length < text.Length;
+    }
+
+    /// <summary>A 0 in the shape stands for any digit.</summary>
+    public static bool StartsLike(ReadOnlySpan<byte> text, ReadOnlySpan<byte> shape)
     {
         if (text.Length < shape.Length) return false;
         for (var i = 0; i < shape.Length; i++)

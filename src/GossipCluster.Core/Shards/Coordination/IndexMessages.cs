@@ -16,13 +16,23 @@ internal sealed record IndexSelection(Key Bucket, string Index, PositionRange Ra
 {
     public const int LimitMax = 1024;
 
+    private const int Descending = 1;
+    private const int ByMoment = 2;
+
     public static readonly Form<byte[]> Position = new(
         (ref reader) => reader.ReadPrefixed(IndexPosition.BytesMax).ToArray(), (writer, position) => writer.WritePrefixed(position));
 
+    private static readonly Form<PositionRange> RangeForm = Fields(
+        Position, Position, Number(0, Descending | ByMoment, "the flags of a range"),
+        (low, high, flags) => new PositionRange(low, high, (flags & Descending) != 0)
+        {
+            Times = (flags & ByMoment) != 0 ? TimeOrder.ByMoment : TimeOrder.ByText,
+        },
+        range => (range.Low, range.High, (range.IsDescending ? Descending : 0) | (range.Times == TimeOrder.ByMoment ? ByMoment : 0)));
+
     public static readonly Form<IndexSelection> Form = Fields(
-        Key.Form, Text(IndexList.NameBytesMax), Position, Position, Flag, Number(1, LimitMax, "a number of entries"),
-        (bucket, index, low, high, descends, limit) => new IndexSelection(bucket, index, new PositionRange(low, high, descends), limit),
-        m => (m.Bucket, m.Index, m.Range.Low, m.Range.High, m.Range.IsDescending, m.Limit));
+        Key.Form, Text(IndexList.NameBytesMax), RangeForm, Number(1, LimitMax, "a number of entries"),
+        (bucket, index, range, limit) => new IndexSelection(bucket, index, range, limit), m => (m.Bucket, m.Index, m.Range, m.Limit));
 }
 
 /// <summary>A key that may match a query: its <see cref="IndexPosition"/> on some replica, and the size of its items there.</summary>

@@ -1,6 +1,8 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Core.Shards.Queries;
@@ -37,6 +39,10 @@ public sealed record Query(Key Bucket, QueryFilter Filter, ReadQuorum Quorum)
 
     /// <summary>The position at which the previous page has ended: see <see cref="QueryCursor"/>.</summary>
     internal byte[]? After { get; init; }
+
+    /// <summary>The query in a form that all members of a cluster can answer.</summary>
+    internal Query For(ShardView? cluster) =>
+        cluster?.HasMemberWithout(Capability.TimeSpellings) == true ? this with { Filter = Filter.ByText } : this;
 }
 
 /// <summary>A key that matches, and its value if the query asks for it.</summary>

@@ -6,7 +6,7 @@ using GossipCluster.Core.Data.Indexes;
 namespace GossipCluster.Core.Shards.Queries;
 
 /// <summary>The text with which a client asks any node for the next page: a checksum, and the position where a page has ended.</summary>
-/// <remarks>The checksum covers bucket, index and direction. It leaves out the bounds, which clients often compute from the time.</remarks>
+/// <remarks>The checksum covers bucket, index and order. It leaves out the bounds, which clients often compute from the time.</remarks>
 public static class QueryCursor
 {
     private const int ChecksumBytes = 4;
@@ -20,12 +20,18 @@ public static class QueryCursor
         var bytes = new byte[length];
         if (Base64Url.DecodeFromChars(cursor, bytes, out _, out _) != System.Buffers.OperationStatus.Done) return null;
         var position = bytes[ChecksumBytes..];
-        return Of(query, position) == cursor ? query with { After = position } : null;
+        if (Of(query, position, TimeOrder.ByMoment) == cursor) return query with { After = position };
+
+        // Pages that began before the end of an upgrade keep their order.
+        return Of(query, position, TimeOrder.ByText) == cursor ? query with { After = position, Filter = query.Filter.ByText } : null;
     }
 
-    internal static string Of(Query query, byte[] position)
+    internal static string Of(Query query, byte[] position) => Of(query, position, query.Filter.Times);
+
+    private static string Of(Query query, byte[] position, TimeOrder times)
     {
+        var seed = (query.IsDescending ? 1 : 0) + (times == TimeOrder.ByMoment ? 2 : 0);
         byte[] covered = [.. query.Bucket.BucketPrefix, .. Encoding.UTF8.GetBytes(query.Filter.Index), .. position];
-        return Base64Url.EncodeToString([.. XxHash32.Hash(covered, seed: query.IsDescending ? 1 : 0), .. position]);
+        return Base64Url.EncodeToString([.. XxHash32.Hash(covered, seed), .. position]);
     }
 }

@@ -21,8 +21,12 @@ public sealed class QueryFilter
     private readonly byte[] _low;
     private readonly byte[] _high;
 
-    private QueryFilter(string index, byte[] low, byte[] high)
+    // Null if this filter orders times by their text.
+    private readonly QueryFilter? _byText;
+
+    private QueryFilter(string index, byte[] low, byte[] high, QueryFilter? byText = null)
     {
+        _byText = byText;
         Index = index;
         _member = index == IndexList.Keys ? null : new IndexedMember(index);
         _low = low;
@@ -31,6 +35,11 @@ public sealed class QueryFilter
 
     /// <summary>The name of the index.</summary>
     public string Index { get; }
+
+    internal TimeOrder Times => _byText is null ? TimeOrder.ByText : TimeOrder.ByMoment;
+
+    /// <summary>The same selection in the only order that nodes of 0.5 have.</summary>
+    internal QueryFilter ByText => _byText ?? this;
 
     /// <summary>Selects the strings or keys that begin with a text.</summary>
     public static QueryFilter OfPrefix(string index, string prefix)
@@ -43,12 +52,18 @@ public sealed class QueryFilter
     /// <summary>Selects a range. With one bound, it has only values of that bound's kind. Null if the kinds of the bounds differ.</summary>
     public static QueryFilter? OfRange(string index, QueryBound? from, QueryBound? to)
     {
-        var isOfKeys = index == IndexList.Keys;
-        var low = from is { } first ? Encode(first.Text, isOfKeys, isAfter: !first.IsIncluded) : null;
-        var high = to is { } last ? Encode(last.Text, isOfKeys, isAfter: last.IsIncluded) : null;
-        if (isOfKeys) return new QueryFilter(index, low ?? [], high ?? [byte.MaxValue]);
-        if ((low ?? high) is not [var kind, ..]) return new QueryFilter(index, [IndexValue.Null], [IndexValue.Text + 1]);
-        return high is null || high[0] == kind ? new QueryFilter(index, low ?? [kind], high ?? [(byte)(kind + 1)]) : null;
+        var byText = In(TimeOrder.ByText, other: null);
+        return In(TimeOrder.ByMoment, byText);
+
+        QueryFilter? In(TimeOrder order, QueryFilter? other)
+        {
+            var isOfKeys = index == IndexList.Keys;
+            var low = from is { } first ? Encode(first.Text, isOfKeys, order, isAfter: !first.IsIncluded) : null;
+            var high = to is { } last ? Encode(last.Text, isOfKeys, order, isAfter: last.IsIncluded) : null;
+            if (isOfKeys) return new QueryFilter(index, low ?? [], high ?? [byte.MaxValue]);
+            if ((low ?? high) is not [var kind, ..]) return new QueryFilter(index, [IndexValue.Null], [IndexValue.Text + 1], other);
+            return high is null || high[0] == kind ? new QueryFilter(index, low ?? [kind], high ?? [(byte)(kind + 1)], other) : null;
+        }
     }
 
     /// <summary>The positions of all matches. If a bound is longer than what entries keep, other keys can be there too.</summary>
@@ -57,7 +72,7 @@ public sealed class QueryFilter
         if (_member is null) return new PositionRange(PositionOfName(_low), PositionOfName(_high), isDescending);
 
         var high = _high.Length > IndexValue.KeptBytesMax ? [.. IndexValue.Kept(_high), 1] : _high;
-        return new PositionRange(IndexValue.Kept(_low).ToArray(), high, isDescending);
+        return new PositionRange(IndexValue.Kept(_low).ToArray(), high, isDescending) { Times = Times };
     }
 
     /// <summary>The positions at which a key with this value matches. An array can have several.</summary>
@@ -65,7 +80,9 @@ public sealed class QueryFilter
     {
         if (_member is null) return Contains(key.NameBytes) ? [PositionOfName(key.NameBytes)] : [];
         if (value is not DataValue.Document document) return [];
-        return _member.ValuesIn(document.Json.Span).Where(one => Contains(one)).Select(one => IndexPosition.Of(one, key.NameBytes));
+
+        var values = _member.ValuesIn(document.Json.Span).Select(one => IndexValue.In(Times, one)).OfType<byte[]>();
+        return values.Where(one => Contains(one)).Select(one => IndexPosition.Of(one, key.NameBytes));
     }
 
     private bool Contains(ReadOnlySpan<byte> value) => value.SequenceCompareTo(_low) >= 0 && value.SequenceCompareTo(_high) < 0;
@@ -75,17 +92,18 @@ public sealed class QueryFilter
         IndexPosition.Of(IndexValue.OfKeys, name[..Math.Min(name.Length, Key.NameBytesMax + 1)]);
 
     /// <summary>Encodes a bound, or the least value after it.</summary>
-    private static byte[] Encode(string text, bool isOfKeys, bool isAfter)
+    private static byte[] Encode(string text, bool isOfKeys, TimeOrder order, bool isAfter)
     {
         var utf8 = Encoding.UTF8.GetBytes(text);
         if (isOfKeys) return isAfter ? [.. utf8, 0] : utf8;
 
-        var value = ScalarIn(utf8) ?? IndexValue.OfString(utf8);
+        var plain = order == TimeOrder.ByMoment ? Encoding.UTF8.GetBytes(TimeSpellings.WithPlusSign(text)) : utf8;
+        var value = ScalarIn(utf8, order) ?? IndexValue.OfString(plain, order);
         return isAfter ? [.. value, 1] : value;
     }
 
     /// <summary>Null if the text is no JSON scalar.</summary>
-    private static byte[]? ScalarIn(ReadOnlySpan<byte> text)
+    private static byte[]? ScalarIn(ReadOnlySpan<byte> text, TimeOrder order)
     {
         // Most plain text is told apart here, without the cost of an exception.
         var isWord = text.SequenceEqual("true"u8) || text.SequenceEqual("false"u8) || text.SequenceEqual("null"u8);
@@ -95,7 +113,7 @@ public sealed class QueryFilter
         try
         {
             var json = IndexedMember.ReaderOf(text);
-            return json.BytesConsumed == text.Length ? IndexValue.Of(ref json) : null;
+            return json.BytesConsumed == text.Length ? IndexValue.Of(ref json, order) : null;
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException)
         {

@@ -36,6 +36,24 @@ public sealed class ReplicaIndexTests
     }
 
     [Fact]
+    public void A_node_of_the_previous_release_gets_a_time_at_the_place_of_its_text_and_a_change_removes_both_entries()
+    {
+        var index = Declare();
+        index.BuildStep(_replica.Durable.Keys);
+        var all = new PositionRange([IndexValue.Null], [IndexValue.Text + 1], IsDescending: false);
+
+        Put("k", "\"2027-03-01 12:30:00+02\"");
+
+        var position = index.FirstIn(all, KeyOf("-"))!;
+        Assert.Equal(IndexPosition.Of(IndexValue.OfPrefix("2027-03-01 12:30:00+02"u8), "k"u8), position);
+        Assert.Null(index.FirstIn(all.After(position), KeyOf("-")));
+        Assert.Equal(["k"], KeysWith(index, "2027-03-01T10:30:00Z"));
+
+        Put("k", "1");
+        Assert.Equal(1, index.Entries.Count);
+    }
+
+    [Fact]
     public void A_member_with_many_increments_has_one_entry_at_its_sum()
     {
         var index = Declare();

@@ -56,6 +56,30 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
         Assert.Equal(string.Concat(keys.Reverse()), await KeysAsync($"{query}&limit=2&descending=true"));
     }
 
+    [Theory]
+    [InlineData("", "icbdaefgh")]
+    [InlineData("&from=2027-03-01T10:00:00Z&below=2027-03-01T11:00:00Z", "bdaef")]
+    [InlineData("&from=2027-03-01 10&below=2027-03-01 11", "bdaef")]
+    [InlineData("&above=2027-03-01 12:20+02&to=2027-03-01T03:40:00-0700", "ae")]
+    [InlineData("&eq=2027-03-01T10:30:00Z", "a")]
+    [InlineData("&below=2027-03-01", "c")]
+    [InlineData("&prefix=2027-03-01 12", "a")]
+    [InlineData("&prefix=2027-03-01T12", "d")]
+    [InlineData("&prefix=2027-03", "cfabd")]
+    [InlineData("&prefix=Mon", "eg")]
+    public async Task Ranges_find_times_by_their_moment_and_prefixes_by_their_text(string condition, string keys)
+    {
+        string[] texts =
+        [
+            "2027-03-01 12:30:00+02", "2027-03-01T10:10:00Z", "2027-03-01 01:00:00+02:00", "2027-03-01T12:20+02:00[Europe/Athens]",
+            "Mon, 01 Mar 2027 10:40:00 GMT", "2027-03-01 10:50:00 order 7", "Monday", "soon",
+        ];
+        await PutAllAsync([.. texts.Select(text => $"\"{text}\""), "7"]);
+
+        Assert.Equal(keys, await KeysAsync($"index=/v{condition}&limit=2"));
+        Assert.Equal(string.Concat(keys.Reverse()), await KeysAsync($"index=/v{condition}&limit=2&descending=true"));
+    }
+
     [Fact]
     public async Task Timestamps_compare_as_instants()
     {

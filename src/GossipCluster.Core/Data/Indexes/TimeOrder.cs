@@ -1,0 +1,12 @@
+namespace GossipCluster.Core.Data.Indexes;
+
+/// <summary>Where the strings that <see cref="TimeSpellings"/> reads stand among the other strings. An index has both places.</summary>
+/// <remarks>Each number is the first byte of such a value inside an index. Queries see it as <see cref="IndexValue.Text"/>.</remarks>
+internal enum TimeOrder : byte
+{
+    /// <summary>For prefixes, and while the cluster has nodes of 0.5.</summary>
+    ByText = 7,
+
+    /// <summary>For ranges.</summary>
+    ByMoment = 8,
+}
