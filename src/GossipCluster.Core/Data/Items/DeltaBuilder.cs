@@ -35,6 +35,9 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     /// <summary>The size of the items and groups so far.</summary>
     public int ByteCount => _items.Length + _groups.Length;
 
+    /// <summary>The size of the added items.</summary>
+    public int ItemByteCount => _items.Length;
+
     /// <summary>True if many superseded items should share one group, although each replica must then search the key for them.</summary>
     /// <remarks>A group for each item repeats its path, which can be as large as the item. Sharing keeps the delta small.</remarks>
     public static bool IsBulk(int count, long pathBytes, long keyBytes) =>

@@ -13,15 +13,16 @@ internal sealed class ExpiryQueue
     private readonly List<OfType> _types = [];
     private int _pageEntries;
     private int _pageEntriesAfterCleaning;
+    private ExpiryQueue? _setAside;
 
     /// <summary>The number of entries of keys, including those that no longer count.</summary>
     public int Count { get; private set; }
 
     /// <summary>True if it has no keys, apart from packed ones.</summary>
-    public bool IsEmpty => _due.Count == 0;
+    public bool IsEmpty => _due.Count == 0 && _setAside?.IsEmpty != false;
 
     /// <summary>The time of a key that is not packed; <see cref="Lifespan.Never"/> if it has none.</summary>
-    public long TimeOf(Key key) => _due.GetValueOrDefault(key, Lifespan.Never);
+    public long TimeOf(Key key) => _due.TryGetValue(key, out var time) ? time : _setAside?.TimeOf(key) ?? Lifespan.Never;
 
     /// <summary>Adds a key, unless it has an earlier time already.</summary>
     public void Add(Key key, long time)
@@ -55,6 +56,7 @@ internal sealed class ExpiryQueue
     /// <summary>Gives a key this time. <see cref="Lifespan.Never"/> removes it.</summary>
     public void Set(Key key, long time)
     {
+        _setAside?.Remove(key);
         if (time < Lifespan.Never) Enqueue(key, _due[key] = time);
         else if (!_due.Remove(key)) return;
         if (Count <= StaleMax + (2 * _due.Count)) return;
@@ -66,6 +68,16 @@ internal sealed class ExpiryQueue
     }
 
     public void Remove(Key key) => Set(key, Lifespan.Never);
+
+    /// <summary>Hides a key that is not packed from searches by bucket type, until its time changes.</summary>
+    public void SetAside(Key key)
+    {
+        if (!_due.TryGetValue(key, out var time)) return;
+
+        Remove(key);
+        _setAside ??= new ExpiryQueue();
+        _setAside.Set(key, time);
+    }
 
     /// <summary>Removes a key that is being packed, and returns what its page must keep.</summary>
     public PackedEnd TakeForPage(Key key)
@@ -79,7 +91,7 @@ internal sealed class ExpiryQueue
     /// <param name="types">The bucket types to look at; all by default.</param>
     public (Key Key, long Time)? First(ImmutableArray<string> types = default)
     {
-        (Key Key, long Time)? first = null;
+        var first = types.IsDefault ? _setAside?.First() : null;
         for (var number = 0; number < _types.Count; number++)
         {
             if (!types.IsDefault && !types.Contains(_types[number].Name, StringComparer.Ordinal)) continue;
@@ -102,6 +114,7 @@ internal sealed class ExpiryQueue
     {
         _types.Clear();
         _due.Clear();
+        _setAside = null;
         Count = 0;
     }
 
@@ -128,7 +141,7 @@ internal sealed class ExpiryQueue
     {
         while (type.Keys.TryPeek(out var key, out var time))
         {
-            if (TimeOf(key) == time) return (key, time);
+            if (_due.GetValueOrDefault(key, Lifespan.Never) == time) return (key, time);
             type.Keys.Dequeue();
             Count--;
         }

@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Data.Items;
 /// payload of 05 := below(1) ids       the effects of these writes at the place, or also below it; ids in order (docs/design.md#0034)
 ///                | see ResetNote
 /// payload of 06 := below(1) clock     the items with these dots (docs/design.md#0035)
-/// payload of 07 := [01 | 02]          01 if the key was first given more time (docs/design.md#0036); 02 if a limit was deleted (0037)
+/// payload of 07 := [marks(1)]         see ExpiryMarks
 /// </code>
 /// </remarks>
 internal sealed class KeyNotes

@@ -127,9 +127,11 @@ internal sealed class CommandRunner(
     private static Sliced<RedisReply> Run(KeyDraft key, IReadOnlyList<ReadOnlyMemory<byte>> words, bool onlyReads)
     {
         key.Args.Start(words);
-        return words is [var name, ..] && KeyCommand.Find(name.Span) is { } command && (!onlyReads || command.Use == KeyUse.Read)
-            ? command.Run(key, key.Args)
-            : throw new RedisCommandException($"ERR The node that has this key does not know '{key.Args.Name}'. {KeyCommand.Upgrade}");
+        if (words is not [var name, ..] || KeyCommand.Find(name.Span) is not { } command || (onlyReads && command.Use != KeyUse.Read))
+            throw new RedisCommandException($"ERR The node that has this key does not know '{key.Args.Name}'. {KeyCommand.Upgrade}");
+
+        key.HasCondition |= command.Decides;
+        return command.Run(key, key.Args);
     }
 
     private static OperationError? RefuseTransaction(KeyDraft key, ReadOnlySpan<RedisReply> replies, bool isWhole)

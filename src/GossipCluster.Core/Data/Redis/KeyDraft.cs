@@ -64,6 +64,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     /// <summary>Null unless the write <see cref="WriteContext.NeedsMoreThanMajority"/>.</summary>
     public RemovalGuard? Guard { get; private set; }
 
+    /// <summary>True once a command of the request has a condition, such as <c>SET NX</c>, a script or the check of a WATCH.</summary>
+    public bool HasCondition { get; set; }
+
     /// <summary>The time to live of new keys of the bucket type.</summary>
     public TimeSpan DefaultTimeToLive { get; private set; }
 
@@ -86,6 +89,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     {
         (Work, Room, IsIncomplete, _random) = (0, run.Room > 0 ? run.Room : long.MaxValue, false, run.Seed);
         _view = new KeyView(tree, table, Now) { MayBeStream = _isAtomic };
+        HasCondition = false;
         if (Guard is not null) Guard = new RemovalGuard();
         return this;
     }
@@ -157,6 +161,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         var step = new WriteContext(_time, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive))
         {
             OmitsPresence = true,
+            HasCondition = HasCondition && !_isAtomic,
             StageOldShare = _stageOldShare,
             LacksLargeKeys = _lacksLargeKeys,
         };

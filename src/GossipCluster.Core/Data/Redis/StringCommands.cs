@@ -116,6 +116,7 @@ internal static class StringCommands
         if (mustExist is not null || condition is not null || returnsOld || timeToLive is null) key.RequireWholeKey();
         var old = returnsOld ? Of(Get(key)) : null;
         if ((mustExist is not null && mustExist != key.Exists) || condition?.HoldsFor(Search(key)) == false) return old ?? Nil;
+        key.HasCondition |= mustExist == false || condition is not null;
         await Replace(key, timeToLive, value);
         return old ?? Ok;
     }

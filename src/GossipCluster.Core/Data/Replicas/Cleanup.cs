@@ -26,6 +26,15 @@ internal sealed class Cleanup(
 
     public int NoteCount => queues.NoteCount;
 
+    /// <inheritdoc cref="CleanupQueues.CheckedNoteCount"/>
+    public long CheckedNoteCount => queues.CheckedNoteCount;
+
+    /// <inheritdoc cref="CleanupQueues.LastMadeAt"/>
+    public long LastMadeAt => queues.LastMadeAt;
+
+    /// <summary>Since when an expired key waits for the members; null if none does.</summary>
+    public long? FirstEndFoundAt => queues.Ended.First()?.Time;
+
     /// <inheritdoc cref="CleanupQueues.UnsettledBytes"/>
     public long UnsettledBytes => queues.UnsettledBytes;
 
@@ -97,10 +106,17 @@ internal sealed class Cleanup(
     public (Key Key, long Time)? FirstToExpire(ImmutableArray<string> types) => queues.Ended.First(types) ?? Expiring.First(types);
 
     /// <summary>Deletes a key from <see cref="FirstToExpire"/>. If it was renewed, only gives it its new place in the order.</summary>
-    /// <returns>The delta and the memory that it frees; no delta if nothing is deleted.</returns>
+    /// <returns>The delta and the memory that it frees; no delta if nothing is deleted, as for a lock.</returns>
     public async Sliced<(Delta? Delta, long Bytes)> StageEvicted(Key key, long due, Slicer slicer)
     {
         var tree = writes.Start(key);
+        if (ExpiryRecord.IsLock(tree))
+        {
+            queues.Ended.SetAside(key);
+            Expiring.SetAside(key);
+            return default;
+        }
+
         var end = ValueReader.EndOf(tree, durable.Table, time());
         if (!tree.IsEmpty && end <= due) await settled.Evict(tree, slicer);
         var delta = await writes.End(key, tree, slicer);

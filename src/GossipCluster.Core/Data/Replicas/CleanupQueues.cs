@@ -24,6 +24,9 @@ internal sealed class CleanupQueues
     /// <summary>An estimate of the memory that notes and increments with ids take until their writes are settled.</summary>
     public long UnsettledBytes => _bytesSinceSettling + ((long)NoteCount * KeyBytes);
 
+    /// <summary>How often a key with notes was checked. The keys take turns.</summary>
+    public long CheckedNoteCount { get; private set; }
+
     public Key FirstWithNotes => _notesToCheck.Peek();
 
     /// <summary>When the newest id of a write in the items was made, in milliseconds since 1970 UTC.</summary>
@@ -41,7 +44,11 @@ internal sealed class CleanupQueues
         _settledUpTo = upTo;
     }
 
-    public void RemoveFirstWithNotes() => _withNotes.Remove(_notesToCheck.Dequeue());
+    public void RemoveFirstWithNotes()
+    {
+        _withNotes.Remove(_notesToCheck.Dequeue());
+        CheckedNoteCount++;
+    }
 
     /// <summary>Notes the edits of a key that will be put into a table.</summary>
     public void NoteEdits(KeyTable table, Key key, ItemTree tree, ReadOnlySpan<ItemEdit> edits)

@@ -12,6 +12,9 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     // A key that begins later than this, in milliseconds from now, was dated by a wrong clock.
     private const int SkewMax = 1_000;
 
+    // A larger write stores data, such as a cache entry that is added only if it is missing. Eviction must be able to free that.
+    private const int LockBytesMax = 1 << 10;
+
     private bool _canExpire;
     private bool _shortens;
     private bool _renews;
@@ -48,7 +51,7 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     public void End(in WriteContext context)
     {
         if (!_canExpire) return;
-        var isRecorded = _record is { } life && AddRecord(life);
+        var isRecorded = _record is { } life && AddRecord(life, context.HasCondition);
         if (ItemPath.IsTimed(cursor.Root))
         {
             if (isRecorded && _shortens) CoverLateItems();
@@ -73,18 +76,23 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
 
     /// <summary>A write that adds nothing does not create a key, and one that was done before does not renew it.</summary>
     /// <returns>False if nothing is recorded.</returns>
-    private bool AddRecord(Lifespan life)
+    private bool AddRecord(Lifespan life, bool hasCondition)
     {
         using var place = cursor.Enter(ItemPath.Life);
 
         // If no item has the id of the write, a retry looks like a new write without effect. A note at the record tells them apart.
         var isNewRenewal = _renews && !ids.IsShown && !ids.IsDone();
         if ((delta.IsEmpty && !isNewRenewal) || (!delta.HasItems && !cursor.HasValue)) return false;
-        var wasLonger = SupersedeRecords(observed: null, life.Until);
+
+        var mayBeLock = ItemPath.IsTimed(cursor.Root) && delta.ItemByteCount <= LockBytesMax;
+        var marks = SupersedeRecords(observed: null, life.Until);
+        if (!mayBeLock) marks &= ~ExpiryMarks.IsLock;
+        else if (hasCondition && delta.HasItems) marks |= ExpiryMarks.IsLock;
+
         writer.Payload.Clear();
         life.Write(writer.Payload);
         if (_deletesLimit) writer.Payload.WriteByte(KeyNotes.Deleted);
-        else if (wasLonger) writer.Payload.WriteByte(1);
+        else if (marks != ExpiryMarks.None) writer.Payload.WriteByte((byte)marks);
         writer.Add();
         if (isNewRenewal) ids.NoteDoneHere();
         return true;
@@ -129,18 +137,19 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         writer.Add();
     }
 
-    /// <summary>Returns true if any record gave the key more time than it has now.</summary>
-    private bool SupersedeRecords(DotSet? observed, long until = 0)
+    /// <summary>Returns the marks that a record with this end takes over from them.</summary>
+    private ExpiryMarks SupersedeRecords(DotSet? observed, long until = 0)
     {
-        var wasLonger = false;
+        var marks = ExpiryMarks.None;
         foreach (ref readonly var record in cursor.Tree.At([cursor.Root, ItemPath.Life]))
         {
             if (record.Lifespan.Until <= cursor.Notes!.Now || record.Payload is [KeyNotes.Deleted] || !IsIn(observed, record)) continue;
-            wasLonger |= record.Lifespan.Until > until || !record.Payload.IsEmpty;
+            marks |= ExpiryRecord.MarksOf(record);
+            if (record.Lifespan.Until > until) marks |= ExpiryMarks.WasLonger;
             writer.Supersede(record);
         }
 
-        return wasLonger;
+        return marks;
     }
 
     /// <summary>A cover that has ended stays, because only it hides its items.</summary>

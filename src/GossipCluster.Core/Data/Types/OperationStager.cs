@@ -184,6 +184,9 @@ internal sealed class OperationStager
         }
     }
 
+    /// <summary>Sets <see cref="WriteContext.HasCondition"/> for the write that has begun.</summary>
+    public void NoteCondition() => _context = _context with { HasCondition = true };
+
     /// <summary>Stages the change of a write that has begun, with the expiry of its key.</summary>
     public async Sliced<OperationError?> Stage(Operation operation)
     {

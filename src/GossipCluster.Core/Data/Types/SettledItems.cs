@@ -225,7 +225,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     {
         var agreed = ItemPath.TypeOf(item.Path[0]) == DataType.Limit ? UpTo : Math.Max(UpTo, PassedUpTo);
         return item.Path[1] == ItemPath.Life
-            ? Math.Min(item.Lifespan.Until, notes.EndOf(item)) <= (item.Payload.IsEmpty ? Math.Max(agreed, ExpiredUpTo) : agreed)
+            ? Math.Min(item.Lifespan.Until, notes.EndOf(item)) <= (ExpiryRecord.EndsEarly(item) ? agreed : Math.Max(agreed, ExpiredUpTo))
             : notes.EndOf(item) <= Math.Max(agreed, ExpiredUpTo);
     }
 

@@ -24,6 +24,9 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>True if the write is acknowledged only when more nodes than a majority of one region have it.</summary>
     internal bool NeedsMoreThanMajority { get; init; }
 
+    /// <summary>True if the write depends on the value of its key, as the taking of a lock does.</summary>
+    internal bool HasCondition { get; init; }
+
     /// <summary>True if the operation has passed <see cref="OperationValidator"/> on this node.</summary>
     internal bool IsValidated { get; init; }
 

@@ -78,6 +78,53 @@ public sealed class ReclaimingTests
         Assert.All(world.Nodes, node => Assert.Equal(2, node.Shard.Count().Keys));
     }
 
+    [Theory]
+    [InlineData("SET token NX EX 30", true)]
+    [InlineData("SET token NX EX 60; EXPIRE 30", true)]
+    [InlineData("SET token NX EX 10; SET token IFEQ token EX 30", true)]
+    [InlineData("SETNX token; EXPIRE 30", true)]
+    [InlineData("HSETNX owner 1; EXPIRE 30", true)]
+    [InlineData("SET token EX 30", false)]
+    [InlineData("SET token EX 30; SET other NX EX 30", false)]
+    [InlineData("SET token NX EX 30; DEL; SET entry EX 30", false)]
+    [InlineData("SET token NX EX 30; SET LARGE EX 30", false)]
+    [InlineData("SET LARGE NX EX 30", false)]
+    public void Eviction_passes_over_a_lock_also_after_a_restart_and_the_lock_still_expires(string commands, bool isLock)
+    {
+        var world = new Scenario(hasRealTimes: true);
+        foreach (var command in commands.Replace("LARGE", new string('x', 2000), StringComparison.Ordinal).Split("; "))
+        {
+            var write = world.Command(world[0], Cached(0), command);
+            world.SettleUntil(() => write.IsAcknowledged);
+        }
+
+        Write(world, Cached(1), seconds: 1000);
+        world.Crash(world[1]);
+        world.Start(world[1]);
+        world.Pass(10);
+
+        Evict(world, world[1], long.MaxValue);
+
+        int[] left = isLock ? [0] : [];
+        Assert.All(world.Nodes, node => Assert.Equal(left, CachedAt(node)));
+        for (var step = 0; step < 250; step++) Evict(world, world[0], long.MaxValue);
+        Assert.All(world.Nodes, node => Assert.Equal(0, node.Shard.Parts.Replicas.HeldBytes));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Eviction_spares_a_register_only_if_its_write_had_a_condition(bool hasCondition)
+    {
+        var world = new Scenario();
+        var write = new Operation.Conditional(Operation.AssignText("token")) { IfNoneMatch = hasCondition ? [ValueTag.Any] : null };
+        Write(world, Cached(0), seconds: 1000, write);
+
+        Evict(world, world[0], long.MaxValue);
+
+        Assert.Equal(hasCondition, world[0].ReplicaOf(0).Has(Cached(0)));
+    }
+
     [Fact]
     public void A_node_that_returns_evicts_only_after_it_has_caught_up()
     {

@@ -1,0 +1,39 @@
+namespace GossipCluster.Core.Data.Items;
+
+/// <summary>What the record of when a key exists says besides its times. Its payload is this byte, or empty for none.</summary>
+/// <remarks>Version 0.5 reads <see cref="IsLock"/> as <see cref="WasLonger"/>, so it only keeps the record longer.</remarks>
+[Flags]
+internal enum ExpiryMarks : byte
+{
+    None = 0,
+
+    /// <summary>The key was first given more time (docs/design.md#0036).</summary>
+    WasLonger = 1,
+
+    /// <summary>A limit was deleted (docs/design.md#0037). Such a record has no other mark.</summary>
+    Deleted = KeyNotes.Deleted,
+
+    /// <summary>A small write with a condition has stored the value. Its client may rely on the key, so eviction spares it.</summary>
+    IsLock = 4,
+}
+
+/// <summary>Reads the <see cref="ExpiryMarks"/> of a key.</summary>
+internal static class ExpiryRecord
+{
+    public static ExpiryMarks MarksOf(in ItemView record) => record.Payload is [var marks] ? (ExpiryMarks)marks : ExpiryMarks.None;
+
+    /// <summary>True if the record has ended its key earlier than another node may expect.</summary>
+    public static bool EndsEarly(in ItemView record) => (MarksOf(record) & (ExpiryMarks.WasLonger | ExpiryMarks.Deleted)) != 0;
+
+    /// <summary>Also true for a lock that has expired here, because its renewal may be on its way.</summary>
+    public static bool IsLock(ItemTree tree)
+    {
+        if (tree.IsEmpty) return false;
+        foreach (ref readonly var record in tree.At([tree.RootByte, ItemPath.Life]))
+        {
+            if (MarksOf(record).HasFlag(ExpiryMarks.IsLock)) return true;
+        }
+
+        return false;
+    }
+}
