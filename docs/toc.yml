@@ -43,6 +43,7 @@
     - href: operate/operating.md
     - href: operate/backup.md
     - href: operate/backup-storage.md
+    - href: operate/purge.md
     - href: operate/upgrading.md
     - href: operate/regions.md
     - href: operate/devices.md

@@ -69,6 +69,7 @@ internal static partial class NodeHost
         builder.Services.AddSingleton(store.Profile).AddSingleton(store.Sizes);
         builder.Services.AddSingleton(store).AddSingleton(StoreFor(store, settings.Testing.Mutant)).AddSingleton(watch);
         builder.Services.AddSingleton(store.Feeds).AddSingleton(store.Repairs).AddSingleton(store.Audits).AddSingleton(store.Exports);
+        builder.Services.AddSingleton(store.Purges);
         var cluster = new Actors.Hosting.NodeCluster(directory, store);
         builder.Services.AddSingleton(cluster).AddSingleton<Actors.Hosting.ICluster>(cluster);
         builder.Services.AddSingleton<Http.Admin.ISelfSource, SelfSource>();

@@ -78,6 +78,7 @@ public sealed class ArchitectureTests
             "Shards.Atomic",
             "Shards.Watching",
             "Shards.Upkeep",
+            "Shards.Purging",
             "Shards.Profiling",
             "Shards.Operations",
             "Shards"));

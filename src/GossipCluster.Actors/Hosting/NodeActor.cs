@@ -133,6 +133,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
 
         _storage = StartPart(StorageActor.CreateProps(_parts.Storage, _parts.Shards.Replica), "storage", loop: 0);
         _storage.Tell(StorageProtocol.Recover.Instance);
+        _parts.Store.UseStorage(_storage);
         Publish();
     }
 

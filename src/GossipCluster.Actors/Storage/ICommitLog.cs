@@ -44,6 +44,9 @@ internal interface ICommitLog : IDisposable
     /// <returns>True if there is more to return.</returns>
     Task<bool> Tidy(long freeBytesMax);
 
+    /// <summary>Removes the traces of deleted rows from the files, if these belong to this node.</summary>
+    Task Scrub();
+
     /// <summary>Ends the connection and gives up the claim.</summary>
     Task Close();
 

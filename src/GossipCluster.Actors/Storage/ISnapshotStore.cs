@@ -16,6 +16,9 @@ internal interface ISnapshotStore
     /// <param name="freeBytesMax">How much of it to keep for later use.</param>
     /// <returns>True if there is more to return.</returns>
     Task<bool> Tidy(long freeBytesMax);
+
+    /// <summary>Removes the traces of deleted rows from the files, if these belong to this node.</summary>
+    Task Scrub();
 }
 
 /// <summary>One row of a snapshot store.</summary>

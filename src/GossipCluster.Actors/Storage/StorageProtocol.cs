@@ -134,6 +134,17 @@ public static class StorageProtocol
     /// <summary>The snapshot was given up. The storage requests another one later.</summary>
     public sealed record SnapshotDropped(ReplicaAddress Replica, long Set) : INoSerializationVerificationNeeded;
 
+    /// <summary>From a purge: leave no trace of earlier snapshots and events. Answered by <see cref="FilesRewritten"/>.</summary>
+    public sealed record RewriteFiles : INoSerializationVerificationNeeded
+    {
+        /// <summary>The one instance.</summary>
+        public static readonly RewriteFiles Instance = new();
+    }
+
+    /// <summary>The rewrite has ended.</summary>
+    /// <param name="Problem">Why it has failed; null if it has succeeded.</param>
+    public sealed record FilesRewritten(string? Problem) : INoSerializationVerificationNeeded;
+
     /// <summary>On the event stream: whether the disk takes writes. While it does not, shards refuse writes and still serve reads.</summary>
     /// <param name="TakesWrites">False while the database fails, a write is overdue, or too many bytes wait.</param>
     /// <param name="Sentence">The reason, for people.</param>

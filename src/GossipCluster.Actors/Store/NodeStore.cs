@@ -20,6 +20,7 @@ public sealed class NodeStore : IStore
     private readonly StoreRepairs _repairs;
     private readonly OfferedTypes _offered;
     private readonly QueryRunner _queries;
+    private readonly StorePurges _purges;
 
     /// <summary>Creates a store that takes no requests until the node publishes its shards.</summary>
     /// <param name="schema">The bucket types.</param>
@@ -29,6 +30,7 @@ public sealed class NodeStore : IStore
         (Schema, _feeds) = (schema, new StoreFeeds(_shards, watch ?? new WatchOptions()));
         _repairs = new StoreRepairs(_shards, Traffic);
         (Audits, Exports) = (new StoreAudits(_shards), new StoreExports(_shards));
+        _purges = new StorePurges(_shards);
         _offered = new OfferedTypes(schema);
         _queries = new QueryRunner(scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Scans.Begin(reply, scan)));
         Sizes = new StoreSizes(() => _shards.AskAllAsync<Sizes>((parts, reply) => parts.Sizes.Begin(reply)), TimeProvider.System);
@@ -58,11 +60,17 @@ public sealed class NodeStore : IStore
     /// <summary>Copies of replicas for backups.</summary>
     public IExports Exports { get; }
 
+    /// <summary>Takes deleted data out of the files.</summary>
+    public IPurges Purges => _purges;
+
     /// <summary>Slow requests and hot keys.</summary>
     public RequestProfile Profile { get; init; } = new(TimeProvider.System);
 
     /// <summary>Big keys, and memory by bucket.</summary>
     public StoreSizes Sizes { get; }
+
+    /// <inheritdoc cref="StorePurges.Use"/>
+    internal void UseStorage(IActorRef storage) => _purges.Use(storage);
 
     /// <inheritdoc cref="StoreRepairs.HandoffAsync"/>
     internal ValueTask<HandoffState?> HandoffAsync(TimeSpan timeout, CancellationToken cancel) => _repairs.HandoffAsync(timeout, cancel);
@@ -114,7 +122,7 @@ public sealed class NodeStore : IStore
 
     /// <inheritdoc/>
     public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
-        _queries.RunAsync(query, read, cancel);
+        _queries.RunAsync(query.For(_shards.Current.View), read, cancel);
 
     /// <summary>True if there are commands, and the bucket type of each exists and accepts it.</summary>
     private bool AreOrdinary(WriteCommand[] commands)

@@ -12,6 +12,7 @@ public static class HealthPalette
         Top.TopCommand.Definition,
         EntropyCommand.Definition,
         AuditCommand.Definition,
+        PurgeCommand.Definition,
     ])
     { IsTopLevel = true };
 }

@@ -5,6 +5,7 @@ using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Limits;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Profiling;
+using GossipCluster.Core.Shards.Purging;
 using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
@@ -75,6 +76,8 @@ internal sealed class ShardParts
         Reclaiming = Add(new Reclaiming(shard, Replicas, Syncs));
         Add(new MissedRemoves(shard, Replicas));
         Add(new StalledTransfers(shard, Replicas));
+        var oldSlots = Add(new OldSlots(shard, Replicas, ballots));
+        Purges = Add(new Purges(shard, Replicas, Work, oldSlots));
         Snapshots = new Snapshots(Replicas);
         Sizes = new SizeSurveys(shard, Replicas, Work);
 
@@ -131,6 +134,8 @@ internal sealed class ShardParts
     public FeedSubscriptions Subscriptions { get; }
 
     public Reclaiming Reclaiming { get; }
+
+    public Purges Purges { get; }
 
     public Snapshots Snapshots { get; }
 

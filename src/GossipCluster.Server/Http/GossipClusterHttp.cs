@@ -154,6 +154,7 @@ internal static class GossipClusterHttp
         cluster.MapBackup();
         cluster.MapLastBackup();
         cluster.MapLoads();
+        cluster.MapPurge();
         Redis.RedisEndpoints.Map(cluster);
         app.MapGroup("/cluster").WithTags("Repair and audit").AddEndpointFilter(RequireJsonAsync).Needs(Access.Observe).MapRepairs();
         services.GetRequiredService<CommandEndpoints>().Map(app);

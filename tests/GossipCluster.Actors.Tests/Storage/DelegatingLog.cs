@@ -24,6 +24,8 @@ internal abstract class DelegatingLog(ICommitLog log) : ICommitLog
 
     public Task<bool> Tidy(long freeBytesMax) => log.Tidy(freeBytesMax);
 
+    public Task Scrub() => log.Scrub();
+
     public Task Close() => log.Close();
 
     public void Dispose() => log.Dispose();

@@ -24,6 +24,7 @@ public sealed partial class VerbTests : ClusterTest
     [
         ("cluster show", "Count: 3 nodes", null),
         ("cluster status", "All data is where it belongs.", null),
+        ("purge", "Deleted data is in no file of n1, n2, n3.", null),
         ("ring show", "64 partitions", null),
         ("ring plan --join n4", "replicas would move", null),
         ("ring weight n2 100", "n2 has the weight 100", null),

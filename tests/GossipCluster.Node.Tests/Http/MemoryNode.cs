@@ -9,6 +9,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Purging;
 using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Data;
@@ -84,7 +85,7 @@ public sealed class MemoryNode : IHttpNode, IAsyncLifetime
         builder.Services.AddSingleton<ISelfSource>(new MemorySelf());
         var absent = new NotReadyNode();
         builder.Services.AddSingleton<IAudits>(absent).AddSingleton<IExports>(absent).AddSingleton<IRuntime>(absent)
-            .AddSingleton<IFeeds>(absent).AddSingleton(new WatchOptions());
+            .AddSingleton<IFeeds>(absent).AddSingleton<IPurges>(absent).AddSingleton(new WatchOptions());
         if (Room is not null) builder.Services.AddSingleton(Room);
         builder.Services.AddSingleton(new AccessTokens(() => Cluster.Table, Secret, TimeProvider.System));
         builder.Services.AddGossipClusterHttp(_options);
@@ -108,7 +109,7 @@ internal sealed class MemorySelf : ISelfSource
 }
 
 /// <summary>The parts of a node that has not started its actors: it has no audits, no feeds and no ActorSystem.</summary>
-internal sealed class NotReadyNode : IAudits, IExports, IRuntime, IFeeds
+internal sealed class NotReadyNode : IAudits, IExports, IRuntime, IFeeds, IPurges
 {
     public SystemState? System => null;
 
@@ -127,6 +128,8 @@ internal sealed class NotReadyNode : IAudits, IExports, IRuntime, IFeeds
     }
 
     public ValueTask<NodeInvariants?> CheckInvariantsAsync(TimeSpan wait, CancellationToken cancel) => ValueTask.FromResult<NodeInvariants?>(null);
+
+    public ValueTask<PurgeWait?> AdvanceAsync(Guid purge, PurgeStep purgeStep, CancellationToken cancel) => default;
 
     public ActorTree? Actors(string path, int depth, int countMax) => null;
 

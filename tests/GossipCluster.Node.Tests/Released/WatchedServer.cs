@@ -91,7 +91,7 @@ public sealed class WatchedServer : IHttpNode, IAsyncLifetime
         state = state with { Nodes = [.. state.Nodes.Select(node => node with { Facts = node.Facts! with { Version = "0.5.0" } })] };
         services.AddSingleton(Proxy.Of<ICluster>((call, arguments) => call.Name == "get_State" ? state : call.Invoke(cluster, arguments)));
         services.AddSingleton(new AccessTokens(() => cluster.Table, secret: null, TimeProvider.System));
-        services.AddSingleton(Sample.Of<IRepairs>()).AddSingleton(Sample.Of<IAudits>());
+        services.AddSingleton(Sample.Of<IRepairs>()).AddSingleton(Sample.Of<IAudits>()).AddSingleton(Sample.Of<IPurges>());
         services.AddSingleton(Sample.Of<IRuntime>()).AddSingleton(Sample.Of<ISelfSource>());
         services.AddSingleton(Proxy.Of<IFeeds>((_, _) => new FeedReply.Opened(FeedOfEachEvent())));
 

@@ -60,6 +60,8 @@ internal sealed class AkkaCommitLog(ActorSystem system, SqlDatabase database, st
 
     public Task<bool> Tidy(long freeBytesMax) => Task.Run(() => database.TidyLog(freeBytesMax));
 
+    public Task Scrub() => Task.Run(database.ScrubLog);
+
     public async Task Close()
     {
         await Disconnect();

@@ -25,6 +25,8 @@ internal sealed class AkkaSnapshotStore(ActorSystem system, SqlDatabase database
 
     public Task<bool> Tidy(long freeBytesMax) => Task.Run(() => database.TidySnapshots(freeBytesMax));
 
+    public Task Scrub() => Task.Run(database.ScrubSnapshots);
+
     private async Task<T> Ask<T>(object request) => await _store.Value.Ask<ISnapshotResponse>(request) switch
     {
         T response => response,

@@ -34,6 +34,16 @@ internal abstract class SqlDatabase : IDisposable
     /// <summary>See <see cref="ISnapshotStore.Tidy"/>. Blocks.</summary>
     public virtual bool TidySnapshots(long freeBytesMax) => false;
 
+    /// <summary>See <see cref="ICommitLog.Scrub"/>. Blocks.</summary>
+    public virtual void ScrubLog()
+    {
+    }
+
+    /// <summary>See <see cref="ISnapshotStore.Scrub"/>. Blocks.</summary>
+    public virtual void ScrubSnapshots()
+    {
+    }
+
     /// <summary>Leaves the data complete in its files. Blocks.</summary>
     public virtual void Flush()
     {

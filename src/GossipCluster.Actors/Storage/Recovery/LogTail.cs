@@ -37,6 +37,10 @@ internal sealed class LogTail(long stretchBytes)
     /// <summary>Few stretches, because a cut has a high fixed cost.</summary>
     public static LogTail For(StorageOptions options) => new(Math.Clamp(options.TailBytesMax / 16, 4 << 10, options.CutBytesMax));
 
+    /// <summary>The replicas that need an event up to a position.</summary>
+    public IEnumerable<ReplicaAddress> Needing(long position) =>
+        _replicas.Where(entry => entry.Value.NeededFrom > 0 && entry.Value.NeededFrom <= position).Select(entry => entry.Key);
+
     /// <summary>The log ends here, even if there was no event to read.</summary>
     public void EndsAt(long last) => Last = Math.Max(Last, last);
 

@@ -17,6 +17,9 @@ namespace GossipCluster.Actors.Storage.Service;
 /// </remarks>
 internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions options, IActorRef storage, ILoggingAdapter log)
 {
+    // An earlier process may have left chunks of snapshots that it gave up. They are deleted only with a snapshot of a higher number.
+    private const long AbandonedSetsMax = 1 << 20;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
     // Each restart of a node causes a compaction. One round of snapshots serves all within this time.
@@ -34,6 +37,9 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     private bool _isUntidy;
     private bool _isCleaningUp;
 
+    // The snapshots and the events up to these numbers must be replaced.
+    private (long Set, long Position)? _outdated;
+
     /// <summary>The part of the log that the next start has to read. It decides when a snapshot is due.</summary>
     public LogTail Tail { get; private set; } = LogTail.For(options);
 
@@ -45,6 +51,16 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
 
     /// <summary>The snapshot under way; null if there is none.</summary>
     public SnapshotInProgress? Current { get; private set; }
+
+    /// <summary>True if all that <see cref="RenewAll"/> has found is replaced, and no row is being written or deleted.</summary>
+    public bool HasRenewedAll => Current is null && !_isUntidy && !_isCleaningUp && !Outdated().Any();
+
+    /// <summary>Makes a snapshot of every replica due.</summary>
+    public void RenewAll()
+    {
+        _lastSet += AbandonedSetsMax;
+        _outdated = (_lastSet, Tail.Last);
+    }
 
     /// <summary>The storage has been read back.</summary>
     public void Start(StorageContent content)
@@ -151,6 +167,12 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     /// <summary>If the log is too long, the replica that needs the oldest part of it comes first.</summary>
     private void Begin(TimeSpan now)
     {
+        if (!Outdated().Any()) _outdated = null;
+        foreach (var replica in Outdated())
+        {
+            if (TryBegin(replica, OwnerOf(replica), now)) return;
+        }
+
         if (Tail.BytesToReplay > TailBytesMax)
         {
             foreach (var (replica, sender) in Tail.OldestFirst)
@@ -167,6 +189,11 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
             if (TryBegin(replica, OwnerOf(replica), now)) return;
         }
     }
+
+    private IEnumerable<ReplicaAddress> Outdated() => _outdated is var (set, position) ? OutdatedUpTo(set, position) : [];
+
+    private IEnumerable<ReplicaAddress> OutdatedUpTo(long set, long position) =>
+        Tail.Needing(position).Concat(_catalogue.Manifests.Values.Where(old => old.Set <= set).Select(old => old.Replica));
 
     private IReadOnlyCollection<ReplicaAddress> DueAfterCompaction(TimeSpan now)
     {

@@ -15,6 +15,7 @@ namespace GossipCluster.Actors.Storage.Service;
 ///   LogWriter         the queue, group commit, the one event under way         Facts
 ///   SnapshotWriter    snapshots, one replica at a time                         LogCutter       cuts the log behind them
 ///   RecoveryQueue     reads everything back, or one shard's replicas           DiskHealth      whether the node takes writes
+///   FileRewrite       new files without deleted data
 /// </code>
 /// If this actor fails it stops, because a restart would lose accepted requests without a reply. The node then starts its storage and shards again.
 /// </remarks>
@@ -32,6 +33,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     private readonly Facts _facts;
     private readonly SnapshotWriter _snapshots;
     private readonly LogCutter _cutter;
+    private readonly FileRewrite _rewrite;
     private readonly RecoveryQueue _recovery;
     private readonly DiskHealth _health;
     private readonly StorageMetrics _metrics;
@@ -49,6 +51,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         _facts = new Facts(options.FactsBytesMax);
         _snapshots = new SnapshotWriter(engine.Snapshots, options, Self, _log);
         _cutter = new LogCutter(_commitLog, _snapshots, options, Self, _log);
+        _rewrite = new FileRewrite(engine, _snapshots, Self);
         _recovery = new RecoveryQueue(engine, options, replicaOptions, Self, _log);
         _health = new DiskHealth(options);
         _metrics = new StorageMetrics(new(options.DataDirectory, () => _health.State.TakesWrites, () => _writer.Bytes, () => _snapshots.Tail.Bytes, () => _snapshots.Tail.Events));
@@ -79,9 +82,16 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Receive<SnapshotWriter.CleanedUp>(ended =>
         {
             _snapshots.EndCleanUp(ended);
+            _rewrite.NoteCleanUp(ended);
             Proceed();
         });
         Receive<LogCutter.StepEnded>(EndCut);
+        Receive<StorageProtocol.RewriteFiles>(_ =>
+        {
+            _rewrite.Add(Sender);
+            Proceed();
+        });
+        Receive<FileRewrite.Scrubbed>(EndScrub);
         Receive<Tick>(_ => Check());
     }
 
@@ -89,6 +99,9 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
+
+    /// <summary>True while the log is cut or scrubbed. Events wait.</summary>
+    private bool IsLogBusy => _cutter.IsBusy || _rewrite.HoldsLog;
 
     /// <summary>Without a claim to the rows another process may use them: then nothing may be deleted or saved.</summary>
     private bool MayChangeRows => _writer.IsReadBack && _closer is null && (_session.IsReady || !_commitLog.LosesClaimWithConnection);
@@ -137,11 +150,12 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     /// <summary>Begins whatever is possible now.</summary>
     private void Proceed()
     {
+        if (MayChangeRows) _rewrite.Proceed();
         if (!CutLog()) WriteNext();
         if (_session.IsReady && _writer.IsFenced) _recovery.Start(_writer.LastPosition, Now);
-        if (MayChangeRows) _snapshots.Proceed(isIdle: _writer.IsEmpty, Now);
+        if (MayChangeRows && !_rewrite.HoldsSnapshots) _snapshots.Proceed(isIdle: _writer.IsEmpty, Now);
         if (MayChangeRows && _recovery.IsEmpty) _snapshots.CleanUp();
-        if (_closer is not null && _writer.IsEmpty && !_cutter.IsBusy) _session.Close();
+        if (_closer is not null && _writer.IsEmpty && !IsLogBusy) _session.Close();
     }
 
     private void Check()
@@ -200,7 +214,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
 
     private void WriteNext()
     {
-        if (!_session.IsReady || _cutter.IsBusy) return;
+        if (!_session.IsReady || IsLogBusy) return;
         if (_writer.TryStart(Now, out var gatherFor)) Write();
         if (gatherFor <= TimeSpan.Zero || _isGathering) return;
         _isGathering = true;
@@ -374,9 +388,9 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     /// <summary>Begins a step if there is one to do. True if events have to wait.</summary>
     private bool CutLog()
     {
-        if (_cutter.IsBusy) return true;
+        if (IsLogBusy) return true;
         if (_writer.Event is not null || !MayChangeRows || !_recovery.IsEmpty) return false;
-        if (!_cutter.TryBegin(hasWork: !_writer.IsEmpty && _session.IsReady, Now)) return false;
+        if (!_cutter.TryBegin(hasWork: !_writer.IsEmpty && _session.IsReady, Now) && !_rewrite.TryScrubLog()) return false;
         _health.BusySince = Now;
         return true;
     }
@@ -386,6 +400,14 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         _cutter.End(ended, Now);
         _health.BusySince = null;
         if (!_health.State.TakesWrites) PublishHealth();
+        Proceed();
+    }
+
+    private void EndScrub(FileRewrite.Scrubbed scrubbed)
+    {
+        if (_rewrite.HoldsLog) _health.BusySince = null;
+        _rewrite.End(scrubbed);
+        PublishHealth();
         Proceed();
     }
 

@@ -21,6 +21,8 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     // SQLite searches all free pages for each one that it returns, and writes wait meanwhile. So many take about 50 ms.
     private const long SearchedPagesMax = 1 << 23;
 
+    private const int ReaderWaitMilliseconds = 1000;
+
     private FileStream? _lock;
 
     public override string Provider => "SQLite.MS";
@@ -81,6 +83,10 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     public override bool TidyLog(long freeBytesMax) => Tidy(LogConnectionString, freeBytesMax);
 
     public override bool TidySnapshots(long freeBytesMax) => Tidy(SnapshotConnectionString, freeBytesMax);
+
+    public override void ScrubLog() => Scrub(LogConnectionString);
+
+    public override void ScrubSnapshots() => Scrub(SnapshotConnectionString);
 
     /// <summary>Moves the write-ahead logs into the files, and closes the plugin's connections.</summary>
     public override void Flush()
@@ -150,6 +156,23 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
         var walIsLarge = wal.Exists && wal.Length > Math.Min(options.CutBytesMax, freeBytesMax);
         Run(connection, walIsLarge ? "PRAGMA wal_checkpoint(TRUNCATE)" : "PRAGMA wal_checkpoint(PASSIVE)");
         return surplus > pages;
+    }
+
+    /// <summary>Deleted rows stay in free pages, in the gaps of used pages, and in the write-ahead log.</summary>
+    private void Scrub(string file)
+    {
+        using var connection = Open(new SqliteConnectionStringBuilder(file) { Pooling = false }.ToString());
+
+        // VACUUM writes a temporary copy, and then all pages to the write-ahead log. It must not fill the disk.
+        var usedPages = (long)Run(connection, "PRAGMA page_count")! - (long)Run(connection, "PRAGMA freelist_count")!;
+        var neededBytes = 2 * usedPages * (long)Run(connection, "PRAGMA page_size")!;
+        if (new DriveInfo(Path.GetFullPath(options.DataDirectory)).AvailableFreeSpace < neededBytes)
+            throw new IOException($"{connection.DataSource} needs {(neededBytes >> 20) + 1} MiB of free space on its disk.");
+
+        Run(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA busy_timeout = {ReaderWaitMilliseconds}"));
+        Run(connection, "VACUUM");
+        if (Run(connection, "PRAGMA wal_checkpoint(TRUNCATE)") is not 0L)
+            throw new IOException($"Another program is reading {connection.DataSource}. Stop that program.");
     }
 
     private static void Require(SqliteConnection connection, string pragma, string expected, string otherwise)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -46,6 +47,20 @@ internal static class Receipts
     {
         var read = await bucket.Run(KeyCommand.All["GET"], key, []);
         return read.Replies is [RedisReply.Bulk stored] && Form.TryRead(stored.Bytes.Span, out var receipt, out _) ? receipt : null;
+    }
+
+    /// <summary>The number of the request whose replies a key keeps, if these can contain values of clients; otherwise null.</summary>
+    public static ulong? RequestWithDataIn(Replica replica, Key key)
+    {
+        if (!key.IsHidden || replica.Durable.TreeOf(key) is not { IsEmpty: false } tree) return null;
+
+        var view = new KeyView(tree, replica.Table, replica.Now());
+        if (view.End is null || view.ReadRegister(KeyView.PathOf(DataType.Register)) is not { } stored) return null;
+        return Form.TryRead(stored.Span, out var receipt, out _) && receipt.Replies.Any(HasData) ? receipt.Number : null;
+
+        static bool HasData(RedisReply reply) => reply is RedisReply.Aggregate many
+            ? many.Items.Any(HasData)
+            : reply is not (RedisReply.Whole or RedisReply.Absent) && reply != RedisReply.Ok;
     }
 
     /// <summary>Returns false if the replies are too large for one value.</summary>

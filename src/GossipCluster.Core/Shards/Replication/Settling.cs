@@ -17,6 +17,9 @@ internal sealed class Settling(
     // Rounds can be 2 s apart, and a retry window can be hours long.
     private const int CommonClocksMax = 32;
 
+    // After this time, a message of the round was probably lost.
+    private const int HastenedRoundMillisecondsMax = 30_000;
+
     // The current round, its number, and what the others refuse and have.
     private Round? _round;
     private ulong _number;
@@ -51,7 +54,19 @@ internal sealed class Settling(
         Settle();
         DeleteNotes();
         var cleanup = replica.Cleanup;
-        if (!cleanup.HasUnsettled && !cleanup.HasNotes && !cleanup.HasEnded && !replica.Settled.AwaitsAgreement) return;
+        if (cleanup.HasUnsettled || cleanup.HasNotes || cleanup.HasEnded || replica.Settled.AwaitsAgreement) Ask();
+    }
+
+    /// <summary>Ends the current round if it can, and begins the next one at once, even if no write waits for it.</summary>
+    public void Hasten()
+    {
+        if (!role.IsPrimary || !role.HasSynced) return;
+        Settle();
+        if (_round is null || replica.Now() - _startedAt > HastenedRoundMillisecondsMax) Ask();
+    }
+
+    private void Ask()
+    {
         _startedAt = replica.Now();
         _number = random();
         _upTo = FinishedUpTo(host.RefusedUpTo, host.OldestRunningId);

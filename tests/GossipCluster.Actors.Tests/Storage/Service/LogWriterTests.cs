@@ -192,6 +192,8 @@ public sealed class LogWriterTests
 
         public Task<bool> Tidy(long freeBytesMax) => throw new NotSupportedException();
 
+        public Task Scrub() => throw new NotSupportedException();
+
         public Task Close() => throw new NotSupportedException();
 
         public void Dispose()

@@ -144,5 +144,7 @@ public sealed class SnapshotWriterTests
         }
 
         public Task<bool> Tidy(long freeBytesMax) => Task.FromResult(false);
+
+        public Task Scrub() => Task.CompletedTask;
     }
 }

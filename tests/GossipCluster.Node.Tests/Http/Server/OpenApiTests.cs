@@ -21,7 +21,7 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/cluster/homes GET", "/cluster/homes/{name} PUT", "/cluster/invariants POST",
                 "/cluster/loads POST", "/cluster/members GET",
                 "/cluster/members/{name}/handoff GET", "/cluster/members/{name}/join POST", "/cluster/members/{name}/leave POST", "/cluster/members/{name}/weight PUT",
-                "/cluster/overview GET", "/cluster/redis GET", "/cluster/regions/{name}/leave POST",
+                "/cluster/overview GET", "/cluster/purge POST", "/cluster/redis GET", "/cluster/regions/{name}/leave POST",
                 "/cluster/report GET", "/cluster/ring GET", "/cluster/ring/memory GET",
                 "/cluster/ring/partitions/{partition} GET", "/cluster/ring/plan GET",
                 "/cluster/self GET", "/cluster/sync POST",

@@ -1,0 +1,33 @@
+namespace GossipCluster.Core.Shards.Purging;
+
+/// <summary>The steps that take deleted data out of all files (docs/design.md#0083). All nodes end a step before the next.</summary>
+public enum PurgeStep
+{
+    /// <summary>Each primary gets all earlier deletes, and removes what its keys still have of the deleted data.</summary>
+    Keys,
+
+    /// <summary>Each replica drops what it keeps for other nodes: logged deltas, hints and proposals.</summary>
+    Copies,
+
+    /// <summary>The storage writes new files from what is left.</summary>
+    Files,
+}
+
+/// <summary>What a step of a purge waits for. Of several causes, an operator sees the greatest.</summary>
+public enum PurgeWait
+{
+    /// <summary>The step is done.</summary>
+    Nothing,
+
+    /// <summary>Work on this node.</summary>
+    Work,
+
+    /// <summary>Changes or answers of other nodes.</summary>
+    Peers,
+
+    /// <summary>Notes name deleted keys and elements until their writes cannot be repeated any more.</summary>
+    RetryWindow,
+
+    /// <summary>An atomic bucket keeps a reply with data, in case its request is repeated.</summary>
+    KeptReplies,
+}
