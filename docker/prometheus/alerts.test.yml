@@ -20,6 +20,28 @@ tests:
               runbook: docs/reference/metrics.md#requests
               summary: "50% of all requests get 503. Run gossip doctor: it names nodes that are away and disks that refuse writes."
 
+  - name: A healthy release does not hide the failures of another
+    interval: 1m
+    input_series:
+      - series: gossipcluster_store_read_duration_seconds_count{namespace="shop", release="a", outcome="unavailable"}
+        values: 0+60x30
+      - series: gossipcluster_store_write_duration_seconds_count{namespace="shop", release="a", outcome="unavailable"}
+        values: 0+60x30
+      - series: gossipcluster_store_write_duration_seconds_count{namespace="shop", release="a", outcome="written"}
+        values: 0+120x30
+      - series: gossipcluster_store_write_duration_seconds_count{namespace="shop", release="b", outcome="written"}
+        values: 0+60000x30
+      - series: gossipcluster_store_write_duration_seconds_count{namespace="test", release="a", outcome="written"}
+        values: 0+60000x30
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: RequestsFail
+        exp_alerts:
+          - exp_labels: {namespace: shop, release: a}
+            exp_annotations:
+              runbook: docs/reference/metrics.md#requests
+              summary: "50% of all requests get 503. Run gossip doctor: it names nodes that are away and disks that refuse writes."
+
   - name: A node that is too slow is named, once the sender has been up for a while
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 # Alarms for a cluster. The annotation "runbook" names the page of the manual that says what to do.
 # docs/reference/metrics.md explains the metrics. A test checks that each of them exists.
+# The labels job, namespace and release tell clusters apart, so each rule keeps them.
 groups:
   - name: gossip-cluster
     rules:
@@ -25,25 +26,31 @@ groups:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} members of the ring. Start them, or repair the network."
 
       - alert: RequestsFail
+        # The label "kind" keeps reads apart from writes. Unlike "+", "or" also works if there is only one of them.
         expr: |
-          ((sum(rate(gossipcluster_store_write_duration_seconds_count{outcome=~"unsatisfied|unavailable"}[5m])) or vector(0))
-            + (sum(rate(gossipcluster_store_read_duration_seconds_count{outcome=~"unsatisfied|unavailable"}[5m])) or vector(0)))
-          / ((sum(rate(gossipcluster_store_write_duration_seconds_count[5m])) or vector(0))
-            + (sum(rate(gossipcluster_store_read_duration_seconds_count[5m])) or vector(0))) > 0.01
+          sum by (job, namespace, release) (
+            rate(gossipcluster_store_write_duration_seconds_count{outcome=~"unsatisfied|unavailable"}[5m])
+            or label_replace(
+              rate(gossipcluster_store_read_duration_seconds_count{outcome=~"unsatisfied|unavailable"}[5m]), "kind", "read", "", ""))
+          / sum by (job, namespace, release) (
+            rate(gossipcluster_store_write_duration_seconds_count[5m])
+            or label_replace(rate(gossipcluster_store_read_duration_seconds_count[5m]), "kind", "read", "", "")) > 0.01
         for: 5m
         annotations:
           runbook: docs/reference/metrics.md#requests
           summary: "{{ $value | humanizePercentage }} of all requests get 503. Run gossip doctor: it names nodes that are away and disks that refuse writes."
 
       - alert: WritesGoShort
-        expr: sum(rate(gossipcluster_store_write_duration_seconds_count{outcome="short"}[5m])) > 0
+        expr: sum by (job, namespace, release) (rate(gossipcluster_store_write_duration_seconds_count{outcome="short"}[5m])) > 0
         for: 15m
         annotations:
           runbook: docs/incidents/majority-lost.md
           summary: "Writes are acknowledged with fewer copies than requested. Start the nodes that are away, or remove them from the ring."
 
       - alert: WritesAreSlow
-        expr: histogram_quantile(0.99, sum by (le) (rate(gossipcluster_store_write_duration_seconds_bucket[5m]))) > 1
+        expr: |
+          histogram_quantile(0.99,
+            sum by (job, namespace, release, le) (rate(gossipcluster_store_write_duration_seconds_bucket[5m]))) > 1
         for: 10m
         annotations:
           runbook: docs/operate/slow-requests.md#where-the-time-went
@@ -83,7 +90,9 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on its disk. Free some space."
 
       - alert: DiskIsSlow
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(gossipcluster_storage_log_write_duration_seconds_bucket[5m]))) > 0.5
+        expr: |
+          histogram_quantile(0.99,
+            sum by (job, namespace, release, instance, le) (rate(gossipcluster_storage_log_write_duration_seconds_bucket[5m]))) > 0.5
         for: 10m
         annotations:
           runbook: docs/reference/metrics.md#the-disk
@@ -97,47 +106,47 @@ groups:
           summary: "The data log of {{ $labels.instance }} grows because snapshots fail. Search for 'A snapshot' in the node's output."
 
       - alert: ReplicasDiffer
-        expr: max by (instance) (gossipcluster_replicas_entropy_age_seconds) > 60
+        expr: max by (job, namespace, release, instance) (gossipcluster_replicas_entropy_age_seconds) > 60
         for: 10m
         annotations:
           runbook: docs/reference/metrics.md#replicas-that-differ
           summary: "Reachable nodes have lacked a change that {{ $labels.instance }} has for {{ $value | humanizeDuration }}. Run gossip entropy."
 
       - alert: RegionIsBehind
-        expr: max by (from, region) (gossipcluster_regions_behind_age_seconds) > 60
+        expr: max by (job, namespace, release, from, region) (gossipcluster_regions_behind_age_seconds) > 60
         for: 5m
         annotations:
           runbook: docs/operate/regions.md#see-how-far-a-region-is-behind
           summary: "{{ $labels.region }} has lacked changes of {{ $labels.from }} for {{ $value | humanizeDuration }}. Run gossip entropy."
 
       - alert: ReplicasIncomplete
-        expr: sum by (instance) (gossipcluster_replicas_unsynced) > 0
+        expr: sum by (job, namespace, release, instance) (gossipcluster_replicas_unsynced) > 0
         for: 1h
         annotations:
           runbook: docs/incidents/disk-lost.md
           summary: "{{ $labels.instance }} has not received all data of {{ $value }} replicas. Start the nodes that are away."
 
       - alert: PeersAreNotUnderstood
-        expr: sum by (instance) (rate(gossipcluster_replicas_refused_total[5m])) > 0
+        expr: sum by (job, namespace, release, instance) (rate(gossipcluster_replicas_refused_total[5m])) > 0
         for: 10m
         annotations:
           runbook: docs/reference/metrics.md#replicas-that-differ
           summary: "{{ $labels.instance }} refuses messages of other nodes. Compare the versions in /cluster/members."
 
       - alert: HintsRefused
-        expr: sum by (instance) (increase(gossipcluster_hints_refused_total[5m])) > 0
+        expr: sum by (job, namespace, release, instance) (increase(gossipcluster_hints_refused_total[5m])) > 0
         annotations:
           runbook: docs/incidents/node-down.md
           summary: "{{ $labels.instance }} cannot keep more writes for nodes that are away. Start these nodes, or remove them from the ring."
 
       - alert: IdempotencyKeysDropped
-        expr: sum by (instance) (increase(gossipcluster_idempotency_dropped_total[5m])) > 0
+        expr: sum by (job, namespace, release, instance) (increase(gossipcluster_idempotency_dropped_total[5m])) > 0
         annotations:
           runbook: docs/start/guarantees.md#can-a-retry-take-effect-twice
           summary: "A counter on {{ $labels.instance }} has no room for idempotency keys, so retries count twice. Run gossip doctor."
 
       - alert: HintsAreOld
-        expr: max by (instance) (gossipcluster_hints_age_seconds) > 3600
+        expr: max by (job, namespace, release, instance) (gossipcluster_hints_age_seconds) > 3600
         annotations:
           runbook: docs/reference/metrics.md#repairs-and-hints
           summary: "{{ $labels.instance }} has kept writes for another node for {{ $value | humanizeDuration }}. Start that node, or resume the handoff."
@@ -176,7 +185,7 @@ groups:
       - alert: PeerDoesNotKeepUp
         expr: |
           increase(gossipcluster_links_dropped_bytes_total[5m]) > 0 and gossipcluster_links_reachable == 1
-          and on (instance) gossipcluster_node_uptime_seconds > 600
+          and on (job, namespace, release, instance) gossipcluster_node_uptime_seconds > 600
         for: 10m
         annotations:
           runbook: docs/reference/metrics.md#links

@@ -19,10 +19,11 @@ spec:
         serverName: {{ include "gossip.clientHost" . }}
         ca: {secret: {name: {{ include "gossip.tlsSecretName" . }}, key: ca.crt}}
       {{- end }}
-      # The alarms expect this job. The name of a pod outlives its address.
+      # The alarms expect this job, and tell clusters apart by namespace and release. The name of a pod outlives its address.
       relabelings:
-        - {targetLabel: job, replacement: gossip-cluster}
-        - {targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+        - {action: replace, targetLabel: job, replacement: gossip-cluster}
+        - {action: replace, targetLabel: release, replacement: {{ quote .Release.Name }}}
+        - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
 {{- with .Values.monitoring.alerts }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -28,6 +28,11 @@ public sealed class GrafanaSpec : ClusterTest
     }
 
     [Fact]
+    public void No_panel_adds_up_several_clusters() => Assert.All(
+        QueriesOfPanels().SelectMany(panel => panel.Query.Split('{').Skip(1)),
+        labels => Assert.StartsWith("job=~\"$job\", namespace=~\"$namespace\", release=~\"$release\"", labels, StringComparison.Ordinal));
+
+    [Fact]
     public async Task Each_query_has_data_and_the_labels_of_its_legend_on_a_real_Prometheus()
     {
         Prometheus.Require();
@@ -60,6 +65,8 @@ public sealed class GrafanaSpec : ClusterTest
 
     private static string Fill(string query) => query
         .Replace("$job", Prometheus.Job, StringComparison.Ordinal)
+        .Replace("$namespace", Prometheus.Namespace, StringComparison.Ordinal)
+        .Replace("$release", Prometheus.Release, StringComparison.Ordinal)
         .Replace("$instance", ".*", StringComparison.Ordinal)
         .Replace("$__rate_interval", "10m", StringComparison.Ordinal);
 
@@ -73,5 +80,5 @@ public sealed class GrafanaSpec : ClusterTest
         from variable in _dashboard["templating"]!["list"]!.AsArray()
         where (string?)variable["type"] == "query"
         let arguments = ((string)variable["query"]!)["label_values(".Length..^1].Split(", ")
-        select (arguments[0], new[] { arguments[1] });
+        select (string.Join(", ", arguments[..^1]), new[] { arguments[^1] });
 }

@@ -9,6 +9,8 @@ namespace GossipCluster.Node.Tests.Telemetry;
 internal sealed class Prometheus : IAsyncDisposable
 {
     public const string Job = "gossip-cluster";
+    public const string Namespace = "shop";
+    public const string Release = "gossip";
 
     private readonly PortRange _ports = PortRange.Take();
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gossip-prometheus");
@@ -24,6 +26,9 @@ internal sealed class Prometheus : IAsyncDisposable
                 scrape_interval: 2s
                 static_configs:
                   - targets: {JsonSerializer.Serialize(targets.Select(target => target.Authority))}
+                    labels:
+                      namespace: {Namespace}
+                      release: {Release}
             """);
         _http.BaseAddress = new Uri($"http://127.0.0.1:{_ports.First}/api/v1/");
         string[] arguments =
