@@ -42,6 +42,9 @@ public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> 
     /// <summary>Null if the cluster never had a verified backup.</summary>
     public LastBackup? LastBackup { get; init; }
 
+    /// <summary>Null unless the cluster waits for the first backup of a schedule.</summary>
+    public ExpectedBackup? ExpectedBackup { get; init; }
+
     /// <summary>The last report of each node about its memory.</summary>
     public ImmutableDictionary<NodeName, MemoryReport> Memory { get; init; } = ImmutableDictionary<NodeName, MemoryReport>.Empty;
 

@@ -70,6 +70,7 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
             {
                 IsProvisional = view.IsProvisional,
                 LastBackup = LastBackup.In(table),
+                ExpectedBackup = ExpectedBackup.In(table),
                 Memory = MemoryReports.Current,
             };
         }

@@ -31,7 +31,7 @@ internal sealed class NodeMetrics : IDisposable
             "gossipcluster.backup.age", () => OfLastBackup(last => last.AgeSecondsAt(DateTimeOffset.UtcNow)), "s",
             "Time since the last verified backup; 0 if there was none.");
         Meter.CreateObservableGauge(
-            "gossipcluster.backup.overdue", () => OfLastBackup(last => last.IsOverdueAt(DateTimeOffset.UtcNow) ? 1 : 0), "{backup}",
+            "gossipcluster.backup.overdue", () => Nodes.Each(node => new Measurement<long>(node.IsBackupOverdue() ? 1 : 0)), "{backup}",
             "1 if the next backup is overdue.");
     }
 
@@ -46,6 +46,13 @@ internal sealed class NodeMetrics : IDisposable
 
     private static IEnumerable<Measurement<long>> OfLastBackup(Func<LastBackup, long> value) =>
         Nodes.Each(node => new Measurement<long>(LastBackup.In(node._directory.Table) is { } last ? value(last) : 0));
+
+    private bool IsBackupOverdue()
+    {
+        var table = _directory.Table;
+        var now = DateTimeOffset.UtcNow;
+        return LastBackup.In(table)?.IsOverdueAt(now) ?? ExpectedBackup.In(table)?.IsOverdueAt(now) ?? false;
+    }
 
     private Measurement<long>[] Members()
     {

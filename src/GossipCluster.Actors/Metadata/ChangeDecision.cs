@@ -47,8 +47,11 @@ internal static class ChangeDecision
             case MetadataProtocol.NoteLoad load:
                 return (EntryOf(load, table, self), null);
             case MetadataProtocol.NoteBackup note:
-                var backup = LastBackup.After(LastBackup.In(table), note.Now, note.OverdueHours);
+                var backup = LastBackup.After(table, note.Now, note.OverdueHours);
                 return Replace(table, note.EntryName, backup.ToValue(), self);
+            case MetadataProtocol.ExpectBackups expect:
+                var (name, value) = ExpectedBackup.Announce(table, expect.Now, expect.OverdueHours);
+                return Replace(table, name, value, self);
             default:
                 throw new UnreachableException($"No decision for command {command.GetType().Name}.");
         }

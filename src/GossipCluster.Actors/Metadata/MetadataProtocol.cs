@@ -80,6 +80,13 @@ public static class MetadataProtocol
         public string EntryName => MetadataName.Backup;
     }
 
+    /// <summary>Notes a schedule of backups: see <see cref="ExpectedBackup.Announce"/>.</summary>
+    public sealed record ExpectBackups(DateTimeOffset Now, int OverdueHours) : ICommand
+    {
+        /// <inheritdoc/>
+        public string EntryName => MetadataName.ExpectedBackup;
+    }
+
     /// <summary>Stores an entry, unless the metadata has changed since the sender read it. No reply.</summary>
     /// <param name="Entry">A vote, or a ring entry that follows from votes.</param>
     /// <param name="Digest">The digest of the table that the sender read.</param>

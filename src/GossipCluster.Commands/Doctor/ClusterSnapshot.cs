@@ -225,6 +225,9 @@ internal sealed record SelfAnswer
 
     /// <summary>Null if the cluster never had a verified backup, and from an older node.</summary>
     public BackupAnswer? LastBackup { get; init; }
+
+    /// <summary>Null unless the cluster waits for the first backup of a schedule.</summary>
+    public BackupAnswer? ExpectedBackup { get; init; }
 }
 
 /// <summary>The cluster to which a node belongs.</summary>

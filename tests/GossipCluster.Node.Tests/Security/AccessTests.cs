@@ -97,6 +97,8 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
     [InlineData("read:sets", "GET", "/cluster/backup", false)]
     [InlineData("read", "POST", "/cluster/backup/verified", true)]
     [InlineData("observe", "POST", "/cluster/backup/verified", false)]
+    [InlineData("read", "POST", "/cluster/backup/expected", true)]
+    [InlineData("observe", "POST", "/cluster/backup/expected", false)]
     [InlineData("write", "PUT", "/types/sets/props", false)]
     [InlineData("admin:sets", "PUT", "/types/sets/props", true)]
     [InlineData("admin:sets", "PUT", "/types/gsets/props", false)]

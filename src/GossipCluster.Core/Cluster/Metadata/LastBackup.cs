@@ -26,8 +26,8 @@ public readonly record struct LastBackup(long VerifiedAt, long OverdueHours)
     }
 
     /// <summary>A new backup. Without hours it keeps the earlier ones, so that a backup by hand does not turn the alert off.</summary>
-    public static LastBackup After(LastBackup? earlier, DateTimeOffset now, int? overdueHours) =>
-        new(now.ToUnixTimeMilliseconds(), overdueHours ?? earlier?.OverdueHours ?? 0);
+    public static LastBackup After(MetadataTable table, DateTimeOffset now, int? overdueHours) =>
+        new(now.ToUnixTimeMilliseconds(), overdueHours ?? In(table)?.OverdueHours ?? ExpectedBackup.In(table)?.OverdueHours ?? 0);
 
     /// <summary>The time since the backup was verified.</summary>
     public long AgeSecondsAt(DateTimeOffset now) => Math.Max(0, now.ToUnixTimeMilliseconds() - VerifiedAt) / 1000;

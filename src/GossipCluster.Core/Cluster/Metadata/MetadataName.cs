@@ -17,6 +17,9 @@ public static class MetadataName
     /// <summary>The <see cref="LastBackup"/>.</summary>
     public const string Backup = "backup";
 
+    /// <summary>The <see cref="Metadata.ExpectedBackup"/>.</summary>
+    public const string ExpectedBackup = "expected-backup";
+
     /// <summary>The prefix of ring entries.</summary>
     public const string RingPrefix = "ring/";
 

@@ -145,6 +145,7 @@ internal static class NodeEndpoints
             Open = facts.IsOpen,
             facts.HintBytesMax,
             LastBackup = LastBackupEndpoints.Describe(state, clock.GetUtcNow()),
+            ExpectedBackup = LastBackupEndpoints.DescribeExpected(state, clock.GetUtcNow()),
             CertificateEnd = facts.CertificateEnd is { } end ? Answer.Time(end) : null,
         });
     }

@@ -12,12 +12,19 @@ namespace GossipCluster.Node.Http.Cluster;
 internal static class LastBackupEndpoints
 {
     // The token that makes a backup can report it, and so needs no right to change data.
-    public static void MapLastBackup(this IEndpointRouteBuilder cluster) =>
+    public static void MapLastBackup(this IEndpointRouteBuilder cluster)
+    {
         cluster.MapPost("/backup/verified", NoteAsync).Needs(Access.Read, Access.Read);
+        cluster.MapPost("/backup/expected", ExpectAsync).Needs(Access.Read, Access.Read);
+    }
 
     /// <summary>The member <c>last_backup</c> of other answers; null if the cluster never had a backup.</summary>
     public static BackupAnswer? Describe(ClusterState state, DateTimeOffset now) =>
         state.LastBackup is { } last ? new BackupAnswer(last.AgeSecondsAt(now), last.OverdueHours, last.IsOverdueAt(now)) : null;
+
+    /// <summary>The member <c>expected_backup</c> of other answers; null unless the cluster waits for its first backup.</summary>
+    public static BackupAnswer? DescribeExpected(ClusterState state, DateTimeOffset now) =>
+        state.ExpectedBackup is { } first ? new BackupAnswer(first.AgeSecondsAt(now), first.OverdueHours, first.IsOverdueAt(now)) : null;
 
     /// <summary>Report a verified backup</summary>
     /// <remarks>
@@ -33,6 +40,23 @@ internal static class LastBackupEndpoints
         var reply = await cluster.ChangeAsync(new MetadataProtocol.NoteBackup(clock.GetUtcNow(), body.OverdueHours), http.RequestAborted);
         var refusal = MemberEndpoints.RefusalOf(reply);
         log.Add(http, "the record of a verified backup", refusal?.Sentence ?? "done");
+        return refusal ?? Results.NoContent();
+    }
+
+    /// <summary>Announce a schedule of backups</summary>
+    /// <remarks>
+    /// A backup is overdue `overdue_hours` after the last verified one. 0 means never. If the cluster never had a backup, the hours count
+    /// from the first announcement, which `/cluster/self` shows as `expected_backup`.
+    /// </remarks>
+    internal static async Task<IResult> ExpectAsync(
+        VerifiedRequest body, HttpContext http, ICluster cluster, TimeProvider clock, AuditLog log)
+    {
+        if (body.OverdueHours is not (>= 0 and <= LastBackup.OverdueHoursMax and int hours))
+            return Refusal.BadParameter($"'overdue_hours' must be 0 to {LastBackup.OverdueHoursMax}.");
+
+        var reply = await cluster.ChangeAsync(new MetadataProtocol.ExpectBackups(clock.GetUtcNow(), hours), http.RequestAborted);
+        var refusal = MemberEndpoints.RefusalOf(reply);
+        log.Add(http, "the record of a schedule of backups", refusal?.Sentence ?? "done");
         return refusal ?? Results.NoContent();
     }
 

@@ -41,6 +41,9 @@ internal sealed record NodeReport(string Node)
     /// <summary>Null if the cluster never had a verified backup, and from an older node.</summary>
     public BackupAnswer? LastBackup { get; init; }
 
+    /// <summary>Null unless the cluster waits for the first backup of a schedule.</summary>
+    public BackupAnswer? ExpectedBackup { get; init; }
+
     /// <summary>The keys in all its replicas; null if its shards did not answer.</summary>
     public long? Keys { get; init; }
 

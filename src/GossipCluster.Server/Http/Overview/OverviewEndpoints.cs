@@ -121,6 +121,7 @@ internal sealed class OverviewEndpoints(
             Regions = RegionReport.Of(entropy),
             Removals = PlannedRemoval.AllOf(cluster.State),
             LastBackup = LastBackupEndpoints.Describe(cluster.State, clock.GetUtcNow()),
+            ExpectedBackup = LastBackupEndpoints.DescribeExpected(cluster.State, clock.GetUtcNow()),
             NonVoters =
             [
                 .. from replica in replicas

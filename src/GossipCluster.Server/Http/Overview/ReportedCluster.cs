@@ -56,6 +56,7 @@ internal static class ReportedCluster
         Node = report.Node,
         Ready = report.NotReady is null,
         LastBackup = report.LastBackup,
+        ExpectedBackup = report.ExpectedBackup,
         Disk = new DiskStatus(
             string.Empty, report.DiskRefusesWrites ? "It refuses writes." : string.Empty, report.Disk?.LimitBytes - report.Disk?.UsedBytes,
             report.Disk?.LimitBytes),

@@ -42,4 +42,41 @@ public sealed class LastBackupEndpointsTests : IAsyncLifetime
         Assert.Equal(status, answer.Status);
         Assert.Equal(hours, _node.Cluster.State.LastBackup?.OverdueHours);
     }
+
+    [Theory]
+    [InlineData("""{"overdue_hours":26}""", 204, true)]
+    [InlineData("""{"overdue_hours":28}""", 204, false)]
+    [InlineData("""{"overdue_hours":0}""", 204, false)]
+    [InlineData("""{"overdue_hours":-1}""", 400, true)]
+    [InlineData("{}", 400, true)]
+    public async Task A_schedule_that_never_works_is_overdue_from_its_first_announcement(string body, int status, bool isOverdue)
+    {
+        await AnnounceYesterdayAsync();
+
+        var answer = await _node.PostAsync("/cluster/backup/expected", body);
+
+        var overview = (await _node.GetAsync("/cluster/overview")).Body;
+        Assert.Equal(status, answer.Status);
+        Assert.Equal(isOverdue, overview.Contains("The backup is overdue.", StringComparison.Ordinal));
+        Assert.Null(_node.Cluster.State.LastBackup);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_backup_by_hand_gets_the_hours_of_the_schedule(bool isScheduleFirst)
+    {
+        if (isScheduleFirst) await AnnounceYesterdayAsync();
+        await _node.PostAsync("/cluster/backup/verified", "{}");
+        if (!isScheduleFirst) await AnnounceYesterdayAsync();
+
+        Assert.Equal(26, _node.Cluster.State.LastBackup?.OverdueHours);
+        Assert.Null(_node.Cluster.State.ExpectedBackup);
+    }
+
+    private async Task AnnounceYesterdayAsync()
+    {
+        var announcement = new MetadataProtocol.ExpectBackups(DateTimeOffset.UtcNow.AddHours(-27), 26);
+        await _node.Cluster.ChangeAsync(announcement, TestContext.Current.CancellationToken);
+    }
 }

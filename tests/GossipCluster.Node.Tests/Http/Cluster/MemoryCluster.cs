@@ -64,6 +64,7 @@ internal sealed class MemoryCluster : ICluster
                 {
                     Memory = Memory,
                     LastBackup = LastBackup.In(_table),
+                    ExpectedBackup = ExpectedBackup.In(_table),
                 };
             }
         }
@@ -108,6 +109,7 @@ internal sealed class MemoryCluster : ICluster
                 (entry, error) = (_table.Next(move.EntryName, Self, Encoding.UTF8.GetBytes(move.Region)), null);
             else if (command is MetadataProtocol.NoteLoad) (entry, error) = (null, null);
             else if (command is MetadataProtocol.NoteBackup note) (entry, error) = (EntryOf(note), null);
+            else if (command is MetadataProtocol.ExpectBackups expect) (entry, error) = (EntryOf(expect), null);
             else if (command is MetadataProtocol.RemoveMember remove) _table.TryRemove(remove.Node, Self, out entry, out error);
             else if (command is MetadataProtocol.ReturnMember back) _table.TryReturn(back.Node, Self, out entry, out error);
             else _table.TrySetWeight(((MetadataProtocol.SetWeight)command).Node, ((MetadataProtocol.SetWeight)command).Weight, Self, out entry, out error);
@@ -132,5 +134,11 @@ internal sealed class MemoryCluster : ICluster
     }
 
     private MetadataEntry EntryOf(MetadataProtocol.NoteBackup note) =>
-        _table.Next(note.EntryName, Self, LastBackup.After(LastBackup.In(_table), note.Now, note.OverdueHours).ToValue());
+        _table.Next(note.EntryName, Self, LastBackup.After(_table, note.Now, note.OverdueHours).ToValue());
+
+    private MetadataEntry EntryOf(MetadataProtocol.ExpectBackups expect)
+    {
+        var (name, value) = ExpectedBackup.Announce(_table, expect.Now, expect.OverdueHours);
+        return _table.Next(name, Self, value);
+    }
 }

@@ -15,7 +15,7 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
         Assert.Equal(
             [
                 "/ GET", "/actors GET", "/actors/system GET", "/batch POST", "/cluster/akka GET", "/cluster/akka/down POST", "/cluster/akka/events GET", "/cluster/audit GET", "/cluster/audit POST", "/cluster/backup GET",
-                "/cluster/backup/verified POST",
+                "/cluster/backup/expected POST", "/cluster/backup/verified POST",
                 "/cluster/backup/{n}/{partition} POST", "/cluster/convergence/{token} GET", "/cluster/entropy GET",
                 "/cluster/hints GET", "/cluster/hints/drop POST", "/cluster/hints/pause POST", "/cluster/hints/resume POST",
                 "/cluster/homes GET", "/cluster/homes/{name} PUT", "/cluster/invariants POST",
