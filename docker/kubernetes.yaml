@@ -50,9 +50,9 @@ spec:
   publishNotReadyAddresses: true
   selector: {app: gossip}
   ports:
-    - {name: http, port: 8098}
-    - {name: nodes, port: 4053}
-    - {name: redis, port: 6379}
+    - {name: http, port: 8098, appProtocol: http}
+    - {name: nodes, port: 4053, appProtocol: tcp}
+    - {name: redis, port: 6379, appProtocol: tcp}
 ---
 # Source: gossip-cluster/templates/services.yaml
 # For clients: only pods that are ready, and only HTTP and Redis.
@@ -64,8 +64,8 @@ spec:
   ipFamilyPolicy: PreferDualStack
   selector: {app: gossip}
   ports:
-    - {name: http, port: 8098, targetPort: http}
-    - {name: redis, port: 6379, targetPort: redis}
+    - {name: http, port: 8098, appProtocol: http, targetPort: http}
+    - {name: redis, port: 6379, appProtocol: tcp, targetPort: redis}
 ---
 # Source: gossip-cluster/templates/nodes.yaml
 apiVersion: apps/v1
@@ -95,11 +95,16 @@ spec:
       automountServiceAccountToken: false
       # The delay of preStop, and a minute for the stop.
       terminationGracePeriodSeconds: 70
-      # Each pod gets its own machine, if there are enough. Machines that the pods do not tolerate are not counted.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: gossip}}}
+      # Machines that the pods do not tolerate are not counted.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
-          whenUnsatisfiable: DoNotSchedule
+          whenUnsatisfiable: ScheduleAnyway
           nodeTaintsPolicy: Honor
           labelSelector: {matchLabels: {app: gossip}}
         - topologyKey: topology.kubernetes.io/zone
@@ -177,7 +182,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]

@@ -28,7 +28,7 @@ existingSecret: ""
 # TLS for HTTP and Redis clients. The port for nodes always has TLS.
 tls:
   enabled: true
-  # A Secret with tls.crt, tls.key and ca.crt. Without it, the chart creates a certificate for ten years.
+  # A Secret with tls.crt, tls.key and ca.crt. Without it, the chart creates a certificate, and renews it.
   existingSecret: ""
   # More DNS names for the certificate that the chart creates.
   extraNames: []
@@ -54,12 +54,12 @@ networkPolicy:
 zones:
   # The label of a machine that names its zone.
   label: topology.kubernetes.io/zone
-  # With "required", a pod waits for room in its zone, and runs only on machines that have the label.
+  # With "required", the first three pods wait for three different zones, and all pods run only on machines that have the label.
   spread: preferred
 
 machines:
-  # With "preferred", two pods may share a machine while another machine has none.
-  spread: required
+  # With "required", a pod waits until it has a machine of its own. Otherwise it shares one if no other machine can take it.
+  spread: preferred
   nodeSelector: {}
   tolerations: []
   affinity: {}

@@ -44,8 +44,13 @@ redis-atomic: {{ . }}
 {{- end }}
 {{- end }}
 
-{{- define "gossip.whenUnsatisfiable" -}}
-{{ ternary "DoNotSchedule" "ScheduleAnyway" (eq . "required") }}
+{{/* The protocols of all ports, as YAML. A service mesh would otherwise guess them from the names, and take TLS for plain text. */}}
+{{- define "gossip.protocols" -}}
+{{- $redis := ternary "tls" "tcp" .Values.tls.enabled -}}
+http: {{ include "gossip.scheme" . }}
+nodes: tcp
+redis: {{ $redis }}
+redis-atomic: {{ $redis }}
 {{- end }}
 
 {{/* What the pods of nodes and of hooks have in common. */}}

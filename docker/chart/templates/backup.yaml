@@ -8,6 +8,12 @@ kind: CronJob
 metadata:
   # The name of a CronJob has at most 52 characters.
   name: {{ trunc 44 $.Release.Name }}-{{ $job }}
+  annotations:
+    {{- include "gossip.lastWave" $ | nindent 4 }}
+    {{- if or (eq $job "restore") $backup.suspend }}
+    # Argo CD would show the whole application as suspended.
+    argocd.argoproj.io/ignore-healthcheck: "true"
+    {{- end }}
 spec:
   schedule: {{ quote $backup.schedule }}
   timeZone: Etc/UTC

@@ -39,6 +39,13 @@
 {{- end }}
 {{- end }}
 
+{{- if and (regexMatch "^0[.]5[.][0-9]+$" .Values.image.tag) (not .Values.plainManifest) }}
+{{- fail "The Jobs of this chart need an image of version 0.6 or later. Change image.tag, or use the chart of that version." }}
+{{- end }}
+
+{{- /* Under Argo CD, lookup finds nothing. So "gossip kubernetes prepare" repeats the checks that protect data. */}}
+{{- include "gossip.checkPlacement" . }}
+
 {{- /* A stopped cluster has no pods for the hooks and policies to look at. Only its disks show how large it may be. */}}
 {{- $nodes := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- if not (dig "spec" "replicas" 0 $nodes) }}

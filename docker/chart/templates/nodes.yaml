@@ -25,21 +25,7 @@ spec:
       automountServiceAccountToken: false
       # The delay of preStop, and a minute for the stop.
       terminationGracePeriodSeconds: 70
-      {{- with .Values.machines.affinity }}
-      affinity: {{ toJson . }}
-      {{- end }}
-      # Each pod gets its own machine, if there are enough. Machines that the pods do not tolerate are not counted.
-      topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 1
-          whenUnsatisfiable: {{ include "gossip.whenUnsatisfiable" .Values.machines.spread }}
-          nodeTaintsPolicy: Honor
-          labelSelector: {matchLabels: {app: {{ $name }}}}
-        - topologyKey: {{ .Values.zones.label }}
-          maxSkew: 1
-          whenUnsatisfiable: {{ include "gossip.whenUnsatisfiable" .Values.zones.spread }}
-          nodeTaintsPolicy: Honor
-          labelSelector: {matchLabels: {app: {{ $name }}}}
+      {{- include "gossip.placement" . | nindent 6 }}
       {{- if $readsMachines }}
       serviceAccountName: {{ $name }}
       initContainers:
@@ -119,7 +105,10 @@ spec:
         {{- end }}
       {{- end }}
   volumeClaimTemplates:
-    - metadata:
+    {{- /* The API server would add version and kind, which Argo CD can take for a difference. */}}
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]

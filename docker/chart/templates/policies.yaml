@@ -55,6 +55,10 @@ spec:
     # "kubectl scale" by one pod is the step that follows "gossip cluster leave".
     - name: not-scaled-by-one
       expression: request.kind.kind != 'Scale' || oldObject.spec.?replicas.orValue(0) - object.spec.?replicas.orValue(0) > 1
+    {{- else }}
+    # Argo CD can compare by a dry run, before the hook has moved the data. A refusal would keep that hook from running.
+    - name: not-a-dry-run
+      expression: "!request.?dryRun.orValue(false)"
     {{- end }}
   validations:
     - expression: >-
@@ -65,7 +69,7 @@ spec:
         {{- if .Values.plainManifest }}
         + 'remove one pod at a time: docs/operate/production.md#kubernetes.'
         {{- else }}
-        + 'set the size with helm upgrade.'
+        + 'change the value "size" of the chart, and let its hooks run.'
         {{- end }}
 {{- range list "rollout" "size" }}
 ---

@@ -1,4 +1,5 @@
-{{- $ports := include "gossip.clientPorts" . | fromYaml -}}
+{{- $ports := include "gossip.clientPorts" . | fromYaml }}
+{{- $protocols := include "gossip.protocols" . | fromYaml -}}
 # For the nodes: a DNS name for each pod. It includes pods that are not ready, because nodes must find each other to become ready.
 apiVersion: v1
 kind: Service
@@ -10,7 +11,7 @@ spec:
   selector: {app: {{ .Release.Name }}}
   ports:
     {{- range $name, $port := merge (dict "nodes" 4053) $ports }}
-    - {name: {{ $name }}, port: {{ $port }}}
+    - {name: {{ $name }}, port: {{ $port }}, appProtocol: {{ get $protocols $name }}}
     {{- end }}
 ---
 # For clients: only pods that are ready, and only HTTP and Redis.
@@ -29,5 +30,5 @@ spec:
   selector: {app: {{ .Release.Name }}}
   ports:
     {{- range $name, $port := $ports }}
-    - {name: {{ $name }}, port: {{ $port }}, targetPort: {{ $name }}}
+    - {name: {{ $name }}, port: {{ $port }}, appProtocol: {{ get $protocols $name }}, targetPort: {{ $name }}}
     {{- end }}

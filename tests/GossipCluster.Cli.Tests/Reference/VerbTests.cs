@@ -150,6 +150,8 @@ public sealed partial class VerbTests : ClusterTest
             "    $ gossip kubernetes zone worker-1 topology.kubernetes.io/zone zone.conf\n    The zone is eu-west-1a.\n";
         examples["kubernetes shrink"] = "    $ gossip kubernetes shrink gossip 3\n    No pod has to leave.\n";
         examples["kubernetes grow"] = "    $ gossip kubernetes grow gossip 5\n    All 5 pods are members.\n";
+        examples["kubernetes prepare"] = "    $ gossip kubernetes prepare gossip 3 --create-secret\n    The release gossip is prepared.\n";
+        examples["kubernetes renew"] = "    $ gossip kubernetes renew gossip gossip-client localhost\n    The certificate is renewed.\n";
 
         // It needs a Redis: see RedisImportTests.
         examples["import redis"] = ReferencePage.ExamplesIn(page)["import redis"];

@@ -28,6 +28,9 @@ internal sealed class ControlPlane(string folder, NetworkHost host) : IAsyncDisp
 
     public string Address => host.Address;
 
+    /// <summary>The home folder of helm and kubectl.</summary>
+    public string Home => folder;
+
     private string Url => $"https://{Address}:{Port}";
 
     private string Certificate => Path.Combine(folder, "apiserver.crt");
@@ -70,11 +73,11 @@ internal sealed class ControlPlane(string folder, NetworkHost host) : IAsyncDisp
     public Task<string> SucceedAsync(string line, params string[] more) =>
         Command.SucceedAsync([.. WordsOf(line), .. more], environment: Variables);
 
-    public async Task ApplyAsync(string yaml)
+    public async Task<string> ApplyAsync(string yaml, params string[] options)
     {
         var file = Path.Combine(folder, "applied.yaml");
         await File.WriteAllTextAsync(file, yaml);
-        await SucceedAsync("kubectl apply -f", file);
+        return await SucceedAsync("kubectl apply -f", [file, .. options]);
     }
 
     public async Task<string> ReadSecretAsync(string name, string key)

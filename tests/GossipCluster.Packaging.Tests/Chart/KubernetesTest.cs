@@ -24,34 +24,19 @@ public abstract class KubernetesTest
 
     private protected Kubelet Pods { get; private set; } = null!;
 
-    private protected async Task InClusterAsync(Func<Task> test)
+    private protected Task InClusterAsync(Func<Task> test) => WithControlPlaneAsync(async (folder, network) =>
     {
-        KubernetesTools.Require("kube-apiserver");
-        NamespaceNetwork.Require();
-        await using var turn = new MachineTurn();
-        await turn.InitializeAsync();
+        var app = await ImageFiles.MakeAsync(Dockerfile.Read(), folder.FullName);
+        var hosts = Enumerable.Range(0, PodsMax).Select(place => network[place]).ToArray();
+        foreach (var host in hosts) await AddIPv6Async(host);
 
-        var folder = Directory.CreateTempSubdirectory("gossip-kubernetes-");
-        try
-        {
-            var app = await ImageFiles.MakeAsync(Dockerfile.Read(), folder.FullName);
-            using var network = NamespaceNetwork.Create();
-            var hosts = Enumerable.Range(0, PodsMax).Select(place => network[place]).ToArray();
-            foreach (var host in hosts) await AddIPv6Async(host);
+        Dns = new ClusterDns(Plane, folder.CreateSubdirectory("etc").FullName);
+        Pods = new Kubelet(Plane, Dns, new ContainerRuntime(Plane, Dns, app, folder.FullName), hosts);
+        await RunBesideKubeletAsync(test);
+    });
 
-            await using var plane = new ControlPlane(folder.CreateSubdirectory("plane").FullName, network[PodsMax]);
-            await plane.StartAsync(Cancel);
-            await Machines.CreateAsync(plane);
-            Plane = plane;
-            Dns = new ClusterDns(plane, folder.CreateSubdirectory("etc").FullName);
-            Pods = new Kubelet(plane, Dns, new ContainerRuntime(plane, Dns, app, folder.FullName), hosts);
-            await RunBesideKubeletAsync(test);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
+    /// <summary>Pods get a machine and a disk, but do not start.</summary>
+    private protected Task WithoutKubeletAsync(Func<Task> test) => WithControlPlaneAsync((_, _) => test());
 
     /// <summary>Waits until the Service for clients leads to so many pods.</summary>
     private protected Task WaitForReadyAsync(int count, string release = "gossip") =>
@@ -98,11 +83,14 @@ public abstract class KubernetesTest
         return members.ToDictionary(node => $"{node.GetProperty("name")}", node => $"{node.GetProperty(property)}", StringComparer.Ordinal);
     }
 
-    private protected async Task<string> CreateTokenAsync(string pod = "gossip-0")
+    private protected async Task<string> CreateTokenAsync(string pod = "gossip-0", string permissions = "write")
     {
-        var output = await ExecAsync(pod, "gossip token create shop write --output json");
+        var output = await ExecAsync(pod, $"gossip token create shop {permissions} --output json");
         return JsonElement.Parse(output).GetProperty("token").GetString()!;
     }
+
+    private protected Task<string> ReadSecretsAsync() =>
+        Plane.SucceedAsync("kubectl get secret gossip gossip-tls gossip-authority -o jsonpath={.items[*].data}");
 
     /// <summary>Options for TLS that trust only the authority in a Secret.</summary>
     private protected async Task<SslClientAuthenticationOptions> TrustAsync(string secret)
@@ -130,6 +118,29 @@ public abstract class KubernetesTest
 
     private static Task<string> AddIPv6Async(NetworkHost host) =>
         Command.SucceedAsync(["ip", "-n", host.Namespace, "addr", "add", $"{ClusterDns.IPv6Of(host.Address)}/64", "dev", "eth0", "nodad"]);
+
+    private async Task WithControlPlaneAsync(Func<DirectoryInfo, NamespaceNetwork, Task> test)
+    {
+        KubernetesTools.Require("kube-apiserver");
+        NamespaceNetwork.Require();
+        await using var turn = new MachineTurn();
+        await turn.InitializeAsync();
+
+        var folder = Directory.CreateTempSubdirectory("gossip-kubernetes-");
+        try
+        {
+            using var network = NamespaceNetwork.Create();
+            await using var plane = new ControlPlane(folder.CreateSubdirectory("plane").FullName, network[PodsMax]);
+            await plane.StartAsync(Cancel);
+            await Machines.CreateAsync(plane);
+            Plane = plane;
+            await test(folder, network);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
 
     private async Task RunBesideKubeletAsync(Func<Task> test)
     {

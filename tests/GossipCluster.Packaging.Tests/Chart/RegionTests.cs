@@ -43,6 +43,7 @@ public sealed class RegionTests : KubernetesTest
         Assert.Contains("us-0 is not ready", string.Concat(Pods["us-resize"].Log), StringComparison.Ordinal);
 
         await Plane.SucceedAsync("kubectl delete secret eu");
-        await AssertRefusedAsync($"helm upgrade eu {KubernetesTools.Chart} --reset-then-reuse-values", "The Secret eu is missing");
+        await AssertRefusedAsync($"helm upgrade eu {KubernetesTools.Chart} --reset-then-reuse-values", "pre-upgrade hooks failed");
+        Assert.Contains("The Secret eu is missing", string.Concat(Pods["eu-prepare"].Log), StringComparison.Ordinal);
     }
 }

@@ -16,6 +16,13 @@ public sealed class ReleaseTests : KubernetesTest
     private const string Install = $"helm install gossip {KubernetesTools.Chart} --wait --timeout 10m "
         + "--set podSecurityContext.runAsUser=1000650000,podSecurityContext.fsGroup=1000650000";
 
+    private const string JobOfInterruptedUpgrade = """
+        apiVersion: batch/v1
+        kind: Job
+        metadata: { name: gossip-grow }
+        spec: { suspend: true, template: { spec: { restartPolicy: Never, containers: [{ name: grow, image: gossip-cluster }] } } }
+        """;
+
     [Fact]
     public Task A_release_is_secure_and_keeps_data_and_secrets_over_an_upgrade_and_a_reinstall() => UnderLoadAsync(async load =>
     {
@@ -51,7 +58,9 @@ public sealed class ReleaseTests : KubernetesTest
         await AssertRefusedAsync($"{Upgrade} --set size=3 --no-hooks", "may still hold data");
 
         await BreakAsync("gossip-1", readyAfterwards: 4);
+        await Plane.ApplyAsync(JobOfInterruptedUpgrade);
         await AssertRefusedAsync($"{Upgrade} --set size=3", "pre-upgrade hooks failed");
+        await AssertRefusedAsync("kubectl get job gossip-grow", "not found");
         Assert.Contains("Nothing was changed. gossip-1 is", string.Concat(Pods["gossip-resize"].Log), StringComparison.Ordinal);
         await load.AssertGoesOnAsync();
         Pods["gossip-1"].IsBroken = false;
@@ -94,10 +103,11 @@ public sealed class ReleaseTests : KubernetesTest
     });
 
     [Fact]
-    public Task A_stopped_cluster_does_not_start_with_fewer_pods_than_disks() => InClusterAsync(async () =>
+    public Task A_stopped_cluster_does_not_start_with_fewer_pods_than_disks() => WithoutKubeletAsync(async () =>
     {
         // No machine has this label, so the pods only get their claims.
-        const string install = $"helm install gossip {KubernetesTools.Chart} --set tls.enabled=false,machines.nodeSelector.pool=none";
+        const string install = $"helm install gossip {KubernetesTools.Chart} "
+            + "--set existingSecret=own,tls.enabled=false,machines.nodeSelector.pool=none";
         await Plane.SucceedAsync($"{install},size=5");
         await WaitForOutputAsync("kubectl get pvc", "data-gossip-4");
 
@@ -132,8 +142,6 @@ public sealed class ReleaseTests : KubernetesTest
         Pods[pod].IsBroken = true;
         return WaitForReadyAsync(readyAfterwards);
     }
-
-    private Task<string> ReadSecretsAsync() => Plane.SucceedAsync("kubectl get secret gossip gossip-tls -o jsonpath={.items[*].data}");
 
     /// <summary>The ring consists of the first pods, and each has the zone of its machine.</summary>
     private async Task AssertMembersAsync(int count)

@@ -1,5 +1,3 @@
-using System.Text;
-using GossipCluster.Commands.Security;
 using GossipCluster.Packaging.Tests.Images;
 using YamlDotNet.RepresentationModel;
 
@@ -27,22 +25,39 @@ public sealed class TemplateTests
     public Task Helm_finds_no_fault() => Command.SucceedAsync([KubernetesTools.Require("helm"), "lint", "--strict", KubernetesTools.Chart]);
 
     [Fact]
-    public async Task Each_release_gets_another_secret_that_a_node_accepts()
-    {
-        List<string> secrets = [];
-        for (var release = 0; release < 20; release++)
-        {
-            var secret = await RenderAsync("Secret", "tls.enabled=false");
-            secrets.Add(Encoding.UTF8.GetString(Convert.FromBase64String(secret["data"]["cluster-secret"].ToString())));
-        }
+    public async Task Each_rendering_is_the_same() =>
+        Assert.Equal(await Command.SucceedAsync(Template), await Command.SucceedAsync([.. Template, "--is-upgrade"]));
 
-        Assert.Distinct(secrets);
-        Assert.All(secrets, secret => Assert.NotNull(ClusterSecret.TryParse(secret)));
+    [Fact]
+    public async Task Each_hook_has_its_own_name() =>
+        Assert.Distinct((await RenderAllAsync("Job", "size=3")).Select(job => job["metadata"]["name"].ToString()));
+
+    [Theory]
+    [InlineData("tls.enabled=true", "http=https nodes=tcp redis=tls redis-atomic=tls")]
+    [InlineData("tls.enabled=false", "http=http nodes=tcp redis=tcp redis-atomic=tcp")]
+    public async Task A_service_mesh_learns_the_protocol_of_each_port(string values, string expected)
+    {
+        var services = await RenderAllAsync("Service", $"{values},redis.atomicPort=6380");
+
+        var ports = services.SelectMany(service => (YamlSequenceNode)service["spec"]["ports"]);
+        Assert.Equal(expected.Split(' '), ports.Select(port => $"{port["name"]}={port["appProtocol"]}").Distinct(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_rule_for_machines_is_added_to_your_own_rules()
+    {
+        const string kind = "preferredDuringSchedulingIgnoredDuringExecution";
+
+        var nodes = await RenderAsync("StatefulSet", $"machines.affinity.podAntiAffinity.{kind}[0].weight=7");
+
+        var rules = (YamlSequenceNode)nodes["spec"]["template"]["spec"]["affinity"]["podAntiAffinity"][kind];
+        Assert.Equal(["7", "100"], rules.Select(rule => rule["weight"].ToString()));
     }
 
     [Theory]
     [InlineData("size=2", "size")]
     [InlineData("replicas=5", "replicas")]
+    [InlineData("image.tag=0.5.0", "version 0.6 or later")]
     [InlineData("resources.limits.memory=null", "memory")]
     [InlineData("resources.limits.memory=2000m", "memory")]
     [InlineData("redis.atomicPort=6379", "must differ")]
@@ -99,13 +114,15 @@ public sealed class TemplateTests
 
         Assert.Equal("metrics", endpoint["authorization"]["credentials"]["name"].ToString());
         Assert.Equal("gossip-tls", endpoint["tlsConfig"]["ca"]["secret"]["name"].ToString());
+        var release = ((YamlSequenceNode)endpoint["relabelings"]).Single(rule => rule["targetLabel"].ToString() == "release");
+        Assert.Equal("gossip", release["replacement"].ToString());
         Assert.True(Yaml.Read(Repository.PathOf(alerts))["groups"].Equals(rules["spec"]["groups"]));
     }
 
     [Fact]
     public async Task One_value_schedules_encrypted_backups_and_prepares_a_restore_that_never_starts_by_itself()
     {
-        const string values = "backup.to=s3://b/shop,networkPolicy.clients[0].podSelector.matchLabels.app=shop";
+        const string values = "backup.to=s3://b/shop,tls.existingSecret=own,networkPolicy.clients[0].podSelector.matchLabels.app=shop";
 
         var jobs = (await RenderAllAsync("CronJob", values)).Select(job => job["spec"]).ToList();
         var peers = (YamlSequenceNode)(await RenderAsync("NetworkPolicy", values))["spec"]["ingress"][0]["from"];

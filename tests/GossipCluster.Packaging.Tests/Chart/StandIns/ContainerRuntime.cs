@@ -71,7 +71,7 @@ internal sealed class ContainerRuntime(ControlPlane plane, ClusterDns dns, strin
 
         // The share that .NET takes of the limit of a control group.
         variables["DOTNET_GCHeapHardLimit"] = $"{container.Resources.Limits["memory"].ToInt64() / 4 * 3:x}";
-        foreach (var variable in container.Env)
+        foreach (var variable in container.Env ?? [])
         {
             variables[variable.Name] = variable.ValueFrom switch
             {
