@@ -138,6 +138,8 @@ internal static class NodeEndpoints
             Now = Answer.Time(facts.MachineTime ?? clock.GetUtcNow()),
             facts.UsesClusterTime,
             facts.StartedOutsideRing,
+            facts.FormsAlone,
+            facts.SeedCount,
             Starts = facts.Starts.Select(Answer.Time),
             Disk = new { Folder = facts.DataFolder, Trouble = status.DiskTrouble, FreeBytes = facts.Disk?.Free, TotalBytes = facts.Disk?.Total },
             LogShortenedAt = facts.LogShortenedAt is { } shortened ? Answer.Time(shortened) : null,

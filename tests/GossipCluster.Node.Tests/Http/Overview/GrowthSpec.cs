@@ -43,6 +43,7 @@ public sealed class GrowthSpec : ClusterTest
 
         await SaysAsync(node, "The user ann of shops/north has 9 devices, 90 % of the limit of 10.");
         await SaysAsync(node, "n1 has 9 watchers, 90 % of the limit of 10.");
+        await SaysAsync(node, "Set seeds-to-form to 2 on n1.");
         var observed = await observer.GetStringAsync(new Uri(node.Url, "/cluster/top"), Cancel);
         Assert.Contains("user-devices", observed, StringComparison.Ordinal);
         Assert.DoesNotMatch("north|\"ann\"", observed);
