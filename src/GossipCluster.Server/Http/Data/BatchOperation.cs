@@ -22,6 +22,9 @@ internal struct BatchOperation
     /// <summary>True if <see cref="Op"/> builds the whole value, in place of the old one.</summary>
     public bool Replace { get; private set; }
 
+    /// <summary>True for <c>"if_none_match":"*"</c>: the write fails if the key exists.</summary>
+    public bool OnlyCreates { get; private set; }
+
     public string? Context { get; private set; }
 
     public string? IdempotencyKey { get; private set; }
@@ -71,6 +74,7 @@ internal struct BatchOperation
         else if (name.SequenceEqual("read"u8)) Read = reader.GetBoolean();
         else if (name.SequenceEqual("delete"u8)) Delete = reader.GetBoolean();
         else if (name.SequenceEqual("replace"u8)) Replace = reader.GetBoolean();
+        else if (name.SequenceEqual("if_none_match"u8) && reader.ValueTextEquals("*"u8)) OnlyCreates = true;
         else if (name.SequenceEqual("context"u8)) Context = reader.GetString();
         else if (name.SequenceEqual("idempotency_key"u8)) IdempotencyKey = reader.GetString();
         else if (name.SequenceEqual("ttl"u8)) Ttl = isNull ? null : reader.GetInt32();

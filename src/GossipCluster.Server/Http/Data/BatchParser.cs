@@ -29,6 +29,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         + "and a ttl in seconds or a time in expires.");
     private static readonly Refusal Expired = Refusal.BadBatchEntry("The time in expires has passed.");
     private static readonly Refusal BadReplacement = Refusal.BadBatchEntry("\"replace\":true needs an op, and takes no context.");
+    private static readonly Refusal BadCondition = Refusal.BadBatchEntry("In a batch, if_none_match needs \"replace\":true.");
+    private static readonly Conditions IfMissing = new(IfMatch: null, IfNoneMatch: [ValueTag.Any]);
 
     private readonly Dictionary<(string Type, string Bucket), Target> _targets = [];
 
@@ -126,6 +128,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         }
 
         if (given.Replace && (given.Op is null || context is not null)) return new BatchEntry(BadReplacement);
+        if (given.OnlyCreates && !given.Replace) return new BatchEntry(BadCondition);
         if (given.Replace) operation = new Operation.Replace(operation) { ExpiresAt = given.Expires };
 
         var badContext = gateway.Decode(key, context, out var clock, out var seen);
@@ -161,7 +164,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             Source = source,
         };
         var writeDecides = parameters.WritesDecide || properties.DecidesAll || (given.Replace && type.DataType != DataType.Limit);
-        return new(null, type, Write: default(Conditions).ApplyTo(write, writeDecides));
+        var conditions = given.OnlyCreates ? IfMissing : default;
+        return new(null, type, Write: conditions.ApplyTo(write, writeDecides));
     }
 
     /// <summary>The type and quorums of a bucket. Most batches use few buckets, so they are kept.</summary>
