@@ -5,7 +5,7 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Decides how a new backup follows the earlier ones: whether it may, on which ones it builds, and under which name.</summary>
 internal sealed class BackupBase(BackupFolder folder, BackupCatalog catalog, Action<string> progress)
 {
-    private static readonly TimeSpan OverOneSecond = TimeSpan.FromSeconds(1.1);
+    private static readonly TimeSpan NamePause = TimeSpan.FromMilliseconds(200);
 
     // A nightly backup that starts a little earlier than a week ago must not put the full one off by a day.
     private static readonly TimeSpan ScheduleSlack = TimeSpan.FromMinutes(30);
@@ -22,16 +22,18 @@ internal sealed class BackupBase(BackupFolder folder, BackupCatalog catalog, Act
     }
 
     /// <summary>The backups to build on: undamaged, of the same cluster and with the same key. Empty for a full backup.</summary>
+    /// <param name="id">The name of the new backup.</param>
     /// <param name="cluster">The id of the cluster.</param>
     /// <param name="fullAfter">The age of the last full backup at which the next one is due; null for never.</param>
     /// <param name="cancel">Ends the check.</param>
-    public async Task<IReadOnlyList<BackupManifest>> ChainAsync(string cluster, TimeSpan? fullAfter, CancellationToken cancel)
+    public async Task<IReadOnlyList<BackupManifest>> ChainAsync(string id, string cluster, TimeSpan? fullAfter, CancellationToken cancel)
     {
         if (catalog.Finished.Count == 0) return [];
         try
         {
             var chain = catalog.ChainOf(null);
-            if (DateTimeOffset.UtcNow - BackupNames.TimeOf(chain[^1].Id) + ScheduleSlack >= fullAfter) return [];
+            if (string.CompareOrdinal(chain[0].Id, id) > 0) return None($"The last backup, {chain[0].Id}, is dated in the future.");
+            if (BackupNames.TimeOf(id) - BackupNames.TimeOf(chain[^1].Id) + ScheduleSlack >= fullAfter) return [];
             if (chain[0].Cluster != cluster) return None("The last backup is of another cluster.");
             if (chain.Any(backup => backup.Key?.Id != folder.Key?.Id)) return None("The encryption key is new.");
             return await folder.VerifyAsync(chain, cancel) is [var wrong, ..] ? None(wrong) : chain;
@@ -42,17 +44,28 @@ internal sealed class BackupBase(BackupFolder folder, BackupCatalog catalog, Act
         }
     }
 
-    /// <summary>A name that is later than all others, so that no file is ever overwritten.</summary>
-    /// <exception cref="CommandException">The clock is behind the newest backup.</exception>
-    public async Task<string> NextIdAsync(CancellationToken cancel)
+    /// <summary>The present time as a name that no other backup has or refers to, so that no file is ever overwritten.</summary>
+    public async Task<string> NextIdAsync(TimeProvider clock, CancellationToken cancel)
     {
-        var last = catalog.Finished is [.., var newest] ? newest.Id : null;
+        var names = catalog.Finished.Select(entry => entry.Id).Concat(catalog.All.SelectMany(backup => backup.Follows ?? []));
+        var taken = names.ToHashSet(StringComparer.Ordinal);
+        DateTimeOffset? last = catalog.Finished is [.., var newest] ? BackupNames.TimeOf(newest.Id) : null;
+        while (true)
+        {
+            // A name has whole seconds, and the last backup may come from a clock that is a little ahead.
+            var now = clock.GetUtcNow();
+            var isJustBehind = last > now && last <= now + ClusterTime.Tolerance;
+            if (!isJustBehind && !taken.Contains(BackupNames.IdOf(now))) return BackupNames.IdOf(now);
 
-        // A name has whole seconds, and a small backup takes less than one.
-        if (last == BackupNames.IdOf(DateTimeOffset.UtcNow)) await Task.Delay(OverOneSecond, cancel);
-        var id = BackupNames.IdOf(DateTimeOffset.UtcNow);
-        return string.CompareOrdinal(id, last) > 0 ? id
-            : throw new CommandException($"The newest backup, {last}, is dated later than the clock of this machine. Correct the clock.");
+            await Task.Delay(NamePause, clock, cancel);
+        }
+    }
+
+    /// <summary>The value of <see cref="BackupManifest.Follows"/> for a new backup.</summary>
+    public IReadOnlyList<string>? NamedLaterThan(string id)
+    {
+        string[] later = [.. catalog.Finished.Select(entry => entry.Id).Where(other => string.CompareOrdinal(other, id) > 0)];
+        return later.Length > 0 ? later : null;
     }
 
     private BackupManifest[] None(string reason)

@@ -17,14 +17,14 @@ internal sealed record CatalogEntry(StoredBackup Stored, BackupManifest? Manifes
     public bool HasReadError { get; init; }
 }
 
-/// <summary>The backups of a <see cref="BackupFolder"/> at one moment, the oldest first.</summary>
+/// <summary>The backups of a <see cref="BackupFolder"/> at one moment, in the order in which they were made.</summary>
 internal sealed class BackupCatalog(IBackupStorage storage, IReadOnlyList<CatalogEntry> entries)
 {
     /// <summary>The finished backups, whether damaged or not.</summary>
-    public IReadOnlyList<CatalogEntry> Finished { get; } = [.. entries.Where(entry => entry.Stored.IsFinished)];
+    public IReadOnlyList<CatalogEntry> Finished { get; } = InOrder(entries.Where(entry => entry.Stored.IsFinished));
 
     /// <summary>The finished backups whose manifest can be read.</summary>
-    public IReadOnlyList<BackupManifest> All { get; } = [.. entries.Select(entry => entry.Manifest).OfType<BackupManifest>()];
+    public IReadOnlyList<BackupManifest> All => field ??= [.. Finished.Select(entry => entry.Manifest).OfType<BackupManifest>()];
 
     /// <summary>One sentence for each backup that is unfinished, or whose manifest cannot be read.</summary>
     public IEnumerable<string> Unusable => entries.Select(entry => entry.Trouble).OfType<string>();
@@ -37,7 +37,7 @@ internal sealed class BackupCatalog(IBackupStorage storage, IReadOnlyList<Catalo
         RequireBackupFolder();
         var path = storage.Location;
         var byId = Finished.ToDictionary(entry => entry.Id, StringComparer.Ordinal);
-        var next = id ?? byId.Keys.Max(StringComparer.Ordinal)
+        var next = id ?? (Finished is [.., var newest] ? newest.Id : null)
             ?? throw new CommandException($"There is no backup in {path}. To make one: gossip backup create {path}");
         var chain = new List<BackupManifest>();
         while (next is not null)
@@ -60,6 +60,20 @@ internal sealed class BackupCatalog(IBackupStorage storage, IReadOnlyList<Catalo
         RequireBackupFolder();
         if (All.Count == 0 && entries.LastOrDefault(entry => entry.LacksKey || entry.HasReadError) is { } last)
             throw new CommandException(last.Trouble!);
+    }
+
+    /// <summary>The order of the names, except where <see cref="BackupManifest.Follows"/> corrects it.</summary>
+    private static List<CatalogEntry> InOrder(IEnumerable<CatalogEntry> finished)
+    {
+        var ordered = new List<CatalogEntry>();
+        foreach (var entry in finished.OrderByDescending(entry => entry.Id, StringComparer.Ordinal))
+        {
+            var follows = entry.Manifest?.Follows?.ToHashSet(StringComparer.Ordinal);
+            var place = follows is null ? 0 : ordered.FindLastIndex(other => follows.Contains(other.Id)) + 1;
+            ordered.Insert(place, entry);
+        }
+
+        return ordered;
     }
 
     /// <summary>An empty list would look like the truth about a folder whose name is mistyped, or that is not mounted.</summary>

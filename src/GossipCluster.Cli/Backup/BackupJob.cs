@@ -30,7 +30,7 @@ internal sealed class BackupJob(GossipClusterClient node, BackupFolder folder, B
         await ReportAsync(cancel);
         if (policy.Retention is { } retention)
         {
-            var deleted = await new PruneRun(folder, retention, progress).RunAsync(DateTimeOffset.UtcNow, cancel);
+            var deleted = await new PruneRun(folder, retention, progress).RunAsync(copy.Time!.Earliest, cancel);
             foreach (var old in deleted) progress($"Deleted the old backup {old.Id}.");
         }
 

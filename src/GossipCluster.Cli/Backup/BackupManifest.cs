@@ -43,6 +43,10 @@ internal sealed record BackupManifest(
     /// <summary>The SHA-256 of the manifest's file, with zeros in place of this value. Null in older backups.</summary>
     public string? Checksum { get; init; }
 
+    /// <summary>The backups that were made before this one although their names are later. Null unless a clock was wrong.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Follows { get; init; }
+
     /// <summary>The key that opens its files; null if they are not encrypted. It is not public, so it is no part of the JSON.</summary>
     internal EncryptionKey? Key { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Commands.Data;
+using static GossipCluster.Cli.Backup.ChosenBackup;
 using static GossipCluster.Cli.Backup.FolderArguments;
 
 namespace GossipCluster.Cli.Backup;
@@ -29,12 +30,16 @@ internal static class BackupPalette
             CreateCommands.Schedule,
             CreateCommands.Prune,
             Command("list", "Lists the backups.", ListAsync),
-            Command("verify", "Checks that a backup, and those that it builds on, are complete and undamaged.", VerifyAsync, Id),
-            Command("restore", "Writes a backup into an empty cluster of any size, or continues an interrupted restore.", RestoreAsync, Id),
+            Command("verify", "Checks that a backup, and those that it builds on, are complete and undamaged.", VerifyAsync, Id, Cluster),
+            Command(
+                "restore",
+                "Writes a backup into an empty cluster of any size, or continues an interrupted restore. "
+                    + "Exit code 3: the keys are restored, but an index does not answer queries.",
+                RestoreAsync, Id, Cluster),
             RestoreKeysCommand.Definition,
             Command(
                 "show", "Shows keys as they were, one on each line, and can write them back.",
-                ShowAsync, Type, Bucket, Key, Prefix, Id, Put, Replace),
+                ShowAsync, Type, Bucket, Key, Prefix, Id, Cluster, Put, Replace),
         ]));
 
     /// <summary>A backup in the output as JSON.</summary>
@@ -63,7 +68,8 @@ internal static class BackupPalette
 
     private static async Task<int> VerifyAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
-        var chain = await ChainOfAsync(run, folder, cancel);
+        await using var chosen = await OpenAsync(run, folder, BackupUse.Read, cancel);
+        var chain = chosen.Chain;
         var wrong = await folder.VerifyAsync(chain, cancel);
         var torn = wrong.Count == 0 ? await BackupReader.CountTornAsync(folder, chain, cancel) : 0;
         if (torn > 0) run.Output.Progress(BackupHead.WarningFor(torn));
@@ -79,12 +85,12 @@ internal static class BackupPalette
         var restore = new RestoreRun(run.Node, folder, run.Output.Progress);
         return Interruption.RunAsync(run.Output, () => restore.State, async stop =>
         {
-            var chain = await ChainOfAsync(run, folder, stop);
-            var (keys, expired) = await restore.RunAsync(chain, stop);
+            await using var chosen = await OpenAsync(run, folder, BackupUse.RestoreCluster, stop);
+            var (keys, expired) = await restore.RunAsync(chosen.Chain, stop);
             var leftOut = expired > 0 ? $" {expired} more {(expired == 1 ? "has" : "have")} expired since the backup." : string.Empty;
             if (run.IsJson) run.JsonLine(new { keys, expired });
             else run.Output.Line($"{KeyProgress.KeysAre(keys)} restored.{leftOut}");
-            return ExitCode.Done;
+            return restore.AnswersQueries ? ExitCode.Done : ExitCode.WithFailures;
         }, cancel);
     }
 
@@ -99,7 +105,8 @@ internal static class BackupPalette
 
     private static async Task<int> ShowKeysAsync(CommandRun run, BackupFolder folder, PutRun? put, CancellationToken cancel)
     {
-        var chain = await ChainOfAsync(run, folder, cancel);
+        await using var chosen = await OpenAsync(run, folder, put is null ? BackupUse.Read : BackupUse.RestoreKeys, cancel);
+        var chain = chosen.Chain;
         if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
 
         var hasKeys = false;

@@ -38,6 +38,9 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     /// <summary>The age of the last full backup at which the next one is due; null for never.</summary>
     public TimeSpan? FullAfter { get; init; }
 
+    /// <summary>The clock that has named the backup; null before the run.</summary>
+    public ClusterTime? Time { get; private set; }
+
     /// <summary>True if no node has clients. After a failure it is false: a node may run too many exports.</summary>
     private bool IsIdle =>
         !_hasFailed && _members.Values.Any(member => member.IsIdle == true) && _members.Values.All(member => member.IsIdle != false);
@@ -58,8 +61,9 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         }
 
         var cluster = content.GetProperty("cluster").GetString()!;
-        var chain = isFull ? [] : await earlier.ChainAsync(cluster, FullAfter, cancel);
-        var id = await earlier.NextIdAsync(cancel);
+        Time = await ClusterTime.ReadAsync(node, progress, cancel);
+        var id = await earlier.NextIdAsync(Time, cancel);
+        var chain = isFull ? [] : await earlier.ChainAsync(id, cluster, FullAfter, cancel);
         var partitions = content.GetProperty("partitions").Deserialize<Partition[]>(BackupReader.Json)!;
         try
         {
@@ -68,7 +72,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
             var parent = chain is [var newest, ..] ? newest.Id : null;
             var backup = new BackupManifest(
                 BackupManifest.CurrentFormat, id, parent, cluster, content.GetProperty("types"), content.GetProperty("buckets"), files);
-            return await draft.CompleteAsync(backup, cancel);
+            return await draft.CompleteAsync(backup with { Follows = earlier.NamedLaterThan(id) }, cancel);
         }
         catch (Exception)
         {

@@ -58,11 +58,26 @@ internal sealed class BackupSchedule
         while (true)
         {
             failures = await attempt() ? 0 : failures + 1;
-            var next = NextAfter(clock.GetUtcNow().UtcDateTime, failures);
-            planned(next);
+            await WaitAsync(failures, planned, clock, cancel);
+        }
+    }
 
-            // Short waits follow a clock that is set, and a machine that was suspended.
-            while (clock.GetUtcNow().UtcDateTime < next) await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
+    /// <summary>Short waits follow a clock that is set, and a machine that was suspended.</summary>
+    private async Task WaitAsync(int failures, Action<DateTime> planned, TimeProvider clock, CancellationToken cancel)
+    {
+        var next = NextAfter(clock.GetUtcNow().UtcDateTime, failures);
+        planned(next);
+        while (clock.GetUtcNow().UtcDateTime is var now && now < next)
+        {
+            // A time that was planned with a clock a year ahead would stop the backups for that year.
+            if (NextAfter(now, failures) is var earlier && earlier < next)
+            {
+                next = earlier;
+                planned(next);
+                continue;
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
         }
     }
 }

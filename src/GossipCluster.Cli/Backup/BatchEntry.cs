@@ -16,18 +16,18 @@ internal static class BatchEntry
         new() { ["type"] = key.BucketType, ["bucket"] = key.Bucket, ["key"] = key.Key, [verb] = value };
 
     /// <summary>With an id, a write takes effect once, although it is repeated or arrives late.</summary>
-    public static JsonObject WithNewId(JsonObject entry)
+    public static JsonObject WithNewId(JsonObject entry, DateTimeOffset now)
     {
-        entry["idempotency_key"] = Guid.CreateVersion7();
+        entry["idempotency_key"] = Guid.CreateVersion7(now);
         return entry;
     }
 
     public static bool IsNever(DateTimeOffset? expires) => expires?.Year == DateTimeOffset.MaxValue.Year;
 
     /// <summary>Sets an expiry in the form that all versions know. Returns false if it has passed.</summary>
-    public static bool TrySetTimeToLive(JsonObject entry, DateTimeOffset? expires)
+    public static bool TrySetTimeToLive(JsonObject entry, DateTimeOffset? expires, DateTimeOffset now)
     {
-        if ((expires - DateTimeOffset.UtcNow)?.TotalSeconds is not { } secondsLeft) return true;
+        if ((expires - now)?.TotalSeconds is not { } secondsLeft) return true;
         if (secondsLeft <= 0) return false;
         entry["ttl"] = IsNever(expires) ? 0 : (int)Math.Min(Math.Ceiling(secondsLeft), TimeToLiveSecondsMax);
         return true;

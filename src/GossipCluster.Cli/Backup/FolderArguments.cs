@@ -4,11 +4,9 @@ using GossipCluster.Cli.Paths;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>The arguments that say where the backups are, which key opens them, and which one is meant.</summary>
+/// <summary>The arguments that say where the backups are, and which key opens them.</summary>
 internal static class FolderArguments
 {
-    public static readonly CommandArgument Id = new("--backup", "The backup, as 'list' shows it. [default: the newest]");
-
     private const string KeyVariable = "GOSSIPCLUSTER_BACKUP_KEY";
     private const string KeyFileVariable = KeyVariable + "_FILE";
 
@@ -36,26 +34,11 @@ internal static class FolderArguments
         }
     }
 
-    /// <summary>Returns the backup that the user has chosen, and names all others that cannot be used.</summary>
-    public static async Task<IReadOnlyList<BackupManifest>> ChainOfAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
-    {
-        var catalog = await folder.ReadAsync(cancel);
-        var chain = catalog.ChainOf(run.TextOf(Id));
-
-        // Anybody who can write to the storage can put such a backup in the place of an encrypted one.
-        if (folder.Key is not null && chain.FirstOrDefault(backup => backup.Key is null) is { } plain)
-            throw new CommandException($"The backup {plain.Id} is not encrypted. If you expect that, run the command without a key.");
-
-        foreach (var unusable in catalog.Unusable) run.Output.Progress(unusable);
-        if (!run.Has(Id) && catalog.All.LastOrDefault(backup => backup.Cluster != chain[0].Cluster) is { } other)
-            run.Output.Progress($"Using the newest backup, {chain[0].Id}. The last backup of another cluster is {other.Id}.");
-        return chain;
-    }
-
     private static IBackupStorage StorageOf(CommandRun run)
     {
         var location = run.TextOf(Folder)!;
-        if (S3Address.TryParse(location) is { } address) return new S3Storage(S3Objects.Connect(address, run.TextOf(Endpoint)));
+        if (S3Address.TryParse(location) is { } address)
+            return new S3Storage(S3Objects.Connect(address, run.TextOf(Endpoint)), run.Output.Progress);
         if (run.Has(Endpoint)) throw new CommandException($"With {Endpoint.Name}, {Folder.Name} must begin with s3://.", ExitCode.Usage);
         return new LocalStorage(LocalPath.Of(Folder.Name, location, "Use a local or mounted folder, or s3://bucket/prefix."));
     }

@@ -29,7 +29,7 @@ internal sealed class PresentKeys(GossipClusterClient node, KeyScope scope, bool
         times.RepeatAsync(async () => await ReadAsync(names, cancel).Select(changeOf).OfType<KeyChange>().ToListAsync(cancel), cancel);
 
     /// <summary>Returns null for a missing key. A key that is too large to read has no value.</summary>
-    private async IAsyncEnumerable<BackupKey?> ReadAsync(string[] names, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<BackupKey?> ReadAsync(string[] names, [EnumeratorCancellation] CancellationToken cancel)
     {
         var keys = SendAsync(names, $"{Query}&view=full", cancel);
         if (scope.IsRedis)

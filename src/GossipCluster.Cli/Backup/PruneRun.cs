@@ -8,6 +8,11 @@ internal sealed class PruneRun(BackupFolder folder, Retention retention, Action<
     {
         var catalog = await folder.ReadAsync(cancel);
         foreach (var entry in catalog.Finished.Where(entry => entry.Manifest is null)) progress($"{entry.Trouble} It is not deleted.");
+        if (retention.DoubtsClock(catalog.Finished, now))
+        {
+            progress("The backups have an unusually long pause, or a clock was wrong. That pause does not count for --keep-days. "
+                + "To delete backups whatever their age, use only --keep-full.");
+        }
 
         var unsound = new HashSet<string>(StringComparer.Ordinal);
         var expired = retention.Expired(catalog.Finished, unsound, now);
@@ -23,9 +28,22 @@ internal sealed class PruneRun(BackupFolder folder, Retention retention, Action<
     public async Task<IReadOnlyList<CatalogEntry>> RunAsync(DateTimeOffset now, CancellationToken cancel)
     {
         await folder.CleanAsync(cancel);
-        var expired = await PlanAsync(now, cancel);
-        foreach (var backup in expired) await folder.Storage.DeleteAsync(backup.Stored, cancel);
-        return expired;
+        var deleted = new List<CatalogEntry>();
+        var needed = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var backup in await PlanAsync(now, cancel))
+        {
+            if (needed.Contains(backup.Id) || await folder.Storage.IsHeldAsync(backup.Id, cancel))
+            {
+                progress($"{backup.Id} is not deleted now, because another command is reading it.");
+                if (backup.Manifest!.Parent is { } parent) needed.Add(parent);
+                continue;
+            }
+
+            await folder.Storage.DeleteAsync(backup.Stored, cancel);
+            deleted.Add(backup);
+        }
+
+        return deleted;
     }
 
     /// <summary>Verifies from the newest on, until enough are sound.</summary>

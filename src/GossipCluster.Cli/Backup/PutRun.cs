@@ -10,11 +10,12 @@ namespace GossipCluster.Cli.Backup;
 internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<string> progress) : IDisposable
 {
     private const int PartsNamedMax = 5;
+    private const string LargeValue = "the very large value";
 
     private readonly KeyWriter _writer = new(node, RetryTimes.Default, progress);
     private readonly BatchSender _reads = new(node, RetryTimes.Default, "include_context=false&timeout=25000");
     private readonly KeyProgress _written = new("written back", progress);
-    private bool _hasBegun;
+    private ClusterTime? _time;
 
     /// <summary>The keys that have what the backup has.</summary>
     public long Written => _written.Count;
@@ -26,15 +27,16 @@ internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<str
     public long Expired { get; private set; }
 
     /// <summary>What is done and what to do, if the run ends now; null before the first write.</summary>
-    public string? State => !_hasBegun ? null
+    public string? State => _time is null ? null
         : $"At least {KeyProgress.KeysAre(Written)} written back. For the others, run the same command again.";
 
     /// <summary>Writes keys that have different names.</summary>
     /// <exception cref="CommandException">The cluster refuses a value, or does not answer.</exception>
     public async Task PutAsync(IReadOnlyList<BackupKey> keys, CancellationToken cancel)
     {
-        _hasBegun = true;
-        var now = DateTimeOffset.UtcNow;
+        _time ??= await ClusterTime.ReadAsync(node, progress, cancel);
+        _writer.Clock = _time;
+        var now = _time.Earliest;
         var live = keys.Where(key => !(key.Expires <= now)).ToList();
         Expired += keys.Count - live.Count;
 
@@ -61,16 +63,18 @@ internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<str
     private async Task<IReadOnlyList<string>> PutAsync(BackupKey key, CancellationToken cancel)
     {
         var present = replaces || !MergePlan.DependsOnPresent(key) ? null : await ReadAsync(key.Name, cancel);
-        if (present is { } result && (key.Parts is not null || IsTooLarge(result))) return ["the very large value"];
-        if (replaces || key.Parts is not null)
+        if (present is { } result && (key.Parts is not null || IsTooLarge(result))) return [LargeValue];
+        if (replaces)
         {
             await _writer.ReplaceAsync(key, cancel);
             return [];
         }
 
+        if (key.Parts is not null) return await _writer.TryCreateAsync(key, cancel) ? [] : [LargeValue];
+
         var plan = new MergePlan(key, present?.GetProperty("value"));
-        if (plan.Writes is { Datatype: "document" }) await _writer.CreateDocumentAsync(key, cancel);
-        else if (plan.Writes is { } part) await _writer.MergeAsync(part, cancel);
+        if (plan.Writes is { Datatype: "document" }) return await _writer.CreateDocumentAsync(key, cancel) ? [] : ["the document"];
+        if (plan.Writes is { } part) await _writer.MergeAsync(part, cancel);
         return plan.Kept;
     }
 

@@ -21,12 +21,13 @@ internal static class RestoreKeysCommand
         "restore-keys",
         "Makes a key, a prefix or a bucket of a running cluster exactly as it was. It shows the changes first, and asks. "
             + "Exit code 3: all these keys of the backup have expired.",
-        RunAsync, Type, Bucket, Key, Prefix, All, FolderArguments.Id, KeepNew, OnlyMissing, DryRun, Yes);
+        RunAsync, Type, Bucket, Key, Prefix, All, ChosenBackup.Id, ChosenBackup.Cluster, KeepNew, OnlyMissing, DryRun, Yes);
 
     private static async Task<int> RunAsync(CommandRun run, BackupFolder folder, CancellationToken cancel)
     {
         var scope = ScopeOf(run);
-        var chain = await FolderArguments.ChainOfAsync(run, folder, cancel);
+        await using var chosen = await ChosenBackup.OpenAsync(run, folder, BackupUse.RestoreKeys, cancel);
+        var chain = chosen.Chain;
         var restore = new RestoreKeysRun(run.Node, folder, chain, scope, run.Output.Progress)
         {
             KeepsNew = run.Has(KeepNew),

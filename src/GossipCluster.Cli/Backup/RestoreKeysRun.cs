@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Commands.Data;
@@ -11,6 +10,7 @@ internal sealed class RestoreKeysRun(
 {
     private KeyProgress? _changed;
     private bool _tellsDevices;
+    private ClusterTime _time = new(DateTimeOffset.UtcNow);
     private List<BackupKey> _largeInProgress = [];
 
     public RetryTimes Times { get; init; } = RetryTimes.Default;
@@ -25,7 +25,7 @@ internal sealed class RestoreKeysRun(
     public string? State => _changed?.Total is not { } total ? null
         : $"At least {KeyProgress.KeysAre(_changed.Count, total)} restored. For the others, run it again with --backup {chain[0].Id}."
             + string.Concat(_largeInProgress.Select(key =>
-                $" '{key.Key}' may be incomplete or deleted: restore it by its name, without --only-missing."));
+                $" '{key.Key}' may be incomplete: restore it by its name, without --only-missing."));
 
     /// <summary>A limit is the only type that takes no decisions.</summary>
     private bool Decides => DatatypeInBackup() != "limit";
@@ -39,7 +39,7 @@ internal sealed class RestoreKeysRun(
     public async Task<RestorePlan> PlanAsync(CancellationToken cancel)
     {
         await RequireSameTypeAsync(cancel);
-        await WarnOfOtherClusterAsync(cancel);
+        _time = await ClusterTime.ReadAsync(node, progress, cancel);
         if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
         if (await BackupReader.CountTornAsync(folder, chain, cancel) is > 0 and var torn) progress(BackupHead.WarningFor(torn));
 
@@ -50,11 +50,7 @@ internal sealed class RestoreKeysRun(
         {
             inBackup.UnionWith(group.Select(key => key.Key));
             var live = group.FindAll(key => !HasExpired(key));
-            var differing = await Present.CompareAsync(live, cancel);
-            foreach (var large in WantedOf(live, differing).Where(MayNeedParts))
-                progress($"Warning: '{large.Key}' is large, and may be written in parts. If that fails, its present value is lost.");
-
-            changes.AddRange(differing);
+            changes.AddRange(await Present.CompareAsync(live, cancel));
             compared.Add(live.Count);
         }
 
@@ -80,6 +76,10 @@ internal sealed class RestoreKeysRun(
         if (_tellsDevices) await Notices.SendAsync(scope.Type, scope.Bucket, cancel);
 
         await Notices.RepeatAfterAsync(() => WriteAsync(plan, cancel), cancel);
+
+        var indexes = new IndexWait(node, Times, progress);
+        indexes.Note(scope.Type, scope.Bucket);
+        await indexes.RunAsync(cancel);
         return _changed!.Count;
     }
 
@@ -87,15 +87,15 @@ internal sealed class RestoreKeysRun(
     {
         _changed = new KeyProgress("changed", progress) { Total = plan.Changes.Count };
 
-        using var writer = new KeyWriter(node, Times, progress);
+        using var writer = new KeyWriter(node, Times, progress) { Clock = _time };
         var toWrite = plan.KeysTo(KeyChange.Create).Concat(plan.KeysTo(KeyChange.Replace)).ToHashSet(StringComparer.Ordinal);
         await foreach (var group in KeysAsync(cancel).Where(key => toWrite.Contains(key.Key)).InGroupsAsync())
         {
             var keys = CreatesOnly ? await StillMissingAsync(group, cancel) : group;
             _largeInProgress = keys.FindAll(MayNeedParts);
-            await Task.WhenAll(keys.Select(key => writer.ReplaceAsync(key, cancel)));
+            var written = await Task.WhenAll(keys.Select(key => TryWriteAsync(writer, key, cancel)));
             _largeInProgress = [];
-            _changed.Add(keys.Count);
+            _changed.Add(written.Count(isWritten => isWritten));
         }
 
         // A delete that decides removes everything that was acknowledged, like a replacement.
@@ -108,7 +108,22 @@ internal sealed class RestoreKeysRun(
         }
     }
 
-    private static bool HasExpired(BackupKey key) => key.Expires <= DateTimeOffset.UtcNow;
+    private async Task<bool> TryWriteAsync(KeyWriter writer, BackupKey key, CancellationToken cancel)
+    {
+        if (!CreatesOnly)
+        {
+            await writer.ReplaceAsync(key, cancel);
+            return true;
+        }
+
+        var isCreated = await writer.TryCreateAsync(key, cancel);
+        if (!isCreated) SayExists(key.Key);
+        return isCreated;
+    }
+
+    private void SayExists(string key) => progress($"'{key}' exists by now, and keeps its value.");
+
+    private bool HasExpired(BackupKey key) => key.Expires <= _time.Earliest;
 
     /// <summary>A node that is short of memory takes such a key only in parts, and every node takes the largest keys that way.</summary>
     private static bool MayNeedParts(BackupKey key) => !KeyWriter.FitsOneWrite(key);
@@ -128,11 +143,11 @@ internal sealed class RestoreKeysRun(
             throw new CommandException($"{KeyWriter.NameOf(key)} cannot be deleted: {refusal}");
     }
 
-    /// <summary>A client may have created a key while the user read the plan.</summary>
+    /// <summary>A client may have created a key while the user read the plan. For a limit, this is the only check.</summary>
     private async Task<List<BackupKey>> StillMissingAsync(List<BackupKey> keys, CancellationToken cancel)
     {
         var changes = await Present.CompareAsync(keys, cancel);
-        foreach (var change in changes.Where(change => !IsWanted(change))) progress($"'{change.Key}' exists by now, and keeps its value.");
+        foreach (var change in changes.Where(change => !IsWanted(change))) SayExists(change.Key);
         return [.. WantedOf(keys, changes)];
     }
 
@@ -141,23 +156,12 @@ internal sealed class RestoreKeysRun(
     private IEnumerable<BackupKey> WantedOf(List<BackupKey> keys, List<KeyChange> changes) =>
         keys.IntersectBy(changes.Where(IsWanted).Select(change => change.Key), key => key.Key, StringComparer.Ordinal);
 
-    private async Task WarnOfOtherClusterAsync(CancellationToken cancel)
-    {
-        try
-        {
-            var cluster = (await node.GetAsync("/cluster/self", cancel)).GetProperty("cluster").TextOf("id");
-            if (cluster != chain[0].Cluster) progress($"Warning: {chain[0].Id} is not a backup of the cluster at {node.Nodes[0]}.");
-        }
-        catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.Forbidden)
-        {
-            progress($"Make sure that {node.Nodes[0]} is the right cluster. To check that, the token needs the permission 'observe'.");
-        }
-    }
+    private string DatatypeInBackup() => PropertiesInBackup().TextOf("datatype");
 
-    private string DatatypeInBackup()
+    private JsonElement PropertiesInBackup()
     {
         var type = chain[0].Types.EnumerateArray().FirstOrDefault(type => type.TextOf("name") == scope.Type);
-        return type.ValueKind == JsonValueKind.Undefined ? throw NoSuchKey() : type.GetProperty("props").TextOf("datatype");
+        return type.ValueKind == JsonValueKind.Undefined ? throw NoSuchKey() : type.GetProperty("props");
     }
 
     private async Task RequireSameTypeAsync(CancellationToken cancel)
@@ -169,6 +173,10 @@ internal sealed class RestoreKeysRun(
         var now = props.TextOf("datatype");
         if (now != datatype)
             throw new CommandException($"'{scope.Type}' has the data type {now} in this cluster, but {datatype} in the backup.");
+
+        var lacking = IndexWait.IndexesIn(PropertiesInBackup()).Except(IndexWait.IndexesIn(props), StringComparer.Ordinal).ToList();
+        if (lacking.Count > 0)
+            progress($"'{scope.Type}' lacks indexes that it has in the backup: {string.Join(", ", lacking)}. Declare those that you need.");
     }
 
     private IAsyncEnumerable<BackupKey> KeysAsync(CancellationToken cancel) => BackupReader.PartitionsOf(chain).ToAsyncEnumerable()

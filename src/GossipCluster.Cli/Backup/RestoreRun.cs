@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 
@@ -16,7 +14,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     private const int ParallelPerNode = 4;
     private const int ParallelMax = 8;
 
-    private readonly KeyProgress _restored = new("restored", progress);
+    private KeyProgress _restored = new("restored", progress);
     private bool _hasBegun;
     private long _expired;
 
@@ -26,6 +24,9 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     /// <summary>What is done and what to do, if the run ends now; null before the first write.</summary>
     public string? State => !_hasBegun ? null : $"The restore is incomplete: at least {KeyProgress.KeysAre(_restored.Count)} restored. "
         + "Keep clients away from this cluster, and run the same command again to continue.";
+
+    /// <summary>After the run: true if all indexes are built.</summary>
+    public bool AnswersQueries { get; private set; }
 
     /// <summary>Restores a backup. Returns how many keys the cluster has of it, and how many had expired.</summary>
     /// <param name="chain">From <see cref="BackupCatalog.ChainOf"/>.</param>
@@ -40,55 +41,65 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         var partitions = BackupReader.PartitionsOf(chain)
             .Select(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))
             .Select(keys => keys.Where(key => key.Name != RestoreTarget.Marker));
-        var check = target.CheckAsync(partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
-        await _restored.DuringAsync("Checking the keys of the cluster", check);
+        await CheckTargetAsync();
         await LoadNotice.SendAsync(node, cancel);
         await target.ClaimAsync(cancel);
 
         _hasBegun = true;
-        _restored.PartitionCount = BackupReader.PartitionsOf(chain).Count;
-
-        // Later backups repeat an unknown number of keys.
-        _restored.Total = chain is [var full] ? full.KeyCount : null;
-        await CreateTypesAsync(chain[0], cancel);
-        await WriteAsync(chain[0], partitions, target, cancel);
+        var schema = new RestoredSchema(node, chain[0]);
+        var indexes = new IndexWait(node, Times, progress);
+        await schema.CreateTypesAsync(cancel);
+        try
+        {
+            await WriteAsync(chain, partitions, target, indexes, cancel);
+        }
+        catch (CommandException failed) when (schema.HasIndexes && IsMemoryShort(failed))
+        {
+            // The keys matter more, and the original may have had no room for an index either.
+            progress("The nodes have too little memory for keys and indexes. The restore continues with the keys alone.");
+            await schema.DropIndexesAsync(cancel);
+            await CheckTargetAsync();
+            await WriteAsync(chain, partitions, target, indexes, cancel);
+        }
 
         // The files may have changed since the first check.
         await _restored.DuringAsync("Checking the files of the backup", RequireUndamagedAsync(chain, cancel));
-        await SetPropertiesAsync(chain[0], cancel);
+        await schema.SetPropertiesAsync(cancel);
+        AnswersQueries = await indexes.RunAsync(cancel);
         await target.ReleaseAsync(cancel);
         return (_restored.Count, _expired);
+
+        Task CheckTargetAsync()
+        {
+            var check = target.CheckAsync(partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
+            return _restored.DuringAsync("Checking the keys of the cluster", check);
+        }
     }
+
+    /// <summary>This refusal has no title of its own.</summary>
+    private static bool IsMemoryShort(CommandException failed) => failed.Message.Contains(" memory", StringComparison.Ordinal);
 
     private async Task RequireUndamagedAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
     {
         if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
     }
 
-    /// <summary>Quorums may need more nodes than this cluster has, and retired types refuse writes. So those are set at the end.</summary>
-    private async Task CreateTypesAsync(BackupManifest backup, CancellationToken cancel)
-    {
-        foreach (var type in backup.Types.EnumerateArray())
-        {
-            var atCreation = new JsonObject();
-            foreach (var (name, value) in PropertiesOf(type))
-            {
-                if (name is "datatype" or "n_val" or "ttl" or "evict" or "atomic") atCreation[name] = value?.DeepClone();
-            }
-
-            await PutAsync($"/types/{Escape(type, "name")}", atCreation, cancel);
-        }
-    }
-
     private async Task WriteAsync(
-        BackupManifest backup, IEnumerable<IAsyncEnumerable<BackupKey>> partitions, RestoreTarget target, CancellationToken cancel)
+        IReadOnlyList<BackupManifest> chain, IEnumerable<IAsyncEnumerable<BackupKey>> partitions, RestoreTarget target, IndexWait indexes,
+        CancellationToken cancel)
     {
+        // Later backups repeat an unknown number of keys.
+        long? total = chain is [var full] ? full.KeyCount : null;
+        _restored = new KeyProgress("restored", progress) { Total = total, PartitionCount = BackupReader.PartitionsOf(chain).Count };
+        _expired = 0;
+
         using var cluster = await WholeClusterAsync(cancel);
-        using var writer = new KeyWriter(cluster, Times, progress);
+        var time = await ClusterTime.ReadAsync(node, progress, cancel);
+        using var writer = new KeyWriter(cluster, Times, progress) { Clock = time, SavesOldValues = false };
 
         // A cluster whose keys were all deleted still knows its devices.
         var notices = new RestoreNotices(cluster, Times, progress);
-        var typesWithDevices = backup.Types.EnumerateArray()
+        var typesWithDevices = chain[0].Types.EnumerateArray()
             .Where(type => RestoreNotices.AreNeededFor(type.GetProperty("props")))
             .Select(type => type.TextOf("name"))
             .ToHashSet(StringComparer.Ordinal);
@@ -104,10 +115,11 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 
         async Task WriteGroupAsync(List<BackupKey> group, CancellationToken stop)
         {
-            var now = DateTimeOffset.UtcNow;
+            var now = time.Earliest;
             var expired = group.RemoveAll(key => key.Expires <= now);
             Interlocked.Add(ref _expired, expired);
             _restored.LeaveOut(expired);
+            foreach (var (type, bucket) in group.Select(key => (key.Type, key.Bucket)).Distinct()) indexes.Note(type, bucket);
 
             var shared = group.Where(key => typesWithDevices.Contains(key.Type));
             await Parallel.ForEachAsync(shared, stop, async (key, _) => await notices.SendAsync(key.Type, key.Bucket, cancel));
@@ -118,32 +130,6 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         }
     }
 
-    private async Task SetPropertiesAsync(BackupManifest backup, CancellationToken cancel)
-    {
-        // A precision can only be reduced, and a bucket may have kept a higher one than its type. So that of the type comes last.
-        const string Precision = "hll_precision";
-        foreach (var type in backup.Types.EnumerateArray())
-        {
-            var props = PropertiesOf(type);
-            props.Remove(Precision);
-            await PutAsync($"/types/{Escape(type, "name")}/props", props, cancel);
-        }
-
-        foreach (var bucket in backup.Buckets.EnumerateArray())
-        {
-            await PutAsync($"/types/{Escape(bucket, "type")}/buckets/{Escape(bucket, "bucket")}/props", PropertiesOf(bucket), cancel);
-        }
-
-        foreach (var type in backup.Types.EnumerateArray().Where(type => PropertiesOf(type).ContainsKey(Precision)))
-        {
-            await PutAsync($"/types/{Escape(type, "name")}/props", PropertiesOf(type), cancel);
-        }
-    }
-
-    private static JsonObject PropertiesOf(JsonElement typeOrBucket) => JsonObject.Create(typeOrBucket.GetProperty("props"))!;
-
-    private static string Escape(JsonElement json, string name) => Uri.EscapeDataString(json.GetProperty(name).GetString()!);
-
     /// <summary>A client that spreads its requests over the members that this machine reaches directly, if there are any.</summary>
     private async Task<GossipClusterClient> WholeClusterAsync(CancellationToken cancel)
     {
@@ -151,6 +137,4 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         Uri[] members = [.. routes.Where(route => !route.IsForwarded).Select(route => route.Address)];
         return new GossipClusterClient(members.Length == 0 ? node.Options : node.Options with { Nodes = members });
     }
-
-    private Task<JsonElement> PutAsync(string path, JsonObject props, CancellationToken cancel) => node.JsonAsync(HttpMethod.Put, path, new JsonObject { ["props"] = props }.ToJsonString(), cancel);
 }

@@ -19,8 +19,8 @@ public sealed class BackupBaseTests : IDisposable
     {
         await FolderWith(_old).AddAsync(1);
 
-        Assert.Single(await (await BaseWithAsync(_old)).ChainAsync("c", fullAfter: null, Cancel));
-        Assert.Empty(await (await BaseWithAsync(_new, _old)).ChainAsync("c", fullAfter: null, Cancel));
+        Assert.Single(await (await BaseWithAsync(_old)).ChainAsync(IdOf(10), "c", fullAfter: null, Cancel));
+        Assert.Empty(await (await BaseWithAsync(_new, _old)).ChainAsync(IdOf(10), "c", fullAfter: null, Cancel));
 
         await FolderWith(_new, _old).AddAsync(2);
         Assert.Equal([1, 2], await FolderWith(_new).PruneAsync());
@@ -51,7 +51,7 @@ public sealed class BackupBaseTests : IDisposable
         await FolderWith(_old).AddAsync(2);
         File.Copy(_scratch.PathOf($"{IdOf(day)}/{source}"), _scratch.PathOf($"{IdOf(2)}/{target}"), overwrite: true);
 
-        Assert.Empty(await (await BaseWithAsync(_old)).ChainAsync("c", fullAfter: null, Cancel));
+        Assert.Empty(await (await BaseWithAsync(_old)).ChainAsync(IdOf(10), "c", fullAfter: null, Cancel));
 
         Assert.Contains($"{target} is damaged", Assert.Single(_said), StringComparison.Ordinal);
     }
@@ -63,9 +63,9 @@ public sealed class BackupBaseTests : IDisposable
     {
         await FolderWith().AddAsync(1);
         await FolderWith().AddAsync(9, parent: 1);
-        var fullAfter = DateTimeOffset.UtcNow.AddMinutes(minutesEarly) - TimeOf(1);
+        var fullAfter = TimeOf(10).AddMinutes(minutesEarly) - TimeOf(1);
 
-        Assert.Equal(chainLength, (await (await BaseWithAsync()).ChainAsync("c", fullAfter, Cancel)).Count);
+        Assert.Equal(chainLength, (await (await BaseWithAsync()).ChainAsync(IdOf(10), "c", fullAfter, Cancel)).Count);
     }
 
     public void Dispose() => _scratch.Dispose();

@@ -46,6 +46,26 @@ public sealed class BackupScheduleTests
         }
     }
 
+    [Fact]
+    public async Task A_clock_that_is_set_back_does_not_put_the_next_backup_off()
+    {
+        var clock = new SetClock { Now = Noon.AddYears(1) };
+        var schedule = BackupSchedule.Parse(BackupSchedule.Nightly, Noon);
+        var planned = new List<DateTime>();
+        using var stop = new CancellationTokenSource();
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAsync<TaskCanceledException>(() => schedule.RunAsync(() => Task.FromResult(true), SetBack, clock, stop.Token));
+
+        Assert.Equal(Noon.AddHours(15), planned[^1]);
+
+        void SetBack(DateTime next)
+        {
+            planned.Add(next);
+            clock.Now = Noon;
+        }
+    }
+
     private sealed class SetClock : TimeProvider
     {
         public DateTime Now { get; set; } = Noon;

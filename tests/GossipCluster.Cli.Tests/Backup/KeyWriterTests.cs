@@ -165,6 +165,85 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
         await AssertHasAsync(key);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_key_has_its_old_value_and_expiry_after_a_later_part_has_failed(bool isRefused)
+    {
+        var old = KeyOf("counters", "counter", 7) with { Expires = new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero) };
+        await ReplaceAsync(old, (_, forward) => forward());
+        var failure = $$"""{"results":[{"status":{{(isRefused ? "413" : "503")}},"error":"No."}]}""";
+
+        await FailInPartsAsync((request, forward) => IsLaterPart(request) ? Task.FromResult(failure) : forward());
+
+        var present = new PresentKeys(Node.Client, new KeyScope(old.Type, old.Bucket), decides: true, Quick);
+        Assert.Empty(await present.CompareAsync([old], Cancel));
+    }
+
+    [Fact]
+    public async Task A_file_has_the_old_value_if_the_cluster_is_lost_between_two_parts()
+    {
+        LongTests.Require();
+        var old = KeyOf("counters", "counter", 7);
+        await ReplaceAsync(old, (_, forward) => forward());
+        var isLost = false;
+
+        await FailInPartsAsync((request, forward) =>
+        {
+            isLost |= IsLaterPart(request);
+            return isLost ? throw new IOException() : forward();
+        });
+
+        var file = _notices[^1].Split("gossip import ")[1];
+        Assert.Equal(ExitCode.Done, (await GossipCli.RunAsync(Node, ["import", file], Cancel)).ExitCode);
+        Directory.Delete(Path.GetDirectoryName(file)!, recursive: true);
+        await AssertHasAsync(old);
+    }
+
+    [Theory]
+    [InlineData("counters", "counter", "5", "9", false)]
+    [InlineData("counters", "counter", "5", "9", true)]
+    [InlineData("counters", "counter", "36893488147419103232", "36893488147419103239", false)]
+    [InlineData("documents", "document", """{"a":1}""", """{"b":2}""", false)]
+    [InlineData("documents", "document", """{"a":1}""", """{"b":2}""", true)]
+    public async Task Only_a_missing_key_is_created(string type, string datatype, string first, string second, bool isOlderNode)
+    {
+        const string Unknown = """{"results":[{"status":400,"error":"Each operation must…","title":"bad-batch-operation"}]}""";
+        using var older = new OlderNode(Unknown);
+        using var client = new GossipClusterClient(isOlderNode ? Node.Client.Options with { Handler = () => older } : Node.Client.Options);
+        using var writer = new KeyWriter(client, Quick, _notices.Add);
+        var key = KeyOf(type, datatype, JsonElement.Parse(first));
+
+        Assert.True(await writer.TryCreateAsync(key, Cancel));
+        Assert.False(await writer.TryCreateAsync(key with { Value = JsonElement.Parse(second) }, Cancel));
+
+        await AssertHasAsync(key);
+    }
+
+    [Fact]
+    public async Task A_limit_that_is_created_keeps_the_sale_of_a_client()
+    {
+        using var writer = new KeyWriter(Node.Client, Quick, _notices.Add);
+        await Node.Client.Limits.TakeAsync(_bucket, "k", 1, initial: 10, cancel: Cancel);
+
+        await writer.TryCreateAsync(KeyOf("limits", "limit", 7) with { Initial = 10 }, Cancel);
+
+        await AssertHasAsync(KeyOf("limits", "limit", 6));
+    }
+
+    private static bool IsLaterPart(string request) =>
+        request.Contains("\"op\"", StringComparison.Ordinal) && !request.Contains("\"replace\"", StringComparison.Ordinal);
+
+    /// <summary>A count beyond 64 bits is the smallest value that needs parts.</summary>
+    private async Task FailInPartsAsync(HttpRelay.Intercept intercept)
+    {
+        using var relay = new HttpRelay(Node, intercept);
+        using var client = new GossipClusterClient(Node.Client.Options with { Nodes = [relay.Url] });
+        using var writer = new KeyWriter(client, Quick with { Patience = TimeSpan.Zero }, _notices.Add);
+        var key = KeyOf("counters", "counter", JsonElement.Parse("36893488147419103232"));
+        await Assert.ThrowsAsync<CommandException>(() => writer.ReplaceAsync(key, Cancel));
+    }
+
     private BackupKey KeyOf(string type, string datatype, object value) =>
         new(0, type, _bucket, "k", datatype, JsonSerializer.SerializeToElement(value));
 
@@ -192,4 +271,13 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
 
     private async Task AssertHasAsync(BackupKey key) =>
         Assert.True(JsonElement.DeepEquals(key.Value, (await Node.Client.ReadJsonAsync(key.Name, cancel: Cancel)).Value));
+
+    /// <summary>Gives all batches one answer, and passes other requests on with their headers.</summary>
+    private sealed class OlderNode(string answer) : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath == "/batch"
+                ? Task.FromResult(new HttpResponseMessage { Content = new StringContent(answer) })
+                : base.SendAsync(request, cancellationToken);
+    }
 }

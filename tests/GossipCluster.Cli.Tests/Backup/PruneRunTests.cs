@@ -32,6 +32,22 @@ public sealed class PruneRunTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_that_is_being_read_stays_with_its_parent()
+    {
+        await Folder.AddAsync(1);
+        await Folder.AddAsync(2);
+        await Folder.AddAsync(3, parent: 2);
+
+        await using (await Folder.Storage.HoldAsync(IdOf(3), TestContext.Current.CancellationToken))
+        {
+            await Folder.AddAsync(4);
+            Assert.Equal([2, 3, 4], await Folder.PruneAsync());
+        }
+
+        Assert.Equal([4], await Folder.PruneAsync());
+    }
+
+    [Fact]
     public async Task Files_of_others_stay()
     {
         await Folder.AddAsync(1);

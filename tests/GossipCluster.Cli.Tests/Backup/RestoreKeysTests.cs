@@ -107,6 +107,28 @@ public sealed class RestoreKeysTests : ClusterTest
     }
 
     [Fact]
+    public async Task A_missing_key_that_a_client_creates_just_before_the_write_keeps_its_value()
+    {
+        TakesLong();
+        var node = (await StartCompleteAsync(1, Plan))[0];
+        await node.Client.Counters.IncrementAsync("b", "k", cancel: Cancel);
+        await RunAsync(node, ExitCode.Done, "create");
+        await node.Client.DeleteAsync(new("counters", "b", "k"), cancel: Cancel);
+        using var relay = new HttpRelay(node, async (request, forward) =>
+        {
+            var isWrite = request.Contains("\"op\"", StringComparison.Ordinal);
+            if (isWrite) await node.Client.Counters.IncrementAsync("b", "k", 9, cancel: Cancel);
+            return await forward();
+        });
+
+        string[] words = ["backup", "restore-keys", _path, "counters", "b", "k", "--only-missing", "--yes"];
+        using var gossip = new GossipProcess(words, ("GOSSIPCLUSTER_NODE", relay.Url.AbsoluteUri));
+
+        Assert.Contains("Changed 0 keys", (await gossip.EndAsync(Cancel)).Output, StringComparison.Ordinal);
+        Assert.Equal(9, (await node.Client.Counters.ReadAsync("b", "k", cancel: Cancel)).Value);
+    }
+
+    [Fact]
     public async Task A_node_without_a_majority_does_not_say_that_keys_are_unchanged()
     {
         TakesLong();

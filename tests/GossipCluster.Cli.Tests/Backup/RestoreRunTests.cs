@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Tests.Palettes;
@@ -169,6 +170,58 @@ public sealed class RestoreRunTests : ClusterTest
         Assert.Equal(LinesOf(5).Order(StringComparer.Ordinal), await ExportAsync(cluster[0]));
     }
 
+    [Theory]
+    [InlineData("has not built the index", true)]
+    [InlineData("has no memory to build the index", false)]
+    public async Task Indexes_are_declared_before_the_keys_and_the_restore_waits_while_they_are_built(string state, bool answers)
+    {
+        TakesLong();
+        var old = await BackUpIndexedAsync();
+        var problem = $$"""{"title":"index-building","detail":"Node 'n1' {{state}}."}""";
+        var creation = string.Empty;
+        var waits = 0;
+        using var relay = new HttpRelay((await StartCompleteAsync(1, Plan))[0], (request, forward) =>
+        {
+            if (request.StartsWith("PUT /types/shop ", StringComparison.Ordinal)) creation = request;
+            var fails = request.Contains("/query", StringComparison.Ordinal) && waits < 3;
+            return fails ? throw new HttpRequestException(problem, inner: null, HttpStatusCode.ServiceUnavailable) : forward();
+        });
+        using var client = new GossipClusterClient(old.Client.Options with { Nodes = [relay.Url] });
+        var folder = new BackupFolder(Folder);
+        var restore = new RestoreRun(client, folder, said => waits += said.StartsWith("Waiting", StringComparison.Ordinal) ? 1 : 0)
+        {
+            Times = RetryTimes.Default with { Patience = TimeSpan.Zero, Pause = TimeSpan.FromMilliseconds(10) },
+        };
+
+        await restore.RunAsync((await folder.ReadAsync(Cancel)).ChainOf(null), Cancel);
+
+        Assert.Contains("\"indexes\"", creation, StringComparison.Ordinal);
+        Assert.Equal((answers, answers ? 3 : 0), (restore.AnswersQueries, waits));
+    }
+
+    [Fact]
+    public async Task Indexes_give_way_if_the_keys_need_their_memory()
+    {
+        TakesLong();
+        const string Full = """{"title":"unavailable","detail":"This node does not have enough memory for the write."}""";
+        var old = await BackUpIndexedAsync();
+        var hasRoom = false;
+        using var relay = new HttpRelay((await StartCompleteAsync(1, Plan))[0], (request, forward) =>
+        {
+            hasRoom |= request.Contains("\"indexes\":[]", StringComparison.Ordinal);
+            var fails = !hasRoom && request.Contains("\"replace\"", StringComparison.Ordinal);
+            return fails ? throw new HttpRequestException(Full, inner: null, HttpStatusCode.ServiceUnavailable) : forward();
+        });
+        using var client = new GossipClusterClient(old.Client.Options with { Nodes = [relay.Url] });
+        var folder = new BackupFolder(Folder);
+        var restore = new RestoreRun(client, folder, _ => { }) { Times = RetryTimes.Default with { Patience = TimeSpan.Zero } };
+
+        await restore.RunAsync((await folder.ReadAsync(Cancel)).ChainOf(null), Cancel);
+
+        Assert.True(hasRoom);
+        Assert.Equal(1, (await client.GetAsync("/types/shop/buckets/b/query?index=/n", Cancel)).GetProperty("results").GetArrayLength());
+    }
+
     protected override ValueTask CleanUpAsync()
     {
         _scratch.Dispose();
@@ -195,6 +248,15 @@ public sealed class RestoreRunTests : ClusterTest
         var ended = await GossipCli.RunAsync(node, arguments, Cancel);
         Assert.True(ended.ExitCode == code, ended.Output + ended.Error);
         return code == ExitCode.Done ? ended.Output : ended.Error;
+    }
+
+    private async Task<ClusterNode> BackUpIndexedAsync()
+    {
+        var node = (await StartCompleteAsync(1, Plan))[0];
+        await RunAsync(node, ExitCode.Done, "types", "create", "shop", "document", "indexes=/n");
+        await RunAsync(node, ExitCode.Done, "put", "shop", "b", "k", """{"n":1}""");
+        await RunAsync(node, ExitCode.Done, "backup", "create", Folder);
+        return node;
     }
 
     private string SaveKeys(int value) => _scratch.Save("keys.jsonl", string.Join('\n', LinesOf(value)));

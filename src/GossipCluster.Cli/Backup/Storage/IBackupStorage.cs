@@ -24,6 +24,12 @@ internal interface IBackupStorage : IDisposable
     /// <exception cref="CommandException">Another command has the lock.</exception>
     Task<IAsyncDisposable> LockAsync(CancellationToken cancel);
 
+    /// <summary>Shows writers that a backup is being read, until the result is disposed. Null if the storage does not allow it.</summary>
+    Task<IAsyncDisposable?> HoldAsync(string id, CancellationToken cancel);
+
+    /// <summary>True if a running command has called <see cref="HoldAsync"/>. The storage must be locked.</summary>
+    Task<bool> IsHeldAsync(string id, CancellationToken cancel);
+
     /// <summary>Begins a backup. Returns the local folder in which to create its files, which only this user can read.</summary>
     Task<string> BeginAsync(string id, CancellationToken cancel);
 

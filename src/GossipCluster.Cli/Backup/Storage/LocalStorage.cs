@@ -45,6 +45,19 @@ internal sealed class LocalStorage(string path) : IBackupStorage
         }
     }
 
+    /// <summary>An open file has a shared lock. That needs no right to write, and ends with the process.</summary>
+    public Task<IAsyncDisposable?> HoldAsync(string id, CancellationToken cancel) =>
+        Task.FromResult<IAsyncDisposable?>(OpenRead(id, BackupNames.Manifest));
+
+    public Task<bool> IsHeldAsync(string id, CancellationToken cancel)
+    {
+        // Only the link would be deleted, and its target may be on a read-only disk.
+        var isLink = new DirectoryInfo(Path.Combine(path, id)).LinkTarget is not null;
+
+        // NFS gives an exclusive lock only for a file that is open for writing.
+        return Task.FromResult(IsOpen(PathOf(id, BackupNames.Manifest), isLink ? FileAccess.Read : FileAccess.ReadWrite));
+    }
+
     public Task<string> BeginAsync(string id, CancellationToken cancel)
     {
         var folder = OperatingSystem.IsWindows()
@@ -91,6 +104,23 @@ internal sealed class LocalStorage(string path) : IBackupStorage
 
     public void Dispose()
     {
+    }
+
+    private static bool IsOpen(string file, FileAccess access)
+    {
+        try
+        {
+            using var alone = File.OpenHandle(file, FileMode.Open, access, FileShare.None);
+            return false;
+        }
+        catch (UnauthorizedAccessException) when (access != FileAccess.Read)
+        {
+            return IsOpen(file, FileAccess.Read);
+        }
+        catch (IOException) when (File.Exists(file))
+        {
+            return true;
+        }
     }
 
     private static StoredBackup BackupIn(string folder)

@@ -10,9 +10,10 @@ internal sealed class S3Lock : IAsyncDisposable
     /// <summary>A lock that was not renewed for this long belongs to a command that was killed.</summary>
     public static readonly TimeSpan Expiry = TimeSpan.FromMinutes(5);
 
+    public static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(30);
+
     private const string Prefix = ".lock-";
     private const int Attempts = 3;
-    private static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(10);
 
     private readonly S3Objects _objects;
@@ -20,9 +21,11 @@ internal sealed class S3Lock : IAsyncDisposable
     private readonly SemaphoreSlim _turn = new(1);
     private readonly CancellationTokenSource _released = new();
     private Task _renewing = Task.CompletedTask;
-    private DateTime? _renewedAt;
 
     private S3Lock(S3Objects objects) => _objects = objects;
+
+    /// <summary>The time of the server at the last renewal.</summary>
+    public DateTime? RenewedAt { get; private set; }
 
     /// <exception cref="CommandException">Another command has the lock.</exception>
     public static async Task<S3Lock> TakeAsync(S3Objects objects, CancellationToken cancel)
@@ -51,6 +54,15 @@ internal sealed class S3Lock : IAsyncDisposable
             $"Another backup into {objects.Address} is running. If it was killed, its lock ends within {Expiry.TotalMinutes} minutes.");
     }
 
+    /// <summary>Deletes the object of a lock or hold, with the versions from its renewals. If that fails, it expires.</summary>
+    public static async Task RemoveAsync(S3Objects objects, string name)
+    {
+        using var deadline = new CancellationTokenSource(ReleaseTimeout);
+        await objects.DeleteAsync(name, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await S3Versions.DeleteAsync(objects, name, one => one == name, deadline.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     /// <summary>Renews the lock, and returns all locks with their ages.</summary>
     /// <exception cref="IOException">The lock had expired, so another command may have written in the meantime.</exception>
     public async Task<IReadOnlyList<(string Name, TimeSpan Age)>> RenewAsync(CancellationToken cancel)
@@ -62,10 +74,10 @@ internal sealed class S3Lock : IAsyncDisposable
             var locks = await _objects.ListAsync(Prefix, cancel);
             if (!locks.TryGetValue(_name, out var now))
                 throw new IOException($"{_objects.Address} does not list an object that was just written, so it cannot be locked.");
-            if (now - _renewedAt >= Expiry)
+            if ((now - RenewedAt)?.Duration() >= Expiry)
                 throw new IOException($"The lock on {_objects.Address} has expired, because this command could not renew it in time.");
 
-            _renewedAt = now;
+            RenewedAt = now;
             var ofCommands = locks.Where(one => Guid.TryParseExact(one.Key[Prefix.Length..], "N", out _));
             return [.. ofCommands.Select(one => (one.Key, now - one.Value))];
         }
@@ -79,10 +91,7 @@ internal sealed class S3Lock : IAsyncDisposable
     {
         await _released.CancelAsync();
         await _renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        // A lock that cannot be deleted expires.
-        using var deadline = new CancellationTokenSource(ReleaseTimeout);
-        await _objects.DeleteAsync(_name, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await RemoveAsync(_objects, _name);
         _released.Dispose();
         _turn.Dispose();
     }
@@ -90,9 +99,11 @@ internal sealed class S3Lock : IAsyncDisposable
     private async Task<bool> TryTakeAsync(CancellationToken cancel)
     {
         var others = (await RenewAsync(cancel)).Where(other => other.Name != _name).ToList();
-        if (others.Exists(other => other.Age <= Expiry)) return false;
 
-        foreach (var (expired, _) in others) await _objects.DeleteAsync(expired, cancel);
+        // A lock from the future was written before the clock of the server was set back. Its owner stops at the next renewal.
+        if (others.Exists(other => other.Age.Duration() <= Expiry)) return false;
+
+        foreach (var (expired, _) in others) await RemoveAsync(_objects, expired);
         _renewing = KeepAsync(_released.Token);
         return true;
     }

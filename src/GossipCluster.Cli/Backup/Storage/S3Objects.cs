@@ -16,6 +16,9 @@ internal sealed class S3Objects(S3Address address, IAmazonS3 client) : IDisposab
 
     public S3Address Address => address;
 
+    /// <summary>True after a delete has only hidden an object, because the bucket has versioning.</summary>
+    public bool HasVersions { get; private set; }
+
     /// <inheritdoc cref="S3Settings.ConfigOf"/>
     public static S3Objects Connect(S3Address address, string? endpoint)
     {
@@ -58,8 +61,34 @@ internal sealed class S3Objects(S3Address address, IAmazonS3 client) : IDisposab
         else await RunAsync("write", name, () => UploadInPartsAsync(address.Prefix + name, file, cancel), cancel);
     }
 
-    public Task DeleteAsync(string name, CancellationToken cancel) =>
-        RunAsync("delete", name, () => client.DeleteObjectAsync(address.Bucket, address.Prefix + name, cancel), cancel);
+    public async Task DeleteAsync(string name, CancellationToken cancel)
+    {
+        var answer = await RunAsync("delete", name, () => client.DeleteObjectAsync(address.Bucket, address.Prefix + name, cancel), cancel);
+        if (string.Equals(answer.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase)) HasVersions = true;
+    }
+
+    /// <summary>All versions of the objects whose names begin with a text.</summary>
+    public Task<List<S3Version>> ListVersionsAsync(string start, CancellationToken cancel)
+    {
+        var request = new ListVersionsRequest { BucketName = address.Bucket, Prefix = address.Prefix + start };
+        var versions = client.Paginators.ListVersions(request).Responses
+            .SelectMany(page => page.Versions ?? [])
+            .Select(one => new S3Version(one.Key[address.Prefix.Length..], one.VersionId, one.IsDeleteMarker == true));
+        return RunAsync("list the versions of", start, async () => await versions.ToListAsync(cancel), cancel);
+    }
+
+    public Task DeleteVersionAsync(S3Version version, CancellationToken cancel)
+    {
+        var request = new DeleteObjectRequest { BucketName = address.Bucket, Key = address.Prefix + version.Name, VersionId = version.Id };
+        return RunAsync("delete a version of", version.Name, () => client.DeleteObjectAsync(request, cancel), cancel);
+    }
+
+    public async Task<List<LifecycleRule>> LifecycleRulesAsync(CancellationToken cancel)
+    {
+        var answer = await RunAsync(
+            "read the lifecycle rules of", string.Empty, () => client.GetLifecycleConfigurationAsync(address.Bucket, cancel), cancel);
+        return answer.Configuration?.Rules ?? [];
+    }
 
     public void Dispose() => client.Dispose();
 
@@ -135,6 +164,7 @@ internal sealed class S3Objects(S3Address address, IAmazonS3 client) : IDisposab
         AmazonServiceException { ErrorCode: "InvalidAccessKeyId" } => "The server does not know the access key (AWS_ACCESS_KEY_ID).",
         AmazonServiceException { ErrorCode: "SignatureDoesNotMatch" } => "The secret key is wrong (AWS_SECRET_ACCESS_KEY).",
         AmazonServiceException { ErrorCode: "AccessDenied" } => "The credentials do not have the permission for that.",
+        AmazonServiceException { ErrorCode: "RequestTimeTooSkewed" } => "The clocks of this machine and of the server differ too much.",
         AmazonServiceException { ErrorCode: "PermanentRedirect" or "AuthorizationHeaderMalformed" } =>
             "Set AWS_REGION to the region of the S3 bucket.",
         AmazonServiceException { StatusCode: >= HttpStatusCode.Ambiguous } refused =>

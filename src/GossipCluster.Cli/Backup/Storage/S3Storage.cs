@@ -5,7 +5,7 @@ namespace GossipCluster.Cli.Backup.Storage;
 /// S3 cannot rename a folder, so a backup is finished when its manifest exists. While a backup is written or deleted, it has a marker.
 /// Files with neither manifest nor marker are a damaged backup, which is never cleaned up.
 /// </remarks>
-internal sealed class S3Storage(S3Objects objects) : IBackupStorage
+internal sealed class S3Storage(S3Objects objects, Action<string>? warn = null) : IBackupStorage
 {
     private const string Marker = ".incomplete";
     private const int ParallelMax = 8;
@@ -14,6 +14,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     private const string IdStart = "2";
 
     private S3Lock? _lock;
+    private S3Versions? _versions;
     private DirectoryInfo? _staging;
     private DateTime _markedAt;
 
@@ -38,8 +39,13 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     public async Task<IAsyncDisposable> LockAsync(CancellationToken cancel)
     {
         _lock = await S3Lock.TakeAsync(objects, cancel);
+        _versions = new S3Versions(objects, sentence => warn?.Invoke(sentence));
         return _lock;
     }
+
+    public async Task<IAsyncDisposable?> HoldAsync(string id, CancellationToken cancel) => await S3Hold.TryTakeAsync(objects, id, cancel);
+
+    public Task<bool> IsHeldAsync(string id, CancellationToken cancel) => S3Hold.ExistsAsync(objects, id, Lock.RenewedAt!.Value, cancel);
 
     public async Task<string> BeginAsync(string id, CancellationToken cancel)
     {
@@ -53,7 +59,7 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
     public async Task StoreAsync(string id, string name, CancellationToken cancel)
     {
         // A command that took an expired lock has deleted the marker. Without it, this file would look like a damaged backup.
-        if (DateTime.UtcNow - _markedAt > S3Lock.Expiry / 2) await MarkAsync(id, cancel);
+        if ((DateTime.UtcNow - _markedAt).Duration() > S3Lock.Expiry / 2) await MarkAsync(id, cancel);
 
         var file = new FileInfo(Path.Combine(_staging!.FullName, name));
         await objects.UploadAsync($"{id}/{name}", file, cancel);
@@ -80,7 +86,12 @@ internal sealed class S3Storage(S3Objects objects) : IBackupStorage
         var files = (await FilesByIdAsync($"{backup.Id}/", cancel))[backup.Id].Where(name => name != Marker);
         var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
         await Parallel.ForEachAsync(files, options, async (name, stop) => await objects.DeleteAsync($"{backup.Id}/{name}", stop));
-        await objects.DeleteAsync($"{backup.Id}/{Marker}", cancel);
+
+        // While the marker exists, the next run continues an interrupted delete.
+        var folder = $"{backup.Id}/";
+        await _versions!.FreeAsync(folder, name => BackupNames.IsOfBackup(name[folder.Length..]), cancel);
+        await objects.DeleteAsync(folder + Marker, cancel);
+        await _versions.FreeAsync(folder, name => name == folder + Marker, cancel);
     }
 
     public void Dispose()

@@ -278,7 +278,8 @@ internal sealed class RedisTarget : IAsyncDisposable
         var type = _isAtomic ? RedisEntry.AtomicType : RedisEntry.PlainType;
         var key = new DataKey(type, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
-        var refusal = await _writer.TryReplaceAsync(key, expires, entry.PartsAsync().Select(RedisOperations.Of), cancel);
+        var value = new Replacement(key, "map", expires, entry.PartsAsync().Select(RedisOperations.Of));
+        var refusal = await _writer.TryReplaceAsync(value, cancel);
         return refusal is null ? null : $"The cluster refuses it: {refusal}";
     }
 

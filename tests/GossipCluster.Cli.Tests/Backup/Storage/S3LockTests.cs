@@ -1,3 +1,4 @@
+using System.Net;
 using System.Xml.Linq;
 using GossipCluster.Cli.Backup.Storage;
 
@@ -47,8 +48,39 @@ public sealed class S3LockTests(S3Server server) : S3Test(server)
         Assert.Equal([1], await Folder().SoundDaysAsync());
     }
 
+    [Fact]
+    public async Task A_lock_from_the_future_blocks_nobody()
+    {
+        var killed = $".lock-{Guid.NewGuid():N}";
+        await Objects().PutAsync(killed, [], Cancel);
+
+        await Folder(Later(key => key.EndsWith(killed, StringComparison.Ordinal), seconds: 9000)).AddAsync(1);
+
+        Assert.Empty(await Objects().ListAsync(".lock", Cancel));
+    }
+
+    [Fact]
+    public async Task A_hold_keeps_a_backup_and_its_parent_until_it_expires()
+    {
+        await Folder().AddAsync(1);
+        await Folder().AddAsync(2, parent: 1);
+        await using var hold = await Folder().Storage.HoldAsync(SampleBackups.IdOf(2), Cancel);
+        await Folder().AddAsync(3);
+
+        Assert.Equal([1, 2, 3], await Folder().PruneAsync());
+        Assert.Equal([3], await Folder(Later(key => key.Contains(".lock", StringComparison.Ordinal), seconds: 9000)).PruneAsync());
+    }
+
+    [Fact]
+    public async Task Credentials_that_only_read_get_no_hold_and_no_error()
+    {
+        var folder = Folder((_, _) => RefuseAsync(HttpStatusCode.Forbidden, "AccessDenied"));
+
+        Assert.Null(await folder.Storage.HoldAsync(SampleBackups.IdOf(1), Cancel));
+    }
+
     /// <summary>Listings show some objects as if they were written after a lock's time has passed.</summary>
-    private static S3Server.Intercept Later(Func<string, bool> isLater) => async (request, forward) =>
+    private static S3Server.Intercept Later(Func<string, bool> isLater, int seconds = 1) => async (request, forward) =>
     {
         var answer = await forward();
         if (!request.RequestUri!.Query.Contains("list-type", StringComparison.Ordinal)) return answer;
@@ -58,7 +90,7 @@ public sealed class S3LockTests(S3Server server) : S3Test(server)
         foreach (var entry in listing.Elements(names + "Contents").Where(entry => isLater(entry.Element(names + "Key")!.Value)))
         {
             var time = entry.Element(names + "LastModified")!;
-            time.SetValue(((DateTimeOffset)time).Add(S3Lock.Expiry).AddSeconds(1));
+            time.SetValue(((DateTimeOffset)time).Add(S3Lock.Expiry).AddSeconds(seconds));
         }
 
         answer.Content = new StringContent(listing.ToString(SaveOptions.DisableFormatting));
