@@ -70,7 +70,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _parts = parts;
         _self = parts.Node.Name;
         _readiness = new NodeReadiness(parts.Node) { Progress = "Recovering data from disk." };
-        _metrics = new NodeMetrics(() => parts.Store.Status, parts.Directory);
+        _metrics = new NodeMetrics(() => parts.Store.Status, parts.Directory, parts.Clock);
 
         Receive<StorageProtocol.Progress>(ShowRecovery);
         Receive<StorageProtocol.Damaged>(damaged => ReportDamage(damaged.Sentence));

@@ -21,6 +21,7 @@ internal sealed class NodeMetrics : IDisposable
 
     private readonly Func<NodeStatus> _status;
     private readonly ClusterDirectory _directory;
+    private readonly TimeProvider _clock;
 
     static NodeMetrics()
     {
@@ -28,29 +29,30 @@ internal sealed class NodeMetrics : IDisposable
         Meter.CreateObservableGauge("gossipcluster.node.ready", () => Nodes.Each(node => new Measurement<long>(node._status().IsReady ? 1 : 0)), "{node}", "1 if the node has recovered and knows its ring. /health/ready also checks whether its parts answer.");
         Meter.CreateObservableGauge("gossipcluster.node.members", () => Nodes.Many(node => node.Members()), "{node}", "Members of the ring, this node included, by whether links reach them.");
         Meter.CreateObservableGauge(
-            "gossipcluster.backup.age", () => OfLastBackup(last => last.AgeSecondsAt(DateTimeOffset.UtcNow)), "s",
+            "gossipcluster.backup.age", () => OfLastBackup((last, now) => last.AgeSecondsAt(now)), "s",
             "Time since the last verified backup; 0 if there was none.");
         Meter.CreateObservableGauge(
             "gossipcluster.backup.overdue", () => Nodes.Each(node => new Measurement<long>(node.IsBackupOverdue() ? 1 : 0)), "{backup}",
             "1 if the next backup is overdue.");
     }
 
-    public NodeMetrics(Func<NodeStatus> status, ClusterDirectory directory)
+    public NodeMetrics(Func<NodeStatus> status, ClusterDirectory directory, TimeProvider clock)
     {
         _status = status;
         _directory = directory;
+        _clock = clock;
         Nodes.Add(this);
     }
 
     public void Dispose() => Nodes.Remove(this);
 
-    private static IEnumerable<Measurement<long>> OfLastBackup(Func<LastBackup, long> value) =>
-        Nodes.Each(node => new Measurement<long>(LastBackup.In(node._directory.Table) is { } last ? value(last) : 0));
+    private static IEnumerable<Measurement<long>> OfLastBackup(Func<LastBackup, DateTimeOffset, long> value) => Nodes.Each(node =>
+        new Measurement<long>(LastBackup.In(node._directory.Table) is { } last ? value(last, node._clock.GetUtcNow()) : 0));
 
     private bool IsBackupOverdue()
     {
         var table = _directory.Table;
-        var now = DateTimeOffset.UtcNow;
+        var now = _clock.GetUtcNow();
         return LastBackup.In(table)?.IsOverdueAt(now) ?? ExpectedBackup.In(table)?.IsOverdueAt(now) ?? false;
     }
 

@@ -21,7 +21,9 @@ internal static class BackupCheck
         if ((newest ?? expected) is not { Overdue: true } late) yield break;
 
         var age = Units.Duration(TimeSpan.FromSeconds(late.AgeSeconds));
-        var state = newest is null ? $"the schedule has made none in {age}" : $"the last verified one is {age} old";
+        var state = newest is null ? $"the schedule has made none in {age}"
+            : newest.AgeSeconds == 0 ? "a wrong clock has dated the last verified one in the future"
+            : $"the last verified one is {age} old";
         yield return new Finding(
             Id, Gravity.Care, [],
             $"The backup is overdue: {state}, and the limit is {late.OverdueHours} h.",

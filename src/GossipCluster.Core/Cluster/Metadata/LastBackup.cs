@@ -33,7 +33,12 @@ public readonly record struct LastBackup(long VerifiedAt, long OverdueHours)
     public long AgeSecondsAt(DateTimeOffset now) => Math.Max(0, now.ToUnixTimeMilliseconds() - VerifiedAt) / 1000;
 
     /// <summary>True if another backup should have followed by now.</summary>
-    public bool IsOverdueAt(DateTimeOffset now) => OverdueHours > 0 && AgeSecondsAt(now) / TimeSpan.SecondsPerHour >= OverdueHours;
+    /// <remarks>A time more than an hour ahead comes from a wrong clock. It must not silence the alert until that time comes.</remarks>
+    public bool IsOverdueAt(DateTimeOffset now)
+    {
+        var isMisdated = VerifiedAt - now.ToUnixTimeMilliseconds() > TimeSpan.MillisecondsPerHour;
+        return OverdueHours > 0 && (isMisdated || AgeSecondsAt(now) / TimeSpan.SecondsPerHour >= OverdueHours);
+    }
 
     /// <summary>Returns the value of its entry.</summary>
     public byte[] ToValue()

@@ -87,8 +87,10 @@ internal static class NodeEndpoints
 
     /// <summary>Check that the process is alive</summary>
     /// <remarks>For service managers that restart the process if it is not. `GossipCluster-Tag` identifies the node.</remarks>
-    internal static IResult Live(HttpContext http, ICluster cluster, IStore store)
+    internal static IResult Live(HttpContext http, ICluster cluster, IStore store, TimeProvider clock)
     {
+        // Backups take their time from here. The server would send that of this machine, which may differ from the cluster's.
+        http.Response.GetTypedHeaders().Date = clock.GetUtcNow();
         http.Response.Headers[MemberRoutes.TagHeader] = NodeTag.Of(cluster.Id, store.Status.Name);
         return Answer.Json(new { Status = "live" });
     }

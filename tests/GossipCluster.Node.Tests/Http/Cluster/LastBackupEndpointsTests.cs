@@ -14,10 +14,12 @@ public sealed class LastBackupEndpointsTests : IAsyncLifetime
     [Theory]
     [InlineData(25, 26, false)]
     [InlineData(27, 26, true)]
-    [InlineData(-27, 26, false)]
+    [InlineData(-1, 26, false)]
+    [InlineData(-27, 26, true)]
+    [InlineData(-27, 0, false)]
     [InlineData(900, 0, false)]
     [InlineData(900, null, false)]
-    public async Task A_backup_is_overdue_only_after_the_announced_hours(int ageHours, int? overdueHours, bool isOverdue)
+    public async Task A_backup_is_overdue_after_the_announced_hours_or_if_it_is_misdated(int ageHours, int? overdueHours, bool isOverdue)
     {
         var note = new MetadataProtocol.NoteBackup(DateTimeOffset.UtcNow.AddHours(-ageHours), overdueHours);
         await _node.Cluster.ChangeAsync(note, TestContext.Current.CancellationToken);
