@@ -42,6 +42,24 @@ public sealed class SchemaTests(SharedCluster shared) : ClusterTest
     }
 
     [Fact]
+    public async Task Indexes_that_are_added_through_all_nodes_at_once_all_stay()
+    {
+        var cluster = await shared.CompleteAsync();
+        await cluster[0].Client.CreateTypeAsync("raced", "document", cancel: Cancel);
+        string[] indexes = ["/a", "/b", "/c", "/d", "/e", "/f"];
+
+        await Task.WhenAll(indexes.Select((index, place) => cluster[place % 3].Client.AddIndexesAsync("raced", [index], Cancel)));
+
+        foreach (var node in cluster) await Eventually.EqualAsync(indexes.Length, token => CountAsync(node, token), Patience, Cancel);
+
+        static async Task<int> CountAsync(ClusterNode node, CancellationToken cancel)
+        {
+            var type = await node.Client.JsonAsync(HttpMethod.Get, "/types/raced/props", cancel: cancel);
+            return type.GetProperty("props").GetProperty("indexes").GetArrayLength();
+        }
+    }
+
+    [Fact]
     public async Task A_node_that_was_away_receives_the_types_that_were_created_in_the_meantime()
     {
         TakesLong();

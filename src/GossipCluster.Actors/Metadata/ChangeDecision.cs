@@ -34,8 +34,7 @@ internal static class ChangeDecision
             case MetadataProtocol.MoveHome move:
                 return Replace(table, move.EntryName, Encoding.UTF8.GetBytes(move.Region), self);
             case MetadataProtocol.PutType put:
-                error = Schema.Of(table).Refuse(put.Type) ?? RefuseForOlderNodes(table, put.Type);
-                return error is null ? Replace(table, put.EntryName, SchemaValue.Of(put.Type), self) : (null, error);
+                return DecideType(table, put, self);
             case MetadataProtocol.PutBucket put:
                 error = Schema.Of(table).Refuse(put.Type, put.Properties);
                 if (error is not null) return (null, error);
@@ -57,13 +56,50 @@ internal static class ChangeDecision
         }
     }
 
+    /// <summary>The entries to store before that of an allowed change.</summary>
+    public static List<MetadataEntry> EntriesBefore(MetadataTable table, MetadataProtocol.ICommand command, NodeName self)
+    {
+        if (command is not MetadataProtocol.PutType { Change: var change }) return [];
+        var schema = Schema.Of(table);
+        var type = change.ApplyTo(schema.Types.GetValueOrDefault(change.Type.Name));
+        return [.. IndexEntriesFor(table, schema, type).Select(index => table.Next(index.Name, self, index.ToValue()))];
+    }
+
+    private static (MetadataEntry? Entry, MetadataError? Error) DecideType(MetadataTable table, MetadataProtocol.PutType put, NodeName self)
+    {
+        var schema = Schema.Of(table);
+        var type = put.Change.ApplyTo(schema.Types.GetValueOrDefault(put.Change.Type.Name));
+        if ((schema.Refuse(type) ?? RefuseForOlderNodes(table, type)) is { } refusal) return (null, refusal);
+
+        var indexes = IndexEntriesFor(table, schema, type);
+        var newNames = indexes.Count(index => table.Find(index.Name) is null);
+        if (newNames > 0 && table.Count + newNames >= MetadataTable.EntriesMax) return (null, new MetadataError.TooManyEntries());
+
+        // The caller waits for the entry of the type. So a change of indexes needs a new one, even if its value stays the same.
+        var value = SchemaValue.Of(type);
+        var decision = Replace(table, put.EntryName, value, self);
+        return decision is (null, null) && indexes.Count > 0 ? (table.Next(put.EntryName, self, value), null) : decision;
+    }
+
+    /// <summary>A node of 0.5 reads and changes only the list in the type. While one is a member, no index gets its first entry.</summary>
+    private static List<IndexEntry> IndexEntriesFor(MetadataTable table, Schema schema, BucketType type)
+    {
+        var areRead = MembersWithout(table, Capability.IndexEntries).Count == 0;
+        return [.. schema.EntriesFor(type).Where(index => areRead || table.Find(index.Name) is not null)];
+    }
+
+    private static List<NodeName> MembersWithout(MetadataTable table, Capability capability)
+    {
+        var members = table.Ring(partitionCount: 1).Members.Select(member => member.Name);
+        return [.. members.Where(member => PeerFactsValue.In(table, member)?.Capabilities.Has(capability) != true)];
+    }
+
     private static MetadataError.OlderNodes? RefuseForOlderNodes(MetadataTable table, BucketType type)
     {
         var isOfDocuments = type.DataType == DataType.Document;
         if (!isOfDocuments && type.Properties.Indexes.Names.IsEmpty) return null;
 
-        var members = table.Ring(partitionCount: 1).Members.Select(member => member.Name);
-        var older = members.Where(member => PeerFactsValue.In(table, member)?.Capabilities.Has(Capability.Documents) != true).ToList();
+        var older = MembersWithout(table, Capability.Documents);
         return older.Count == 0 ? null : new MetadataError.OlderNodes(isOfDocuments ? "documents" : "indexes", [.. older]);
     }
 

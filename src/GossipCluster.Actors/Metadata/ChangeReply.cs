@@ -15,7 +15,11 @@ public abstract record ChangeReply : INoSerializationVerificationNeeded
     public sealed record Done(int Nodes) : ChangeReply;
 
     /// <summary>Nothing was changed.</summary>
-    public sealed record Refused(MetadataError Error) : ChangeReply;
+    public sealed record Refused(MetadataError Error) : ChangeReply
+    {
+        /// <summary>True if the change was allowed, but has lost against one that another node made at the same time.</summary>
+        public bool WasOvertaken { get; init; }
+    }
 
     /// <summary>The result is unknown, because the node is starting or its disk is slow. The change may still happen.</summary>
     /// <param name="Sentence">For the operator.</param>

@@ -21,7 +21,10 @@ public sealed class ClusterDirectory : ISchema
     private static readonly TimeSpan SchemaChangeTimeout = TimeSpan.FromSeconds(8);
 
     private static readonly string[] PrefixesOfView =
-        [MetadataName.RingPrefix, MetadataName.NodePrefix, MetadataName.TypePrefix, MetadataName.OriginPrefix, MetadataName.Cluster];
+    [
+        MetadataName.RingPrefix, MetadataName.NodePrefix, MetadataName.TypePrefix, MetadataName.IndexPrefix, MetadataName.OriginPrefix,
+        MetadataName.Cluster,
+    ];
 
     private readonly int _partitionCount;
     private volatile State _state;
@@ -105,7 +108,11 @@ public sealed class ClusterDirectory : ISchema
     }
 
     /// <inheritdoc/>
-    public ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel) => ChangeSchemaAsync(new MetadataProtocol.PutType(type), cancel);
+    public ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel) => ChangeTypeAsync(new TypeChange(type), cancel);
+
+    /// <inheritdoc/>
+    public ValueTask<SchemaReply> ChangeTypeAsync(TypeChange change, CancellationToken cancel) =>
+        ChangeSchemaAsync(new MetadataProtocol.PutType(change), cancel);
 
     /// <inheritdoc/>
     public ValueTask<SchemaReply> PutBucketAsync(string type, string bucket, BucketProperties? properties, CancellationToken cancel) =>
@@ -123,7 +130,11 @@ public sealed class ClusterDirectory : ISchema
             {
                 var attached = _metadata;
                 wasSent |= !attached.Actor.IsNobody();
-                if (await AskUntilReplacedAsync(attached, command, limit.Token) is { } reply) return SchemaReplyOf(reply);
+                if (await AskUntilReplacedAsync(attached, command, limit.Token) is not { } reply) continue;
+
+                // A change of indexes does not contradict the change that has won, so it is applied on top of it.
+                var isOfIndexes = command is MetadataProtocol.PutType { Change.IsOnlyOfIndexes: true };
+                if (!isOfIndexes || reply is not ChangeReply.Refused { WasOvertaken: true }) return SchemaReplyOf(reply);
             }
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)

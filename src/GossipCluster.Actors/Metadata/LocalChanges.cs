@@ -27,6 +27,7 @@ internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
         else
         {
             _pending.Add(wanted, caller, HasLeft(parts.Node.Name));
+            ChangeDecision.EntriesBefore(parts.Table.Staged, command, parts.Node.Name).ForEach(parts.Writer.Stage);
             if (entry is not null) parts.Writer.Stage(entry);
             else if (!wanted.Beats(parts.Table.Durable.Find(wanted.Name))) Spread(wanted);
         }

@@ -46,10 +46,10 @@ public static class MetadataProtocol
     }
 
     /// <summary>Creates a bucket type, or replaces the properties of one.</summary>
-    public sealed record PutType(BucketType Type) : ICommand
+    public sealed record PutType(TypeChange Change) : ICommand
     {
         /// <inheritdoc/>
-        public string EntryName => MetadataName.Type(Type.Name);
+        public string EntryName => MetadataName.Type(Change.Type.Name);
     }
 
     /// <summary>Gives a bucket its own properties; null removes them, and those of its type apply again.</summary>

@@ -30,7 +30,9 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
     {
         foreach (var change in _all.Where(change => change.Missing is null && change.Entry.Name == entry.Name && !change.Entry.Beats(entry)))
             (change.Missing, change.Deadline) = (NeedsOtherNodes(entry) ? [.. reachable] : [], now + confirmationWait);
-        return Settle(change => change.Entry.Name == entry.Name && IsOvertaken(change.Entry, entry) ? new ChangeReply.Refused(Schema.Overtaken(entry)) : null);
+        return Settle(change => change.Entry.Name == entry.Name && IsOvertaken(change.Entry, entry)
+            ? new ChangeReply.Refused(Schema.Overtaken(entry)) { WasOvertaken = true }
+            : null);
     }
 
     /// <summary>An entry is in force on this node, but its disk takes no writes. The change is done only if a member stores it.</summary>

@@ -1,29 +1,36 @@
 using System.Collections.Immutable;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Indexes;
 
 namespace GossipCluster.Actors.Metadata;
 
 /// <summary>The bucket types and bucket properties that metadata entries define. Immutable, so that readers never wait.</summary>
 internal sealed record Schema
 {
-    private Schema(ImmutableSortedDictionary<string, BucketType> types, ImmutableDictionary<(string Type, string Bucket), BucketProperties> buckets)
+    private Schema()
     {
-        (Types, Buckets) = (types, buckets);
-        All = [.. types.Values];
+        Stored = BucketType.BuiltIn.ToImmutableSortedDictionary(type => type.Name, type => type, StringComparer.Ordinal);
+        Types = Stored;
+        All = [.. Types.Values];
     }
 
     /// <summary>Only the built-in types.</summary>
-    public static Schema Initial { get; } = new(
-        BucketType.BuiltIn.ToImmutableSortedDictionary(type => type.Name, type => type, StringComparer.Ordinal),
-        ImmutableDictionary<(string, string), BucketProperties>.Empty);
+    public static Schema Initial { get; } = new();
 
-    public ImmutableSortedDictionary<string, BucketType> Types { get; }
+    public ImmutableSortedDictionary<string, BucketType> Types { get; private init; }
 
-    public ImmutableDictionary<(string Type, string Bucket), BucketProperties> Buckets { get; }
+    public ImmutableDictionary<(string Type, string Bucket), BucketProperties> Buckets { get; private init; } = [];
 
     /// <summary>All types, ordered by name.</summary>
-    public ImmutableArray<BucketType> All { get; }
+    public ImmutableArray<BucketType> All { get; private init; }
+
+    /// <summary>The types as their own entries have them.</summary>
+    private ImmutableSortedDictionary<string, BucketType> Stored { get; init; }
+
+    /// <summary>Sorted by name, so that all nodes apply them in the same order.</summary>
+    private ImmutableSortedDictionary<string, IndexEntry> IndexEntries { get; init; } =
+        ImmutableSortedDictionary.Create<string, IndexEntry>(StringComparer.Ordinal);
 
     /// <summary>The schema that a table defines.</summary>
     public static Schema Of(MetadataTable table) => table.Entries.Aggregate(Initial, (schema, entry) => schema.With(entry));
@@ -34,12 +41,30 @@ internal sealed record Schema
         if (entry.Name.StartsWith(MetadataName.TypePrefix, StringComparison.Ordinal))
         {
             var name = entry.Name[MetadataName.TypePrefix.Length..];
-            return SchemaValue.ReadType(name, entry.Value.Span) is { } type ? new Schema(Types.SetItem(name, type), Buckets) : this;
+            if (SchemaValue.ReadType(name, entry.Value.Span) is not { } type) return this;
+            return (this with { Stored = Stored.SetItem(name, type) }).Refresh(name);
         }
+
+        if (IndexEntry.Read(entry) is { } index)
+            return (this with { IndexEntries = IndexEntries.SetItem(entry.Name, index) }).Refresh(index.Type);
 
         if (!MetadataName.TryBucketOf(entry.Name, out var typeName, out var bucket)) return this;
         if (!SchemaValue.TryReadBucket(entry.Value.Span, out var properties)) return this;
-        return new Schema(Types, properties is null ? Buckets.Remove((typeName, bucket)) : Buckets.SetItem((typeName, bucket), properties));
+        var place = (typeName, bucket);
+        return this with { Buckets = properties is null ? Buckets.Remove(place) : Buckets.SetItem(place, properties) };
+    }
+
+    /// <summary>The entries that give a type exactly these indexes, removals first.</summary>
+    public IEnumerable<IndexEntry> EntriesFor(BucketType type)
+    {
+        var stored = Stored.GetValueOrDefault(type.Name) ?? type with { Properties = BucketProperties.Standard };
+        var before = IndexEntry.Correct(stored, IndexEntries.Values);
+        var after = type.Properties.Indexes.Names;
+
+        // An entry that has arrived before its type is no index that the caller wants to remove.
+        var removed = Stored.ContainsKey(type.Name) ? before.Except(after, StringComparer.Ordinal) : [];
+        foreach (var index in removed) yield return new IndexEntry(type.Name, index, Exists: false);
+        foreach (var index in after.Except(before, StringComparer.Ordinal)) yield return new IndexEntry(type.Name, index, Exists: true);
     }
 
     /// <summary>The error for a caller whose change lost against another node's change, made at the same time.</summary>
@@ -81,6 +106,14 @@ internal sealed record Schema
         if (!Types.TryGetValue(type, out var known)) return new MetadataError.Schema($"There is no bucket type '{type}'.");
         if (properties is not null && ConflictOf(known, properties) is { } conflict) return conflict;
         return properties?.Quorums.Validate(known.N) is [var error, ..] ? new MetadataError.Schema(error.Sentence) : null;
+    }
+
+    private Schema Refresh(string name)
+    {
+        if (!Stored.TryGetValue(name, out var stored)) return this;
+        var indexes = new IndexList([.. IndexEntry.Correct(stored, IndexEntries.Values).Take(IndexList.CountMax)]);
+        var types = Types.SetItem(name, stored with { Properties = stored.Properties with { Indexes = indexes } });
+        return this with { Types = types, All = [.. types.Values] };
     }
 
     private static MetadataError.Schema? ConflictOf(BucketType type, BucketProperties properties) =>

@@ -27,7 +27,10 @@ public interface ISchema
     /// durable and in force on this node and on the reachable nodes that answered in time. The other nodes receive it later. The change is
     /// refused if another node has changed the type at the same moment and that change wins.
     /// </summary>
-    ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel);
+    ValueTask<SchemaReply> ChangeTypeAsync(TypeChange change, CancellationToken cancel);
+
+    /// <summary>Like <see cref="ChangeTypeAsync"/>. An existing type keeps its indexes.</summary>
+    ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel) => ChangeTypeAsync(new TypeChange(type), cancel);
 
     /// <summary>Replaces the properties of a bucket; null removes them, so that those of the type apply. Otherwise like <see cref="PutTypeAsync"/>.</summary>
     ValueTask<SchemaReply> PutBucketAsync(string type, string bucket, BucketProperties? properties, CancellationToken cancel);

@@ -48,8 +48,14 @@ public sealed class MemoryParts : ISchema, IDisposable
         _schema.Buckets.GetValueOrDefault((type.Name, bucket))?.InheritFrom(type) ?? type.Properties;
 
     /// <inheritdoc/>
-    public ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel) =>
-        new(Put(new MetadataProtocol.PutType(type).EntryName, SchemaValue.Of(type), schema => schema.Refuse(type)));
+    public ValueTask<SchemaReply> ChangeTypeAsync(TypeChange change, CancellationToken cancel)
+    {
+        lock (_gate)
+        {
+            var type = change.ApplyTo(Find(change.Type.Name));
+            return new(Put(MetadataName.Type(type.Name), SchemaValue.Of(type), schema => schema.Refuse(type)));
+        }
+    }
 
     /// <inheritdoc/>
     public ValueTask<SchemaReply> PutBucketAsync(string type, string bucket, BucketProperties? properties, CancellationToken cancel) =>

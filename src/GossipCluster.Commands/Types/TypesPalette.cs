@@ -23,6 +23,7 @@ public static class TypesPalette
         "PROPERTY=VALUE",
         "Properties, such as w=all pw=quorum priority=9. "
         + "With retired=true, keys can only be read and deleted; retired=false reverts that. "
+        + "add_indexes=/total and remove_indexes=/total keep the other indexes. "
         + "indexes=/customer,/total replaces the list of indexes, and indexes=none drops all.")
     { IsRepeated = true, IsRequired = true };
     private static readonly CommandArgument Bucket = new("--bucket", "Change only this bucket. [default: change the type and all its buckets without their own properties]");
@@ -111,7 +112,7 @@ public static class TypesPalette
             if (at <= 0) throw new CommandException($"'{text}' is not a property. Write PROPERTY=VALUE, for example w=quorum.", ExitCode.Usage);
             var value = text[(at + 1)..];
             var name = text[..at];
-            props[name] = name == "indexes" ? IndexesOf(value) : ValueOf(value);
+            props[name] = name is "indexes" or "add_indexes" or "remove_indexes" ? IndexesOf(value) : ValueOf(value);
         }
 
         return props;

@@ -32,9 +32,10 @@ internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISc
         {
             if (schema.Find(declared.Name) is not { } existing || declared.WithIndexes(existing) is not { } indexed) continue;
 
+            var change = new TypeChange(existing) { AddedIndexes = declared.Type.Properties.Indexes.Names, IsOnlyOfIndexes = true };
             var cause = indexed.Properties.Indexes.ConflictWith(indexed.DataType) is { } conflict
                 ? $"Its indexes {conflict}."
-                : (await schema.PutTypeAsync(indexed, cancel)).Refusal;
+                : (await schema.ChangeTypeAsync(change, cancel)).Refusal;
             if (cause is null || _causes.GetValueOrDefault(declared.Name) == cause) continue;
 
             SayNotIndexed(log, declared.Name, cause);

@@ -31,9 +31,24 @@ public sealed class SchemaChangeTests() : TestKit("akka { loglevel = ERROR, log-
         if (replacesSystem) _directory.Detach();
         _directory.Attach(next);
 
-        Assert.Equal(Carts, (await next.ExpectMsgAsync<MetadataProtocol.PutType>()).Type);
+        Assert.Equal(Carts, (await next.ExpectMsgAsync<MetadataProtocol.PutType>()).Change.Type);
         next.Reply(new ChangeReply.Done(3));
         Assert.Equal(new SchemaReply(null, 3), await put);
+    }
+
+    [Fact]
+    public async Task A_change_of_indexes_that_has_lost_against_another_change_is_made_again()
+    {
+        _directory.Attach(TestActor);
+        var change = new TypeChange(Carts) { AddedIndexes = ["$key"], IsOnlyOfIndexes = true };
+        var put = _directory.ChangeTypeAsync(change, TestContext.Current.CancellationToken).AsTask();
+        await ExpectMsgAsync<MetadataProtocol.PutType>();
+
+        LastSender.Tell(new ChangeReply.Refused(new MetadataError.Schema("Lost.")) { WasOvertaken = true }, TestActor);
+
+        await ExpectMsgAsync<MetadataProtocol.PutType>();
+        LastSender.Tell(new ChangeReply.Done(3), TestActor);
+        Assert.Null((await put).Refusal);
     }
 
     [Fact]

@@ -27,6 +27,9 @@ public enum Capability : byte
 
     /// <summary>Rewrites its files on request, so that they hold no deleted data.</summary>
     Purging = 35,
+
+    /// <summary>Reads a metadata entry for each index, so that concurrent changes of indexes merge.</summary>
+    IndexEntries = 36,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -42,7 +45,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
-        "offline-copies", "time-spellings", "purging",
+        "offline-copies", "time-spellings", "purging", "index-entries",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -41,6 +41,9 @@ public static class MetadataName
     /// <summary>The prefix of bucket properties.</summary>
     public const string BucketPrefix = "bucket/";
 
+    /// <summary>The prefix of the entries that say whether a bucket type has an index.</summary>
+    public const string IndexPrefix = "index/";
+
     /// <summary>The prefix of access tokens: <see cref="AccessToken"/>.</summary>
     public const string TokenPrefix = "token/";
 

@@ -20,6 +20,7 @@ internal sealed class PropertiesReader
     private readonly string _name;
     private readonly string? _bucket;
     private readonly BucketType? _existing;
+    private readonly IndexProperties _indexes = new();
     private BucketProperties _properties;
     private DataType? _type;
     private int? _n;
@@ -44,9 +45,10 @@ internal sealed class PropertiesReader
     /// <param name="type">The bucket type.</param>
     /// <param name="current">The current properties.</param>
     /// <param name="bucket">The bucket; null for the type.</param>
-    /// <param name="properties">The new properties; valid only if the result is null.</param>
+    /// <param name="change">The type with the new properties; valid only if the result is null.</param>
     /// <returns>Null, or the errors by property; empty if the whole body is invalid.</returns>
-    public static SortedDictionary<string, string>? Read(ReadOnlyMemory<byte> body, BucketType type, BucketProperties current, string? bucket, out BucketProperties properties)
+    public static SortedDictionary<string, string>? Read(
+        ReadOnlyMemory<byte> body, BucketType type, BucketProperties current, string? bucket, out TypeChange change)
     {
         var reader = new PropertiesReader(type.Name, type, bucket, type.Properties with
         {
@@ -58,7 +60,7 @@ internal sealed class PropertiesReader
             OverridesMulti = current.OverridesMulti,
         });
         var reasons = reader.Read(body);
-        properties = reader._properties;
+        change = reader._indexes.ChangeOf(type with { Properties = reader._properties });
         return reasons;
     }
 
@@ -86,6 +88,7 @@ internal sealed class PropertiesReader
             using var document = JsonDocument.Parse(body);
             foreach (var property in document.RootElement.GetProperty("props").EnumerateObject())
             {
+                _indexes.HasOthers |= !IndexProperties.Has(property.Name);
                 if (Take(property.Name, property.Value) is { } reason) reasons[property.Name] = reason;
             }
         }
@@ -101,6 +104,7 @@ internal sealed class PropertiesReader
         if (_properties.Evict && _properties.TimeToLive is null) reasons.TryAdd("evict", "needs a bucket type with the property ttl");
         if (_properties.DecidesAll && _type == DataType.Limit) reasons.TryAdd("decide", "is not for limits, which need no majority");
         if (_isAtomic && !_hasDecide) _properties = _properties with { DecidesAll = true };
+        _properties = _indexes.ChangeOf(TypeWith(_properties)).ApplyTo(present: null).Properties;
         var type = _bucket is null ? TypeWith(_properties) : _existing!;
         foreach (var (property, reason) in type.ConflictsOf(_properties)) reasons.TryAdd(property, reason);
         if (reasons.Count > 0) return reasons;
@@ -131,7 +135,7 @@ internal sealed class PropertiesReader
         "multi" when _name != BucketType.Redis.Name => "is a property of the bucket type redis",
         "multi" => TakeChoice(
             value, "any", "one-key", isOneKey => _properties with { RefusesMultiKey = isOneKey, OverridesMulti = _bucket is not null }),
-        "indexes" => TakeIndexes(value),
+        _ when IndexProperties.Has(name) => _indexes.Take(name, value) ?? TakeIndexes(name),
         "n_val" => TakeN(value),
         "datatype" => TakeType(value),
         "hll_precision" => TakePrecision(value),
@@ -190,12 +194,11 @@ internal sealed class PropertiesReader
         return null;
     }
 
-    private string? TakeIndexes(JsonElement value)
+    private string? TakeIndexes(string name)
     {
-        if (value.ValueKind != JsonValueKind.Array || value.EnumerateArray().Any(name => name.ValueKind != JsonValueKind.String))
-            return """must be an array of strings, such as ["/customer"]""";
+        if (name != IndexProperties.All) return Unless(_bucket is null, "belongs to the bucket type. Change it there");
 
-        var indexes = new IndexList([.. value.EnumerateArray().Select(name => name.GetString()!)]);
+        var indexes = new IndexList(_indexes.NamesOf(name));
         if (_bucket is not null) return Unless(indexes == _properties.Indexes, "belongs to the bucket type. Change it there");
         _properties = _properties with { Indexes = indexes };
         return null;

@@ -57,7 +57,10 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         using var body = await ReadAsync(http);
         if (body.Refusal is { } badBody) return badBody;
         if (PropertiesReader.ReadNew(body.Bytes, name, out var type) is { } reasons) return Refuse(http, reasons);
-        return End(http, await Schema.PutTypeAsync(type, http.RequestAborted), StatusCodes.Status201Created);
+
+        // Another request may create the type at this moment, with other indexes.
+        var change = new TypeChange(type) { AddedIndexes = type.Properties.Indexes.Names };
+        return End(http, await Schema.ChangeTypeAsync(change, http.RequestAborted), StatusCodes.Status201Created);
     }
 
     /// <summary>Read the properties of a bucket type or a bucket</summary>
@@ -114,7 +117,10 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
     }
 
     /// <summary>Change the properties of a bucket type or a bucket</summary>
-    /// <remarks>Properties that are not given keep their values. With `retired`, keys of the type can only be read and deleted; this can be reverted.</remarks>
+    /// <remarks>
+    /// Properties that are not given keep their values. With `retired`, keys of the type can only be read and deleted; this can be
+    /// reverted. `add_indexes` and `remove_indexes` change single indexes of a type, and `indexes` replaces all.
+    /// </remarks>
     internal async Task<IResult> PutPropertiesAsync(HttpContext http)
     {
         var path = RequestPath.Of(http);
@@ -132,10 +138,10 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         if (body.Refusal is { } badBody) return badBody;
         var bucket = path.Bucket.Length > 0 ? path.Bucket : null;
         var old = bucket is null ? type.Properties : Schema.PropertiesOf(type, bucket);
-        if (PropertiesReader.Read(body.Bytes, type, old, bucket, out var properties) is { } reasons) return Refuse(http, reasons);
-        var reply = bucket is null ? await Schema.PutTypeAsync(type with { Properties = properties }, http.RequestAborted)
+        if (PropertiesReader.Read(body.Bytes, type, old, bucket, out var change) is { } reasons) return Refuse(http, reasons);
+        var reply = bucket is null ? await Schema.ChangeTypeAsync(change, http.RequestAborted)
             : Schema.Find(type.Name) is null && await Schema.PutTypeAsync(type, http.RequestAborted) is { Refusal: not null } none ? none
-            : await Schema.PutBucketAsync(path.Type, bucket, properties, http.RequestAborted);
+            : await Schema.PutBucketAsync(path.Type, bucket, change.Type.Properties, http.RequestAborted);
         return End(http, reply, StatusCodes.Status204NoContent);
     }
 

@@ -123,8 +123,9 @@ internal sealed class MemorySchema : ISchema
     public BucketProperties PropertiesOf(BucketType type, string bucket) =>
         _buckets.GetValueOrDefault((type.Name, bucket))?.InheritFrom(type) ?? (Find(type.Name) ?? type).Properties;
 
-    public ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel)
+    public ValueTask<SchemaReply> ChangeTypeAsync(TypeChange change, CancellationToken cancel)
     {
+        var type = change.ApplyTo(Find(change.Type.Name));
         if (Refusal is null) ImmutableInterlocked.Update(ref _types, types => types.SetItem(type.Name, type));
         return new(new SchemaReply(Refusal, Refusal is null ? 3 : 0));
     }

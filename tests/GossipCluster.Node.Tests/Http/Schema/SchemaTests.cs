@@ -5,6 +5,27 @@ namespace GossipCluster.Node.Tests.Http.Schema;
 /// <summary>Bucket types, bucket properties, and lists of keys and buckets.</summary>
 public class SchemaTests(MemoryNode node) : SchemaContract(node), IClassFixture<MemoryNode>
 {
+    [Theory]
+    [InlineData("", """{"add_indexes":["/b","/c"]}""", 204, "/a /b /c")]
+    [InlineData("", """{"remove_indexes":["/a","/x"],"add_indexes":["/c"],"w":1}""", 204, "/b /c")]
+    [InlineData("", """{"indexes":["/c","/a"]}""", 204, "/c /a")]
+    [InlineData("", """{"w":1}""", 204, "/a /b")]
+    [InlineData("", """{"add_indexes":["c"]}""", 400, "/a /b")]
+    [InlineData("", """{"add_indexes":"/c"}""", 400, "/a /b")]
+    [InlineData("", """{"add_indexes":["/c"],"remove_indexes":["/c"]}""", 400, "/a /b")]
+    [InlineData("/buckets/b", """{"add_indexes":["/c"]}""", 400, "/a /b")]
+    public async Task A_change_touches_only_the_indexes_that_it_names(string bucket, string props, int status, string indexes)
+    {
+        await using var fresh = new MemoryNode();
+        await fresh.InitializeAsync();
+        await fresh.SendAsync("PUT", "/types/documents/props", """{"props":{"add_indexes":["/a","/b"]}}"""u8.ToArray(), "application/json");
+
+        var body = System.Text.Encoding.UTF8.GetBytes($$"""{"props":{{props}}}""");
+        var reply = await fresh.SendAsync("PUT", $"/types/documents{bucket}/props", body, "application/json");
+
+        Assert.Equal((status, indexes), (reply.Status, string.Join(' ', fresh.Store.Schema.Find("documents")!.Properties.Indexes.Names)));
+    }
+
     [Fact]
     public async Task The_properties_of_redis_can_be_set_before_its_first_command()
     {

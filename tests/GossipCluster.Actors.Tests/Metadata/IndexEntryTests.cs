@@ -1,0 +1,65 @@
+using GossipCluster.Actors.Metadata;
+using GossipCluster.Actors.Store;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using static GossipCluster.Actors.Tests.Metadata.TwoMembers;
+
+namespace GossipCluster.Actors.Tests.Metadata;
+
+/// <summary>The step "+a" adds the index /a, "-a" removes it, and "p" changes another property.</summary>
+public sealed class IndexEntryTests
+{
+    private static readonly BucketType Documents = BucketType.Offered("documents")!;
+
+    [Theory]
+    [InlineData("", "+a", "+b", "", "ab")]
+    [InlineData("", "+a", "p", "", "a")]
+    [InlineData("+a +b", "-a", "-b", "", "")]
+    [InlineData("+a", "-a +c", "+b p +d", "", "bcd")]
+    [InlineData("", "+a", "+b", "-a", "b")]
+    [InlineData("+a", "-a", "p", "+a", "a")]
+    [InlineData("+a +b +c +d +e +f +g", "+h", "+i", "", "abcdefgi")]
+    [InlineData("+a +b +c +d +e +f +g", "+h", "+i", "-a", "bcdefgi")]
+    public void Changes_on_both_sides_of_a_split_merge(string before, string left, string right, string after, string expected)
+    {
+        var common = Run(TableOf(Capabilities.All), N1, before);
+
+        var table = Run(Run(common, N1, left).Merge(Run(common, N2, right)), N1, after);
+
+        Assert.Equal(expected, IndexesOf(table.Entries));
+        Assert.Equal(expected, IndexesOf(table.Entries.Reverse()));
+    }
+
+    [Fact]
+    public void Beside_an_older_member_the_type_alone_has_the_indexes()
+    {
+        var table = Run(TableOf(Capabilities.All.Without(Capability.IndexEntries)), N1, "+a +b p +c -b");
+
+        Assert.Empty(table.Under(MetadataName.IndexPrefix));
+        Assert.Equal("ac", IndexesOf(table.Entries));
+    }
+
+    private static MetadataTable Run(MetadataTable table, NodeName node, string steps)
+    {
+        foreach (var step in steps.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var command = new MetadataProtocol.PutType(step switch
+            {
+                ['+', var name] => new TypeChange(Documents) { AddedIndexes = [$"/{name}"], IsOnlyOfIndexes = true },
+                ['-', var name] => new TypeChange(Documents) { RemovedIndexes = [$"/{name}"], IsOnlyOfIndexes = true },
+                _ => new TypeChange(Documents with { Properties = Documents.Properties with { Priority = 1 } }),
+            });
+            var last = ChangeDecision.Decide(table, command, node).Entry;
+            Assert.NotNull(last);
+            foreach (var entry in ChangeDecision.EntriesBefore(table, command, node).Append(last)) table = table.Merge(entry);
+        }
+
+        return table;
+    }
+
+    private static string IndexesOf(IEnumerable<MetadataEntry> entries)
+    {
+        var schema = entries.Aggregate(Schema.Initial, (earlier, entry) => earlier.With(entry));
+        return string.Concat(schema.Types[Documents.Name].Properties.Indexes.Names.Select(name => name[1]).Order());
+    }
+}
