@@ -39,6 +39,9 @@ public sealed class ByteRelay : IAsyncDisposable
     /// <summary>How long each read waits before it is forwarded. Delays add up, so this suits one request at a time.</summary>
     public TimeSpan Delay { get; set; }
 
+    /// <summary>How long each new connection waits before it reaches the server.</summary>
+    public TimeSpan StartDelay { get; set; }
+
     /// <summary>The forwarded bytes of both directions.</summary>
     public long ByteCount => Interlocked.Read(ref _byteCount);
 
@@ -116,6 +119,7 @@ public sealed class ByteRelay : IAsyncDisposable
             {
                 await _open.Task.WaitAsync(_end.Token);
                 if (_isProxy && !await AcceptTunnelAsync(client.Client)) return;
+                await Task.Delay(StartDelay, _end.Token);
                 await server.ConnectAsync(_host, _port, _end.Token);
                 await Task.WhenAll(PumpAsync(client.Client, server.Client), PumpAsync(server.Client, client.Client));
             }

@@ -3,7 +3,8 @@ namespace GossipCluster.Actors.Links;
 /// <summary>The direct connections of a node, by the address of the peer.</summary>
 /// <remarks>
 /// Either side connects if it has no connection, so there can be two. Each side sends on the one that it got first, which keeps
-/// frames in order. If one closes, all are closed, because the others may be half open.
+/// frames in order. If one closes, all are closed, because the others may be half open. The exception is a connection that neither side
+/// has used: a slow network also delivers the attempts that the peer has given up.
 /// </remarks>
 internal sealed class DirectConnections(IFrameTransport? transport, TimeSpan resetAfter)
 {
@@ -43,10 +44,16 @@ internal sealed class DirectConnections(IFrameTransport? transport, TimeSpan res
         _silent.Made(connection.Address, now);
     }
 
-    /// <summary>A connection has ended. False if this node had closed it.</summary>
-    public bool Remove(IFrameConnection connection)
+    /// <summary>A connection has ended. False if this node had closed it, or if it carried no frames.</summary>
+    public bool Remove(IFrameConnection connection, bool wasUnused = false)
     {
-        if (_open.GetValueOrDefault(connection.Address)?.Contains(connection) != true) return false;
+        if (!_open.TryGetValue(connection.Address, out var all) || !all.Contains(connection)) return false;
+        if (wasUnused && all[0] != connection)
+        {
+            all.Remove(connection);
+            return false;
+        }
+
         Close(connection.Address);
         return true;
     }

@@ -13,6 +13,9 @@ public interface IFrameTransport
     /// <summary>Tries to connect to the Akka address of a node.</summary>
     void Connect(string address);
 
+    /// <summary>True while Akka.Remote, which shares the port, is opening a connection to this address.</summary>
+    bool IsAssociating(string address);
+
     /// <summary>A connection is ready, whichever side opened it.</summary>
     sealed record Opened(IFrameConnection Connection) : INoSerializationVerificationNeeded;
 
@@ -23,7 +26,11 @@ public interface IFrameTransport
     sealed record Received(PooledBytes Frame) : INoSerializationVerificationNeeded;
 
     /// <summary>A connection has ended.</summary>
-    sealed record Closed(IFrameConnection Connection) : INoSerializationVerificationNeeded;
+    sealed record Closed(IFrameConnection Connection) : INoSerializationVerificationNeeded
+    {
+        /// <summary>True if no frame has arrived on it.</summary>
+        public bool WasUnused { get; init; }
+    }
 }
 
 /// <summary>A direct connection to another node, for both directions.</summary>

@@ -47,7 +47,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         var delivery = new LinkDelivery(state);
         _direct = new DirectConnections(transport, options.ResetAfter);
         _links = new PeerLinks(self, incarnation, options, state, delivery, _direct, _log);
-        _remote = new RemoteConnections(Context, options.ResetAfter, _log);
+        _remote = new RemoteConnections(Context, transport, options.ResetAfter, _log);
         _incoming = new IncomingFrames(self, incarnation, state, _links, delivery, _log);
         _outgoing = new OutgoingFrames(self, options, state, _direct, _remote, traffic);
 
@@ -67,7 +67,7 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         Receive<LinkProtocol.Answered>(answered => _remote.Silent.Answered(answered.Address.ToString()));
         Receive<MembershipProtocol.SilentMembers>(silent => _remote.Silent.SetSilentMembers(silent.Addresses.Select(one => $"{one}")));
         Receive<IFrameTransport.Opened>(opened => Add(opened.Connection));
-        Receive<IFrameTransport.Closed>(closed => Remove(closed.Connection));
+        Receive<IFrameTransport.Closed>(Remove);
         Receive<IFrameTransport.Refused>(refused => Refuse(refused.Address));
         Receive<AssociatedEvent>(made => _remote.Silent.Made(made.RemoteAddress.ToString(), Now));
         Receive<AssociationErrorEvent>(failed => Break(failed.RemoteAddress.ToString()));
@@ -124,14 +124,15 @@ internal sealed class LinksActor : ReceiveActor, IWithTimers
         _direct.Add(connection, Now);
         foreach (var link in _links.At(connection.Address))
         {
+            _links.NoteConnection(link);
             link.Greet();
             FlushSoon(link);
         }
     }
 
-    private void Remove(IFrameConnection connection)
+    private void Remove(IFrameTransport.Closed closed)
     {
-        if (_direct.Remove(connection)) Break(connection.Address);
+        if (_direct.Remove(closed.Connection, closed.WasUnused)) Break(closed.Connection.Address);
     }
 
     private void ReceiveRemote(LinkFrame frame)

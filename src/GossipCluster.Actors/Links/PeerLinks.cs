@@ -147,6 +147,9 @@ internal sealed class PeerLinks : IDetectorEffects
 
     public void Judge(PeerLink link) => _detector.Judge(link.Link, Now);
 
+    /// <inheritdoc cref="FailureDetector.NoteConnection"/>
+    public void NoteConnection(PeerLink link) => _detector.NoteConnection(link.Link, Now);
+
     /// <summary>The last connection to an address has ended.</summary>
     public void Disconnected(string address)
     {

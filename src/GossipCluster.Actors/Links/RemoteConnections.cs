@@ -23,13 +23,13 @@ internal sealed class RemoteConnections
     private readonly IRemoteActorRefProvider _provider;
     private readonly Dictionary<NodeName, (string Address, IActorRef Ref)> _remotes = [];
 
-    public RemoteConnections(IActorContext context, TimeSpan resetAfter, ILoggingAdapter log)
+    public RemoteConnections(IActorContext context, IFrameTransport? transport, TimeSpan resetAfter, ILoggingAdapter log)
     {
         _self = context.Self;
         _log = log;
         _provider = (IRemoteActorRefProvider)((ExtendedActorSystem)context.System).Provider;
         OwnAddress = _provider.DefaultAddress.ToString();
-        Silent = new SilentConnections(resetAfter);
+        Silent = new SilentConnections(resetAfter) { IsOpening = address => transport?.IsAssociating(address) == true };
     }
 
     public string OwnAddress { get; }
@@ -41,11 +41,14 @@ internal sealed class RemoteConnections
     public void Send(PeerLink link, byte[] frame) => RemoteOf(link).Tell(new LinkFrame(frame), _self);
 
     /// <summary>While the frames of a link use a direct connection, only probes show whether Akka.Remote still works.</summary>
-    /// <remarks>Links that open on demand send none, because Akka.Remote never closes an idle connection.</remarks>
+    /// <remarks>
+    /// After a failure, they also make it connect again at once. Links that open on demand send none, because Akka.Remote never closes an
+    /// idle connection.
+    /// </remarks>
     public void Check(PeerLink link, string address, bool isDirect)
     {
         if (!link.Link.StaysOpen) return;
-        if (isDirect && link.Probe.Next(Now) is { } probe) Send(link, probe);
+        if ((isDirect || !link.UsesRemote) && link.Probe.Next(Now) is { } probe) Send(link, probe);
         if (Silent.MustReset(address, isDirect ? link.Probe.Works(Now) : link.Link.IsReachable, Now)) Reset(address);
     }
 

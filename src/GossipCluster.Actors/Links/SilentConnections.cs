@@ -27,6 +27,9 @@ internal sealed class SilentConnections(TimeSpan resetAfter)
     /// <summary>Extra time before a reset, while this node is slow itself.</summary>
     public TimeSpan Grace { get; set; }
 
+    /// <summary>Whether a connection to an address is being opened. That time is no silence, and a reset would only delay it.</summary>
+    public Func<string, bool> IsOpening { get; init; } = static _ => false;
+
     /// <summary>A connection was opened, by either side.</summary>
     public void Made(string address, TimeSpan now)
     {
@@ -49,6 +52,7 @@ internal sealed class SilentConnections(TimeSpan resetAfter)
             return false;
         }
 
+        if (IsOpening(address)) standing.SilentSince = now;
         var silentSince = standing.SilentSince ??= now;
         var patience = standing.Patience + Grace;
         if (standing.MadeAt is not { } madeAt || now - silentSince < patience || now - madeAt < patience) return false;

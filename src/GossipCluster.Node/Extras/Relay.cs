@@ -25,14 +25,15 @@ internal sealed class Relay(
         return true;
     }
 
-    public async Task<Refusal?> ForwardAsync(HttpContext http, Uri node, bool isLimited)
+    public async Task<Refusal?> ForwardAsync(HttpContext http, Uri node, bool isReachable, bool isLimited)
     {
         var self = store.Status.Name;
         var address = node.GetLeftPart(UriPartial.Authority);
+        var invoker = isReachable ? client.ToReachableNode : client.ToNamedNode;
 
         // A stream without an end must not delay the stop of this node.
         var error = await forwarder.SendAsync(
-            http, address, client.ToNamedNode, UntilCallerLeaves, new Transformer(self, isLimited), process.ApplicationStopping);
+            http, address, invoker, UntilCallerLeaves, new Transformer(self, isLimited), process.ApplicationStopping);
         if (error == ForwarderError.None || http.RequestAborted.IsCancellationRequested) return null;
         if (http.Response.HasStarted)
         {
@@ -64,7 +65,7 @@ internal sealed class Relay(
             return;
         }
 
-        var wasNotSent = http.GetForwarderErrorFeature()?.Exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+        var wasNotSent = IsNotConnected(http.GetForwarderErrorFeature()?.Exception);
         http.Response.Clear();
         var refusal = wasNotSent
             ? Refusal.Unavailable(store.Status.RecoveryProgress)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
@@ -9,9 +10,12 @@ namespace GossipCluster.Node.Network;
 
 /// <summary>Direct connections for frames. They share the port and the TLS of Akka.Remote.</summary>
 /// <remarks>Each side first sends a greeting with its own address and that of the other. No message of Akka.Remote starts with a zero byte, so the port can tell the two kinds apart.</remarks>
-internal sealed partial class FrameTransport(NodePort port, Address self, TransportSetup setup) : IFrameTransport
+internal sealed class FrameTransport(NodePort port, Address self, TransportSetup setup) : IFrameTransport
 {
     private readonly string _self = $"{self.Host}:{self.Port}";
+
+    // The peers to which a patient attempt runs: see NodePort.BriefPatience.
+    private readonly ConcurrentDictionary<HostPort, bool> _patient = new();
     private volatile IActorRef? _links;
 
     public IActorRef? Links
@@ -34,6 +38,8 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
 
     public void Connect(string address) => _ = Task.Run(() => ConnectAsync(address));
 
+    public bool IsAssociating(string address) => TryPeerOf(address, out var peer) && setup.Associating.ContainsKey(peer);
+
     /// <summary>Runs a connection that another node has opened.</summary>
     public async Task AcceptAsync(MessagePipe pipe, HostPort peer, string to)
     {
@@ -42,27 +48,52 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
         if (_links is { } links && MayConnect(peer) && pipe.TrySend(GreetingTo(peer))) await RunAsync(pipe, peer, links);
     }
 
+    private static bool TryPeerOf(string address, out HostPort peer) =>
+        HostPort.TryParse(address[(address.IndexOf('@', StringComparison.Ordinal) + 1)..], out peer);
+
     private async Task ConnectAsync(string address)
     {
+        if (!TryPeerOf(address, out var peer) || !MayConnect(peer)) return;
         MessagePipe? pipe = null;
         try
         {
-            if (!HostPort.TryParse(address[(address.IndexOf('@', StringComparison.Ordinal) + 1)..], out var peer) || !MayConnect(peer)) return;
-            pipe = await port.ConnectAsync(peer);
-            if (pipe.TrySend(GreetingTo(peer)) && TryReadGreeting(await port.ReceiveFirstAsync(pipe), out _, out _) && _links is { } links) await RunAsync(pipe, peer, links);
-        }
-        catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused)
-        {
-            _links?.Tell(new IFrameTransport.Refused(address), ActorRefs.NoSender);
+            pipe = await OpenAsync(peer);
+            if (_links is { } links) await RunAsync(pipe, peer, links);
         }
         catch (Exception failed)
         {
             // The links try again, and report that the node is unreachable.
-            SayFailed(setup.Log, failed, address);
+            setup.Failures.Failed(peer, failed);
+            if (failed is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
+                _links?.Tell(new IFrameTransport.Refused(address), ActorRefs.NoSender);
         }
         finally
         {
             pipe?.Abort();
+        }
+    }
+
+    /// <summary>Connects, and exchanges the greetings.</summary>
+    private async Task<MessagePipe> OpenAsync(HostPort peer)
+    {
+        var isPatient = _patient.TryAdd(peer, true);
+        var limit = isPatient ? port.Patience : NodePort.BriefPatience;
+        MessagePipe? pipe = null;
+        try
+        {
+            pipe = await port.AttemptAsync(peer, limit);
+            pipe.TrySend(GreetingTo(peer));
+            var answer = await NodePort.ReceiveAnswerAsync(pipe, limit);
+            return TryReadGreeting(answer, out _, out _) ? pipe : throw new IOException("the answer does not come from a node");
+        }
+        catch
+        {
+            pipe?.Abort();
+            throw;
+        }
+        finally
+        {
+            if (isPatient) _patient.TryRemove(peer, out _);
         }
     }
 
@@ -73,10 +104,13 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
         var shown = (IFrameConnection?)faulty ?? connection;
         links.Tell(new IFrameTransport.Opened(shown), ActorRefs.NoSender);
         DelayLine<PooledBytes>? delayed = null;
+        var isUnused = true;
         try
         {
             while (await pipe.ReceiveAsync(PooledBytes.CopyOf) is { } frame && ReferenceEquals(links, _links) && !IsCutInDev(peer))
             {
+                if (isUnused) setup.Failures.Connected(peer);
+                isUnused = false;
                 if (faulty is not null && !await faulty.PassesAsync(frame.Memory.Length)) continue;
                 if (delayed is null && setup.Dev?.DelayBetween(self.Port!.Value, peer.Port) is { Ticks: > 0 } delay)
                     delayed = new DelayLine<PooledBytes>(delay, TimeProvider.System, Deliver);
@@ -87,7 +121,7 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
         finally
         {
             if (delayed is not null) await delayed.CompleteAsync();
-            links.Tell(new IFrameTransport.Closed(shown), ActorRefs.NoSender);
+            links.Tell(new IFrameTransport.Closed(shown) { WasUnused = isUnused }, ActorRefs.NoSender);
         }
 
         void Deliver(PooledBytes frame) => links.Tell(new IFrameTransport.Received(frame), ActorRefs.NoSender);
@@ -98,9 +132,6 @@ internal sealed partial class FrameTransport(NodePort port, Address self, Transp
     private bool MayConnect(HostPort peer) => !IsCutInDev(peer) && setup.Faults?.IsCut(peer) != true;
 
     private bool IsCutInDev(HostPort peer) => setup.Dev?.IsCut(self.Port!.Value, peer.Port) == true;
-
-    [LoggerMessage(Level = LogLevel.Debug, Message = "A connection to {Address} failed")]
-    private static partial void SayFailed(ILogger log, Exception error, string address);
 
     private sealed class Connection(string address, MessagePipe pipe) : IFrameConnection
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
@@ -19,6 +20,12 @@ namespace GossipCluster.Node.Network;
 /// <param name="patience">How long each step of a new connection may take.</param>
 internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, TimeSpan patience)
 {
+    /// <summary>
+    /// The time limit of the attempts that run beside a patient one. The patient one gets through a slow network. The brief ones find a
+    /// node soon after it returns: TCP resends ever more rarely, and the node may have a new IP address.
+    /// </summary>
+    public static readonly TimeSpan BriefPatience = TimeSpan.FromSeconds(3);
+
     // Strangers can open connections. Each one has to prove itself in time, and the number of handshakes is limited, also for each address.
     private const int HandshakesOfAddressMax = 64;
     private const int HandshakesMax = 4_096;
@@ -28,6 +35,8 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
 
     private readonly AddressCounter _handshakes = new();
     private WebApplication? _server;
+
+    public TimeSpan Patience => patience;
 
     /// <summary>Starts to accept connections, and returns the number of the port.</summary>
     /// <param name="endpoint">Where to listen.</param>
@@ -64,8 +73,26 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
         await server.DisposeAsync();
     }
 
-    /// <summary>Connects to another node. Throws if that fails.</summary>
+    /// <summary>Connects to another node with one patient attempt, and brief ones meanwhile. Throws if that fails.</summary>
     public async Task<MessagePipe> ConnectAsync(HostPort peer)
+    {
+        var patient = AttemptAsync(peer, patience);
+        await ((Task)patient).WaitAsync(BriefPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!patient.IsCompleted)
+        {
+            var brief = AttemptAsync(peer, BriefPatience);
+            var first = await Task.WhenAny(patient, brief);
+            if (first == brief && brief.Exception?.InnerException is TimeoutException) continue;
+
+            _ = DiscardAsync(first == brief ? patient : brief);
+            return await first;
+        }
+
+        return await patient;
+    }
+
+    /// <summary>Makes one attempt to connect. Throws if that fails.</summary>
+    public async Task<MessagePipe> AttemptAsync(HostPort peer, TimeSpan limit)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         Stream? stream = null;
@@ -73,7 +100,7 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
         {
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
-            using var deadline = new CancellationTokenSource(patience);
+            using var deadline = new CancellationTokenSource(limit);
             await socket.ConnectAsync(peer.Host, peer.Port, deadline.Token);
             stream = new NetworkStream(socket, ownsSocket: true);
             if (identity is not null)
@@ -89,10 +116,11 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
                 messageBytesMax,
                 stream.Dispose);
         }
-        catch
+        catch (Exception failed)
         {
             if (stream is not null) await stream.DisposeAsync();
             socket.Dispose();
+            if (failed is OperationCanceledException) throw TimedOut(stream is null ? "the TCP connection" : "the TLS handshake", limit);
             throw;
         }
     }
@@ -103,6 +131,25 @@ internal sealed class NodePort(LinkIdentity? identity, int messageBytesMax, Time
         using var deadline = new CancellationTokenSource(patience);
         await using var abort = deadline.Token.Register(pipe.Abort);
         return await pipe.ReceiveAsync();
+    }
+
+    /// <summary>The answer to the first message of this node. Throws if it does not arrive in time.</summary>
+    public static async Task<byte[]> ReceiveAnswerAsync(MessagePipe pipe, TimeSpan limit)
+    {
+        using var deadline = new CancellationTokenSource(limit);
+        await using var abort = deadline.Token.Register(pipe.Abort);
+        if (await pipe.ReceiveAsync() is { } answer) return answer;
+        if (deadline.IsCancellationRequested) throw TimedOut("the greeting", limit);
+        throw new IOException("the connection ended before the node answered. Check its address, and that both nodes have the same secret");
+    }
+
+    private static TimeoutException TimedOut(string step, TimeSpan limit) =>
+        new(string.Create(CultureInfo.InvariantCulture, $"{step} timed out after {limit.TotalSeconds} s"));
+
+    private static async Task DiscardAsync(Task<MessagePipe> attempt)
+    {
+        await ((Task)attempt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (attempt.IsCompletedSuccessfully) (await attempt).Abort();
     }
 
     private static IPEndPoint PeerOf(ConnectionContext connection)

@@ -17,7 +17,10 @@ internal sealed class TransportSetup(LinkIdentity? identity, ILogger log) : Setu
 {
     public LinkIdentity? Identity => identity;
 
-    public ILogger Log => log;
+    public ConnectionFailures Failures { get; } = new(log, TimeProvider.System);
+
+    /// <summary>The peers to which Akka.Remote is opening a connection.</summary>
+    public ConcurrentDictionary<HostPort, bool> Associating { get; } = new();
 
     /// <summary>Splits the network in <c>gossip dev</c>; null everywhere else.</summary>
     public Testing.DevFileWatcher? Dev { get; init; }
@@ -69,15 +72,18 @@ internal sealed class NodeTransport : Transport
     /// <inheritdoc/>
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
+        var peer = new HostPort(remoteAddress.Host!, remoteAddress.Port!.Value);
+        if (IsCut()) throw new InvalidAssociationException($"The network is split in the dashboard of gossip dev. {remoteAddress}");
+        _setup.Associating[peer] = true;
         try
         {
-            if (IsCut()) throw new IOException("The network is split in the dashboard of gossip dev.");
-            var association = new Association(_local, remoteAddress, await _port.ConnectAsync(new HostPort(remoteAddress.Host!, remoteAddress.Port!.Value)), IsCut);
-            _ = RunAsync(association, first: null);
+            var association = new Association(_local, remoteAddress, await _port.ConnectAsync(peer), IsCut);
+            _ = RunAsync(association, ReceiveHandshakeAsync(association.Pipe, peer));
             return association;
         }
         catch (Exception failed)
         {
+            EndAssociating(peer, failed);
             throw new InvalidAssociationException($"{failed.GetBaseException().Message} {remoteAddress}", failed);
         }
 
@@ -105,10 +111,33 @@ internal sealed class NodeTransport : Transport
 
         var association = new Association(_local, new Address(SchemeIdentifier, System.Name, $"{from.Address}", from.Port), pipe, () => false);
         owner.Notify(new InboundAssociation(association));
-        await RunAsync(association, first);
+        await RunAsync(association, Task.FromResult<byte[]?>(first));
     }
 
-    private async Task RunAsync(Association association, byte[]? first)
+    /// <summary>The first message of a connection that this node has opened; null if none arrives.</summary>
+    private async Task<byte[]?> ReceiveHandshakeAsync(MessagePipe pipe, HostPort peer)
+    {
+        try
+        {
+            var answer = await NodePort.ReceiveAnswerAsync(pipe, _port.Patience);
+            EndAssociating(peer, failure: null);
+            return answer;
+        }
+        catch (Exception failed) when (failed is IOException or TimeoutException)
+        {
+            EndAssociating(peer, failed);
+            return null;
+        }
+    }
+
+    private void EndAssociating(HostPort peer, Exception? failure)
+    {
+        _setup.Associating.TryRemove(peer, out _);
+        if (failure is null) _setup.Failures.Connected(peer);
+        else if (!_isStopped) _setup.Failures.Failed(peer, failure);
+    }
+
+    private async Task RunAsync(Association association, Task<byte[]?> first)
     {
         _open[association.Pipe] = true;
         try
@@ -136,12 +165,12 @@ internal sealed class NodeTransport : Transport
         [Obsolete("Akka calls the overload with a reason.")]
         public override void Disassociate() => _ = pipe.CloseAsync();
 
-        public async Task ReadAsync(byte[]? first)
+        public async Task ReadAsync(Task<byte[]?> first)
         {
             // Akka sets the source when it is ready.
             if (await Task.WhenAny(ReadHandlerSource.Task, pipe.Closed) == pipe.Closed) return;
             var listener = await ReadHandlerSource.Task;
-            for (var message = first ?? await pipe.ReceiveAsync(); message is not null && !isCut(); message = await pipe.ReceiveAsync())
+            for (var message = await first; message is not null && !isCut(); message = await pipe.ReceiveAsync())
                 listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(message)));
             listener.Notify(new Disassociated(DisassociateInfo.Unknown));
         }

@@ -21,6 +21,17 @@ public sealed class DirectConnectionsTests
     }
 
     [Fact]
+    public void An_attempt_that_the_peer_has_given_up_does_not_close_the_working_connection()
+    {
+        var (working, late) = (Open("a"), Open("a"));
+
+        Assert.False(_all.Remove(late, wasUnused: true));
+
+        Assert.False(working.IsClosed);
+        Assert.True(_all.Remove(working, wasUnused: true));
+    }
+
+    [Fact]
     public void Only_connections_to_unreachable_addresses_are_reset()
     {
         var (good, silent) = (Open("a"), Open("b"));

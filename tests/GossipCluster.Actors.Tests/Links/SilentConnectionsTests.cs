@@ -8,6 +8,18 @@ public sealed class SilentConnectionsTests
     private readonly SilentConnections _connections = new(TimeSpan.FromSeconds(3));
 
     [Fact]
+    public void The_time_in_which_a_connection_is_being_opened_is_no_silence()
+    {
+        var second = 0;
+        var connections = new SilentConnections(TimeSpan.FromSeconds(3)) { IsOpening = _ => second is >= 1 and <= 15 };
+        connections.Made(Peer, TimeSpan.Zero);
+
+        while (second < 60 && !connections.MustReset(Peer, isReachable: false, TimeSpan.FromSeconds(second))) second++;
+
+        Assert.Equal(18, second);
+    }
+
+    [Fact]
     public void A_silent_member_is_reset_unless_it_answers_in_time()
     {
         var connections = new SilentConnections(TimeSpan.FromSeconds(3));

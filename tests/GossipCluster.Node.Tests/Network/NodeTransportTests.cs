@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using GossipCluster.Actors.Configuration;
 using GossipCluster.Actors.Links;
 using GossipCluster.Commands.Security;
 using GossipCluster.MultiNode.TestKit;
@@ -36,7 +37,7 @@ public sealed class NodeTransportTests : IAsyncDisposable
         {
             var other = Start(isEncrypted ? Secret : null);
 
-            // The handshake timeout is 20 s, so a lost message would show.
+            // The handshake timeout is 30 s, so a lost message would show.
             var answers = await Task.WhenAll(AskAsync(one, other, "a", TimeSpan.FromSeconds(10)), AskAsync(other, one, "b", TimeSpan.FromSeconds(10)));
             Assert.Equal(["a", "b"], answers);
             await other.Terminate();
@@ -173,6 +174,44 @@ public sealed class NodeTransportTests : IAsyncDisposable
         Assert.True(isGreeted ? error is null : error is IOException, error?.ToString());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Both_kinds_of_connection_get_through_a_network_that_is_slow_to_open_them(bool isEncrypted)
+    {
+        LongTests.Require();
+        using var ports = PortRange.Take();
+        await using var relay = ByteRelay.To("127.0.0.1", ports.First);
+        relay.StartDelay = 1.5 * NodePort.BriefPatience;
+        var secret = isEncrypted ? Secret : null;
+        var (one, other) = (Start(secret), Start(secret, out _, ports.First, relay.Port));
+        using Inbox here = LinksOf(one), there = LinksOf(other);
+
+        FramesOf(one).Connect(AddressOf(other).ToString());
+
+        Assert.Equal("a", await AskAsync(one, other, "a", Patience));
+        await NextAsync<IFrameTransport.Opened>(here);
+        Assert.False(FramesOf(one).IsAssociating(AddressOf(other).ToString()));
+    }
+
+    [Fact]
+    public async Task An_attempt_that_hangs_does_not_hold_up_the_next_one()
+    {
+        LongTests.Require();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var identity = new LinkIdentity(ClusterSecret.TryParse(Secret)!, NullLogger.Instance);
+        var port = new NodePort(identity, messageBytesMax: 1024, TimeSpan.FromHours(1));
+
+        var connecting = port.ConnectAsync(new("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port));
+        using var hanging = await listener.AcceptTcpClientAsync(Cancel);
+        using var next = await listener.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
+        await using var tls = new System.Net.Security.SslStream(next.GetStream());
+        await tls.AuthenticateAsServerAsync(identity.ServerOptions("node"), Cancel);
+
+        (await connecting.WaitAsync(Patience, Cancel)).Abort();
+    }
+
     private static FrameTransport FramesOf(ActorSystem system) => system.Settings.Setup.Get<TransportSetup>().Value.Frames!;
 
     private static Inbox LinksOf(ActorSystem system)
@@ -191,8 +230,9 @@ public sealed class NodeTransportTests : IAsyncDisposable
 
     private ActorSystem Start(string? secret, int port = 0) => Start(secret, out _, port);
 
-    private ActorSystem Start(string? secret, out List<string> refused, int port = 0)
+    private ActorSystem Start(string? secret, out List<string> refused, int port = 0, int publicPort = 0)
     {
+        var timeout = GossipHocon.Defaults("lan").GetString("akka.remote.dot-netty.tcp.connection-timeout");
         var config = ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = OFF
@@ -200,7 +240,8 @@ public sealed class NodeTransportTests : IAsyncDisposable
               actor.provider = remote
               remote {
                 retry-gate-closed-for = 100ms
-                dot-netty.tcp { transport-class = "{{typeof(NodeTransport).AssemblyQualifiedName}}", hostname = 127.0.0.1, port = {{port}}, maximum-frame-size = 1MiB, connection-timeout = 20s }
+                dot-netty.tcp { transport-class = "{{typeof(NodeTransport).AssemblyQualifiedName}}", hostname = 127.0.0.1, port = {{port}}, maximum-frame-size = 1MiB }
+                dot-netty.tcp { public-port = {{publicPort}}, connection-timeout = {{timeout}} }
               }
             }
             """);

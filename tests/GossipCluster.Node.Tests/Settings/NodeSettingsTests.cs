@@ -192,7 +192,7 @@ public sealed class NodeSettingsTests : IDisposable
         Assert.Equal(TimeSpan.FromSeconds(7), settings.Config.GetTimeSpan("gossip-cluster.membership.join-timeout"));
         Assert.Equal(TimeSpan.FromSeconds(60), settings.Config.GetTimeSpan("gossip-cluster.membership.split-after"));
         Assert.Equal(TimeSpan.FromSeconds(9), settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for"));
-        Assert.Equal(TimeSpan.FromSeconds(10), settings.Config.GetTimeSpan("akka.remote.dot-netty.tcp.connection-timeout"));
+        Assert.Equal(TimeSpan.FromSeconds(15), settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause"));
     }
 
     [Fact]

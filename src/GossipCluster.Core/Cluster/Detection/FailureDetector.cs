@@ -147,6 +147,12 @@ internal sealed class FailureDetector
         if (!wasOpen && link.Phase == LinkPhase.Open) SendSuspicion(link);
     }
 
+    /// <summary>A connection is ready. On a slow network, the probe that has asked for it has failed by now.</summary>
+    public void NoteConnection(Link link, TimeSpan now)
+    {
+        if (!link.IsReachable) Probe(link, now);
+    }
+
     /// <summary>An attempt to connect has failed.</summary>
     public void Refused(Link link, TimeSpan now)
     {

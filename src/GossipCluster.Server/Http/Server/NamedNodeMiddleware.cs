@@ -71,6 +71,6 @@ internal sealed class NamedNodeMiddleware(
             return Refusal.Again("member-unreachable", $"{state.Self} does not know the HTTP address of {name}.");
         if (!NodeTag.IsKnownTo(node)) return new Refusal(409, "older-nodes", $"{name} is older than 0.5. Ask it at {address}.");
 
-        return await relay.ForwardAsync(http, address, isLimited: !caller.May(Access.Admin));
+        return await relay.ForwardAsync(http, address, node.IsReachable, isLimited: !caller.May(Access.Admin));
     }
 }

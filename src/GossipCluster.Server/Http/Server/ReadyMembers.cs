@@ -6,7 +6,7 @@ namespace GossipCluster.Node.Http.Server;
 internal sealed class ReadyMembers(MemberAddresses addresses, RelayClient client, TimeProvider clock)
 {
     // Longer than a busy member needs to answer a health check.
-    private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan UseFor = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
@@ -64,19 +64,25 @@ internal sealed class ReadyMembers(MemberAddresses addresses, RelayClient client
 /// <param name="connectTimeout">How long a member may take to accept a connection; null for the defaults.</param>
 internal sealed class RelayClient(HttpCertificate? certificates = null, TimeSpan? connectTimeout = null) : IDisposable
 {
-    public HttpMessageInvoker Invoker { get; } = Create(certificates, connectTimeout ?? TimeSpan.FromSeconds(1), Timeout.InfiniteTimeSpan);
+    public HttpMessageInvoker Invoker { get; } =
+        Create(certificates, connectTimeout ?? ReadyMembers.SearchTimeout, Timeout.InfiniteTimeSpan);
 
     /// <summary>
-    /// For requests that no other member can answer, so it waits longer for a connection. It keeps connections only briefly: on an old
+    /// For requests that no other member can answer. It keeps connections only briefly: on an old
     /// one, a machine that is gone would look like a node that hangs.
     /// </summary>
     public HttpMessageInvoker ToNamedNode { get; } =
         Create(certificates, connectTimeout ?? TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1));
 
+    /// <summary>The same for a node that the links reach. It is alive, so a slow connection is worth the wait.</summary>
+    public HttpMessageInvoker ToReachableNode { get; } =
+        Create(certificates, connectTimeout ?? TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(1));
+
     public void Dispose()
     {
         Invoker.Dispose();
         ToNamedNode.Dispose();
+        ToReachableNode.Dispose();
     }
 
     private static HttpMessageInvoker Create(HttpCertificate? certificates, TimeSpan connect, TimeSpan reuse) => new(new SocketsHttpHandler

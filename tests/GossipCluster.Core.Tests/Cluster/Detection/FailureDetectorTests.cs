@@ -49,6 +49,18 @@ public sealed class FailureDetectorTests : IDetectorEffects
     }
 
     [Fact]
+    public void A_connection_that_is_ready_after_its_probe_has_failed_gets_a_new_probe()
+    {
+        _detector.TryUse(LinkToB, _now);
+        while (LinkToB.IsReachable) Tick(Terms.TickInterval);
+        Assert.Equal(LinkPhase.Closed, LinkToB.Phase);
+
+        _detector.NoteConnection(LinkToB, _now);
+
+        Assert.Equal(LinkPhase.Opening, LinkToB.Phase);
+    }
+
+    [Fact]
     public void The_time_in_which_this_node_was_stalled_does_not_count_against_a_suspect()
     {
         Hear(new Rumour(B, Incarnation, Confirmations: 4));
