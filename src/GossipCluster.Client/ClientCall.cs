@@ -36,6 +36,13 @@ internal sealed class ClientCall : IDisposable
         return response;
     }
 
+    /// <summary>No attempt has a result.</summary>
+    public GossipClusterException Failed(GossipClusterException error)
+    {
+        if (error.Status is { } status) _error = ((int)status).ToString(CultureInfo.InvariantCulture);
+        return error;
+    }
+
     public void Dispose()
     {
         if (_error is not null)

@@ -36,7 +36,10 @@ public sealed partial class GossipClusterClient
             using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
             while (await NextAsync(lines, options.SilenceMax, hanging, cancel) is { } received)
             {
-                if (received is WatchEvent.Position { Id: { } id }) after = id;
+                if (received is WatchEvent.Position position) after = position.Id;
+
+                // The watcher discards its keys now, and the old position would not bring them back.
+                if (received is WatchEvent.Reset) after = null;
                 if (tried.Count > 1) tried.RemoveAll(other => other != node);
                 yield return received;
             }
@@ -56,13 +59,15 @@ public sealed partial class GossipClusterClient
         HttpResponseMessage? response = null;
         try
         {
-            response = await SendAsync(_http, node, request, HttpCompletionOption.ResponseHeadersRead, deadline.Token);
+            var http = node.SeemsSlow ? _connections.Patient : _connections.Pooled;
+            response = await SendAsync(http, node, request, HttpCompletionOption.ResponseHeadersRead, deadline.Token);
             if (response.StatusCode == HttpStatusCode.OK) return response;
             if ((int)response.StatusCode < 500) await ThrowUnlessDoneAsync(response, cancel);
         }
         catch (Exception failed) when (failed is HttpRequestException or IOException || (failed is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             // The caller tries the next node.
+            if (failed is OperationCanceledException) node.Timeouts++;
         }
         catch
         {
@@ -115,7 +120,7 @@ public sealed partial class GossipClusterClient
             "change" => new WatchEvent.Changed(
                 json.GetProperty("key").GetString()!, json.GetProperty("type").GetString()!, json.GetProperty("value").Clone(), json.GetProperty("context").GetString()!),
             "deleted" or "expired" => new WatchEvent.Deleted(json.GetProperty("key").GetString()!, json.GetProperty("context").GetString()!) { HasExpired = name == "expired" },
-            "position" => new WatchEvent.Position(id),
+            "position" => new WatchEvent.Position(id == WatchEvent.AnewId ? null : id),
             "missed" => new WatchEvent.Missed(json.GetProperty("keys").GetInt32()),
             "reset" => new WatchEvent.Reset(),
             _ => null,

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using System.Text.Json;
@@ -52,10 +51,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     private static readonly TimeSpan RetryStep = TimeSpan.FromMilliseconds(25);
 
-    private readonly HttpClient _http;
-
-    // A Kubernetes service chooses the node for each connection, so a retry over an open one would reach the same node again.
-    private readonly HttpClient _unpooled;
+    private readonly Connections _connections;
     private readonly NodeRotation _nodes;
     private readonly ServerClock _clock;
     private readonly TimeSpan _requestTimeout;
@@ -75,8 +71,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         Options = options;
         _clock = new ServerClock(options.Clock);
         _requestTimeout = options.RequestTimeout;
-        _http = CreateHttp(options, Timeout.InfiniteTimeSpan);
-        _unpooled = options is { Handler: null, Nodes.Count: 1 } ? CreateHttp(options, TimeSpan.Zero) : _http;
+        _connections = new Connections(options);
         _nodes = new NodeRotation([.. options.Nodes.Select(node => node.GetLeftPart(UriPartial.Path).TrimEnd('/'))], StatusAsync, TimeProvider.System);
     }
 
@@ -160,7 +155,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         }
         catch (GossipClusterException notAnswered)
         {
-            return new Readiness(false, notAnswered.Message);
+            return new Readiness(false, notAnswered.Sentence);
         }
     }
 
@@ -168,8 +163,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     public void Dispose()
     {
         _nodes.Dispose();
-        _http.Dispose();
-        _unpooled.Dispose();
+        _connections.Dispose();
         _addingIndexes.Dispose();
     }
 
@@ -178,6 +172,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     {
         options ??= ReadOptions.None;
         using var response = await SendAsync(HttpMethod.Get, key.DatatypePath + options.Query(), null, options.AtLeast, repeatable: true, cancel);
+        options.OnAnswer?.Invoke(response.Headers);
 
         if (await IsMissingAsync(response, cancel))
             return new Datum<JsonElement>(false, default, Header(response, ContextHeader)) { ETag = AbsentTag };
@@ -243,6 +238,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         var timeLimit = _requestTimeout == Timeout.InfiniteTimeSpan ? _requestTimeout : _requestTimeout + wait;
         deadline.CancelAfter(timeLimit);
         var tried = new List<NodeRotation.Node>();
+        var failures = new FailedAttempts();
         var mayBeDone = false;
         var attempts = _nodes.Count == 1 && pathAndQuery != ReadyPath ? Options.SingleAddressAttempts : _nodes.Count;
         while (true)
@@ -254,6 +250,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             var node = _nodes.Next(repeats > 0 ? [] : tried);
             tried.Add(node);
             var isLast = tried.Count == attempts;
+            var mayWait = !failures.HasAnswer && (isLast || node.SeemsSlow);
+            var http = _connections.For(mayWait, isRepeat: repeats > 0);
             using var content = method == HttpMethod.Get ? null : new RequestBody(body ?? string.Empty);
             using var request = new HttpRequestMessage(method, new Uri(node.Address + pathAndQuery, PathAsItIs)) { Content = content };
             if (context is not null) request.Headers.Add(ContextHeader, context);
@@ -265,7 +263,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             try
             {
                 if (repeats > 1) await Task.Delay(RetryStep * (repeats - 1), deadline.Token);
-                var response = await SendAsync(repeats > 0 ? _unpooled : _http, node, request, completion, deadline.Token, wait);
+                var response = await SendAsync(http, node, request, completion, deadline.Token, wait);
+                if (!mayWait) node.Timeouts = 0;
                 var isNewTime = _clock.Note(response.Headers.Date);
                 if (isOwnId && id is not null && !mayBeDone && await IsTooOldAsync(response, deadline.Token))
                 {
@@ -279,20 +278,25 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
                 }
 
                 var isUncertain = repeatable && IsFromGateway(response);
-                if (isLast || !(isUncertain || await DidNothingAsync(response, pathAndQuery, deadline.Token)))
-                    return call.Answered(response);
+                if (!isUncertain && !await DidNothingAsync(response, pathAndQuery, deadline.Token)) return call.Answered(response);
+
+                using (response) failures.Add(NotDone(response, await Problem.OfAsync(response, deadline.Token)));
+                if (isLast) throw call.Failed(failures.MostUseful());
                 mayBeDone |= isUncertain;
-                response.Dispose();
                 _nodes.Failed(node);
             }
             catch (Exception failed) when (failed is HttpRequestException or OperationCanceledException or InvalidDataException
                 && !cancel.IsCancellationRequested)
             {
                 _nodes.Failed(node);
+
+                // If a node has had all the time in vain, it is not just slow.
+                if (failed is OperationCanceledException) node.Timeouts = mayWait && tried.Count == 1 ? 0 : node.Timeouts + 1;
                 var sent = content?.IsSent ?? !IsNotConnected(failed);
                 var isHopeless = _nodes.Count == 1 && failed.InnerException is AuthenticationException;
+                failures.Add(NotAnswered(failed, sent, node.Address, onlyReads));
                 if (isLast || isHopeless || deadline.IsCancellationRequested || (sent && !repeatable))
-                    throw NotAnswered(failed, sent, node.Address, onlyReads, mayBeDone);
+                    throw call.Failed(failures.MostUseful());
                 mayBeDone |= sent;
             }
         }
@@ -350,30 +354,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     private async Task<HttpStatusCode> StatusAsync(string address, CancellationToken cancel)
     {
-        using var response = await _http.GetAsync(new Uri(address), HttpCompletionOption.ResponseHeadersRead, cancel);
+        using var response = await _connections.Pooled.GetAsync(new Uri(address), HttpCompletionOption.ResponseHeadersRead, cancel);
         return response.StatusCode;
-    }
-
-    private static HttpClient CreateHttp(GossipClusterClientOptions options, TimeSpan connectionLifetime)
-    {
-        var http = new HttpClient(new Decompression(new ConnectionErrors(options.Handler?.Invoke() ?? new SocketsHttpHandler
-        {
-            ConnectTimeout = options.ConnectTimeout,
-            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
-            PooledConnectionLifetime = connectionLifetime,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            SslOptions = { RemoteCertificateValidationCallback = options.CertificateCheck },
-            UseProxy = false,
-        })))
-        {
-            Timeout = Timeout.InfiniteTimeSpan,
-            DefaultRequestHeaders = { Accept = { new("application/json"), new(Problem.MediaType) } },
-        };
-
-        // A token from a file often ends with a line break.
-        if (options.Token is { } token) http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token.Trim());
-        return http;
     }
 
     /// <summary>Text that is no URL becomes a relative address, which the options refuse with their message.</summary>
@@ -389,7 +371,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
                 $"The {name} is not one that a node has returned: it contains other characters.");
     }
 
-    private GossipClusterException NotAnswered(Exception failed, bool sent, string node, bool isRead, bool mayBeDone)
+    private GossipClusterException NotAnswered(Exception failed, bool sent, string node, bool isRead)
     {
         // The outer messages of .NET only refer to the inner one.
         var reason = failed is OperationCanceledException
@@ -410,7 +392,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             (_, true) => $"{node} did not answer: {reason}",
             _ => $"{node} accepts no connection: {reason}",
         };
-        return new GossipClusterException(sent || mayBeDone ? Failure.NoAnswer : Failure.NotSent, sentence, failed) { IsRead = isRead };
+        return new GossipClusterException(sent ? Failure.NoAnswer : Failure.NotSent, sentence, failed) { IsRead = isRead };
     }
 
     private static async Task ThrowUnlessDoneAsync(HttpResponseMessage response, CancellationToken cancel)
@@ -471,22 +453,6 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         if (item.Operation is not null && hasId) entry["idempotency_key"] = _clock.NewId();
         if (item.Context is not null) entry["context"] = item.Context;
         return entry;
-    }
-
-    /// <summary>.NET reports a connection that is reset while it opens with an exception of the socket. To callers it is a failed connection like any other.</summary>
-    private sealed class ConnectionErrors(HttpMessageHandler inner) : DelegatingHandler(inner)
-    {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            try
-            {
-                return await base.SendAsync(request, cancellationToken);
-            }
-            catch (SocketException reset)
-            {
-                throw new HttpRequestException(HttpRequestError.ConnectionError, reset.Message, reset);
-            }
-        }
     }
 
     /// <summary>A request body that records whether any of it was sent. Without a connection it is never read.</summary>

@@ -7,6 +7,8 @@ public sealed record GossipClusterClientOptions
 {
     private const string AddressRule = "The address of a node must start with http:// or https://, as in http://127.0.0.1:8091.";
 
+    private readonly TimeSpan? _connectTimeout;
+
     /// <summary>Base addresses of one or more nodes of the cluster. The client spreads requests over those that are ready.</summary>
     public required IReadOnlyList<Uri> Nodes { get; init; }
 
@@ -23,8 +25,15 @@ public sealed record GossipClusterClientOptions
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The time limit for opening a connection.</summary>
-    /// <value>Default: 2 s. After that the client tries the next node.</value>
-    public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(2);
+    /// <value>
+    /// Default: about 2 s, after which the client tries the next node. But unless you set this, it waits up to 30 s if no other node
+    /// answers.
+    /// </value>
+    public TimeSpan ConnectTimeout
+    {
+        get => _connectTimeout ?? TimeSpan.FromSeconds(2);
+        init => _connectTimeout = value;
+    }
 
     /// <summary>
     /// How often a request is tried if <see cref="Nodes"/> has one address, such as a load balancer or a Kubernetes service.
@@ -42,6 +51,8 @@ public sealed record GossipClusterClientOptions
 
     /// <summary>True if <see cref="Handler"/> calls a node in this process. Errors then name no address, because none was used.</summary>
     internal bool IsInProcess { get; init; }
+
+    internal bool HasConnectTimeout => _connectTimeout is not null;
 
     /// <summary>The nodes, without the token.</summary>
     public override string ToString() => string.Join(',', Nodes);

@@ -79,10 +79,15 @@ public sealed class GossipClusterException : Exception
 
     internal bool IsRead { get; init; }
 
-    /// <summary>Whether an attempt before the last one was sent and got no answer from a node.</summary>
+    /// <summary>Whether another attempt was sent and got no answer from a node.</summary>
     internal bool HadUncertainAttempt { get; init; }
 
     private bool IsUnapplied { get; init; }
+
+    /// <summary>This failure of one attempt, as the result of the whole request.</summary>
+    internal GossipClusterException ForAllAttempts(string sentence, bool hadUncertainAttempt) => Status is { } status
+        ? new(Failure, status, new Problem(Title, sentence), RetryAfter) { IsRead = IsRead, HadUncertainAttempt = hadUncertainAttempt }
+        : this;
 
     /// <summary>The same failure in the words of an integration. It has this one as its cause.</summary>
     internal GossipClusterException Saying(string sentence) => new(Failure, sentence, this)

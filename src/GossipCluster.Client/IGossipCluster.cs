@@ -42,7 +42,7 @@ public interface IGossipCluster
     /// <summary>Leases in the bucket type <c>registers</c>.</summary>
     LeaseType Leases => new(this, "registers");
 
-    /// <summary>The time for leases, idempotency keys, rate limits and cache entries. A decorator should pass it on.</summary>
+    /// <summary>The time for idempotency keys, rate limits, cache entries and lease renewals. A decorator should pass it on.</summary>
     /// <remarks>Time limits of requests and pauses between attempts use real time, so a test can move this clock at any moment.</remarks>
     TimeProvider Clock => TimeProvider.System;
 

@@ -128,5 +128,11 @@ internal sealed class NodeRotation(IReadOnlyList<string> addresses, Func<string,
 
         /// <summary>Whether a ping or probe of this node is running.</summary>
         public bool IsProbed { get; set; }
+
+        /// <summary>How many attempts in a row have run out of time.</summary>
+        public int Timeouts { get; set; }
+
+        /// <summary>True if the node may need more time for a connection. One timeout can be a dead node behind a load balancer.</summary>
+        public bool SeemsSlow => Timeouts >= 2;
     }
 }

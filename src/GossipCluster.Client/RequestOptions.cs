@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Http.Headers;
 
 namespace GossipCluster.Client;
 
@@ -27,6 +28,9 @@ public sealed record ReadOptions
 
     /// <summary>True makes the read linearizable: it sees every earlier decision. It needs a majority of the key's primaries.</summary>
     public bool Decides { get; init; }
+
+    /// <summary>Receives the headers of the answer. As an option, it passes through the decorators of a client.</summary>
+    internal Action<HttpResponseHeaders>? OnAnswer { get; init; }
 
     internal string Query() => QueryText.Of(
         ("r", Decides ? "decide" : R.Value), ("pr", PR.Value), ("timeout", Timeout), ("regions", AllRegions ? "all" : null),

@@ -37,7 +37,7 @@ public sealed record WatchEvent<T>(WatchEventKind Kind, string Key = "", T? Valu
     /// <inheritdoc cref="WatchEvent.Deleted.HasExpired"/>
     public bool HasExpired { get; init; }
 
-    /// <summary>With <see cref="WatchEventKind.Position"/>: the value for <see cref="WatchOptions.After"/>, if there is one.</summary>
+    /// <summary>With a position or a reset: the value for <see cref="WatchOptions.After"/>, if there is one.</summary>
     public string? Position { get; init; }
 
     /// <summary>With <see cref="WatchEventKind.Unreadable"/>: why.</summary>
@@ -49,7 +49,7 @@ public sealed record WatchEvent<T>(WatchEventKind Kind, string Key = "", T? Valu
         WatchEvent.Deleted gone => new(WatchEventKind.Deleted, gone.Key) { Context = gone.Context, HasExpired = gone.HasExpired },
         WatchEvent.Position position => new(WatchEventKind.Position) { Position = position.Id },
         WatchEvent.Missed => new(WatchEventKind.Missed),
-        WatchEvent.Reset => new(WatchEventKind.Reset),
+        WatchEvent.Reset reset => new(WatchEventKind.Reset) { Position = reset.Id },
         _ => throw new UnreachableException(received.GetType().Name),
     };
 

@@ -5,6 +5,9 @@ namespace GossipCluster.Client;
 /// <summary>An event of a watch. See docs/develop/change-feed.md.</summary>
 public abstract record WatchEvent
 {
+    /// <summary>The id of no position. Nodes of all versions take it for that of another cluster, and send a reset and all keys.</summary>
+    internal const string AnewId = "anew";
+
     private WatchEvent()
     {
     }
@@ -33,7 +36,11 @@ public abstract record WatchEvent
     public sealed record Missed(int Keys) : WatchEvent;
 
     /// <summary>The node cannot tell what has changed. Discard all known keys: all existing keys follow, up to the next <see cref="Position"/>.</summary>
-    public sealed record Reset : WatchEvent;
+    public sealed record Reset : WatchEvent
+    {
+        /// <summary>If you save positions, save this in place of the last one: that one would not bring the discarded keys back.</summary>
+        public string Id { get; } = AnewId;
+    }
 }
 
 /// <summary>Options of a watch.</summary>
@@ -45,7 +52,7 @@ public sealed record WatchOptions
     /// <summary>Report all existing keys first.</summary>
     public bool Snapshot { get; init; }
 
-    /// <summary>The id of a <see cref="WatchEvent.Position"/>: report what has changed since then first.</summary>
+    /// <summary>The id of a <see cref="WatchEvent.Position"/> or <see cref="WatchEvent.Reset"/> from which to continue.</summary>
     public string? After { get; init; }
 
     /// <summary>How long a node may be silent before the client tries the next one. Nodes send a sign of life even if nothing changes.</summary>

@@ -49,6 +49,32 @@ public sealed class WatchTests
         Assert.StartsWith("GET /types/counters/buckets/b/watch?snapshot=true HTTP/1.1\r\n", server.Requests[1], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1, "P1")]
+    [InlineData(2, "P1")]
+    [InlineData(3, null)]
+    [InlineData(4, null)]
+    [InlineData(5, "P2")]
+    [InlineData(6, null)]
+    public async Task After_a_cut_at_any_event_the_client_resumes_only_from_a_position_that_has_its_keys(int count, string? position)
+    {
+        // The reset has no id, as from a node of 0.5. The connection ends within the event that follows.
+        string[] events =
+        [
+            Position, Change, "event: reset\ndata: {}\n\n", Change, "id: P2\nevent: position\ndata: {}\n\n",
+            "id: anew\nevent: position\ndata: {\"resumable\":false}\n\n", Position,
+        ];
+        var cut = Head + string.Concat(events[..count]) + events[count][..^1];
+        await using var server = new ScriptedServer(cut, Head + Change) { CloseAfterEach = true };
+        using var client = new GossipClusterClient(server.Url);
+
+        var told = await TakeAsync(client, count + 1, new WatchOptions { RetryAfter = TimeSpan.Zero });
+
+        Assert.Equal(position is null, told[^1] is WatchEvent.Reset);
+        Assert.Equal(position, server.Requests[1].Split("Last-Event-ID: ").ElementAtOrDefault(1)?[..2]);
+        Assert.Contains("snapshot=true", server.Requests[1], StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_refused_watch_throws_an_exception()
     {

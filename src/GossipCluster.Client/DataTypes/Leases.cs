@@ -1,6 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-
 namespace GossipCluster.Client;
 
 public sealed partial class GossipClusterClient
@@ -18,18 +15,18 @@ public sealed record Lease(string Bucket, string Key, long Fence)
     /// <summary>Who holds it, for people.</summary>
     public string Owner { get; init; } = string.Empty;
 
-    /// <summary>From when other clients may take it, each by its own clock.</summary>
+    /// <summary>From when other clients may take it, by the time of the cluster.</summary>
     public DateTimeOffset Until { get; init; }
 }
 
 /// <summary>Leases in a bucket type of registers. Every call needs a majority of the key's primaries.</summary>
 /// <remarks>
 /// A register changes only by compare-and-set. It keeps the last fencing number, so do not delete it or write to it in other ways.
-/// A client whose clock is ahead can take a lease early by that difference. Fencing numbers do not depend on clocks.
+/// The time of the cluster decides when a lease ends. Fencing numbers do not depend on clocks.
 /// </remarks>
 /// <param name="client">The cluster.</param>
 /// <param name="bucketType">The name of the bucket type.</param>
-/// <param name="clock">Decides when leases end. Default: <see cref="IGossipCluster.Clock"/>.</param>
+/// <param name="clock">Measures durations, and times the renewals. Default: <see cref="IGossipCluster.Clock"/>.</param>
 public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProvider? clock = null)
 {
     private static readonly WriteOptions ForEver = new() { TimeToLive = Timeout.InfiniteTimeSpan };
@@ -40,33 +37,28 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
 
     /// <summary>Takes a lease for up to 7 days. Returns null if it is held, even by an owner with the same name.</summary>
     /// <exception cref="GossipClusterException">The caller does not have the lease. It may be blocked for the duration.</exception>
-    public Task<Lease?> TryAcquireAsync(string bucket, string key, string owner, TimeSpan duration, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(owner);
-        Check(duration);
-        return ChangeAsync(
-            bucket, key,
-            (last, now) => last.Until > now ? null : last with { Fence = last.Fence + 1, Owner = owner, Until = now + duration }, cancel);
-    }
+    public Task<Lease?> TryAcquireAsync(string bucket, string key, string owner, TimeSpan duration, CancellationToken cancel = default) =>
+        AcquireAtAsync(new LeaseTime(_clock), bucket, key, owner, duration, cancel);
 
     /// <summary>Makes a lease last at least this long from now. Returns null if it was released, or another client has taken it.</summary>
     /// <exception cref="GossipClusterException">The lease lasts at least as long as before. Try again.</exception>
     public Task<Lease?> RenewAsync(Lease lease, TimeSpan duration, CancellationToken cancel = default)
     {
         Check(duration);
-        return ChangeOwnAsync(lease, (last, now) => last.Until > now + duration ? last : last with { Until = now + duration }, cancel);
+        return RenewAtAsync(new LeaseTime(_clock), lease, duration, cancel);
     }
 
     /// <summary>Ends a lease. Returns false if it was released before, or another client has taken it.</summary>
     public async Task<bool> ReleaseAsync(Lease lease, CancellationToken cancel = default) =>
-        await ChangeOwnAsync(lease, (last, _) => last with { Until = default }, cancel) is not null;
+        await ChangeOwnAsync(new LeaseTime(_clock), lease, last => last with { Until = default }, cancel) is not null;
 
     /// <summary>The present lease; null if it is free.</summary>
     public async Task<Lease?> ReadAsync(string bucket, string key, CancellationToken cancel = default)
     {
-        var read = await _registers.ReadBytesAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
-        var last = Parse(bucket, key, read.Exists ? read.Value : null);
-        return last.Until > _clock.GetUtcNow() ? last : null;
+        var time = new LeaseTime(_clock);
+        var read = await _registers.ReadBytesAsync(bucket, key, time.Reading, cancel);
+        var last = StoredLease.Parse(bucket, key, read.Exists ? read.Value : null);
+        return last.IsHeldAt(time) ? last.Lease : null;
     }
 
     /// <summary>Takes a lease, renews it while the work runs, and releases it. Returns false without working if it is held.</summary>
@@ -78,10 +70,11 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
     {
         ArgumentNullException.ThrowIfNull(work);
         cancel.ThrowIfCancellationRequested();
+        var time = new LeaseTime(_clock);
 
         // A cancelled write could take the lease, and nobody would release it.
-        if (await TryAcquireAsync(bucket, key, owner, duration, CancellationToken.None) is not { } lease) return false;
-        using var ended = new CancellationTokenSource(LeftOf(lease), _clock);
+        if (await AcquireAtAsync(time, bucket, key, owner, duration, CancellationToken.None) is not { } lease) return false;
+        using var ended = new CancellationTokenSource(time.LeftOf(lease), _clock);
         GossipClusterException? cause = null;
         var renewals = KeepAsync(lease, duration, ended, failure => cause = failure);
         try
@@ -113,7 +106,9 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
         {
             try
             {
-                ended.CancelAfter(await RenewAsync(lease, duration, ended.Token) is { } renewed ? LeftOf(renewed) : TimeSpan.Zero);
+                var time = new LeaseTime(_clock);
+                var renewed = await RenewAtAsync(time, lease, duration, ended.Token);
+                ended.CancelAfter(renewed is null ? TimeSpan.Zero : time.LeftOf(renewed));
             }
             catch (GossipClusterException failure)
             {
@@ -123,41 +118,38 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
         }
     }
 
-    private TimeSpan LeftOf(Lease lease) => TimeSpan.FromTicks(Math.Max(0, (lease.Until - _clock.GetUtcNow()).Ticks));
+    private Task<Lease?> AcquireAtAsync(
+        LeaseTime time, string bucket, string key, string owner, TimeSpan duration, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(owner);
+        Check(duration);
+        return ChangeAsync(time, bucket, key, last => last.IsHeldAt(time) ? null : Next(last.Lease), cancel);
 
-    private Task<Lease?> ChangeOwnAsync(Lease lease, Func<Lease, DateTimeOffset, Lease> change, CancellationToken cancel)
+        Lease Next(Lease last) => last with { Fence = last.Fence + 1, Owner = owner, Until = time.Latest + duration };
+    }
+
+    private Task<Lease?> RenewAtAsync(LeaseTime time, Lease lease, TimeSpan duration, CancellationToken cancel) =>
+        ChangeOwnAsync(time, lease, last => time.LeftOf(last) > duration ? last : last with { Until = time.Latest + duration }, cancel);
+
+    private Task<Lease?> ChangeOwnAsync(LeaseTime time, Lease lease, Func<Lease, Lease> change, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(lease);
-        return ChangeAsync(
-            lease.Bucket, lease.Key, (last, now) => last.Fence == lease.Fence && last.Until != default ? change(last, now) : null, cancel);
+        return ChangeAsync(time, lease.Bucket, lease.Key, last => IsOwn(last.Lease) ? change(last.Lease) : null, cancel);
+
+        bool IsOwn(Lease last) => last.Fence == lease.Fence && last.Until != default;
     }
 
-    private async Task<Lease?> ChangeAsync(string bucket, string key, Func<Lease, DateTimeOffset, Lease?> change, CancellationToken cancel)
+    private async Task<Lease?> ChangeAsync(
+        LeaseTime time, string bucket, string key, Func<StoredLease, Lease?> change, CancellationToken cancel)
     {
         Lease? next = null;
-        await _registers.ReplaceAsync(bucket, key, Replace, ForEver, cancel);
+        await _registers.ReplaceAsync(bucket, key, Replace, time.Reading, ForEver, cancel);
         return next;
 
-        string? Replace(byte[]? text) => (next = change(Parse(bucket, key, text), _clock.GetUtcNow())) is null
-            ? null
-            : new JsonObject { ["fence"] = next.Fence, ["owner"] = next.Owner, ["until"] = next.Until }.ToJsonString();
-    }
-
-    private static Lease Parse(string bucket, string key, byte[]? text)
-    {
-        if (text is null) return new Lease(bucket, key, Fence: 0);
-        try
+        string? Replace(byte[]? text)
         {
-            var json = JsonElement.Parse(text);
-            return new Lease(bucket, key, json.GetProperty("fence").GetInt64())
-            {
-                Owner = json.GetProperty("owner").ToString(),
-                Until = json.GetProperty("until").GetDateTimeOffset(),
-            };
-        }
-        catch (Exception other) when (other is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
-        {
-            throw new GossipClusterException(Failure.Refused, $"{bucket}/{key} does not hold a lease. Use another key.", other);
+            next = change(StoredLease.Parse(bucket, key, text));
+            return next is null ? null : StoredLease.TextOf(next, time);
         }
     }
 

@@ -32,7 +32,8 @@ public partial class RegisterType(IGossipCluster client, string bucketType) : Bu
     public Task<bool> CompareAndSetAsync(string bucket, string key, string? expected, string text, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return ReplaceAsync(bucket, key, current => IsExpected(current) ? text : null, WriteOptions.None, cancel);
+        var reading = new ReadOptions { Decides = true };
+        return ReplaceAsync(bucket, key, current => IsExpected(current) ? text : null, reading, WriteOptions.None, cancel);
 
         // Different bytes that are not UTF-8 can be read as the same text.
         bool IsExpected(byte[]? current) =>
@@ -53,12 +54,12 @@ public partial class RegisterType(IGossipCluster client, string bucketType) : Bu
 
     /// <summary>Reads and assigns until no other write comes in between. Returns false as soon as the function returns null.</summary>
     internal async Task<bool> ReplaceAsync(
-        string bucket, string key, Func<byte[]?, string?> next, WriteOptions options, CancellationToken cancel)
+        string bucket, string key, Func<byte[]?, string?> next, ReadOptions reading, WriteOptions options, CancellationToken cancel)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         while (true)
         {
-            var read = await ReadBytesAsync(bucket, key, new ReadOptions { Decides = true }, cancel);
+            var read = await ReadBytesAsync(bucket, key, reading, cancel);
             if (next(read.Exists ? read.Value : null) is not { } text) return false;
             if (string.IsNullOrEmpty(read.ETag))
                 throw new GossipClusterException(Failure.Refused, "The answer has no ETag. A proxy or decorator must pass it on.");

@@ -8,7 +8,8 @@ internal static class WatchVerb
     private static readonly CommandArgument Key = new("KEY", "The key to watch. [default: all keys of the bucket]");
     private static readonly CommandArgument Prefix = new("--prefix", "Watch only keys that start with this text.");
     private static readonly CommandArgument Snapshot = new("--snapshot", "Show all existing keys first.", ArgumentKind.Flag);
-    private static readonly CommandArgument After = new("--after", "Continue from this position: an id that --output json has shown.");
+    private static readonly CommandArgument After =
+        new("--after", "Continue from this position: the last id that --output json has shown.");
     private static readonly CommandArgument Count = new("--count", "Stop after this many changes. [default: run until interrupted]", ArgumentKind.Number);
 
     public static CommandDefinition Definition(CommandArgument type, CommandArgument bucket) => new(
@@ -59,7 +60,7 @@ internal static class WatchVerb
         WatchEvent.Deleted deleted => new { @event = deleted.HasExpired ? "expired" : "deleted", key = deleted.Key, context = deleted.Context },
         WatchEvent.Position position => new { @event = "position", id = position.Id },
         WatchEvent.Missed missed => new { @event = "missed", keys = missed.Keys },
-        WatchEvent.Reset => new { @event = "reset" },
+        WatchEvent.Reset reset => new { @event = "reset", id = reset.Id },
         _ => throw new System.Diagnostics.UnreachableException(received.GetType().Name),
     };
 }

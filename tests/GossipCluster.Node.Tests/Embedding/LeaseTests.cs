@@ -1,3 +1,4 @@
+using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 using Microsoft.Extensions.Time.Testing;
@@ -35,6 +36,65 @@ public sealed class LeaseTests : IDisposable
         Assert.True(await Leases.ReleaseAsync(second, Cancel));
         Assert.Null(await Leases.RenewAsync(second, Minute, Cancel));
         Assert.Equal((1, 2, 3), (first.Fence, second.Fence, (await AcquireAsync(Leases))!.Fence));
+    }
+
+    [Theory]
+    [InlineData(0, 60)]
+    [InlineData(0, -60)]
+    [InlineData(60, 0)]
+    [InlineData(-60, 0)]
+    public async Task A_lease_ends_by_the_time_of_the_cluster(int holderAhead, int rivalAhead)
+    {
+        await AcquireAsync(LeasesAhead(holderAhead));
+
+        _clock.Advance(Minute - TimeSpan.FromMilliseconds(1));
+        Assert.Null(await AcquireAsync(LeasesAhead(rivalAhead)));
+        Assert.NotNull(await LeasesAhead(rivalAhead).ReadAsync("b", "k", Cancel));
+
+        _clock.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.NotNull(await AcquireAsync(LeasesAhead(rivalAhead)));
+    }
+
+    [Theory]
+    [InlineData(60)]
+    [InlineData(-60)]
+    public async Task Work_with_a_wrong_clock_gets_the_duration_of_its_lease(int ahead)
+    {
+        var wrong = new FakeTimeProvider(_clock.GetUtcNow().AddMinutes(ahead));
+        List<bool> hasEnded = [];
+
+        await Assert.ThrowsAsync<OperationCanceledException>(
+            () => new LeaseType(_node.Client, "registers", wrong).TryRunAsync("b", "k", "ann", Minute, Work, Cancel));
+
+        Assert.Equal([false, true], hasEnded);
+
+        Task Work(Lease lease, CancellationToken ended)
+        {
+            _node.FailsWith = Failure.Unavailable;
+            for (var half = 0; half < 2; half++)
+            {
+                wrong.Advance(Minute / 2);
+                hasEnded.Add(ended.IsCancellationRequested);
+            }
+
+            return Task.CompletedTask;
+        }
+    }
+
+    [Theory]
+    [InlineData(60)]
+    [InlineData(-60)]
+    public async Task An_older_client_with_the_same_wrong_clock_shares_a_lease(int ahead)
+    {
+        var registers = _node.Client.Registers;
+        var until = _clock.GetUtcNow().AddMinutes(ahead) + Minute;
+        await registers.AssignAsync("b", "old", JsonSerializer.Serialize(new { fence = 1, owner = "bob", until }), cancel: Cancel);
+
+        await AcquireAsync(LeasesAhead(ahead));
+
+        var stored = JsonElement.Parse((await registers.ReadAsync("b", "k", cancel: Cancel)).Value!);
+        Assert.True(stored.GetProperty("until").GetDateTimeOffset() >= until);
+        Assert.Null(await LeasesAhead(ahead).TryAcquireAsync("b", "old", "ann", Minute, Cancel));
     }
 
     [Fact]
@@ -146,6 +206,9 @@ public sealed class LeaseTests : IDisposable
     }
 
     public void Dispose() => _node.Dispose();
+
+    private LeaseType LeasesAhead(int minutes) =>
+        new(_node.Client, "registers", new FakeTimeProvider(_clock.GetUtcNow().AddMinutes(minutes)));
 
     private static Task<Lease?> AcquireAsync(LeaseType leases) => leases.TryAcquireAsync("b", "k", "ann", Minute, Cancel);
 }

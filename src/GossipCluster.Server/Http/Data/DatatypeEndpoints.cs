@@ -96,6 +96,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             _ => null,
         };
         if (token is not null) http.Response.Headers[Answer.ContextHeader] = token;
+        if (decides) http.Response.Headers[Answer.TimeHeader] = gateway.Now.ToString("O", CultureInfo.InvariantCulture);
         if (reply is ReadReply.Found { ExpiresAt: { } end })
             http.Response.Headers[Answer.TimeToLiveHeader] = FullView.SecondsLeft(end, gateway.Now).ToString(CultureInfo.InvariantCulture);
         if (Refusal.Of(reply, place.Type.DataType) is { } refusal) return refusal;

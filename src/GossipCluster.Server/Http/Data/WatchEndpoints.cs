@@ -73,7 +73,7 @@ internal sealed class WatchEndpoints(
             case FeedReply.BadPosition bad:
                 return Refusal.BadPosition(bad.Sentence);
             case FeedReply.Opened opened:
-                await using (opened.Watch) await SendAsync(http, opened.Watch, place.Type.N);
+                await using (opened.Watch) await SendAsync(http, opened.Watch, place.Type.N, hasId: from is not null);
                 return Results.Empty;
             case FeedReply.Unavailable unavailable:
                 return Refusal.Unavailable(unavailable.Sentence, unavailable.RetryAfter);
@@ -82,7 +82,7 @@ internal sealed class WatchEndpoints(
         }
     }
 
-    private async Task SendAsync(HttpContext http, IFeedWatch watch, int n)
+    private async Task SendAsync(HttpContext http, IFeedWatch watch, int n, bool hasId)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, process.ApplicationStopping);
         var form = WatchForm.Of(gateway, n);
@@ -97,6 +97,10 @@ internal sealed class WatchEndpoints(
             while (goesOn)
             {
                 var batch = await watch.ReadAsync(options.KeepAliveInterval, ends.Token);
+
+                // A client that came back without an id would get no reset, and would keep the keys that were deleted meanwhile.
+                if (!hasId && !batch.IsReset && batch.Events.Count > 0) body.Write(WatchForm.Anew);
+                hasId |= !batch.IsEmpty;
                 goesOn = await SendAsync(body, batch, form, holder, ends.Token) && batch.End is null;
                 holder.Set(0);
             }

@@ -6,21 +6,28 @@ using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data;
 
-/// <summary>Formats server-sent events: each has a name and one line of JSON. Only positions have an id.</summary>
+/// <summary>Formats server-sent events: each has a name and one line of JSON.</summary>
+/// <remarks>A client resumes from the last id that it has received, so that id must be safe after every event.</remarks>
 internal static class WatchForm
 {
+    private const string AnewLine = $"id: {Client.WatchEvent.AnewId}\n";
+
+    /// <summary>Begins an event after which the client's keys belong to no position.</summary>
+    public static byte[] Anew { get; } = Encoding.UTF8.GetBytes(AnewLine);
+
     /// <summary>The first line: how long a client waits before it reconnects.</summary>
     public static byte[] Retry { get; } = "retry: 1000\n\n"u8.ToArray();
 
     /// <summary>A comment that keeps the connection alive.</summary>
     public static byte[] KeepAlive { get; } = ": nothing new\n\n"u8.ToArray();
 
-    public static byte[] Reset { get; } = Encoding.UTF8.GetBytes(
+    public static byte[] Reset { get; } = Encoding.UTF8.GetBytes(AnewLine +
         "event: reset\ndata: {\"reason\":\"The node cannot tell what has changed since the position. Discard all known keys: all existing keys follow, up to the next position.\"}\n\n");
 
     public static byte[] Missed(int keys) => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"event: missed\ndata: {{\"keys\":{keys}}}\n\n"));
 
-    public static byte[] Position(string? id) => Encoding.UTF8.GetBytes(id is null ? "event: position\ndata: {\"resumable\":false}\n\n" : $"id: {id}\nevent: position\ndata: {{}}\n\n");
+    public static byte[] Position(string? id) => Encoding.UTF8.GetBytes(
+        id is null ? AnewLine + "event: position\ndata: {\"resumable\":false}\n\n" : $"id: {id}\nevent: position\ndata: {{}}\n\n");
 
     public static byte[] End(string sentence)
     {

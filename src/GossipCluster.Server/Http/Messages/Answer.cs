@@ -23,6 +23,9 @@ internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte
     /// <summary>In how many seconds the key expires.</summary>
     public const string TimeToLiveHeader = "GossipCluster-TTL";
 
+    /// <summary>The time of the cluster, with which clients decide whether a lease has ended.</summary>
+    public const string TimeHeader = "GossipCluster-Time";
+
     /// <summary>The header with <see cref="Refusal.Stock"/>.</summary>
     public const string StockHeader = "GossipCluster-Stock";
 
