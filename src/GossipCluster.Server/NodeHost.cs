@@ -125,6 +125,9 @@ internal static partial class NodeHost
               public-hostname = "{{remote.Host}}"
               public-port = {{remote.Port}}
               applied-adapters = [{{(settings.Testing.LinkFaults ? "trttl" : string.Empty)}}]
+
+              # TCP resends a handshake that a cut has swallowed, but this adapter does not. So a long wait would be in vain.
+              {{(settings.Testing.LinkFaults ? "connection-timeout = 3s" : string.Empty)}}
             }
             """)).WithFallback(StorageConfig.Hocon(settings.Storage)).WithFallback(settings.Config);
     }
