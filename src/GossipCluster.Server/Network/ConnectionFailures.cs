@@ -13,25 +13,27 @@ internal sealed partial class ConnectionFailures(ILogger log, TimeProvider clock
     private static readonly TimeSpan PauseMin = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PauseMax = TimeSpan.FromHours(1);
 
-    // Longer than the time between two attempts. A later failure begins a new series.
-    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(2);
-
     private readonly Lock _gate = new();
     private readonly Dictionary<HostPort, Series> _series = [];
     private readonly long _startedAt = clock.GetTimestamp();
+
+    private TimeSpan Now => clock.GetElapsedTime(_startedAt);
 
     public void Failed(HostPort peer, Exception cause)
     {
         SayFailed(log, cause, peer);
         lock (_gate)
         {
-            var now = clock.GetElapsedTime(_startedAt);
-            var series = SeriesOf(peer, now);
-            series.Count++;
-            series.FailedAt = now;
-            if (now < series.WarnAt) return;
+            var now = Now;
+            var series = SeriesOf(peer);
 
-            series.WarnAt = now + series.Pause;
+            // The brief attempts that ran beside a successful one still time out.
+            if (now - series.ConnectedAt <= 2 * NodePort.BriefPatience) return;
+            if (series.Count == 0) series.BeganAt = now;
+            series.Count++;
+            if (now - series.BeganAt < WarnAfter || now < series.QuietUntil) return;
+
+            series.QuietUntil = now + series.Pause;
             series.Pause = TimeSpan.FromTicks(Math.Min(2 * series.Pause.Ticks, PauseMax.Ticks));
             SayFailing(log, peer, series.Count, cause.GetBaseException().Message.TrimEnd('.'));
         }
@@ -39,14 +41,20 @@ internal sealed partial class ConnectionFailures(ILogger log, TimeProvider clock
 
     public void Connected(HostPort peer)
     {
-        lock (_gate) _series.Remove(peer);
+        lock (_gate)
+        {
+            var series = SeriesOf(peer);
+            series.ConnectedAt = Now;
+            series.Count = 0;
+            series.Pause = PauseMin;
+        }
     }
 
-    private Series SeriesOf(HostPort peer, TimeSpan now)
+    private Series SeriesOf(HostPort peer)
     {
-        if (_series.TryGetValue(peer, out var known) && now - known.FailedAt < ForgetAfter) return known;
+        if (_series.TryGetValue(peer, out var known)) return known;
         if (_series.Count >= AddressesMax) _series.Clear();
-        var series = new Series { WarnAt = now + WarnAfter };
+        var series = new Series();
         _series[peer] = series;
         return series;
     }
@@ -62,9 +70,11 @@ internal sealed partial class ConnectionFailures(ILogger log, TimeProvider clock
     {
         public long Count { get; set; }
 
-        public TimeSpan FailedAt { get; set; }
+        public TimeSpan BeganAt { get; set; }
 
-        public TimeSpan WarnAt { get; set; }
+        public TimeSpan? ConnectedAt { get; set; }
+
+        public TimeSpan QuietUntil { get; set; }
 
         public TimeSpan Pause { get; set; } = PauseMin;
     }

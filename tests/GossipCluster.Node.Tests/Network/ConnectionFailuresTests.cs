@@ -13,6 +13,7 @@ public sealed class ConnectionFailuresTests : ILogger
 
     [Theory]
     [InlineData(5, new int[0])]
+    [InlineData(30, new[] { 11, 11, 11, 11, 11 })]
     [InlineData(300, new[] { 11, 71, 191 })]
     public void Only_lasting_failures_are_reported_with_their_cause_and_ever_more_rarely(int connectsAfter, int[] attempts)
     {
