@@ -66,6 +66,7 @@ USER 1654:1654
 ENV PATH=/app:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     ASPNETCORE_HTTP_PORTS= \
     DOTNET_GCgen0size=0x2000000 \
+    SQLITE_TMPDIR=/data \
     GOSSIPCLUSTER__DATA=/data \
     GOSSIPCLUSTER__HTTP=http://[::]:8098 \
     GOSSIPCLUSTER__REMOTE_BIND=[::] \
