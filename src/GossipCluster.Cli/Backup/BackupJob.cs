@@ -15,6 +15,8 @@ internal sealed class BackupJob(GossipClusterClient node, BackupFolder folder, B
     /// <summary>Returns the backup, and whether a partition was copied without a majority.</summary>
     public async Task<(BackupManifest Backup, bool IsTorn)> RunAsync(bool isFull, CancellationToken cancel)
     {
+        if (policy.OverdueHours > 0) await AnnounceAsync(cancel);
+
         await using var alone = await folder.Storage.LockAsync(cancel);
         if (policy.IsUnattended && !isFull) await RefuseUnrestoredClusterAsync(cancel);
 
@@ -35,6 +37,14 @@ internal sealed class BackupJob(GossipClusterClient node, BackupFolder folder, B
         }
 
         return (backup, false);
+    }
+
+    /// <summary>Lets the cluster raise its alert even if no backup ever succeeds. A node of 0.5 refuses, which is no failure.</summary>
+    private async Task AnnounceAsync(CancellationToken cancel)
+    {
+        var body = JsonSerializer.Serialize(new { overdue_hours = policy.OverdueHours });
+        Task announcement = node.JsonAsync(HttpMethod.Post, "/cluster/backup/expected", body, cancel);
+        await announcement.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>After a disaster, a schedule may run before the restore. Its empty backup would be the one that a restore takes.</summary>

@@ -56,6 +56,7 @@ public sealed class BackupJobTests(S3Server server) : ClusterTest
         losesFiles = true;
         await Assert.ThrowsAsync<CommandException>(() => job.RunAsync(isFull: false, Cancel));
         Assert.Null(await OverdueHoursAsync(node));
+        Assert.True((await node.Client.GetAsync("/cluster/self", Cancel)).TryGetProperty("expected_backup", out _));
         Assert.Equal([1, 2], await folder.SoundDaysAsync());
 
         losesFiles = false;
