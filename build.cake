@@ -177,7 +177,7 @@ Task("Compare")
     .Does(() => WithSourceOf(Argument("base", "HEAD"), source =>
     {
         CleanDirectory("artifacts/compare");
-        Run("dotnet", $"publish {source}/src/GossipCluster.Node -c Release -p:RunAnalyzers=false -o artifacts/compare/base");
+        Run("dotnet", $"publish \"{source}/src/GossipCluster.Node\" -c Release -p:RunAnalyzers=false -o artifacts/compare/base");
         Run("dotnet", "publish src/GossipCluster.Node -c Release -o artifacts/compare/new");
 
         // Each version runs as it was shipped.

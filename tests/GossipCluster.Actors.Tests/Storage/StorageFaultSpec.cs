@@ -212,7 +212,7 @@ public sealed class StorageFaultSpec
     }
 
     private static StorageOptions Impatient(TestDatabase database) =>
-        database.Options with { WriteOverdueAfter = TimeSpan.FromMilliseconds(200), CallTimeout = TimeSpan.FromSeconds(1) };
+        database.WithCallTimeout(TimeSpan.FromSeconds(1)) with { WriteOverdueAfter = TimeSpan.FromMilliseconds(200) };
 
     private static async Task UntilWritable(TestStorage storage)
     {

@@ -12,6 +12,7 @@ internal sealed class TestDatabase : IDisposable
 
     private readonly string _name = "gossip_" + Guid.NewGuid().ToString("N");
     private readonly string? _server;
+    private readonly List<StorageOptions> _variants = [];
 
     private TestDatabase(StorageProvider provider)
     {
@@ -55,6 +56,27 @@ internal sealed class TestDatabase : IDisposable
 
     public System.Data.Common.DbConnection OpenLog() => Open(LogPath);
 
+    /// <summary>The timeout is part of SQLite's connection string, so these options get their own pool of connections.</summary>
+    public StorageOptions WithCallTimeout(TimeSpan timeout)
+    {
+        _variants.Add(Options with { CallTimeout = timeout });
+        return _variants[^1];
+    }
+
+    /// <summary>A storage that has crashed leaves pooled connections to SQLite, and Windows does not delete open files.</summary>
+    public void ClosePools()
+    {
+        foreach (var options in _variants.Append(Options))
+        {
+            using var files = new SqliteDatabase(options);
+            foreach (var file in (string[])[files.LogConnectionString, files.SnapshotConnectionString])
+            {
+                using var connection = new SqliteConnection(file);
+                SqliteConnection.ClearPool(connection);
+            }
+        }
+    }
+
     public void Dispose()
     {
         if (_server is not null)
@@ -63,12 +85,7 @@ internal sealed class TestDatabase : IDisposable
             Execute($"DROP DATABASE {_name} WITH (FORCE)");
         }
 
-        foreach (var path in new[] { LogPath, SnapshotPath })
-        {
-            using var connection = new SqliteConnection($"Data Source={path}");
-            SqliteConnection.ClearPool(connection);
-        }
-
+        ClosePools();
         if (Directory.Exists(Options.DataDirectory)) Directory.Delete(Options.DataDirectory, recursive: true);
     }
 

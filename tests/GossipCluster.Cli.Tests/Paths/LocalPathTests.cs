@@ -39,9 +39,12 @@ public sealed class LocalPathTests
 
     [Theory]
     [InlineData("a/b.csv", "a/b.csv")]
-    [InlineData("Ann's $x", @"'Ann'\''s $x'")]
     [InlineData("-rf", "./-rf")]
     public void A_path_becomes_one_word_of_a_shell(string path, string word) => Assert.Equal(word, LocalPath.Quote(path));
+
+    [Fact]
+    public void A_path_gets_the_quotes_of_the_shell_of_its_system() =>
+        Assert.Equal(Path.DirectorySeparatorChar == '/' ? @"'Ann'\''s $x'" : "\"Ann's $x\"", LocalPath.Quote("Ann's $x"));
 
     [Theory]
     [InlineData("backup create URL")]

@@ -22,6 +22,19 @@ public sealed class SqliteDatabaseTests
     }
 
     [Fact]
+    public void A_test_closes_its_files_before_it_deletes_them()
+    {
+        using var database = TestDatabase.Create(StorageProvider.Sqlite);
+        using (var files = new SqliteDatabase(database.Options)) files.Connect().Dispose();
+        Assert.NotEmpty(Directory.GetFiles(database.Options.DataDirectory, "*-wal"));
+
+        database.ClosePools();
+
+        // The last connection removes the write-ahead log.
+        Assert.Empty(Directory.GetFiles(database.Options.DataDirectory, "*-wal"));
+    }
+
+    [Fact]
     public void A_file_of_another_program_is_refused()
     {
         using var database = TestDatabase.Create(StorageProvider.Sqlite);
